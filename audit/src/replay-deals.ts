@@ -9,7 +9,7 @@ import { ReplayEscrows, type Escrow } from './replay-escrows.ts'
 
 /** Once more, from docs/explanation/cross-shard.md. */
 const LOCK_FEE = 100n
-const DEADLINE_HEIGHTS_MAX = 1_000
+const DEADLINE_HEIGHTS_MAX = 4_000
 const TIMEOUTS_PER_BLOCK_MAX = 256
 
 export type DealRules = Pick<ShardRules, 'shard' | 'networkIdBytes' | 'escrowsMax'>

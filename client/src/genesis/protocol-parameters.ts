@@ -46,7 +46,7 @@ export const ProtocolParameters = z
       .int()
       .min(0)
       .max(1_000_000)
-      .default(3_600)
+      .default(10_800)
       .describe(
         'An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.',
       ),

@@ -12,7 +12,7 @@ import { type AddressLike, parseKey, parseParties, parseWhole, type Party } from
 import type { Survey } from './reading.ts'
 import { saltFor } from './sending.ts'
 
-const DEADLINE_HEIGHTS = 200
+const DEADLINE_HEIGHTS = 800
 
 /** An atomic transfer among several parties in any shards: all payers pay, or nobody does. */
 export interface DealOrder<Payer = AddressLike> {

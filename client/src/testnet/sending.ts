@@ -12,7 +12,7 @@ import { type Survey, survey } from './reading.ts'
 import type { TransactionState } from './states.ts'
 
 /** A transaction is valid for between this many heights and twice as many. */
-const VALID_HEIGHTS = 1_000
+const VALID_HEIGHTS = 2_000
 const SALT_BYTES = 8
 const RETRY_MS = 200
 const DROPPED_AS = {

@@ -102,9 +102,9 @@ function dealAlerts({ short }: AlertPace): readonly Alert[] {
       name: 'ShardnetEscrowOld',
       severity: 'warning',
       for: short,
-      // The farthest deadline is 1,000 heights, 1,000 s in an idle shard: a payer who stays away
+      // The farthest deadline is 4,000 heights, 4,000 s in an idle shard: a payer who stays away
       // is no reason for an alert.
-      expression: `${shard.escrowAge.record} > 1200`,
+      expression: `${shard.escrowAge.record} > 4200`,
       summary: `A deal has held money for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
         'At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height.',

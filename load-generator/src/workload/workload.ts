@@ -53,8 +53,8 @@ const commonFields = {
   validityHeights: z
     .int()
     .min(20)
-    .max(9_000)
-    .default(1_200)
+    .max(36_000)
+    .default(4_800)
     .describe('Heights of its shard during which a transaction may execute.'),
   seed: z.int().min(0).default(1).describe('The same seed draws the same transactions.'),
 }

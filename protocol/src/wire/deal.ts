@@ -16,7 +16,7 @@ import {
 import { transactionKind } from './transaction-kind.ts'
 
 /** A deadline may lie this many heights above the block in which a deposit arrives. */
-export const DEADLINE_HEIGHTS_MAX = 1_000
+export const DEADLINE_HEIGHTS_MAX = 4_000
 /** The least fee of a lock transaction, which may occupy an escrow until the deadline. */
 export const LOCK_FEE = 100
 

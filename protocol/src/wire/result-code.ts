@@ -77,4 +77,4 @@ export function resultNameOf(code: number): ResultName {
 /** Nonces that an account may use in any order above its base. */
 export const NONCE_WINDOW = 64
 /** A transaction may name a validUntil at most this far above the current height. */
-export const VALIDITY_HEIGHTS_MAX = 10_000
+export const VALIDITY_HEIGHTS_MAX = 40_000

@@ -113,9 +113,9 @@ test('an escrow stays at the height of its deadline, and no closing block times 
   assert.equal(shards.at(0).roots.outbox, new Shards().at(0).roots.outbox)
 })
 
-test('a deadline in the past or more than 1,000 heights ahead costs only the fee', () => {
+test('a deadline in the past or more than 4,000 heights ahead costs only the fee', () => {
   const shards = new Shards()
-  const locks = [0, 1, 1_001, 1_002].map((deadline, firstNonce) =>
+  const locks = [0, 1, 4_001, 4_002].map((deadline, firstNonce) =>
     lockOf(alice, giftWith({ deadline, firstNonce })),
   )
   assert.deepEqual(shards.submit(...locks), ['DECLINED', 'LOCKED', 'LOCKED', 'DECLINED'])

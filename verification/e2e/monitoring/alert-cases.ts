@@ -209,7 +209,7 @@ export const alertCases: readonly AlertCase[] = [
     title: 'an escrow outlives every deadline in a slow shard, then it times out',
     series: shardOf(
       'shardnet_ledger_oldest_escrow_age_seconds',
-      Array.from({ length: 4 }, () => '1000+15x30 0x40'),
+      Array.from({ length: 4 }, () => '4000+15x30 0x40'),
     ),
     expected: [
       ['3m', 0],
@@ -221,9 +221,9 @@ export const alertCases: readonly AlertCase[] = [
     alert: 'ShardnetEscrowOld',
     title: 'a payer stays away until the farthest deadline, and one validator reports nonsense',
     series: shardOf('shardnet_ledger_oldest_escrow_age_seconds', [
-      '0+15x70 0x20',
-      '0+15x70 0x20',
-      '0+15x70 0x20',
+      '3000+15x70 0x20',
+      '3000+15x70 0x20',
+      '3000+15x70 0x20',
       '9000x90',
     ]),
     expected: [

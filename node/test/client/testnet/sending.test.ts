@@ -129,7 +129,7 @@ test('a used nonce is no reason to sign again where the events cannot show by wh
 test('a transaction that expired is signed again with its nonce', async () => {
   const { network, testnet, order } = await open()
   network.commits = () => {
-    while (network.shard(0).ledger.height < 2_000) network.shard(0).commit()
+    while (network.shard(0).ledger.height < 4_000) network.shard(0).commit()
     return true
   }
   const { result, nonce, earlierIds } = await testnet.transfer(order, PATIENT)
@@ -290,9 +290,9 @@ test('a wrong input names its field, and nothing is sent', async () => {
     [() => testnet.deal({ ...swap, fee: 99 }), /^fee: .* from 100 /],
     [
       () => testnet.deal({ ...swap, deadline: 0 }, PATIENT),
-      /^deadline: expected a height from 1 to 1000 /,
+      /^deadline: expected a height from 1 to 4000 /,
     ],
-    [() => testnet.proposeDeal({ ...swap, deadline: 1_001 }, PATIENT), /^deadline: /],
+    [() => testnet.proposeDeal({ ...swap, deadline: 4_001 }, PATIENT), /^deadline: /],
   ]
   for (const [call, message] of cases) await assert.rejects(call(), { code: 'badInput', message })
   assert.equal(network.received.size, 0)

@@ -19,7 +19,7 @@ const PAYERS = 32
 const IN_FLIGHT_MAX = 24
 const VALID_FOR_HEIGHTS = 9_000
 /** Short, because the end of a run waits for the last escrow, at one block a second. */
-export const DEADLINE_HEIGHTS = 20
+export const DEADLINE_HEIGHTS = 60
 /** Share of the deals with an absent payer, and also of those with a payer who lacks the funds. */
 const ODD_SHARE = 0.04
 
