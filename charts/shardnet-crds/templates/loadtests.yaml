@@ -135,7 +135,7 @@ spec:
                   default:
                     profile: payments
                     fee: 1
-                    validityHeights: 1200
+                    validityHeights: 4800
                     seed: 1
                   x-kubernetes-validations:
                     - rule: self.profile != 'trace' || (has(self.file) && self.file != '')
@@ -328,9 +328,9 @@ spec:
                     validityHeights:
                       type: integer
                       description: Heights of its shard during which a transaction may execute.
-                      default: 1200
+                      default: 4800
                       minimum: 20
-                      maximum: 9000
+                      maximum: 36000
                       format: int32
                     seed:
                       type: integer

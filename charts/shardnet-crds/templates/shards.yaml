@@ -205,8 +205,8 @@ spec:
                           format: int32
                         blockIntervalMs:
                           type: integer
-                          description: Least pause between proposals of a busy shard.
-                          default: 50
+                          description: Least pause between proposals; validators lengthen it by what blocks cost them.
+                          default: 10
                           minimum: 0
                           maximum: 60000
                           format: int32
@@ -248,7 +248,7 @@ spec:
                         epochBlocks:
                           type: integer
                           description: An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.
-                          default: 3600
+                          default: 10800
                           minimum: 0
                           maximum: 1000000
                           format: int32

@@ -103,13 +103,13 @@ spec:
                 protocol:
                   viewTimeoutMs: 2000
                   idleBlockIntervalMs: 1000
-                  blockIntervalMs: 50
+                  blockIntervalMs: 10
                   batchBytesMax: 524288
                   batchAgeMs: 50
                   payloadBytesMax: 65536
                   outboxWindow: 16384
                   networkDelayMs: 100
-                  epochBlocks: 3600
+                  epochBlocks: 10800
                 genesis:
                   seed: shardnet
                   accountsPerShard: 10000
@@ -196,13 +196,13 @@ spec:
                   default:
                     viewTimeoutMs: 2000
                     idleBlockIntervalMs: 1000
-                    blockIntervalMs: 50
+                    blockIntervalMs: 10
                     batchBytesMax: 524288
                     batchAgeMs: 50
                     payloadBytesMax: 65536
                     outboxWindow: 16384
                     networkDelayMs: 100
-                    epochBlocks: 3600
+                    epochBlocks: 10800
                   x-kubernetes-validations:
                     - rule: self.viewTimeoutMs > self.idleBlockIntervalMs + 6 * self.networkDelayMs
                       message: above idleBlockIntervalMs + 6 x networkDelayMs
@@ -227,8 +227,8 @@ spec:
                       format: int32
                     blockIntervalMs:
                       type: integer
-                      description: Least pause between proposals of a busy shard.
-                      default: 50
+                      description: Least pause between proposals; validators lengthen it by what blocks cost them.
+                      default: 10
                       minimum: 0
                       maximum: 60000
                       format: int32
@@ -270,7 +270,7 @@ spec:
                     epochBlocks:
                       type: integer
                       description: An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.
-                      default: 3600
+                      default: 10800
                       minimum: 0
                       maximum: 1000000
                       format: int32

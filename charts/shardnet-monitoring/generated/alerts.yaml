@@ -93,7 +93,7 @@ groups:
           description: Safety does not depend on clocks, but block timestamps and reported latencies do.
           runbook_url: docs/how-to/runbooks/clock-offset.md
       - alert: ShardnetEscrowOld
-        expr: shard:shardnet_oldest_escrow_age:seconds > 1200
+        expr: shard:shardnet_oldest_escrow_age:seconds > 4200
         for: 1m
         labels:
           severity: warning

@@ -202,6 +202,36 @@ test('what came too early for its nonce is packed again, and keeps its nonce', a
   queue.close()
 })
 
+test('a parcel is acknowledged when it is final, and settled by its place in the batch', async () => {
+  let sent = Promise.withResolvers<{ id: number; body: Uint8Array }>()
+  const queue = openQueue({ parcelCapacity: () => 1_000, sendParcel: (one) => sent.resolve(one) })
+  const [settled, early] = [transferBy(payerOf(11), 0), transferBy(payerOf(11), 70)]
+  const statuses = submit(queue, [settled, early])
+  const { id } = await sent.promise
+  assert.equal(await Promise.race([statuses, Promise.resolve('waits')]), 'waits')
+  queue.onParcelEnded({ kind: 'parcelOrdered', id, digest: digestOf(9), index: 1 })
+  assert.deepEqual(await statuses, ['acknowledged', 'acknowledged'])
+  sent = Promise.withResolvers()
+  queue.onBatchExecuted(digestOf(9), Uint8Array.of(resultCode.ahead, 0, resultCode.ahead))
+  assert.deepEqual((await sent.promise).body, early)
+  assert.deepEqual([queue.pending, queue.batchesWaiting], [0, 0])
+  queue.close()
+})
+
+test('a parcel that comes back goes into a batch, and is acknowledged from the disk', async () => {
+  let parcels = 0
+  const queue: AdmissionQueue = openQueue({
+    parcelCapacity: () => 1_000,
+    sendParcel: ({ id }) => {
+      parcels++
+      queue.onParcelEnded({ kind: 'parcelReturned', id })
+    },
+  })
+  assert.deepEqual(await submit(queue, [transferBy(payerOf(12), 0)]), ['acknowledged'])
+  assert.deepEqual([parcels, queue.pending, queue.batchesWaiting], [1, 0, 1])
+  queue.close()
+})
+
 test('of two transactions that the owner signed for one nonce, one is taken', async () => {
   const queue = openQueue()
   const owner = payerOf(2)

@@ -151,13 +151,14 @@ export class SignaturePool {
 
   /**
    * As `verify`, but a small job is checked at once on the calling thread, which takes less time
-   * than waking a worker and being woken by it. Beyond a share of that thread, workers get it.
+   * than waking a worker and being woken by it. Workers get it when they are busy with its kind anyway, or beyond a share of that thread.
    */
   verifySoon(job: SignatureJob): Promise<Verdicts | 'full'> {
     const startMs = performance.now()
     const isSmall = rowCount(job) <= SMALL_JOB.rows && job.bytes.length <= SMALL_JOB.bytes
     const isAffordable = this.#paidAtMs - startMs <= HERE_BURST_MS / HERE_SHARE
-    if (!isSmall || !isAffordable || this.#ended !== undefined) return this.verify(job)
+    const mayBeHere = isSmall && isAffordable && this.#jobs[job.verdict ?? 'each'] === 0
+    if (!mayBeHere || this.#ended !== undefined) return this.verify(job)
     const kernel = (ownKernel ??= SignatureKernel.load())
     const [verdicts] =
       job.verdict === 'all' ? kernel.verifyTogether([job]) : [kernel.verifyRows(job)]

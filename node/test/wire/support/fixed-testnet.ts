@@ -51,6 +51,8 @@ const created = createGenesis({
   seed: SEED,
   shards: SHARDS,
   validatorsPerShard: 4,
+  // Stated, so that the vectors do not follow these defaults.
+  protocol: { blockIntervalMs: 50, epochBlocks: 3_600 },
   accounts: {
     perShard: ACCOUNTS_PER_SHARD,
     balance: '1000000',
