@@ -29,9 +29,9 @@ test('at light load the pause follows the processor budget, between the genesis 
       // Now and then a block follows a rest, or a collection of garbage.
       pace.onBlock(block % 5 === 0 ? 60_000 : spentMs)
     }
-    return Math.round(10 * pace.lightStretch)
+    return [false, true].map((isCrowded) => Math.round(10 * pace.lightStretch(isCrowded))).join()
   })
-  assert.deepEqual(pausesMs, [10, 30, 128])
+  assert.deepEqual(pausesMs, ['10,10', '30,30', '128,300'])
 })
 
 test('no f members make the pause longer, whatever they send', () => {

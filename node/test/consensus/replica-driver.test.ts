@@ -52,7 +52,7 @@ test('batches that are packed during a step stay within the window of their auth
       stepped: ignore,
       fatal: (error) => assert.ifError(error),
     },
-    { takeSpentMs: () => 0 },
+    { isCrowded: false, takeSpentMs: () => 0 },
   )
   t.after(() => driver.stop())
   driver.feed({ kind: 'start', nonce: 1, isLogNewest: true })

@@ -16,7 +16,7 @@ export interface ObservedPod {
 }
 
 /** Blocks that a validator may be behind the fastest of its shard and count as caught up. */
-const CAUGHT_UP_BLOCKS = 10
+const CAUGHT_UP_BLOCKS = 30
 
 /**
  * Which pods to replace now so that the set comes to run what it wants. At most `unavailableMax` of

@@ -21,7 +21,7 @@ const SERVING = { isReady: true, isLeaving: false, isHalfEvicted: false, height:
 
 function isServing(pod: ObservedPod, pods: readonly ObservedPod[]): boolean {
   const tip = Math.max(0, ...pods.flatMap(({ height }) => height ?? []))
-  return pod.isReady && !pod.isLeaving && (pod.height === null || pod.height >= tip - 10)
+  return pod.isReady && !pod.isLeaving && (pod.height === null || pod.height >= tip - 30)
 }
 
 test('no step takes the number of validators that serve below what the budget leaves', () => {

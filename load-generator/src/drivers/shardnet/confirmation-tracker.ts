@@ -6,7 +6,7 @@ import { faultyMaxOf, readCommitEvent, type CommitEvent } from '@shardnet/protoc
  * How far above the next height reports are kept: bounds what a Byzantine validator can make us
  * hold.
  */
-const HEIGHTS_AHEAD_MAX = 256
+const HEIGHTS_AHEAD_MAX = 1_024
 
 interface HeightReports {
   /**

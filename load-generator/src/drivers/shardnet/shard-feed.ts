@@ -16,7 +16,8 @@ export interface FeedLink {
 const STALLED_MS = 300
 /** After so many askings another validator sends the whole events. */
 const TIMEOUTS_MAX = 2
-const HEIGHTS_PER_REQUEST = 8
+/** More than a shard at light load makes in that time, or a gap would never close. */
+const HEIGHTS_PER_REQUEST = 32
 const PROBE_EVERY_MS = 1_000
 
 /**

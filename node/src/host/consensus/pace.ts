@@ -71,11 +71,13 @@ export class Pace {
 
   /**
    * The same at light load, where latency is bought with processor time up to a budget. That time
-   * includes what clients and faulty members cause, so the pause is never longer than the usual one.
+   * includes what clients and faulty members cause, so the pause is no longer than the usual one,
+   * except on a crowded machine.
    */
-  get lightStretch(): number {
+  lightStretch(isCrowded: boolean): number {
     const sorted = this.#spentMs.toSorted((a, b) => a - b)
-    return Math.min(this.stretch, this.#stretchOf(sorted[sorted.length >> 1] ?? 0))
+    const longest = isCrowded ? this.#stretchOf(PAUSE_MS_MAX) : this.stretch
+    return Math.min(longest, this.#stretchOf(sorted[sorted.length >> 1] ?? 0))
   }
 
   #stretchOf(pauseMs: number): number {

@@ -5,9 +5,13 @@ import type { NodeSetup } from '../../config/node-setup.ts'
 const MACHINE_SHARE = 0.62
 /** Cores that one process uses at most: nearly all of its work is on one thread. */
 const PROCESS_CORES_MAX = 0.8
+/** Validators for each core above which a machine is crowded. */
+const CROWDED_PER_CORE = 4
 
 /** The processor time that a validator may spend on frequent blocks at light load. */
 export interface ProcessorBudget {
+  /** So many validators share the machine that even the usual pause would fill its cores. */
+  readonly isCrowded: boolean
   /** Milliseconds in which the budget earns the processor time that was used since the last call. */
   takeSpentMs(): number
 }
@@ -29,6 +33,7 @@ export function createProcessorBudget({
   seatsHere.add(`${config.shard}/${config.validator}`)
   let beforeMs = usedMs()
   return {
+    isCrowded: onMachine > CROWDED_PER_CORE * availableParallelism(),
     takeSpentMs() {
       const spentMs = usedMs() - beforeMs
       beforeMs += spentMs

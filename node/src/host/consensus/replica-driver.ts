@@ -161,7 +161,9 @@ export class ReplicaDriver {
   #setPace(): void {
     const { direct, nowMs } = this.replica
     this.#pace.onBlock(this.#budget.takeSpentMs())
-    const stretch = direct.isLight(nowMs) ? this.#pace.lightStretch : this.#pace.stretch
+    const stretch = direct.isLight(nowMs)
+      ? this.#pace.lightStretch(this.#budget.isCrowded)
+      : this.#pace.stretch
     this.feed({ kind: 'paced', stretch })
   }
 
