@@ -2,7 +2,7 @@ import { channel } from 'node:diagnostics_channel'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../config/node-setup.ts'
 import { profileOf } from './metrics/profile.ts'
-import type { Effect, Note, BatchVerdict } from '@shardnet/protocol/consensus'
+import type { Effect, Note } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,

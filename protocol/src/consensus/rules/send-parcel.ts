@@ -26,6 +26,8 @@ const PATIENCE_SHARE = 1 / 4
 const PATIENCE_TURNS = 4
 /** But after this part at the latest: clients wait for one view timeout. */
 const PATIENCE_SHARE_MAX = 3 / 4
+/** A parcel that a proposal has gets the time of that view: a batch of ours would only repeat it. */
+const NAMED_TIMEOUTS = 1.25
 /** All our parcels together have at most so many times a member's share of one view. */
 const SHARES_MAX = 4
 
@@ -136,15 +138,27 @@ export function settleParcels(replica: Replica, body: BlockBody): void {
 /** Returns the parcels that have waited too long, wherever they are. */
 export function onParcelTimer(replica: Replica): void {
   const { direct, nowMs } = replica
-  const patienceMs = patienceOf(replica)
+  const { viewTimeoutMs } = replica.parameters.timing
+  let nextMs = Infinity
   direct.onTimer()
   for (const parcel of direct.own.values()) {
-    const leftMs = parcel.sinceMs + patienceMs - nowMs
-    if (leftMs <= 0) {
-      direct.rest(nowMs, replica.parameters.timing.viewTimeoutMs)
+    const patienceMs = isNamed(replica, parcel)
+      ? viewTimeoutMs * NAMED_TIMEOUTS
+      : patienceOf(replica)
+    const leftMs = Math.ceil(parcel.sinceMs + patienceMs - nowMs)
+    if (leftMs > 0) nextMs = Math.min(nextMs, leftMs, patienceOf(replica))
+    else {
+      direct.rest(nowMs, viewTimeoutMs)
       returnParcel(replica, parcel)
-    } else if (direct.takeTimer()) replica.setTimer('parcel', leftMs)
+    }
   }
+  if (nextMs < Infinity && direct.takeTimer()) replica.setTimer('parcel', nextMs)
+}
+
+/** Whether the proposal of an open view names a batch that has the parcel. */
+function isNamed({ tree, blocks }: Replica, { places }: OwnParcel): boolean {
+  const named = tree.ofView.values().flatMap((hash) => blocks.get(hash)?.body.batches ?? [])
+  return named.some(({ author, digest }) => places.get(author)?.digest === digest)
 }
 
 function returnParcel(replica: Replica, { id, body }: OwnParcel): void {
