@@ -10,7 +10,8 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import { BatchChecker } from './batches/batch-checker.ts'
-import { AdmissionQueue } from './batches/admission-queue.ts'
+import type { AdmissionQueue } from './batches/admission-queue.ts'
+import { createAdmissionQueue } from './batches/create-admission-queue.ts'
 import { BufferCollector } from './buffer-collector.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import { BodyCache } from './chain/body-cache.ts'
@@ -22,7 +23,7 @@ import { openChain, type OpenedChain } from './chain/opened-chain.ts'
 import { PeerAnswers } from './chain/peer-answers.ts'
 import { ReceiptCache } from './chain/receipt-cache.ts'
 import { RelayHost } from './chain/relay-host.ts'
-import { blockDueAtMs, secondsSinceArrival } from './consensus/arrival.ts'
+import { secondsSinceArrival } from './consensus/arrival.ts'
 import { createProcessorBudget } from './consensus/processor-budget.ts'
 import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
@@ -31,7 +32,6 @@ import type { FinderHost } from './network/finder-host.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import type { Transport } from './network/transport.ts'
-import { watchUplink } from './network/watch-uplink.ts'
 import type { ProcessResources } from './process-resources.ts'
 import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
@@ -119,7 +119,7 @@ export class ShardRuntime {
     this.#logDrain = logDrain(ledger, services.logger)
     this.#relay = new RelayHost(ledger, services.finder, setup)
     this.#driver = new ReplicaDriver(replica, this.#driverPorts(), createProcessorBudget(setup))
-    this.#transactions = this.#createAdmissionQueue()
+    this.#transactions = createAdmissionQueue(setup, services, chain, this.#driver)
     this.frames = this.#framePorts()
     this.api = new LocalApi({
       identity: services.identity,
@@ -227,35 +227,6 @@ export class ShardRuntime {
     await this.#snapshots.stop()
     await this.#chain.store.close()
     await this.#chain.log.close()
-  }
-
-  /** Steps 1, 2: the admission queue checks transactions, and packs them into a batch. */
-  #createAdmissionQueue(): AdmissionQueue {
-    const { config, genesis, networkId } = this.#setup
-    const { network, shaper, signatures, metrics, onFatal } = this.#services
-    const { batchBytesMax, batchAgeMs } = genesis.protocol
-    const { pendingTransactionsMax } = config.limits
-    const rules = formRulesOf(this.#setup)
-    const uplink = watchUplink(network, shaper, this.#chain.replica.parameters)
-    return new AdmissionQueue(
-      { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax },
-      {
-        pool: signatures,
-        pack: (packed) => {
-          metrics.onPacked(packed.count)
-          this.#driver.feed({ kind: 'packed', ...packed, uplink: uplink() })
-        },
-        capacity: () => this.#driver.capacity,
-        sendParcel: (parcel) => this.#driver.feed({ kind: 'parcel', ...parcel }),
-        parcelCapacity: () => this.#driver.parcelCapacity,
-        blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
-        executedHeight: () => this.#chain.ledger.height,
-        drain: () => this.#chain.ledger.roots.drain,
-        checkNonce: (view, at, nonce) => this.#chain.ledger.checkNonce(view, at, nonce),
-        observe: metrics.admissionObserver(),
-        fatal: onFatal,
-      },
-    )
   }
 
   /** Steps 2 to 5: the replica logs the batch, sends it, and orders it. These are its effects. */

@@ -38,8 +38,8 @@ const LEAD_MS = 100
 
 /**
  * Admits clients' transactions: it checks format, nonce and signature, then packs them into this
- * validator's batches, or at light load into parcels. Every stage is bounded, and what does not fit is refused before it costs a
- * check.
+ * validator's batches, or at light load into parcels. Every stage is bounded, and what does not fit
+ * is refused before it costs a check.
  */
 export class AdmissionQueue {
   readonly #options: AdmissionOptions

@@ -102,11 +102,12 @@ export class BatchChecker {
     rows: ReturnType<typeof checkBatchFormat>,
   ): Promise<BatchCheck> {
     if (typeof rows === 'string') return { verdict: rows, signatures: 0 }
-    const verdicts = await this.#pool.verifySoon({
+    const verdicts = await this.#pool.verify({
       prefix: this.#prefix,
       bytes: body,
       rows,
       verdict: 'all',
+      isUrgent: true,
     })
     if (verdicts === 'full') return { verdict: 'unchecked', signatures: 0 }
     return {

@@ -107,7 +107,7 @@ export class SignatureCheck {
     if (runs.length === 0) return
     try {
       const job = jobOf(this.#prefix, runs)
-      const verdicts = await this.#verdictsOf(job, isUrgent)
+      const verdicts = await this.#verdictsOf({ ...job, isUrgent })
       if (verdicts !== null) this.#settle(runs, verdicts, arenaOf(job.bytes))
       releaseBytes(job.bytes)
     } catch (error) {
@@ -119,10 +119,9 @@ export class SignatureCheck {
    * Waits for capacity: accepted transactions are always checked, and their number is bounded. Null
    * when nobody needs the answer any more.
    */
-  async #verdictsOf(job: SignatureJob, isUrgent: boolean): Promise<Uint8Array | null> {
+  async #verdictsOf(job: SignatureJob): Promise<Uint8Array | null> {
     while (!this.#isClosed) {
-      const { pool } = this.#ports
-      const verdicts = await (isUrgent ? pool.verifySoon(job) : pool.verify(job))
+      const verdicts = await this.#ports.pool.verify(job)
       if (verdicts !== 'full') return this.#isClosed ? null : verdicts
       await pause(GATHER_MS)
     }

@@ -17,6 +17,8 @@ export type SignatureJob = {
    * than an honest one.
    */
   readonly verdict?: 'each' | 'all'
+  /** Latency counts: a pool may check a small job on the calling thread. */
+  readonly isUrgent?: boolean
 }
 
 /** How many signatures a job holds; a defect when the rows are not whole. */

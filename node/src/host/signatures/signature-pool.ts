@@ -139,6 +139,9 @@ export class SignaturePool {
     mustHold(size + 32 <= KERNEL_INPUT_BYTES_MAX, `a signature job of ${size} bytes is too large`)
     if (this.#ended !== undefined) return Promise.reject(this.#ended)
     const kind = job.verdict ?? 'each'
+    // Workers that are busy with its kind are awake anyway.
+    const verdicts = job.isUrgent === true && this.#jobs[kind] === 0 ? this.#verifyHere(job) : null
+    if (verdicts !== null) return Promise.resolve(verdicts)
     if (this.#jobs[kind] >= this.#jobsMax) return Promise.resolve('full')
     this.#jobs[kind] += 1
     this.warmUp()
@@ -150,22 +153,20 @@ export class SignaturePool {
   }
 
   /**
-   * As `verify`, but a small job is checked at once on the calling thread, which takes less time
-   * than waking a worker and being woken by it. Workers get it when they are busy with its kind anyway, or beyond a share of that thread.
+   * Checks a small job on the calling thread, which takes less time than waking a worker and being
+   * woken by it. Null for a job that is too large, or beyond the share of that thread.
    */
-  verifySoon(job: SignatureJob): Promise<Verdicts | 'full'> {
+  #verifyHere(job: SignatureJob): Verdicts | null {
     const startMs = performance.now()
-    const isSmall = rowCount(job) <= SMALL_JOB.rows && job.bytes.length <= SMALL_JOB.bytes
-    const isAffordable = this.#paidAtMs - startMs <= HERE_BURST_MS / HERE_SHARE
-    const mayBeHere = isSmall && isAffordable && this.#jobs[job.verdict ?? 'each'] === 0
-    if (!mayBeHere || this.#ended !== undefined) return this.verify(job)
+    if (rowCount(job) > SMALL_JOB.rows || job.bytes.length > SMALL_JOB.bytes) return null
+    if (this.#paidAtMs - startMs > HERE_BURST_MS / HERE_SHARE) return null
     const kernel = (ownKernel ??= SignatureKernel.load())
     const [verdicts] =
       job.verdict === 'all' ? kernel.verifyTogether([job]) : [kernel.verifyRows(job)]
     const tookMs = performance.now() - startMs
     this.#paidAtMs = Math.max(this.#paidAtMs, startMs) + tookMs / HERE_SHARE
     this.#onAnswered(tookMs / 1000)
-    return Promise.resolve(must(verdicts, 'a job has verdicts'))
+    return must(verdicts, 'a job has verdicts')
   }
 
   /**

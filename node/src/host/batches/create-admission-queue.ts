@@ -1,0 +1,52 @@
+import { formRulesOf, type NodeSetup } from '../../config/node-setup.ts'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { blockDueAtMs } from '../consensus/arrival.ts'
+import type { ReplicaDriver } from '../consensus/replica-driver.ts'
+import type { RuleLinkShaper } from '../network/rule-link-shaper.ts'
+import type { Transport } from '../network/transport.ts'
+import { watchUplink } from '../network/watch-uplink.ts'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
+import type { ValidatorMetrics } from '../validator-metrics.ts'
+import { AdmissionQueue } from './admission-queue.ts'
+
+interface Services {
+  readonly network: Transport
+  readonly shaper: RuleLinkShaper
+  readonly signatures: SignatureChecks
+  readonly metrics: ValidatorMetrics
+  readonly onFatal: (error: unknown) => void
+}
+
+/** Steps 1, 2: the queue checks transactions, and gives the replica batches or parcels of them. */
+export function createAdmissionQueue(
+  setup: NodeSetup,
+  services: Services,
+  chain: OpenedChain,
+  driver: ReplicaDriver,
+): AdmissionQueue {
+  const { config, genesis, networkId } = setup
+  const { network, shaper, signatures, metrics, onFatal } = services
+  const { batchBytesMax, batchAgeMs } = genesis.protocol
+  const { pendingTransactionsMax } = config.limits
+  const rules = formRulesOf(setup)
+  const uplink = watchUplink(network, shaper, chain.replica.parameters)
+  return new AdmissionQueue(
+    { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax },
+    {
+      pool: signatures,
+      pack: (packed) => {
+        metrics.onPacked(packed.count)
+        driver.feed({ kind: 'packed', ...packed, uplink: uplink() })
+      },
+      capacity: () => driver.capacity,
+      sendParcel: (parcel) => driver.feed({ kind: 'parcel', ...parcel }),
+      parcelCapacity: () => driver.parcelCapacity,
+      blockDueAtMs: () => blockDueAtMs(chain.replica),
+      executedHeight: () => chain.ledger.height,
+      drain: () => chain.ledger.roots.drain,
+      checkNonce: (view, at, nonce) => chain.ledger.checkNonce(view, at, nonce),
+      observe: metrics.admissionObserver(),
+      fatal: onFatal,
+    },
+  )
+}
