@@ -9,8 +9,9 @@ import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
 
 /**
- * The longest tick, and so the lateness that is accepted for sending in frames; latency includes it.
- * Each tick wakes the generator, and each frame a validator, which costs more than a transaction.
+ * The longest tick, and so the lateness that is accepted for sending in frames; latency includes
+ * it. Each tick wakes the generator, and each frame a validator, which costs more than a
+ * transaction.
  */
 const TICK_MS = 10
 /** Below so many transactions a second ticks may be shorter in proportion, to meet an arrival. */

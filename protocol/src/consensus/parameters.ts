@@ -168,7 +168,8 @@ export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trus
 
 /**
  * Up to this committee size votes and acknowledgements always go to everybody, at once, which saves
- * a hop. Above it they go to proposers, so that messages grow with the size and not with its square.
+ * a hop. Above it they go to proposers, so that messages grow with the size and not with its
+ * square.
  */
 const SMALL_SIZE_MAX = 6
 /**
@@ -176,7 +177,9 @@ const SMALL_SIZE_MAX = 6
  * committee above it is large.
  */
 export const ALL_TO_ALL_SIZE_MAX = 16
-/** Shortest pause between blocks when the load is not light: more would only have smaller batches. */
+/**
+ * Shortest pause between blocks when the load is not light: more would only have smaller batches.
+ */
 export const BUSY_PAUSE_MS_MIN = 50
 /** Unordered batches that an author may have under way. */
 export const UNORDERED_BATCHES_MAX = 8

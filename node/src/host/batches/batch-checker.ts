@@ -50,8 +50,9 @@ export function checkParcelFormat(
 
 /**
  * Checks batches of other authors: a pure function of their bytes and the genesis, computed off the
- * consensus thread unless they are small. It checks the signatures of a body once: at an epoch end every batch that waits
- * comes again under a new header, and at saturation these are seconds of work.
+ * consensus thread unless they are small. It checks the signatures of a body once: at an epoch end
+ * every batch that waits comes again under a new header, and at saturation these are seconds of
+ * work.
  */
 export class BatchChecker {
   readonly #pool: SignatureChecks

@@ -44,7 +44,9 @@ export class Pace {
     spending.sinceBlockMs += ms
   }
 
-  /** A block is final; the processor budget takes `spentMs` to earn what was used since the last. */
+  /**
+   * A block is final; the processor budget takes `spentMs` to earn what was used since the last.
+   */
   onBlock(spentMs: number): void {
     if (this.#spentMs.push(spentMs) > SAMPLED_BLOCKS) this.#spentMs.shift()
     for (const spending of this.#members.values()) {

@@ -12,7 +12,9 @@ const CROWDED_PER_CORE = 4
 export interface ProcessorBudget {
   /** So many validators share the machine that even the usual pause would fill its cores. */
   readonly isCrowded: boolean
-  /** Milliseconds in which the budget earns the processor time that was used since the last call. */
+  /**
+   * Milliseconds in which the budget earns the processor time that was used since the last call.
+   */
   takeSpentMs(): number
 }
 

@@ -30,8 +30,8 @@ import { findParcels } from './send-parcel.ts'
 import { stopSigning } from './sign.ts'
 
 /**
- * How many more batches the host may pack: without capacity the admission queue packs no body. While
- * parcels are about, one place stays free for the batch that any step may make of them.
+ * How many more batches the host may pack: without capacity the admission queue packs no body.
+ * While parcels are about, one place stays free for the batch that any step may make of them.
  */
 export function ownBatchCapacity(replica: Replica): number {
   return Math.max(0, ownBatchSpace(replica) - (replica.direct.isEmpty ? 0 : 1))

@@ -1,8 +1,8 @@
 /**
  * The direct path at the validator that a client talks to. At light load it sends transactions to
- * the next proposer as a parcel, instead of making a batch that waits for acknowledgements. It keeps
- * the parcel until a final block has it, or returns it to the host for a batch of its own. This is
- * the project's own policy, on which no vote depends. See docs/explanation/consensus.md.
+ * the next proposer as a parcel, instead of making a batch that waits for acknowledgements. It
+ * keeps the parcel until a final block has it, or returns it to the host for a batch of its own.
+ * This is the project's own policy, on which no vote depends. See docs/explanation/consensus.md.
  */
 import { equalBytes } from '../../primitives/bytes.ts'
 import { must } from '../../primitives/errors.ts'
@@ -26,7 +26,9 @@ const PATIENCE_SHARE = 1 / 4
 const PATIENCE_TURNS = 4
 /** But after this part at the latest: clients wait for one view timeout. */
 const PATIENCE_SHARE_MAX = 3 / 4
-/** A parcel that a proposal has gets the time of that view: a batch of ours would only repeat it. */
+/**
+ * A parcel that a proposal has gets the time of that view: a batch of ours would only repeat it.
+ */
 const NAMED_TIMEOUTS = 1.25
 /** All our parcels together have at most so many times a member's share of one view. */
 const SHARES_MAX = 4

@@ -31,7 +31,9 @@ export class ClientHistory {
     this.#notices = Array.from({ length: shards }, () => [])
   }
 
-  /** @param isFinal the validator says that a final block has them, which may be executed already. */
+  /**
+   * @param isFinal the validator says that a final block has them, which may be executed already.
+   */
   onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[], isFinal: boolean): void {
     this.acknowledged += transfers.length
     for (const { tag } of transfers)

@@ -11,7 +11,9 @@ const FORGED_BURST = 250
 const VIEWS_AT_ONCE = 3
 const TRANSACTION_BYTES_MIN = 64
 
-/** I26 and I27 for the direct path of one process: what it checks for a member, and what it sends. */
+/**
+ * I26 and I27 for the direct path of one process: what it checks for a member, and what it sends.
+ */
 export class ParcelMeter {
   readonly #replica: Replica
   /** Bytes that are valid or under check, by member and view. */

@@ -42,8 +42,8 @@ export class MachineChecker {
 }
 
 /**
- * Validates a batch or a parcel with the node's own stateless check, and with the stand-in signatures of
- * simulated clients.
+ * Validates a batch or a parcel with the node's own stateless check, and with the stand-in
+ * signatures of simulated clients.
  */
 function checkBatch(effect: Check, genesis: SimulatedGenesis, shard: number): BatchVerdict {
   const rules = genesis.forms[shard]
