@@ -26,6 +26,11 @@ import { BASELINE, type NetworkTrial, type Trial } from './trials.ts'
 /** The load generator's own limit: a later sending makes latency its figure, not the system's. */
 const LATENESS_P99_MAX_MS = 100
 const START_SECONDS = 30
+/**
+ * A process that falls idle first collects the garbage of its start, and a sleeping shard makes a
+ * block every 9 s.
+ */
+const IDLE_TIMING: Timing = { warmUpMs: 45_000, windowMs: 45_000 }
 
 /** Runs trials of either system in one pair, and reports what makes their figures unreliable. */
 export class TrialRunner {
@@ -83,7 +88,7 @@ export class TrialRunner {
         await this.#withSystem(trial, async (system) => {
           firstBlockSeconds = system.firstBlockSeconds
           if (rates[0] === undefined) return add({ ...UNMEASURED, firstBlockSeconds })
-          await this.#offer(system, rates[0], this.#timing.warmUpMs)
+          await this.#offer(system, rates[0], this.#timingAt(rates[0]).warmUpMs)
           for (const rate of rates) {
             add({ ...(await this.#measure(trial, system, rate)), firstBlockSeconds })
             if (last.problem !== '') return
@@ -132,6 +137,10 @@ export class TrialRunner {
     })
   }
 
+  #timingAt(rate: number): Timing {
+    return rate === 0 ? { ...IDLE_TIMING, ...this.#context.options } : this.#timing
+  }
+
   async #offer(system: RunningSystem, rate: number, forMs: number): Promise<LoadOutcome | null> {
     const { signal, repetition: seed } = this.#context
     return rate === 0 ? delay(forMs, null, { signal }) : system.offer({ rate, forMs, seed })
@@ -139,7 +148,7 @@ export class TrialRunner {
 
   async #measure(trial: NetworkTrial, system: RunningSystem, rate: number): Promise<Reading> {
     const { pids } = system
-    const { windowMs } = this.#timing
+    const { windowMs } = this.#timingAt(rate)
     const sampled = await sampledDuring(pids, () => this.#offer(system, rate, windowMs))
     const { result: outcome, samples } = sampled
     const memoryMegabytes = (pssMegabytesOf(pids).mean * pids.length) / livingIn(trial)
