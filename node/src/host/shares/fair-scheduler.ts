@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
 import { type ShareBounds, SpareTime } from './spare-time.ts'
 import { FairQueue } from './fair-queue.ts'
@@ -30,6 +31,8 @@ export class FairScheduler {
   readonly #queue: FairQueue<() => void>
   readonly #spare: SpareTime
   readonly #atOnceMax: number
+  /** A socket's events have none, and in the dense mode the context says whose work it is. */
+  readonly #context = new AsyncResource('FairScheduler')
   /** Pieces that began and have not ended, because they wait for a disk or a worker. */
   #underWay = 0
   /** Milliseconds that clients had in this turn of the event loop. */
@@ -77,7 +80,7 @@ export class FairScheduler {
     const wasInTurn = isInTurn
     isInTurn = true
     try {
-      return work()
+      return this.#context.runInAsyncScope(work)
     } finally {
       isInTurn = wasInTurn
       const { user, system } = process.threadCpuUsage(before)
