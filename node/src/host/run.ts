@@ -10,7 +10,6 @@ const ownProcess: ProcessResources = {
   createTransport: (options) => new PeerNetwork(options),
   openSignatures: (listeners) =>
     SignaturePool.start({ workers: 1, jobsMax: SIGNATURE_JOBS_MAX, ...listeners }),
-  shareChecks: (crypto) => crypto,
   use: wholeProcess,
 }
 

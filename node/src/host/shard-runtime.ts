@@ -32,7 +32,7 @@ import type { FinderHost } from './network/finder-host.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import type { Transport } from './network/transport.ts'
-import type { ProcessResources } from './process-resources.ts'
+import type { SharedWork } from './process-resources.ts'
 import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
@@ -52,7 +52,7 @@ export interface ProcessServices {
   readonly finder: FinderHost
   readonly shaper: RuleLinkShaper
   readonly signatures: SignatureChecks
-  readonly resources: Pick<ProcessResources, 'shareChecks'>
+  readonly resources: SharedWork
   readonly metrics: ValidatorMetrics
   readonly logger: Logger
   readonly onFatal: (error: unknown) => void
@@ -148,12 +148,7 @@ export class ShardRuntime {
   static async open(setup: NodeSetup, services: ProcessServices): Promise<ShardRuntime> {
     const { metrics, logger, resources } = services
     const warn = (sentence: string) => logger.warn(sentence)
-    const chain = await openChain(
-      setup,
-      (group) => metrics.onSync(group),
-      warn,
-      resources.shareChecks,
-    )
+    const chain = await openChain(setup, (group) => metrics.onSync(group), warn, resources)
     return new ShardRuntime(setup, services, chain)
   }
 

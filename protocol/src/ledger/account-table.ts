@@ -21,6 +21,15 @@ export class AccountTable extends KeyTable {
     super(hash, FIRST_CAPACITY, accountsMax)
   }
 
+  /** Becomes a copy of a table with the same keyed hash. */
+  copyFrom(other: AccountTable): void {
+    this.copyRowsFrom(other)
+    this.balances = other.balances.slice()
+    this.nonceBases = other.nonceBases.slice()
+    this.nonceLows = other.nonceLows.slice()
+    this.nonceHighs = other.nonceHighs.slice()
+  }
+
   /** Writes 24 bytes: balance (u64), nonce base (u64), nonce bitmap (u64). */
   writeValue(row: AccountRow, view: DataView, offset: number): void {
     setSafeInteger(view, offset, this.balances[row] ?? 0)

@@ -1,7 +1,9 @@
+import type { Hash } from '../primitives/hash.ts'
 import type { AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
 import type { EscrowTable } from './escrow-table.ts'
 import type { PairTable } from './pair-table.ts'
+import type { StateTree } from './state-tree.ts'
 
 /** The parts of the state that blocks change. */
 export interface ExecutedState {
@@ -9,4 +11,12 @@ export interface ExecutedState {
   readonly pairs: PairTable
   readonly cells: CellTable
   readonly escrows: EscrowTable
+}
+
+/** What a ledger is made of. */
+export interface LedgerParts extends ExecutedState {
+  readonly height: number
+  readonly resultRoot: Hash
+  /** Over equal accounts: it is copied instead of computed. */
+  readonly tree?: StateTree
 }

@@ -1,9 +1,14 @@
 import { mustHold } from '../primitives/errors.ts'
+import { ZERO_HASH } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import { ownerOfSlot } from '../wire/committee.ts'
 import { arenaOf } from '../wire/transaction.ts'
 import { AccountTable } from './account-table.ts'
+import { CellTable } from './cell-table.ts'
+import { EscrowTable } from './escrow-table.ts'
+import type { LedgerParts } from './executed-state.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
+import { PairTable } from './pair-table.ts'
 
 const GENESIS_ROW_BYTES = 64
 
@@ -29,4 +34,20 @@ export function genesisTableOf(
   }
   mustHold(table.count * GENESIS_ROW_BYTES === accounts.length, 'genesis accounts are different')
   return table
+}
+
+/** The rest of the state at height 0, which is empty, around these accounts. */
+export function genesisPartsOf(
+  parameters: LedgerParameters,
+  accounts: AccountTable,
+  hash: KeyedHash,
+): LedgerParts {
+  return {
+    accounts,
+    pairs: new PairTable(parameters.shard, parameters.shards),
+    cells: new CellTable(hash),
+    escrows: new EscrowTable(parameters.escrowsMax),
+    height: 0,
+    resultRoot: ZERO_HASH,
+  }
 }

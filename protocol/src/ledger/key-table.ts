@@ -53,6 +53,20 @@ export abstract class KeyTable {
     return this.#rowsMax - this.count
   }
 
+  /** Copies all but the subclass's columns from a table with the same keyed hash. */
+  protected copyRowsFrom(other: KeyTable): void {
+    mustHold(other.#hash === this.#hash, 'an index is copied with its hash')
+    this.keyWords = other.keyWords.slice()
+    this.leafWords = other.leafWords.slice()
+    this.touched = other.touched.slice()
+    this.touchedCount = other.touchedCount
+    this.count = other.count
+    this.#keyView = new DataView(this.keyWords.buffer)
+    this.#index = other.#index.slice()
+    this.#stamps = other.#stamps.slice()
+    this.#stamp = other.#stamp
+  }
+
   /** Forgets which rows were touched. */
   beginBlock(): void {
     this.#stamp += 1

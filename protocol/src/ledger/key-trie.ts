@@ -52,6 +52,19 @@ export class KeyTries {
     return this.#places
   }
 
+  /** Becomes a copy of tries over equal rows, in which no branch waits to be hashed. */
+  copyFrom(other: KeyTries): void {
+    this.#places = other.#places.slice()
+    this.#placedCount = other.#placedCount
+    this.#lefts = other.#lefts.slice()
+    this.#rights = other.#rights.slice()
+    this.#bits = other.#bits.slice()
+    this.#hashes = other.#hashes.slice()
+    this.#stamps = other.#stamps.slice()
+    this.#stamp = other.#stamp
+    this.#count = other.#count
+  }
+
   /** Puts a new row below `head`; returns the new head. */
   insert(head: TrieNode, row: Row): TrieNode {
     while (row >= this.#placedCount) this.#placeNewRows()

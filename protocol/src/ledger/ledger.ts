@@ -1,6 +1,6 @@
 import { must, mustHold } from '../primitives/errors.ts'
 import { arenaOf, ADDRESS_BYTES } from '../wire/transaction.ts'
-import { ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import type { Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { BatchOutcome } from '../wire/commit-event.ts'
@@ -9,28 +9,28 @@ import { MESSAGES_PER_BUNDLE_MAX, type PairState } from '../wire/import-bundle.t
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
-import { NO_ACCOUNT, type AccountTable, type AccountRow } from './account-table.ts'
+import { NO_ACCOUNT, AccountTable, type AccountRow } from './account-table.ts'
 import type { CellProof } from './cell-proof.ts'
-import { CellTable } from './cell-table.ts'
+import type { CellTable } from './cell-table.ts'
 import { CellTree } from './cell-tree.ts'
 import { Checkpoint } from './checkpoint.ts'
 import { executeImport } from './execute-import.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
 import { freezeAccounts, freezeCells, freezePairs, type FrozenState } from './frozen-state.ts'
-import { genesisTableOf } from './genesis-table.ts'
+import { genesisPartsOf, genesisTableOf } from './genesis-table.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { checkNonce, type NonceVerdict } from './nonce-window.ts'
-import { PairTable } from './pair-table.ts'
-import { EscrowTable, type EscrowSummary } from './escrow-table.ts'
+import type { PairTable } from './pair-table.ts'
+import type { EscrowTable, EscrowSummary } from './escrow-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
 import type { StateChanges, StateEntry } from './state-entry.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
-import type { ExecutedState } from './executed-state.ts'
+import type { LedgerParts } from './executed-state.ts'
 import { TransactionExecutor } from './transaction-executor.ts'
 
 /** Messages of a pair with what proves them under the outbox root of one executed height. */
@@ -85,6 +85,12 @@ export class Ledger {
     this.#executor = new TransactionExecutor(parameters, parts)
     this.#prover = new StateProver(parts, this.#tree, this.#cellTree)
     this.#checkpoint = new Checkpoint(parameters, parts)
+    if (parts.tree !== undefined) {
+      this.#tree.copyFrom(parts.tree)
+      // The touched rows are yet to be stored, and hashed already.
+      this.#checkpoint.noteTouched()
+      this.#accounts.beginBlock()
+    }
     this.#roots = this.#seal(parts.resultRoot)
   }
 
@@ -99,17 +105,22 @@ export class Ledger {
     balance: number,
     hash: KeyedHash,
   ): Ledger {
-    const pairs = new PairTable(parameters.shard, parameters.shards)
-    const ledger = new Ledger(parameters, {
-      accounts: genesisTableOf(parameters, accounts, balance, hash),
-      pairs,
-      cells: new CellTable(hash),
-      escrows: new EscrowTable(parameters.escrowsMax),
-      height: 0,
-      resultRoot: ZERO_HASH,
-    })
+    const table = genesisTableOf(parameters, accounts, balance, hash)
+    const ledger = new Ledger(parameters, genesisPartsOf(parameters, table, hash))
     ledger.#checkpoint.noteTouched()
     return ledger
+  }
+
+  /** Returns a function that makes what `genesis` would, many times sooner: as a copy. */
+  static genesisCopies(...given: Parameters<typeof Ledger.genesis>): () => Ledger {
+    const [parameters, , , hash] = given
+    const original = Ledger.genesis(...given)
+    return () => {
+      const table = new AccountTable(hash, parameters.accountsMax)
+      table.copyFrom(original.#accounts)
+      const parts = genesisPartsOf(parameters, table, hash)
+      return new Ledger(parameters, { ...parts, tree: original.#tree })
+    }
   }
 
   /**
@@ -384,9 +395,4 @@ export class Ledger {
     mustHold(address.length === ADDRESS_BYTES, 'an address has 32 bytes')
     return this.#accounts.find(arenaOf(address).view, 0)
   }
-}
-
-interface LedgerParts extends ExecutedState {
-  readonly height: number
-  readonly resultRoot: Hash
 }

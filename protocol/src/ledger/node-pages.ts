@@ -25,6 +25,11 @@ export class NodePages {
     return (this.#pages[position >> PAGE_BITS] ??= new Uint32Array(PAGE_NODES * HASH_WORDS))
   }
 
+  /** Becomes a copy of the pages of as many nodes. */
+  copyFrom(other: NodePages): void {
+    for (const [index, page] of other.#pages.entries()) this.#pages[index] = page?.slice()
+  }
+
   offsetOf(position: number): number {
     return (position & (PAGE_NODES - 1)) * HASH_WORDS
   }

@@ -52,6 +52,14 @@ export class StateTree {
     this.#nodes = new NodePages(total)
   }
 
+  /** Becomes a copy of an updated tree of the same shard, over equal accounts. */
+  copyFrom(other: StateTree): void {
+    this.#tries.copyFrom(other.#tries)
+    this.#heads.set(other.#heads)
+    this.#nodes.copyFrom(other.#nodes)
+    this.#linkedCount = other.#linkedCount
+  }
+
   /** Brings the tree up to date with the table's new and touched rows. */
   update(): void {
     this.#tries.beginBlock()

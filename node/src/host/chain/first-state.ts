@@ -23,15 +23,23 @@ export interface FirstState {
 const UNKNOWN_ROOTS: Roots = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
 
 /** Of a first generation. @throws ConfigError when the table of accounts is missing or wrong. */
-export async function loadFundedState(setup: NodeSetup): Promise<FirstState> {
-  const load = async (): Promise<Ledger> => {
-    const accounts = await setup.loadAccounts()
-    const parameters = ledgerParametersOf(setup)
-    const ledger = Ledger.genesis(parameters, accounts, balanceOf(setup.genesis), tableHash)
-    releaseBytes(accounts)
-    return ledger
-  }
+export async function loadFundedState(
+  setup: NodeSetup,
+  loadLedger = (own: NodeSetup) => withGenesisAccounts(own, (...parts) => Ledger.genesis(...parts)),
+): Promise<FirstState> {
+  const load = () => loadLedger(setup)
   return firstStateOf(await load(), null, load)
+}
+
+/** Reads the table of accounts for `make`, which must not keep it. @throws ConfigError. */
+export async function withGenesisAccounts<Made>(
+  setup: NodeSetup,
+  make: (...parts: Parameters<typeof Ledger.genesis>) => Made,
+): Promise<Made> {
+  const accounts = await setup.loadAccounts()
+  const made = make(ledgerParametersOf(setup), accounts, balanceOf(setup.genesis), tableHash)
+  releaseBytes(accounts)
+  return made
 }
 
 /** Of a successor; it may write `inherited.json`. @throws LogError or ConfigError. */

@@ -19,6 +19,7 @@ import {
   type LogOptions,
   type OpenedLog,
 } from '../log/write-ahead-log.ts'
+import type { SharedWork } from '../process-resources.ts'
 import type { Inherited } from '../resharding/inheritance-files.ts'
 import { rowHashing } from '../row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
@@ -57,7 +58,7 @@ export async function openChain(
   setup: NodeSetup,
   onSync: (group: GroupSynced) => void,
   warn: (sentence: string) => void,
-  shareChecks = (crypto: CryptoPort) => crypto,
+  { shareChecks = (crypto) => crypto, loadFirstLedger }: SharedWork = {},
 ): Promise<OpenedChain> {
   const { config, networkId } = setup
   const { diskBytesMax, shard } = config
@@ -65,7 +66,7 @@ export async function openChain(
   const folder = new SnapshotFolder(folders.snapshot)
   const isSuccessor = setup.genesis.predecessor !== undefined
   // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
-  const funded = isSuccessor ? null : await loadFundedState(setup)
+  const funded = isSuccessor ? null : await loadFundedState(setup, loadFirstLedger)
   const opened = await openLog({ directory: folders.log, networkId, onSync }, folder)
   // In the dense mode the process outlives a failure, and the next start needs the locks.
   await using onFailure = new AsyncDisposableStack()

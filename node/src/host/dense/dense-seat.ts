@@ -6,6 +6,7 @@ import type { ProcessResources } from '../process-resources.ts'
 import { loggerOptionsOf, runValidator, STOP_MAX_MS } from '../run-validator.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import type { Validator } from '../validator.ts'
+import type { FirstLedgers } from './first-ledgers.ts'
 import { MemoryNetwork, type Switchboard } from './memory-network.ts'
 import type { ProcessShare, ProcessShares } from './process-shares.ts'
 import type { SharedChecks } from './shared-checks.ts'
@@ -14,6 +15,7 @@ import type { SharedChecks } from './shared-checks.ts'
 export interface Commons {
   readonly switchboard: Switchboard
   readonly checks: SharedChecks
+  readonly ledgers: FirstLedgers
   readonly pool: Pick<SignaturePool, 'warmUp'>
   readonly shares: ProcessShares
   /** Ends the process, and all validators in it. */
@@ -129,7 +131,7 @@ export class DenseSeat {
   }
 
   #resourcesOf(share: ProcessShare): ProcessResources {
-    const { switchboard, checks, pool } = this.#commons
+    const { switchboard, checks, ledgers, pool } = this.#commons
     return {
       createTransport: (options) => {
         // After a join: nothing may hold the old ledger while the next one is read.
@@ -145,6 +147,7 @@ export class DenseSeat {
         close: async () => {},
       }),
       shareChecks: (crypto) => checks.portOf(crypto),
+      loadFirstLedger: (setup) => ledgers.load(setup),
       use: share,
       pause: (forMs) => {
         const timer = setTimeout(() => this.#setPaused(timer, false), forMs).unref()

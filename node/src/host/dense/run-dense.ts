@@ -4,6 +4,7 @@ import { createCryptoVerifier } from '../crypto/crypto.ts'
 import { wholeProcess } from '../metrics/process-metrics.ts'
 import { SIGNATURE_JOBS_MAX, SignaturePool } from '../signatures/signature-pool.ts'
 import { type Commons, DenseSeat } from './dense-seat.ts'
+import { FirstLedgers } from './first-ledgers.ts'
 import { ProcessShares } from './process-shares.ts'
 import { SharedChecks } from './shared-checks.ts'
 
@@ -67,5 +68,5 @@ function createCommons(validators: number, die: (error: unknown) => void): Commo
     })
   const checks = new SharedChecks(createCryptoVerifier(), { verify })
   const shares = new ProcessShares(wholeProcess, pool)
-  return { switchboard: new Map(), checks, pool, shares, die }
+  return { switchboard: new Map(), checks, ledgers: new FirstLedgers(), pool, shares, die }
 }
