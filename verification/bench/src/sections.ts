@@ -96,9 +96,10 @@ export const sections: readonly Section[] = [
       shardnet it runs from the start of \`shardnet up\`, and includes the launcher, the keys and a
       genesis of 10,000 accounts. For CometBFT it runs from the start of the nodes, whose keys and
       configuration are written before.`,
-      `**No figure.** A system did not keep up if it committed less than 99 % of the transactions,
-      or if its p50 grew between the second and the last quarter of the load by half, and by a tenth
-      of the time between them.`,
+      `**No figure.** A system did not keep up if it committed less than 99 % of what was sent, if
+      its load generator, which shares the cores, sent less than 90 % of the schedule, or if its p50
+      grew between the second and the last quarter of the load by half, and by a tenth of the time
+      between them.`,
     ],
   },
   {

@@ -37,6 +37,10 @@ test('a system keeps up however slow it is, unless it drops transactions or its 
   assert.match(backlogWith((dueMs) => 50 + dueMs / 5) ?? '', /p50 grew from 799 to 1799 ms/)
   assert.match(backlogWith((dueMs) => (dueMs % 500 === 0 ? null : 5)) ?? '', /980 of 1000/)
   assert.match(backlogWith(() => null) ?? '', /0 of 1000/)
+  const sending = (sent: number) =>
+    backlogOf({ ...outcomeWith(() => 5), sent, committed: sent }, FOR_MS)
+  assert.equal(sending(980), null)
+  assert.match(sending(800) ?? '', /800 were sent/)
 })
 
 test('the generator counts neither for the validators nor for other processes', () => {

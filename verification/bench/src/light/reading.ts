@@ -13,6 +13,8 @@ export interface OpenLoad {
 /** What a client saw of an open loop. */
 export interface LoadOutcome {
   readonly scheduled: number
+  /** Fewer where the generator, which shares the cores, fell behind. */
+  readonly sent: number
   readonly committed: number
   /** The measured part, in Unix milliseconds. */
   readonly window: { readonly fromMs: number; readonly toMs: number }
@@ -48,6 +50,8 @@ export const UNMEASURED: Reading = {
 }
 
 const COMMITTED_SHARE_MIN = 0.99
+/** A generator that is late at the end of the schedule leaves its last arrivals unsent. */
+const SENT_SHARE_MIN = 0.9
 /** Latency grows by this share of the time that passes where a tenth of the load stays behind. */
 const GROWTH_PER_TIME_MAX = 0.1
 /** Less is the spread of a system whose blocks are seconds apart. */
@@ -58,9 +62,13 @@ const GROWTH_RATIO_MAX = 1.5
  * only how long the load lasted. The rule is the same for all systems.
  */
 export function backlogOf(outcome: LoadOutcome, forMs: number): string | null {
-  const { scheduled, committed, latency, p50sMs } = outcome
-  if (latency === null || committed < COMMITTED_SHARE_MIN * scheduled)
-    return `${committed} of ${scheduled} transactions were committed`
+  const { scheduled, sent, committed, latency, p50sMs } = outcome
+  if (
+    latency === null ||
+    committed < COMMITTED_SHARE_MIN * sent ||
+    sent < SENT_SHARE_MIN * scheduled
+  )
+    return `${committed} of ${scheduled} transactions were committed, ${sent} were sent`
   const [early, late] = [1, 3].map((quarter) => {
     const at = (part: number): number => Math.floor((part * p50sMs.length) / 4)
     const values = p50sMs.slice(at(quarter), at(quarter + 1)).filter((value) => value !== null)

@@ -19,7 +19,7 @@ const ResultJson = z.object({
   verdict: z.object({ kind: z.string(), reasons: z.array(z.string()) }),
   safety: z.object({ kind: z.string() }),
   window: z.object({ fromMs: z.number(), toMs: z.number() }),
-  counts: z.object({ scheduled: z.number(), committed: z.number() }),
+  counts: z.object({ scheduled: z.number(), sent: z.number(), committed: z.number() }),
   latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }).nullable() }),
   generator: z.object({ lateness: z.object({ p99Ms: z.number() }).nullable() }),
   series: z.object({ timeMs: z.array(z.number()), p50Ms: z.array(z.number().nullable()) }),

@@ -146,6 +146,7 @@ export function outcomeOfFlights(
   const latenesses = flights.map(({ dueMs, sentMs }) => sentMs - dueMs)
   return {
     scheduled: flights.length,
+    sent: flights.length,
     committed: flights.filter(({ committedMs }) => committedMs !== null).length,
     window: { fromMs: startUnixMs + SETTLING_SHARE * forMs, toMs: startUnixMs + forMs },
     latency: p50Ms === null || p99Ms === null ? null : { p50Ms, p99Ms },
