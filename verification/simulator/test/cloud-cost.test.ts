@@ -22,8 +22,10 @@ function layoutWith(place: object): string {
 
 test('a run is priced on the machines of its layout, by what it committed', async () => {
   const lines: string[] = []
-  const task = { plan, workers: 1, command: '', layout: layoutWith({ pricePerHour: 0.5 }) }
-  const { cost, committedPerSecond } = await performLargeScale(task, (line) => lines.push(line))
+  const layout = layoutWith({ pricePerHour: 0.5 })
+  const task = { mode: 'run', plan, workers: 1, command: '', layout } as const
+  const { load } = await performLargeScale(task, (line) => lines.push(line))
+  const { cost, committedPerSecond } = load
   const price = cost?.estimate
   assert.equal(price?.perHour, 5)
   const perMillion = 5e6 / (3_600 * committedPerSecond)

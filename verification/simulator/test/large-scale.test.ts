@@ -24,7 +24,7 @@ const END = {
 /** Runs the load on this thread, without a drain; `pass` decides which frames reach their shard. */
 function runHere(choices: LargeScaleChoices, pass = (_frame: CrossFrame) => true) {
   const plan = planLargeScale(choices)
-  const group = new ShardGroup({ plan, shards: [...Array(plan.shards).keys()] })
+  const group = new ShardGroup({ plan, shards: [...Array(plan.wholeShards).keys()] })
   let frames: readonly CrossFrame[] = []
   for (let endMs = 0; endMs < plan.loadMs;) {
     endMs = Math.min(endMs + windowMsOf(plan), plan.loadMs)
@@ -67,7 +67,7 @@ test('the result is that of any load, marked as simulated, with its command, com
   const { task } = parseOptions(words.split(' '))
   assert.ok(task.kind === 'largeScale')
   const result = LoadResult.parse(
-    JSON.parse(JSON.stringify(await performLargeScale(task, () => {}))),
+    JSON.parse(JSON.stringify((await performLargeScale(task, () => {})).load)),
   )
   assert.equal(result.simulated, true)
   assert.equal(result.configuration.command, `npm run sim -- ${words}`)
@@ -100,7 +100,7 @@ test('a block is reported when the member after the f fastest has executed it', 
   const [hash] = run.chain.log.final
   const logged = hash && run.chain.log.answer({ kind: 'proposal', hash })
   assert.ok(hash && logged?.kind === 'proposal')
-  const tally = new ShardTally(createTally(plan), 0)
+  const tally = new ShardTally(plan, createTally(plan), 0)
   const chain = new ShardChain(genesis, 0, tally)
   const proposal = { ...logged.proposal, body: { batches: [], imports: [] } }
   const effect = { kind: 'commit', hash, proposal, certificate: null } as const
@@ -146,7 +146,7 @@ test('overload is not steady, and the resource that is full is named', () => {
 })
 
 test('a size beyond memory is refused with the estimate', async () => {
-  const run = runLargeScale(planLargeScale({ shards: 112, size: 370 }), { megabytesMax: 1_000 })
+  const run = runLargeScale(planLargeScale({ shards: 112, size: 370, wholeShards: 112 }), { megabytesMax: 1_000 })
   await assert.rejects(run, (error) => {
     assert.ok(error instanceof InputError)
     assert.match(error.message, /--size: 112x370 .* about \d{4} MB of memory, and 1000 MB are free/)

@@ -2,54 +2,64 @@ import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import type { Checkout } from '../run/checkout.ts'
 import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
-import type { LargeScalePlan } from './plan.ts'
+import { type LargeScalePlan, scaleOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 
-type Fact = LoadResult['configuration']['facts'][number]
+export type Fact = LoadResult['configuration']['facts'][number]
 
 const whole = (value: number) => Math.round(value).toLocaleString('en')
 const short = (value: number) => Number(value.toPrecision(3)).toLocaleString('en')
 const percent = (share: number) => `${Math.round(100 * share)} %`
 const seconds = (ms: number) => `${short(ms / 1_000)} s`
 const fact = (name: string, value: string): Fact => ({ name, value })
-const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
+export const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
 
 /** The settings of a run, for people. */
 export function describePlan(plan: LargeScalePlan): string[] {
   const { shards, size, seed } = plan
-  const title = `SIMULATED: ${shards} x ${size} = ${whole(shards * size)} validators, seed ${seed}`
+  const title = `SIMULATED${scaleOf(plan) > 1 ? ' BY SAMPLING' : ''}: ${shards} x ${size} = ${whole(shards * size)} validators, seed ${seed}`
   return [title, ...settingsOf(plan).map(lineOf)]
 }
 
 /** The figures of a run, for people; `layout` names the machines of its price. */
 export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
-  const { committedPerSecond, latency, steadyState, counting, counts, safety, cost } = result.load
-  const { summary } = latency
-  const interval = steadyState.committedPerSecond
-  const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
+  const { latency, steadyState, counting, counts, safety, cost } = result.load
+  const { inside, across } = result.latencies
+  const scale = scaleOf(result.plan)
+  const ofSample = scale > 1 ? ` in the ${result.plan.wholeShards} whole shards` : ''
   const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
   return [
-    fact('committed', `${whole(committedPerSecond)}/s${within}, as clients count (simulated)`),
-    fact(
-      'latency',
-      summary === null ? 'none' : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`,
-    ),
+    fact('committed', `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`),
+    fact('latency', latencyText(latency.summary)),
+    ...(inside && across ? [fact('', `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`)] : []),
     fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
     fact('limit', result.load.bottleneck.text),
-    fact('2018-style', `${whole(counting.style2018?.perSecond ?? 0)}/s: not a throughput`),
+    fact('2018-style', `${whole(scale * (counting.style2018?.perSecond ?? 0))}/s: not a throughput`),
     fact('price', priceText(cost, layout)),
     fact(
       'transfers',
-      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a final status`,
+      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a final status${ofSample}`,
     ),
     fact(
       'checks',
       safety.kind === 'passed'
-        ? 'one chain a shard, nobody halted, the supply is conserved'
+        ? `one chain a shard, nobody halted, the supply is conserved${ofSample}`
         : `VIOLATED: ${safety.findings.join('; ')}`,
     ),
     ...detailsOf(result),
   ].map(lineOf)
+}
+
+/** The network's rate of commits with its confidence interval; a sample's is scaled up. */
+export function committedOf({ plan, load }: LargeScaleResult): string {
+  const interval = load.steadyState.committedPerSecond
+  const scaled = (rate: number) => whole(scaleOf(plan) * rate)
+  const within = interval === null ? '' : ` ± ${scaled((interval.high - interval.low) / 2)}`
+  return `${scaled(load.committedPerSecond)}/s${within}`
+}
+
+function latencyText(summary: LoadResult['latency']['summary']): string {
+  return summary === null ? 'none' : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`
 }
 
 /** The commit and the machine that ran the simulation, under the names that real runs use. */
@@ -65,10 +75,12 @@ export function provenanceOf({ commit, isDirty }: Checkout): Fact[] {
 
 /** The settings of the model, for which the result of a real load has no fields. */
 export function settingsOf(plan: LargeScalePlan): Fact[] {
-  const { timing, sharedCores } = plan
+  const { timing, sharedCores, shards, wholeShards } = plan
+  const sample = `${wholeShards} of ${shards} shards are simulated whole, and stand-ins replace the others. Counts and rates are of these ${wholeShards} unless scaled; the price is of all`
   const cores =
     sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
   return [
+    ...(wholeShards < shards ? [fact('sample', sample)] : []),
     fact(
       'load',
       `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), at ${plan.entries} validators a shard`,

@@ -11,6 +11,7 @@ import {
 } from '@shardnet/protocol/primitives'
 import { addressOf, type Committee, slotRangeOf } from '@shardnet/protocol/wire'
 import type { LargeScalePlan } from './plan.ts'
+import { createStandInSigner, type Signer } from './signer.ts'
 
 /** A transfer takes the same CPU time however many accounts there are, so a few are enough. */
 export const ACCOUNTS_PER_SHARD = 512
@@ -27,6 +28,7 @@ export interface LargeScaleGenesis {
   readonly committeeSizes: readonly number[]
   /** Rows of the accounts, by shard. */
   readonly accounts: readonly Uint8Array[]
+  readonly signer: Signer
 }
 
 export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan): LargeScaleGenesis {
@@ -45,7 +47,8 @@ export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan):
     })
     return joinBytes(rows.flat())
   })
-  return { networkId, committees, committeeSizes: committees.map(() => size), accounts }
+  const signer = createStandInSigner(committees)
+  return { networkId, committees, committeeSizes: committees.map(() => size), accounts, signer }
 }
 
 /** A shard's ledger at height 0; `secret` decides only where its tables keep what. */

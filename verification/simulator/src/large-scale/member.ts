@@ -11,7 +11,6 @@ import {
   type Uplink,
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
-import { must } from '@shardnet/protocol/primitives'
 import {
   encodePeerMessage,
   type ImportBundle,
@@ -20,10 +19,9 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import { createChargedCoder } from '../world/charged-coder.ts'
-import type { ChargedCrypto } from '../world/charged-crypto.ts'
+import { ChargedCrypto } from '../world/charged-crypto.ts'
 import { COSTS, EVENT_FACTOR } from './costs.ts'
 import { Entry } from './entry.ts'
-import { createMemberCrypto } from './member-crypto.ts'
 import { Disk, type Processor, Server } from './resources.ts'
 import { InvariantViolation, WALL_MS } from './shard-chain.ts'
 import type { CrossFrame, Parcel, ShardContext } from './shard-context.ts'
@@ -86,7 +84,7 @@ export class Member {
     this.processor = processor
     this.thread = processor.createThread()
     this.checker = processor.createThread()
-    this.#crypto = createMemberCrypto(must(committees[shard]?.members[self], 'a seat has keys'))
+    this.#crypto = new ChargedCrypto(genesis.signer.cryptoOf({ shard, validator: self }))
     const options = {
       networkId,
       epoch: 0,

@@ -7,7 +7,7 @@ import { InvalidArgumentError, Option } from 'commander'
 import { InputError } from '../run/input-error.ts'
 import { integerIn, numberIn, parseText } from '../run/option-values.ts'
 import { MACHINE_TYPES } from './costs.ts'
-import { type LargeScaleChoices, planLargeScale } from './plan.ts'
+import { type LargeScaleChoices, planLargeScale, RATE_MAX, SAMPLE_SHARDS, WHOLE_VALIDATORS_MAX } from './plan.ts'
 import type { LargeScaleTask } from './task.ts'
 
 type Shape = Pick<LargeScaleChoices, 'shards' | 'size'>
@@ -18,6 +18,9 @@ export interface LargeScaleOptions extends Pick<
   'seed' | 'rate' | 'entries' | 'routing' | 'machine' | 'cores'
 > {
   readonly size?: Shape
+  readonly whole?: number
+  readonly search?: true
+  readonly compare?: true
   readonly cross?: number
   readonly for?: number
   readonly warmup?: number
@@ -31,6 +34,7 @@ export interface LargeScaleOptions extends Pick<
   readonly workers?: number
 }
 
+const MODES = ['search', 'compare'] as const
 const TIME = { ms: 1, s: 1_000, m: 60_000 }
 const seconds = (min: number) =>
   numberIn(`whole seconds from ${min}s to 60m`, [1_000 * min, 3_600_000, 1_000], TIME)
@@ -46,7 +50,14 @@ const option = (flags: string, parse: (text: string) => unknown, help: string) =
 export function largeScaleOptions(): readonly Option[] {
   return [
     option('--size <SxN>', parseShape, 'measure one testnet of S shards of N validators'),
-    option('--rate <n>', integerIn(1, 10_000_000), 'transfers a second (default 250 a shard)'),
+    option(
+      '--whole <n>',
+      integerIn(1, SHARDS_MAX),
+      `shards that are simulated whole; the others are stand-ins (default all for up to ${WHOLE_VALIDATORS_MAX} validators, else ${SAMPLE_SHARDS})`,
+    ),
+    new Option('--search', 'find the highest rate that is carried, beginning with --rate'),
+    new Option('--compare', 'run a sample and then all shards whole, and compare them').conflicts('search'),
+    option('--rate <n>', integerIn(1, RATE_MAX), 'transfers a second (default 250 a shard)'),
     option('--cross <share>', share, 'transfers to another shard (default 50%, 0% for one shard)'),
     option('--for <time>', seconds(1), 'simulated duration of the load (default 60s)'),
     option('--warmup <time>', seconds(0), 'its unmeasured beginning (default a third)'),
@@ -107,6 +118,7 @@ export function largeScaleTaskOf(
   const plan = planLargeScale({
     ...options,
     ...shape,
+    wholeShards: options.whole ?? (options.compare && Math.min(SAMPLE_SHARDS, shape.shards)),
     crossShare: options.cross,
     loadMs: options.for,
     warmUpMs: options.warmup,
@@ -120,10 +132,14 @@ export function largeScaleTaskOf(
   const problem = [
     plan.shards === 1 && plan.crossShare > 0 && '--cross: expected 0% for one shard',
     plan.entries > plan.size && `--entries: expected at most ${plan.size}, got ${plan.entries}`,
+    plan.wholeShards > plan.shards && `--whole: expected at most ${plan.shards}, got ${plan.wholeShards}`,
+    plan.wholeShards < plan.shards && plan.routing === 'xor' && `--whole: expected all ${plan.shards} shards with --routing xor, got ${plan.wholeShards}`,
+    plan.wholeShards === plan.shards && options.compare === true && `--compare: expected --whole below the ${plan.shards} shards`,
     plan.warmUpMs >= plan.loadMs && '--warmup: expected less than --for',
   ].find((line) => line !== false)
   if (problem !== undefined) throw new InputError([problem])
-  return { plan, workers: options.workers ?? null, layout: options.layout ?? null, command }
+  const mode = MODES.find((name) => options[name]) ?? 'run'
+  return { mode, plan, workers: options.workers ?? null, layout: options.layout ?? null, command }
 }
 
 function parseShape(text: string): Shape {

@@ -7,6 +7,8 @@ export interface LargeScaleChoices {
   readonly shards: number
   /** Validators of each shard. */
   readonly size: number
+  /** Shards that are simulated whole, from shard 0 on; the others are stand-ins. */
+  readonly wholeShards?: number | undefined
   readonly seed?: number | undefined
   /** Transfers a second, of all shards together. */
   readonly rate?: number | undefined
@@ -43,6 +45,11 @@ export interface LargeScalePlan extends Chosen {
   readonly timing: Timing
 }
 
+/** Transfers a second. */
+export const RATE_MAX = 10_000_000
+/** Above so many validators only a sample of the shards is simulated, unless more are asked for. */
+export const WHOLE_VALIDATORS_MAX = 2_000
+export const SAMPLE_SHARDS = 2
 /** Up to this size a committee runs with the defaults of a genesis, as `npm start` does. */
 const SMALL_SIZE_MAX = 16
 const ENTRIES_OF_LARGE = 4
@@ -61,9 +68,12 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
   const delayMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
   const ofSize = isSmall ? 0 : Math.round(size * BLOCK_INTERVAL_PER_MEMBER_MS)
   const intervalMs = choices.blockIntervalMs ?? Math.max(BUSY_PAUSE_MS_MIN, ofSize)
+  // An envelope crosses shards between its ends, which a stand-in cannot do for it.
+  const isSampled = shards * size > WHOLE_VALIDATORS_MAX && choices.routing !== 'xor'
   return {
     shards,
     size,
+    wholeShards: choices.wholeShards ?? (isSampled ? SAMPLE_SHARDS : shards),
     seed: choices.seed ?? 1,
     rate: choices.rate ?? 250 * shards,
     crossShare: choices.crossShare ?? (shards === 1 ? 0 : 0.5),
@@ -94,6 +104,11 @@ function timingOf(blockIntervalMs: number, delayMs: number): Timing {
   return { blockIntervalMs, idleBlockIntervalMs, networkDelayMs, viewTimeoutMs }
 }
 
+/** What the sums of the whole shards are multiplied by for those of the network; 1 or more. */
+export function scaleOf({ shards, wholeShards }: LargeScalePlan): number {
+  return shards / wholeShards
+}
+
 /** No link is faster. */
 export function delayMinMsOf({ delayMs }: LargeScalePlan): number {
   return Math.floor(delayMs * (1 - DELAY_SPREAD))
@@ -106,9 +121,9 @@ export function windowMsOf(plan: LargeScalePlan): number {
 
 /** An estimate of a run's memory in megabytes; the largest runs take about a third more. */
 export function memoryMegabytesOf(plan: LargeScalePlan, workers: number): number {
-  const { shards, size, rate, loadMs } = plan
+  const { shards, wholeShards, size, rate, loadMs } = plan
   const replicaKb = 110 + 0.2 * shards + 0.05 * size
   // A run in overload keeps the time of every transfer that waits.
-  const waitingKb = (rate * loadMs * 16) / 1e6
-  return Math.ceil(150 + 400 * workers + shards * 5 + (shards * size * replicaKb + waitingKb) / 1e3)
+  const waitingKb = (rate * loadMs * 16) / 1e6 / scaleOf(plan)
+  return Math.ceil(150 + 400 * workers + wholeShards * 5 + (wholeShards * size * replicaKb + waitingKb) / 1e3)
 }

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import {
   assembleResult,
+  LatencyHistogram,
   withVerdict,
   type LoadResult,
   type RunRequest,
@@ -12,7 +13,8 @@ import type { GroupOutcome } from './shard-group.ts'
 import type { ShardOutcome } from './shard-run.ts'
 import { ACCOUNTS_PER_SHARD, BALANCE } from './genesis.ts'
 import { bottleneckOf, type Busy, busyOf } from './bottleneck.ts'
-import type { LargeScalePlan } from './plan.ts'
+import { type LargeScalePlan, scaleOf } from './plan.ts'
+import { partnerOf } from './stand-in.ts'
 import { createTally, openOf } from './tally.ts'
 
 /** What the run took of this machine: the one part of a result that the plan does not decide. */
@@ -33,10 +35,14 @@ export interface RunEnd {
   readonly effort: Effort
 }
 
-/** The ordinary result of a load, and what only a simulation knows. */
+type LatencySummary = LoadResult['latency']['summary']
+
+/** The ordinary result of a load, and what only a simulation knows: all of the whole shards. */
 export interface LargeScaleResult {
   readonly plan: LargeScalePlan
   readonly load: LoadResult
+  /** Of transfers inside a shard, and of those across shards. */
+  readonly latencies: Record<'inside' | 'across', LatencySummary>
   readonly busy: Busy
   /** In the window: the load without its warm-up. */
   readonly validator: Record<'coresMean' | 'coresMax' | 'uplinkMbitMean' | 'uplinkMbitMax', number>
@@ -64,7 +70,7 @@ export function resultOf(
     groups.map((group) => group.tally),
     shards,
   )
-  const findings = [...end.violations, ...moneyProblemsOf(shards, tally.lost)]
+  const findings = [...end.violations, ...moneyProblemsOf(plan, shards, tally.lost)]
   tally.lost = Math.max(0, tally.lost)
   const counted = assembleResult(
     requestOf(plan, must(groups[0], 'a run has a thread').networkId),
@@ -92,14 +98,15 @@ export function resultOf(
       safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },
       bottleneck: bottleneckOf(busy, counted),
     }),
+    latencies: { inside: latencyOf(shards, 'inside'), across: latencyOf(shards, 'across') },
     busy,
     validator: {
-      coresMean: sum(({ usage }) => usage.coresMean) / plan.shards,
+      coresMean: sum(({ usage }) => usage.coresMean) / shards.length,
       coresMax: max(({ usage }) => usage.coresMax),
-      uplinkMbitMean: sum(({ usage }) => usage.uplinkMbitMean) / plan.shards,
+      uplinkMbitMean: sum(({ usage }) => usage.uplinkMbitMean) / shards.length,
       uplinkMbitMax: max(({ usage }) => usage.uplinkMbitMax),
     },
-    blocksPerSecondAndShard: sum(({ usage }) => usage.blocks) / plan.shards / windowSeconds,
+    blocksPerSecondAndShard: sum(({ usage }) => usage.blocks) / shards.length / windowSeconds,
     steps: sum(({ activity }) => activity.steps),
     skippedViews: sum(({ activity }) => activity.skippedViews),
     frames: merged(shards.map(({ activity }) => activity.frames)),
@@ -107,6 +114,12 @@ export function resultOf(
     trace: hash('sha256', shards.map(({ trace }) => trace).join(), 'hex').slice(0, 16),
     effort: end.effort,
   }
+}
+
+function latencyOf(shards: readonly ShardOutcome[], kind: 'inside' | 'across'): LatencySummary {
+  const histogram = new LatencyHistogram()
+  for (const { latencies } of shards) histogram.addRecord(latencies[kind])
+  return histogram.summary()
 }
 
 /** Transfers without a final status are `lost`; fewer than none if some ended twice. */
@@ -131,10 +144,12 @@ function tallyOf(
 }
 
 function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
-  const { shards, size, seed, rate, loadMs, warmUpMs, crossShare } = plan
+  const { wholeShards: shards, size, seed, loadMs, warmUpMs, crossShare } = plan
+  const rate = plan.rate / scaleOf(plan)
+  const sample = shards < plan.shards ? `sample of ${shards} shards of ` : ''
   return {
     network: {
-      name: `simulated ${shards} x ${size}`,
+      name: `simulated ${sample}${plan.shards} x ${size}`,
       networkId,
       shards,
       validatorsPerShard: size,
@@ -163,13 +178,13 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
 }
 
 /** Balances and money in flight are the supply, and nothing arrives that was not sent. */
-function moneyProblemsOf(shards: readonly ShardOutcome[], open: number): string[] {
+function moneyProblemsOf(plan: LargeScalePlan, shards: readonly ShardOutcome[], open: number): string[] {
   const problems = open < 0 ? ['more transfers ended than were sent'] : []
   let money = 0n
   for (const { shard, balances, totalOut } of shards) {
     money += balances
     for (const [to, out] of totalOut.entries()) {
-      const inFlight = out - (shards[to]?.totalIn[shard] ?? 0n)
+      const inFlight = out - (shards[partnerOf(plan, shard, to)]?.totalIn[to < shards.length ? shard : to] ?? 0n)
       money += inFlight
       if (inFlight < 0n || (inFlight > 0n && open === 0))
         problems.push(`${inFlight} are in flight from shard ${shard} to shard ${to}`)

@@ -30,7 +30,7 @@ export async function runLargeScale(
   plan: LargeScalePlan,
   options: RunOptions = {},
 ): Promise<LargeScaleResult> {
-  const count = Math.min(options.workers ?? availableParallelism(), plan.shards)
+  const count = Math.min(options.workers ?? availableParallelism(), plan.wholeShards)
   const { megabytesMax = Math.floor(process.availableMemory() / 1e6) } = options
   const megabytes = memoryMegabytesOf(plan, count)
   if (megabytes > megabytesMax)
@@ -43,7 +43,7 @@ export async function runLargeScale(
   }
   setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
   const [startedAt, beganMs, began] = [new Date(), performance.now(), process.cpuUsage()]
-  const shards = Array.from({ length: plan.shards }, (_, shard) => shard)
+  const shards = Array.from({ length: plan.wholeShards }, (_, shard) => shard)
   const workers = Array.from({ length: count }, (_, index) => {
     const workerData: GroupSetup = { plan, shards: shards.filter((at) => at % count === index) }
     return new Worker(WORKER, { workerData, resourceLimits })

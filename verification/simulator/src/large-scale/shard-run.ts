@@ -1,4 +1,4 @@
-import type { Tally } from '@shardnet/load-generator/counting'
+import type { HistogramRecord, Tally } from '@shardnet/load-generator/counting'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import { type ImportBundle, readPeerMessage, type Seat } from '@shardnet/protocol/wire'
@@ -11,12 +11,14 @@ import { ShardChain } from './shard-chain.ts'
 import type { Activity, CrossFrame, Parcel, ShardContext } from './shard-context.ts'
 import type { LargeScaleGenesis } from './genesis.ts'
 import { APART_MS_MIN, delayMinMsOf, type LargeScalePlan, windowMsOf } from './plan.ts'
+import { partnerOf, StandIn } from './stand-in.ts'
 import { type ReportedBlock, ShardTally } from './tally.ts'
 
 /** The outcome of one shard. */
 export interface ShardOutcome {
   readonly shard: number
   readonly blocks: readonly ReportedBlock[]
+  readonly latencies: Record<'inside' | 'across', HistogramRecord>
   readonly usage: Usage
   readonly activity: Activity
   /** Over every step and the last block. */
@@ -47,6 +49,7 @@ export class ShardRun implements ShardContext {
   readonly #meter: Meter
   readonly #links: Links
   readonly #lastOfSource = new Map<number, { bytes: Uint8Array; bundle: ImportBundle }>()
+  readonly #standIns = new Map<number, StandIn>()
   #outgoing: CrossFrame[] = []
   #nowMs = 0
 
@@ -55,7 +58,7 @@ export class ShardRun implements ShardContext {
     this.plan = plan
     this.genesis = genesis
     this.shard = shard
-    this.tally = new ShardTally(tally, shard)
+    this.tally = new ShardTally(plan, tally, shard)
     this.chain = new ShardChain(genesis, shard, this.tally)
     this.#links = new Links(plan, shard)
     const shared = sharedCores === null ? null : new Processor(cores * size)
@@ -84,8 +87,14 @@ export class ShardRun implements ShardContext {
 
   deliverAcross(from: number, to: Seat, bytes: Uint8Array, sentMs: number): void {
     const delayMs = Math.max(windowMsOf(this.plan), this.#links.delayMsOf(from, to.validator))
-    const seat = { shard: this.shard, validator: from }
-    this.#outgoing.push({ from: seat, to, arrivesAtMs: sentMs + delayMs, bytes })
+    const partner = partnerOf(this.plan, this.shard, to.shard)
+    const isWhole = partner === to.shard
+    this.#outgoing.push({
+      from: { shard: isWhole ? this.shard : to.shard, validator: from },
+      to: { shard: partner, validator: to.validator },
+      arrivesAtMs: sentMs + delayMs,
+      bytes: isWhole ? bytes : this.#standInOf(to.shard, partner).frameFor(bytes),
+    })
   }
 
   accept(frame: CrossFrame): void {
@@ -121,7 +130,17 @@ export class ShardRun implements ShardContext {
     const { balances, totalOut, totalIn } = chain.ledger.supplyParts()
     const trace = `${this.trace.hash} ${chain.log.final.at(-1) ?? ''}`
     const { blocks } = this.tally
-    return { shard, blocks, usage: this.#meter.usage, activity, trace, balances, totalOut, totalIn }
+    const { inside, across } = this.tally.latencies
+    const latencies = { inside: inside.record(), across: across.record() }
+    const { usage } = this.#meter
+    return { shard, blocks, latencies, usage, activity, trace, balances, totalOut, totalIn }
+  }
+
+  #standInOf(shard: number, partner: number): StandIn {
+    const standIn =
+      this.#standIns.get(shard) ?? new StandIn(this.genesis, this.chain.ledger, shard, partner)
+    this.#standIns.set(shard, standIn)
+    return standIn
   }
 
   /** Several senders push the same bytes to several receivers, who share one decoding. */

@@ -1,4 +1,4 @@
-import { Tally, totalOf } from '@shardnet/load-generator/counting'
+import { LatencyHistogram, Tally, totalOf } from '@shardnet/load-generator/counting'
 import {
   arenaOf,
   type CommitEvent,
@@ -7,6 +7,7 @@ import {
   TAG_BYTES,
 } from '@shardnet/protocol/wire'
 import type { LargeScalePlan } from './plan.ts'
+import { partnerOf } from './stand-in.ts'
 
 const COMMITTED = { kind: 'committed' } as const
 
@@ -20,8 +21,8 @@ export function writeTag(view: DataView, at: number, sentMs: number, isCross: bo
 }
 
 /** An empty tally with the plan's window. */
-export function createTally({ shards, warmUpMs, loadMs }: LargeScalePlan): Tally {
-  return new Tally(shards, { fromMs: warmUpMs, toMs: loadMs })
+export function createTally({ wholeShards, warmUpMs, loadMs }: LargeScalePlan): Tally {
+  return new Tally(wholeShards, { fromMs: warmUpMs, toMs: loadMs })
 }
 
 /** Transfers that were sent, less those that ended. */
@@ -45,10 +46,14 @@ export interface ReportedBlock {
 export class ShardTally {
   /** By height, from 1. */
   readonly blocks: ReportedBlock[] = []
+  /** Of the transfers that were sent in the window, and ended here. */
+  readonly latencies = { inside: new LatencyHistogram(), across: new LatencyHistogram() }
+  readonly #plan: LargeScalePlan
   readonly #tally: Tally
   readonly #shard: number
 
-  constructor(tally: Tally, shard: number) {
+  constructor(plan: LargeScalePlan, tally: Tally, shard: number) {
+    this.#plan = plan
     this.#tally = tally
     this.#shard = shard
   }
@@ -69,7 +74,7 @@ export class ShardTally {
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
         if (code === resultCode.ok && tag < 0) continue
-        this.#tally.onFinalStatus({
+        this.#count({
           status: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
           payerShard: this.#shard,
           crossShard: tag < 0,
@@ -79,11 +84,12 @@ export class ShardTally {
       }
       entries += count
     }
-    for (const { source: payerShard, count, tags } of event.credits) {
+    for (const { source, count, tags } of event.credits) {
+      const payerShard = partnerOf(this.#plan, this.#shard, source)
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const scheduledMs = -view.getFloat64(i * TAG_BYTES)
-        this.#tally.onFinalStatus({
+        this.#count({
           status: COMMITTED,
           payerShard,
           crossShard: true,
@@ -94,5 +100,12 @@ export class ShardTally {
       entries += count
     }
     this.blocks.push({ atMs: nowMs, entries, busyMs: Math.max(1, busyMs) })
+  }
+
+  #count(completion: Parameters<Tally['onFinalStatus']>[0]): void {
+    const { status, crossShard, scheduledMs, nowMs } = completion
+    this.#tally.onFinalStatus(completion)
+    if (status === COMMITTED && scheduledMs >= this.#plan.warmUpMs)
+      this.latencies[crossShard ? 'across' : 'inside'].recordMs(nowMs - scheduledMs)
   }
 }

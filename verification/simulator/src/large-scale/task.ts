@@ -1,14 +1,19 @@
-import type { LoadResult } from '@shardnet/load-generator/counting'
+import { must } from '@shardnet/protocol/primitives'
 import { readCheckout } from '../run/checkout.ts'
-import { describePlan, describeResult, detailsOf, provenanceOf, settingsOf } from './describe.ts'
+import { describePlan, describeResult, detailsOf, type Fact, lineOf, provenanceOf, settingsOf } from './describe.ts'
 import { runLargeScale } from './run.ts'
-import type { LargeScalePlan } from './plan.ts'
+import { type LargeScalePlan, scaleOf } from './plan.ts'
+import { compareSample, describeDifference } from './compare.ts'
+import type { LargeScaleResult } from './result.ts'
+import { searchRate, whyMissed } from './search.ts'
 import { loadMachines, priceOf } from './cloud-cost.ts'
 
 const PROGRESS_MS = 10_000
 
 /** A large-scale simulation as the command line asks for it. */
 export interface LargeScaleTask {
+  /** One run, a search for the highest rate, or a sample against all shards whole. */
+  readonly mode: 'run' | 'search' | 'compare'
   readonly plan: LargeScalePlan
   /** Threads; null for one a core. */
   readonly workers: number | null
@@ -18,31 +23,78 @@ export interface LargeScaleTask {
   readonly command: string
 }
 
+type Log = (line: string) => void
+
 /**
- * Runs the simulation, prints its summary through `log` and its progress to standard error.
- * @throws InputError as `runLargeScale` and `loadMachines` do.
+ * Runs the simulation, prints its summary through `log` and its progress to standard error. The
+ * result of a search is that of its highest rate, and that of a comparison is the sample's.
+ * @throws InputError as `runLargeScale`, `loadMachines` and `whyMissed` do.
  */
-export async function performLargeScale(
-  { plan, workers, layout, command }: LargeScaleTask,
-  log: (line: string) => void,
-): Promise<LoadResult> {
-  const machines = loadMachines(plan, layout)
-  for (const line of describePlan(plan)) log(line)
+export async function performLargeScale(task: LargeScaleTask, log: Log): Promise<LargeScaleResult> {
+  const machines = loadMachines(task.plan, task.layout)
+  for (const line of describePlan(task.plan)) log(line)
   const provenance = provenanceOf(readCheckout())
+  const { result, findings } = await MODES[task.mode](task, log)
+  const { plan } = result
+  const cost = machines && priceOf(plan, machines, scaleOf(plan) * result.load.committedPerSecond)
+  const facts = [...provenance, ...settingsOf(plan), ...detailsOf(result), ...findings]
+  const configuration = { ...result.load.configuration, facts, command: task.command }
+  const priced = { ...result, load: { ...result.load, cost, configuration } }
+  for (const line of describeResult(priced, machines?.name ?? null)) log(line)
+  for (const finding of findings) log(lineOf(finding))
+  return priced
+}
+
+/** The run that a task reports, and what other runs add to it. */
+interface Performed {
+  readonly result: LargeScaleResult
+  readonly findings: readonly Fact[]
+}
+
+const MODES = {
+  run: async (task) => ({ result: await run(task, {}), findings: [] }),
+  search,
+  compare,
+} satisfies Record<LargeScaleTask['mode'], (task: LargeScaleTask, log: Log) => Promise<Performed>>
+
+function run({ plan, workers }: LargeScaleTask, changes: Partial<LargeScalePlan>) {
   const onProgress = createProgress(plan)
-  const result = await runLargeScale(
-    plan,
-    workers === null ? { onProgress } : { onProgress, workers },
-  )
-  const cost = machines && priceOf(plan, machines, result.load.committedPerSecond)
-  const facts = [...provenance, ...settingsOf(plan), ...detailsOf(result)]
-  const load = {
-    ...result.load,
-    cost,
-    configuration: { ...result.load.configuration, facts, command },
-  }
-  for (const line of describeResult({ ...result, load }, machines?.name ?? null)) log(line)
-  return load
+  const options = workers === null ? { onProgress } : { onProgress, workers }
+  return runLargeScale({ ...plan, ...changes }, options)
+}
+
+const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
+
+/** Trials do not drain, which takes longest in overload; the rate that is found runs again. */
+async function search(task: LargeScaleTask, log: Log): Promise<Performed> {
+  const trials: LargeScaleResult[] = []
+  const { carried, missed } = await searchRate(task.plan.rate, async (rate) => {
+    const trial = await run(task, { rate, drainMs: 0 })
+    trials.push(trial)
+    if (isViolated(trial)) return null
+    const why = whyMissed(trial.load)
+    const value = why === null ? 'carried' : `missed: ${why}. ${trial.load.bottleneck.text}`
+    log(lineOf({ name: 'trial', value: `${rate.toLocaleString('en')}/s ${value}` }))
+    return why === null
+  })
+  const last = must(trials.at(-1), 'a search has a trial')
+  if (isViolated(last)) return { result: last, findings: [] }
+  const limit = trials.find(({ plan }) => plan.rate === missed)?.load.bottleneck.text
+  const value = [
+    carried === null ? 'no rate is carried' : `${carried.toLocaleString('en')}/s are carried`,
+    missed === null ? 'no higher one was tried' : `${missed.toLocaleString('en')}/s not. ${limit}`,
+  ].join(', ')
+  const result = carried === null ? last : await run(task, { rate: carried })
+  return { result, findings: [{ name: 'search', value }] }
+}
+
+async function compare(task: LargeScaleTask): Promise<Performed> {
+  const sample = await run(task, {})
+  if (isViolated(sample)) return { result: sample, findings: [] }
+  const all = await run(task, { wholeShards: task.plan.shards })
+  if (isViolated(all)) return { result: all, findings: [] }
+  const findings = compareSample(sample, all).map(describeDifference)
+  return { result: sample, findings }
 }
 
 /** The time left follows the pace of the later half so far: the first seconds are cheaper. */

@@ -63,7 +63,7 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : VIOLATED, result }
     }
     case 'largeScale': {
-      const result = await performLargeScale(task, log)
+      const { load: result } = await performLargeScale(task, log)
       return { code: result.safety.kind === 'passed' ? CLEAN : VIOLATED, result }
     }
   }

@@ -1,0 +1,47 @@
+import type { LoadResult } from '@shardnet/load-generator/counting'
+import { InputError } from '../run/input-error.ts'
+import { RATE_MAX } from './plan.ts'
+
+/** The search ends when a rate that was missed is at most so far above one that was carried. */
+const PRECISION = 1.05
+
+/** Transfers a second. Null: no rate was carried, or none was missed. */
+export interface RateBounds {
+  readonly carried: number | null
+  readonly missed: number | null
+}
+
+/**
+ * Doubles or halves the rate until one is carried and one is missed, then bisects. A simulation has
+ * no noise of a machine, so no trial is repeated. A trial that returns null ends the search.
+ */
+export async function searchRate(
+  firstRate: number,
+  isCarried: (rate: number) => Promise<boolean | null>,
+): Promise<RateBounds> {
+  let bounds: RateBounds = { carried: null, missed: null }
+  for (let rate: number | null = firstRate; rate !== null; rate = nextRateOf(bounds)) {
+    const outcome = await isCarried(rate)
+    if (outcome === null) break
+    bounds = outcome ? { ...bounds, carried: rate } : { ...bounds, missed: rate }
+  }
+  return bounds
+}
+
+function nextRateOf({ carried, missed }: RateBounds): number | null {
+  if (carried === null) return missed === null || missed === 1 ? null : Math.floor(missed / 2)
+  if (missed === null) return carried >= RATE_MAX ? null : Math.min(RATE_MAX, 2 * carried)
+  if (missed <= Math.max(carried * PRECISION, carried + 1)) return null
+  return Math.round(Math.sqrt(carried * missed))
+}
+
+/**
+ * Why a trial did not carry its rate; null if it did.
+ * @throws InputError when it was too short to tell.
+ */
+export function whyMissed({ steadyState, counts }: LoadResult): string | null {
+  if (counts.failed > 0) return `${counts.failed.toLocaleString('en')} transfers failed`
+  if (steadyState.backlogTrend === null)
+    throw new InputError([`--for: expected trials that show a trend: ${steadyState.reasons.join()}`])
+  return steadyState.reasons[steadyState.causes.indexOf('backlogGrows')] ?? null
+}

@@ -1,0 +1,125 @@
+import { Accumulator, messageLeavesOf } from '@shardnet/protocol/crossshard'
+import { type Ledger, rootOfPath } from '@shardnet/protocol/ledger'
+import { ByteWriter, decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
+import {
+  ADDRESS_BYTES,
+  blockHashOf,
+  committeeHashOf,
+  contextHashOf,
+  encodePeerMessage,
+  type ImportBundle,
+  OUTBOX_MESSAGE_BYTES,
+  pairLeafOf,
+  readOutboxMessage,
+  readPeerMessage,
+  signersOf,
+  votePreimage,
+  writeOutboxMessage,
+} from '@shardnet/protocol/wire'
+import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
+import type { LargeScalePlan } from './plan.ts'
+
+/**
+ * The whole shard at the other end of what the whole `shard` exchanges with `other`. The relation
+ * is mutual, so acknowledgements return to where the messages came from. With an even number of
+ * whole shards none is its own partner.
+ */
+export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other: number): number {
+  return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
+}
+
+/**
+ * What a whole shard sees of a shard that is not simulated. All shards have the same load and the
+ * same machines, so the stand-in behaves as the whole shard does: each bundle that it is sent, it
+ * sends at the same moment, from the same seat, to that shard's partner. It only makes the bundle
+ * its own, with payees in the partner, a new proof, and a certificate of its committee.
+ *
+ * It has no replica, ledger or timing, and so nothing to update when the protocol's rules change.
+ */
+export class StandIn {
+  readonly #genesis: LargeScaleGenesis
+  readonly #source: Ledger
+  readonly #shard: number
+  readonly #partner: number
+  readonly #accumulator = new Accumulator()
+  #last: { readonly received: Uint8Array; readonly sent: Uint8Array } | null = null
+
+  /** @param source the ledger of the whole shard whose bundles to `shard` go on to `partner`. */
+  constructor(genesis: LargeScaleGenesis, source: Ledger, shard: number, partner: number) {
+    this.#genesis = genesis
+    this.#source = source
+    this.#shard = shard
+    this.#partner = partner
+  }
+
+  /** The frame for the partner. Call it at once: the source must still have the messages. */
+  frameFor(received: Uint8Array): Uint8Array {
+    if (this.#last !== null && Buffer.compare(this.#last.received, received) === 0)
+      return this.#last.sent
+    const decoded = decodeWith(received, readPeerMessage)
+    mustHold(decoded.kind === 'value' && decoded.value.kind === 'import', 'relays push bundles')
+    const sent = encodePeerMessage({ kind: 'import', bundle: this.#bundleFor(decoded.value.bundle) })
+    this.#last = { received, sent }
+    return sent
+  }
+
+  #bundleFor(bundle: ImportBundle): ImportBundle {
+    const { first, count, pairPath } = bundle
+    const size = bundle.pair.outSequence
+    this.#follow(bundle.header.executed.height, size)
+    const pair = { ...bundle.pair, accumulator: this.#accumulator.rootAt(size) }
+    const outbox = rootOfPath(pairLeafOf(pair), this.#partner, pairPath)
+    return {
+      ...bundle,
+      ...this.#certify(bundle, must(outbox, 'the path fits every shard')),
+      destination: this.#partner,
+      pair,
+      messages: this.#readdress(bundle.messages),
+      proof: count === 0 ? [] : this.#accumulator.proveRange(first, count, size),
+    }
+  }
+
+  /** A bundle's proof also covers the messages behind it, which travel in later bundles. */
+  #follow(height: number, size: number): void {
+    const accumulator = this.#accumulator
+    while (accumulator.size < size) {
+      const range = this.#source.bundleRange(height, this.#shard, accumulator.size, Infinity)
+      const { messages } = must(range, 'messages are acknowledged only after they were sent')
+      accumulator.append(messageLeavesOf(this.#readdress(messages)))
+    }
+    accumulator.acknowledge(this.#source.acknowledgedOf(this.#shard))
+  }
+
+  #readdress(messages: Uint8Array): Uint8Array {
+    const accounts = must(this.#genesis.accounts[this.#partner], 'a shard has accounts')
+    const writer = new ByteWriter(messages.length)
+    const decoded = decodeWith(messages, (reader) => {
+      for (let at = 0; at < messages.length; at += OUTBOX_MESSAGE_BYTES) {
+        const message = readOutboxMessage(reader)
+        const random = 256 * (message.to.at(-2) ?? 0) + (message.to.at(-1) ?? 0)
+        const end = ((random % ACCOUNTS_PER_SHARD) + 1) * ROW_BYTES
+        const to = accounts.subarray(end - ADDRESS_BYTES, end)
+        writeOutboxMessage(writer, { ...message, source: this.#shard, to })
+      }
+    })
+    mustHold(decoded.kind === 'value', 'an outbox has whole messages')
+    return writer.finish()
+  }
+
+  #certify(
+    bundle: ImportBundle,
+    outbox: ImportBundle['pair']['accumulator'],
+  ): Pick<ImportBundle, 'header' | 'certificate'> {
+    const { networkId, committees, signer } = this.#genesis
+    const shard = this.#shard
+    const { epoch, view, executed } = bundle.header
+    const committee = must(committees[shard], 'a shard has a committee')
+    const context = contextHashOf(networkId, shard, epoch, committeeHashOf(committee))
+    const roots = { ...executed.roots, outbox }
+    const header = { ...bundle.header, shard, context, executed: { ...executed, roots } }
+    const value = blockHashOf(header)
+    const preimage = votePreimage(context, 'commit', view, value)
+    const signature = signer.signTogether(shard, signersOf(bundle.certificate.signers), preimage)
+    return { header, certificate: { ...bundle.certificate, value, signature } }
+  }
+}
