@@ -8,3 +8,10 @@ export { saveLargeNetwork } from './large-network.ts'
 export { measureLogCost } from './log-cost.ts'
 export { measureNetworkCost } from './network-cost.ts'
 export { measureSignatureRates } from './signature-rates.ts'
+export {
+  MAIN_THREAD,
+  SIGNATURE_THREAD,
+  threadTimesBetween,
+  threadTimesOf,
+  type ThreadTimes,
+} from './thread-times.ts'

@@ -4,8 +4,7 @@ import { proposerOf } from '../wire/committee.ts'
 const STAR_SIZE_MAX = 64
 /**
  * CPU time that one more member costs a collector in a round: its vote's frame, the addition of its
- * signature, and the certificate's frame. From the calibration of
- * docs/explanation/large-scale-simulation.md.
+ * signature, and the certificate's frame. An estimate for a slow core.
  */
 const VOTE_MS = 1.2
 /** What a head's sum and its check add to a round. */

@@ -11,6 +11,12 @@ import { measurePeers } from './peers/peers-bench.ts'
 import { measureProfile } from './profile/profile-bench.ts'
 import { measureReshard } from './reshard-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
+import {
+  measureCalibration,
+  measureSampling,
+  measureSimulatedPeak,
+  measureSimulation,
+} from './simulation-benches.ts'
 import { measureSoak } from './soak-bench.ts'
 
 /** The names on the command line, in the order in which the benches run. */
@@ -28,6 +34,10 @@ export const benchNames = [
   'soak',
   'large-start',
   'packages',
+  'large-scale-simulation',
+  'simulated-peak',
+  'sampling',
+  'calibration',
   'profile',
 ] as const
 export type BenchName = (typeof benchNames)[number]
@@ -96,6 +106,19 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
   packages: {
     summary: 'the start of the installed command, the size of the client',
     measure: measurePackages,
+  },
+  'large-scale-simulation': {
+    summary: 'a simulated minute of 112 shards of 370, by sampling',
+    measure: measureSimulation,
+  },
+  'simulated-peak': {
+    summary: 'the highest rate of that simulation',
+    measure: measureSimulatedPeak,
+  },
+  sampling: { summary: 'a sampled simulation against one of all shards', measure: measureSampling },
+  calibration: {
+    summary: 'CPU time of a simulated member against a real validator',
+    measure: measureCalibration,
   },
   profile: { summary: 'a CPU profile of one validator at saturation', measure: measureProfile },
 }

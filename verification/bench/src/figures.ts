@@ -57,6 +57,23 @@ export const figureDefinitions = {
   commandHelpShareOfLimit: { unit: 'ratio', label: 'That over twice the first plus 100 ms' },
   commandListMs: { unit: 'ms', label: 'shardnet ls' },
   clientKilobytes: { unit: 'kB', label: 'The client, with gzip' },
+  // large-scale-simulation
+  simulatedPerSecond: { unit: 'transactions/s', label: 'Committed, of 120,000 offered' },
+  simulated2018PerSecond: {
+    unit: 'transactions/s',
+    label: 'As counted in 2018, which claimed 118,357',
+  },
+  simulatedInsideP50Ms: { unit: 'ms', label: 'Latency inside a shard, p50' },
+  simulatedAcrossP50Ms: { unit: 'ms', label: 'Latency across shards, p50' },
+  simulatedP99Ms: { unit: 'ms', label: 'Latency, p99' },
+  simulatedThreadShare: { unit: 'of the time', label: 'Busiest main thread' },
+  simulatedCores: { unit: 'cores', label: 'A validator, mean' },
+  simulatedDollarsPerHour: { unit: 'USD/h', label: 'A t3.micro each, without bursts' },
+  simulationSeconds: { unit: 'CPU s', label: 'The simulation itself' },
+  simulationMegabytes: { unit: 'MB', label: 'Its highest memory (RSS)' },
+  // simulated-peak
+  simulatedPeakPerSecond: { unit: 'transactions/s', label: 'Highest rate that is carried' },
+  simulatedPeakThreadShare: { unit: 'of the time', label: 'Busiest main thread then' },
 } as const satisfies Readonly<Record<string, { unit: string; label: string }>>
 
 /** Name of a figure, as in the JSON. */

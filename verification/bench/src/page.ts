@@ -18,8 +18,8 @@ const LIMITS = `## Limits
 - Peak rates use presigned transfers. Signing on the same cores lowers them considerably.
 - CometBFT runs \`kvstore\` and checks no transaction signatures, but answers each transaction over
   JSON-RPC. Its defaults cap it at 5,000 a second on any machine, so name the row with a ratio.
-- The simulation has no faults or epochs, and links of about 50 ms. No higher rate was
-  tried. Its CPU model may be off by a factor of two.`
+- The simulation has no faults or epochs, and links of about 50 ms. Its CPU times are those of
+  the calibration's machine, not of a t3.micro, and no replay covers a proposer.`
 
 /** docs/reference/benchmarks.md; a section without a recording has no table. */
 export function benchmarksPage(load: (name: string) => Recording | null): string {

@@ -201,14 +201,43 @@ export const sections: readonly Section[] = [
     name: 'large-scale-simulation',
     heading: 'Large-scale simulation',
     text: `112 shards of 370 validators, 41,440 in all, are
-      [simulated](../explanation/large-scale-simulation.md), with half of the transfers crossing
-      shards. Replicas and relays are the real code; signatures and machines are modelled.`,
+      [simulated](../explanation/large-scale-simulation.md) for a minute, with half of the transfers
+      crossing shards. Two shards run the real replicas and relays on modelled machines, stand-ins
+      replace the other 110, and rates are scaled up.`,
+    shown: {
+      figures: [
+        'simulatedPerSecond',
+        'simulated2018PerSecond',
+        'simulatedInsideP50Ms',
+        'simulatedAcrossP50Ms',
+        'simulatedP99Ms',
+        'simulatedThreadShare',
+        'simulatedCores',
+        'simulatedDollarsPerHour',
+        'simulationSeconds',
+        'simulationMegabytes',
+      ],
+    },
+  },
+  {
+    name: 'simulated-peak',
+    heading: 'Highest simulated rate',
+    text: `The same sample runs at higher rates until its backlog grows or transfers fail.`,
+    shown: { figures: ['simulatedPeakPerSecond', 'simulatedPeakThreadShare'] },
+  },
+  {
+    name: 'sampling',
+    heading: 'Sample against whole run',
+    text: `21 shards of 100 validators are simulated twice, with the block interval and the rate for
+      each shard of the large testnet: two shards among stand-ins, and all shards whole.`,
+    shown: { table: 'sampling', keys: ['figure'], values: ['sample', 'whole', 'percent'] },
   },
   {
     name: 'calibration',
     heading: 'Calibration',
-    text: `Simulations are compared with one run of \`npm start\` each. Cells give the simulated
-      figure first.`,
+    text: `All that one simulated member of 21 shards of 370 is sent is replayed into a real
+      validator, over libp2p and with real signatures. Cells are milliseconds of CPU time a second.`,
+    shown: { table: 'calibration', keys: ['work'], values: ['simulated', 'replayed', 'percent'] },
   },
   {
     name: 'operator',

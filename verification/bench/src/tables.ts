@@ -91,6 +91,18 @@ export const rowShapes = {
     memoryMegabytes: number('MB', MEMORY),
     memoryMegabytesMax: number('largest', 'The same of the largest validator.'),
   }),
+  sampling: z.strictObject({
+    figure: text('figure', 'Of one simulated plan, with its unit.'),
+    sample: number('sample', 'With two whole shards among stand-ins.'),
+    whole: number('whole', 'With all shards whole.'),
+    percent: number('difference %', 'Of the sample from the whole run.'),
+  }),
+  calibration: z.strictObject({
+    work: text('work', 'All that one member does, or a part of it.'),
+    simulated: number('simulated', 'Milliseconds of CPU time a second that the model charges.'),
+    replayed: number('replayed', 'The same of a real validator with the same inputs.'),
+    percent: number('difference %', 'Of the model from the real validator.'),
+  }),
   threads: z.strictObject({
     thread: text('thread', 'A kind of thread of the profiled validator.'),
     runningMicroseconds: number('running µs', 'Its CPU time for a transaction.'),
@@ -117,6 +129,8 @@ export const Tables = z.strictObject({
   curves: z.array(rowShapes.curves),
   reshard: z.array(rowShapes.reshard),
   soak: z.array(rowShapes.soak),
+  sampling: z.array(rowShapes.sampling),
+  calibration: z.array(rowShapes.calibration),
   threads: z.array(rowShapes.threads),
   waits: z.array(rowShapes.waits),
 })
@@ -131,6 +145,8 @@ export function emptyTables(): Tables {
     curves: [],
     reshard: [],
     soak: [],
+    sampling: [],
+    calibration: [],
     threads: [],
     waits: [],
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
 import { parseMetrics } from '@shardnet/node/metrics'
 import { cpuMicrosecondsOf, pssMegabytesOf } from '../src/process-readings.ts'
-import { MAIN_THREAD, threadTimesBetween, threadTimesOf } from '../src/profile/threads.ts'
+import { MAIN_THREAD, threadTimesBetween, threadTimesOf } from '@shardnet/node/bench'
 
 const onLinux = { skip: process.platform !== 'linux' }
 

@@ -146,7 +146,9 @@ test('overload is not steady, and the resource that is full is named', () => {
 })
 
 test('a size beyond memory is refused with the estimate', async () => {
-  const run = runLargeScale(planLargeScale({ shards: 112, size: 370, wholeShards: 112 }), { megabytesMax: 1_000 })
+  const run = runLargeScale(planLargeScale({ shards: 112, size: 370, wholeShards: 112 }), {
+    megabytesMax: 1_000,
+  })
   await assert.rejects(run, (error) => {
     assert.ok(error instanceof InputError)
     assert.match(error.message, /--size: 112x370 .* about \d{4} MB of memory, and 1000 MB are free/)

@@ -10,7 +10,7 @@ import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import { IN_FLIGHT_MAX, runClosedLoop } from '../saturate.ts'
 import type { Row } from '../tables.ts'
-import { threadTimesBetween, threadTimesOf, type ThreadTimes } from './threads.ts'
+import { threadTimesBetween, threadTimesOf, type ThreadTimes } from '@shardnet/node/bench'
 
 const TRANSACTIONS = 550_000
 /** V8 compiles most of what is hot in this time. */

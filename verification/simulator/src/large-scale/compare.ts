@@ -34,7 +34,9 @@ export function compareSample(ofSample: LargeScaleResult, ofAll: LargeScaleResul
 
 /** A line for people. */
 export function describeDifference({ figure, sample, whole, share }: Difference): Fact {
-  const [ours, theirs] = [sample, whole].map((value) => Number(value.toPrecision(4)).toLocaleString('en'))
+  const [ours, theirs] = [sample, whole].map((value) =>
+    Number(value.toPrecision(4)).toLocaleString('en'),
+  )
   const value = `${figure}: sample ${ours}, all shards whole ${theirs} (${percentOf(share)})`
   return { name: 'compared', value }
 }

@@ -1,10 +1,15 @@
 /**
  * CPU time of a validator's work, in milliseconds of one 2.0 GHz core. The figures come from the
  * micro-benchmarks of `node/bench` with the WebAssembly signature kernel, and from the profile of a
- * saturated shard; `stepMs` and `persistMs` are estimates. `ChargedCrypto` has those of validators'
+ * saturated shard; `stepMs`, `persistMs` and the first three are estimates. `ChargedCrypto` has those of validators'
  * signatures, for the same core.
  */
 export const COSTS = {
+  /** An input that finds the process asleep and its caches cold. */
+  wakeUpMs: 1,
+  /** Each second: timers and metrics, and the pings of one connection. */
+  timersMs: 3,
+  connectionMs: 0.2,
   /** One input of the replica with its effects and metrics, without signatures. */
   stepMs: 0.03,
   /** A frame that has a write or a read of its socket to itself, on each side. */
@@ -27,14 +32,26 @@ export const COSTS = {
 } as const
 
 /**
- * Steps, frames, log writes and validators' signatures are charged this many times their measured
- * CPU time, because a real process meets each with cold caches. It is the only fitted parameter.
+ * What groups of the times above are multiplied by, so that they are those of a real process
+ * on the machine of the calibration (docs/reference/benchmarks.md). `--calibrate` prints the values
+ * that fit the machine on which it runs.
  */
-export const EVENT_FACTOR = 3
+export const FACTORS = {
+  /** Steps, frames and log writes that follow each other closely. */
+  events: 2,
+  /** Wake-ups, with all that no other group explains, such as compilation. */
+  wakeUps: 1,
+  /** Timers and pings. */
+  upkeep: 1,
+  /** Validators' signatures, and erasure coding. */
+  validators: 1,
+  /** Clients' signatures. */
+  clients: 0.3,
+} as const
 
 /** The accuracy of the model, as every result states it. */
 export const CALIBRATION =
-  'fitted to real runs of 1 x 4; may be off by a factor of two (docs/explanation/large-scale-simulation.md)'
+  'CPU times are fitted to a replay into one real validator, on a core of an AMD EPYC (docs/explanation/large-scale-simulation.md)'
 
 /** What one validator has. */
 export interface MachineType {

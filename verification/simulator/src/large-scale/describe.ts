@@ -29,12 +29,20 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
   const ofSample = scale > 1 ? ` in the ${result.plan.wholeShards} whole shards` : ''
   const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
   return [
-    fact('committed', `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`),
+    fact(
+      'committed',
+      `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`,
+    ),
     fact('latency', latencyText(latency.summary)),
-    ...(inside && across ? [fact('', `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`)] : []),
+    ...(inside && across
+      ? [fact('', `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`)]
+      : []),
     fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
     fact('limit', result.load.bottleneck.text),
-    fact('2018-style', `${whole(scale * (counting.style2018?.perSecond ?? 0))}/s: not a throughput`),
+    fact(
+      '2018-style',
+      `${whole(scale * (counting.style2018?.perSecond ?? 0))}/s: not a throughput`,
+    ),
     fact('price', priceText(cost, layout)),
     fact(
       'transfers',
@@ -59,7 +67,9 @@ export function committedOf({ plan, load }: LargeScaleResult): string {
 }
 
 function latencyText(summary: LoadResult['latency']['summary']): string {
-  return summary === null ? 'none' : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`
+  return summary === null
+    ? 'none'
+    : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`
 }
 
 /** The commit and the machine that ran the simulation, under the names that real runs use. */

@@ -169,6 +169,11 @@ export class Entry {
       view.setUint8(at + offsetOf.payerSlot + 1, own[payer + 33] ?? 0)
       view.setUint32(at + offsetOf.nonce + 4, Math.floor(this.#made++ / payers))
       writeTag(view, at + TRANSFER_BYTES - SIGNATURE_BYTES, sentMs, isCross)
+      genesis.signer.signTransfer?.(
+        shard,
+        payer / ROW_BYTES,
+        bytes.subarray(at, at + TRANSFER_BYTES),
+      )
     }
     return bytes
   }

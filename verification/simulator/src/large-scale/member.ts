@@ -1,42 +1,39 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { type CommitEffect, RelayPusher } from '@shardnet/node/parts'
 import {
-  bundleBytesOf,
   type Effect,
   type Input,
   type Note,
+  type Purpose,
   Recovery,
   type Replica,
   step,
   type Uplink,
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
-import {
-  encodePeerMessage,
-  type ImportBundle,
-  type LogRecord,
-  type PeerMessage,
-  type Seat,
-} from '@shardnet/protocol/wire'
+import { type ImportBundle, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
 import { createChargedCoder } from '../world/charged-coder.ts'
 import { ChargedCrypto } from '../world/charged-crypto.ts'
-import { COSTS, EVENT_FACTOR } from './costs.ts'
+import { COSTS, FACTORS } from './costs.ts'
 import { Entry } from './entry.ts'
+import { bytesOf, bytesOfRecord } from './lengths.ts'
 import { Disk, type Processor, Server } from './resources.ts'
 import { InvariantViolation, WALL_MS } from './shard-chain.ts'
-import type { CrossFrame, Parcel, ShardContext } from './shard-context.ts'
+import type { CrossFrame, MemberTap, Parcel, ShardContext } from './shard-context.ts'
+import { ForeignLinks, upkeepMsOf } from './upkeep.ts'
 
 type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>
 
-const RELAY_TICK_MS = 250
+/** Of the relay and the upkeep. */
+const TICK_MS = 250
+/** A thread that slept so long pays for a whole wake-up, and before that for a part. */
+const COOLING_MS = 20
 /** As in the host's `pace.ts`. */
 const REST_PER_COST = 16
 const PAUSE_MS_MAX = 300
 const NEWEST = 0.05
 /** Headers of TCP, IP and Ethernet, of noise and of yamux. */
 const FRAME_OVERHEAD_BYTES = 100
-/** A record that has no body, about. */
-const RECORD_BYTES = 256
 
 /** A seat, with the clock and the cores that it has, alone or with others. */
 interface Placement {
@@ -61,13 +58,23 @@ export class Member {
   readonly uplink = new Server()
   readonly disk = new Disk()
   readonly entry: Entry | null
-  /** Processor time and bytes sent, since the meter last cleared them. */
+  /** Processor time and bytes sent, from the start. */
   spentMs = 0
   sentBytes = 0
+  /** The parts of `spentMs` that have a factor. */
+  readonly charged: Record<keyof typeof FACTORS, number> = {
+    events: 0,
+    wakeUps: 0,
+    upkeep: 0,
+    validators: 0,
+    clients: 0,
+  }
+  tap: MemberTap | null = null
   readonly #context: ShardContext
   readonly #self: number
   readonly #crypto: ChargedCrypto
   readonly #relay: RelayPusher
+  readonly #foreignLinks = new ForeignLinks()
   /** While the thread is busy: when it will read the socket of each peer that has sent. */
   #readAtMs: Map<number, number> | null = null
   /** The member that the current step sent to last. */
@@ -117,31 +124,37 @@ export class Member {
   }
 
   start(): void {
-    const { shards, size } = this.#context.plan
+    const { size } = this.#context.plan
     this.feed({ kind: 'start', nonce: 1, isLogNewest: true }, 0)
-    if (shards > 1) this.#tickRelayIn((RELAY_TICK_MS * (this.#self + 1)) / size)
+    this.#tickIn((TICK_MS * (this.#self + 1)) / size)
     this.entry?.tryPack()
   }
 
-  receive({ input, bytes }: Parcel): void {
+  receive(parcel: Parcel): void {
+    const { input, bytes } = parcel
+    this.tap?.received(parcel)
     const startMs = this.#threadNowMs
-    this.feed(input, frameCostMsOf(bytes, this.#isReadWithEarlier(input.from, startMs)))
+    this.feed(input, this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs)))
     const { kind } = input.message
     if (kind === 'proposal' || kind === 'vote' || kind === 'partial' || kind === 'certificate')
       this.#sinceBlockMs += this.thread.freeAtMs - startMs
   }
 
-  receiveAcross({ from, bytes }: CrossFrame, bundle: ImportBundle): void {
+  receiveAcross(frame: CrossFrame, bundle: ImportBundle): void {
+    const { from, bytes } = frame
+    this.tap?.receivedAcross(frame)
+    if (this.#context.plan.routing === 'direct') this.#foreignLinks.use(from, this.queue.nowMs)
     this.#relay.onBundle(bundle)
-    const costMs = frameCostMsOf(bytes.length, false)
+    const costMs = this.#chargeFrame(bytes.length, false)
     this.feed({ kind: 'foreignImport', from: from.validator, bundle }, costMs)
   }
 
   /** Returns the frame in the envelope where its route ends here; that frame pays for the read. */
   receiveEnvelope(frame: CrossFrame): CrossFrame | null {
+    this.#foreignLinks.use(frame.from, this.queue.nowMs)
     const outcome = this.#relay.onEnvelope(frame.from, frame.bytes)
     if (outcome.kind === 'arrived') return { ...frame, from: outcome.origin, bytes: outcome.frame }
-    this.#compute(frameCostMsOf(frame.bytes.length, false))
+    this.#compute(this.#chargeFrame(frame.bytes.length, false))
     if (outcome.kind === 'refused') this.#countRefusal(`envelope ${outcome.code}`)
     return null
   }
@@ -155,7 +168,10 @@ export class Member {
     this.#lastReceiver = -1
     activity.steps++
     trace.mix(Math.floor(nowMs * 1_000) + this.#self + effects.length)
-    this.#compute(costMs + EVENT_FACTOR * (COSTS.stepMs + this.#crypto.takeChargedMs()))
+    const signaturesMs = this.#charge('validators', this.#crypto.takeChargedMs())
+    const cold = Math.min(1, (nowMs - this.thread.freeAtMs) / COOLING_MS)
+    const wakeUpMs = this.#charge('wakeUps', cold * COSTS.wakeUpMs)
+    this.#compute(costMs + wakeUpMs + this.#charge('events', COSTS.stepMs) + signaturesMs)
     for (const effect of effects) this.#run(effect)
   }
 
@@ -168,7 +184,7 @@ export class Member {
 
   /** Checks so many signatures of clients; returns when that is done. */
   check(count: number): number {
-    const costMs = count * COSTS.checkTransactionMs
+    const costMs = this.#charge('clients', count * COSTS.checkTransactionMs)
     this.spentMs += costMs
     return this.processor.runLong(this.checker, this.queue.nowMs, costMs)
   }
@@ -194,6 +210,16 @@ export class Member {
     return Math.max(this.queue.nowMs, this.thread.freeAtMs)
   }
 
+  #charge(group: keyof typeof FACTORS, costMs: number): number {
+    this.charged[group] += FACTORS[group] * costMs
+    return FACTORS[group] * costMs
+  }
+
+  #chargeFrame(bytes: number, isFollowing: boolean): number {
+    const frameMs = isFollowing ? COSTS.followingFrameMs : COSTS.frameMs
+    return this.#charge('events', frameMs) + (bytes / 1024) * COSTS.frameKibMs
+  }
+
   #compute(costMs: number): number {
     this.spentMs += costMs
     return this.processor.runShort(this.thread, this.queue.nowMs, costMs)
@@ -204,7 +230,7 @@ export class Member {
       case 'persist':
         return this.#persist(effect)
       case 'send':
-        return this.#send(effect.to, effect.message)
+        return this.#send(effect.to, effect.purpose, effect.message)
       case 'checkBatch':
         return this.#checkBatch(effect)
       case 'setTimer':
@@ -213,7 +239,7 @@ export class Member {
         return this.#commit(effect)
       case 'serve': {
         const message = this.#context.chain.log.answer(effect.request)
-        if (message !== null) this.#send([effect.to], message)
+        if (message !== null) this.#send([effect.to], 'sync', message)
         return
       }
       case 'note':
@@ -235,22 +261,29 @@ export class Member {
     let bytes = 0
     for (const record of records) {
       this.#context.chain.log.add(record)
+      this.tap?.logged(record)
       bytes += bytesOfRecord(record)
     }
-    const durableMs = this.disk.write(this.#compute(EVENT_FACTOR * COSTS.persistMs), bytes)
+    const durableMs = this.disk.write(this.#compute(this.#charge('events', COSTS.persistMs)), bytes)
     this.at(durableMs, () => this.feed({ kind: 'persisted', id }, 0))
   }
 
-  #send(to: 'all' | readonly number[], message: PeerMessage): void {
+  #send(to: 'all' | readonly number[], purpose: Purpose, message: PeerMessage): void {
     const context = this.#context
     const from = this.#self
-    const parcel: Parcel = { input: { kind: 'message', from, message }, bytes: bytesOf(message) }
+    const parcel: Parcel = {
+      input: { kind: 'message', from, message },
+      purpose,
+      bytes: bytesOf(message),
+    }
     const count = to === 'all' ? context.plan.size : to.length
+    const isLost = this.tap?.loses(message) === true
     let sent = 0
     for (let i = 0; i < count; i++) {
       const other = to === 'all' ? i : (to[i] ?? from)
       if (other === from) continue
-      context.deliver(other, parcel, this.#transmit(parcel.bytes, other === this.#lastReceiver))
+      const sentMs = this.#transmit(parcel.bytes, other === this.#lastReceiver)
+      if (!isLost) context.deliver(other, parcel, sentMs)
       this.#lastReceiver = other
       sent++
     }
@@ -260,13 +293,15 @@ export class Member {
 
   #push(to: Seat, frame: Uint8Array): void {
     const { frames } = this.#context.activity
+    this.tap?.pushed(to)
+    this.#foreignLinks.use(to, this.queue.nowMs)
     frames.import = (frames.import ?? 0) + 1
     this.#context.deliverAcross(this.#self, to, frame, this.#transmit(frame.length, false))
   }
 
   /** A frame waits for the thread, then for the uplink; returns when it has left. */
   #transmit(length: number, isFollowing: boolean): number {
-    const readyMs = this.#compute(frameCostMsOf(length, isFollowing))
+    const readyMs = this.#compute(this.#chargeFrame(length, isFollowing))
     const bytes = length + FRAME_OVERHEAD_BYTES
     this.sentBytes += bytes
     return this.uplink.take(readyMs, (bytes * 8) / (this.#context.plan.uplinkMbit * 1_000))
@@ -330,45 +365,12 @@ export class Member {
     return new InvariantViolation(`validator ${this.#self} of shard ${this.#context.shard} ${what}`)
   }
 
-  #tickRelayIn(delayMs: number): void {
+  #tickIn(delayMs: number): void {
     this.queue.at(delayMs, () => {
       this.#relay.tick()
-      this.#tickRelayIn(RELAY_TICK_MS)
+      const connections = this.#context.plan.size - 1 + this.#foreignLinks.countAt(this.queue.nowMs)
+      this.#compute(this.#charge('upkeep', (upkeepMsOf(connections) * TICK_MS) / 1_000))
+      this.#tickIn(TICK_MS)
     })
   }
-}
-
-function frameCostMsOf(bytes: number, isFollowing: boolean): number {
-  const frameMs = isFollowing ? COSTS.followingFrameMs : COSTS.frameMs
-  return EVENT_FACTOR * frameMs + (bytes / 1024) * COSTS.frameKibMs
-}
-
-/** Lengths of the messages that are most frequent, and have one length each. */
-const fixedBytes: Partial<Record<PeerMessage['kind'], number>> = {}
-const bytesOfShape = new Map<number, number>()
-/** Hundreds of members may fetch the same bundle, one by one. */
-const bytesOfImport = new WeakMap<ImportBundle, number>()
-
-function bytesOf(message: PeerMessage): number {
-  const { kind } = message
-  if (kind === 'vote' || kind === 'batchAck' || kind === 'importAck')
-    return (fixedBytes[kind] ??= encodePeerMessage(message).length)
-  if (kind === 'acks') return bytesOfAcks(message)
-  if (kind !== 'import') return encodePeerMessage(message).length
-  const bytes = bytesOfImport.get(message.bundle) ?? encodePeerMessage(message).length
-  bytesOfImport.set(message.bundle, bytes)
-  return bytes
-}
-
-/** Encodes each shape once. */
-function bytesOfAcks(message: Extract<PeerMessage, { kind: 'acks' }>): number {
-  const shape = message.batches.length * 2 ** 8 + message.imports.length
-  const bytes = bytesOfShape.get(shape) ?? encodePeerMessage(message).length
-  bytesOfShape.set(shape, bytes)
-  return bytes
-}
-
-function bytesOfRecord(record: LogRecord): number {
-  if (record.kind === 'import') return bundleBytesOf(record.bundle)
-  return RECORD_BYTES + (record.kind === 'batch' ? record.body.length : 0)
 }

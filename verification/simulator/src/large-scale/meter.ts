@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Member } from './member.ts'
 import type { Server } from './resources.ts'
 import type { ShardContext } from './shard-context.ts'
@@ -44,6 +45,7 @@ export class Meter {
   }
   readonly #context: ShardContext
   readonly #members: readonly Member[]
+  #opened: readonly Pick<Member, 'spentMs' | 'sentBytes'>[] = []
   #nextMs: number
 
   constructor(context: ShardContext, members: readonly Member[]) {
@@ -74,7 +76,7 @@ export class Meter {
     const { chain } = this.#context
     this.usage.blocks = -chain.ledger.height
     this.usage.fullBlocks = -chain.fullBlocks
-    for (const member of this.#members) member.spentMs = member.sentBytes = 0
+    this.#opened = this.#members.map(({ spentMs, sentBytes }) => ({ spentMs, sentBytes }))
   }
 
   #close(windowMs: number): void {
@@ -82,9 +84,10 @@ export class Meter {
     const { usage } = this
     usage.blocks += chain.ledger.height
     usage.fullBlocks += chain.fullBlocks
-    for (const { spentMs, sentBytes } of this.#members) {
-      const cores = spentMs / windowMs
-      const mbit = (8 * sentBytes) / (1_000 * windowMs)
+    for (const [self, { spentMs, sentBytes }] of this.#members.entries()) {
+      const opened = must(this.#opened[self], 'the window was opened')
+      const cores = (spentMs - opened.spentMs) / windowMs
+      const mbit = (8 * (sentBytes - opened.sentBytes)) / (1_000 * windowMs)
       usage.coresMean += cores / plan.size
       usage.coresMax = Math.max(usage.coresMax, cores)
       usage.uplinkMbitMean += mbit / plan.size

@@ -7,7 +7,13 @@ import { InvalidArgumentError, Option } from 'commander'
 import { InputError } from '../run/input-error.ts'
 import { integerIn, numberIn, parseText } from '../run/option-values.ts'
 import { MACHINE_TYPES } from './costs.ts'
-import { type LargeScaleChoices, planLargeScale, RATE_MAX, SAMPLE_SHARDS, WHOLE_VALIDATORS_MAX } from './plan.ts'
+import {
+  type LargeScaleChoices,
+  planLargeScale,
+  RATE_MAX,
+  SAMPLE_SHARDS,
+  WHOLE_VALIDATORS_MAX,
+} from './plan.ts'
 import type { LargeScaleTask } from './task.ts'
 
 type Shape = Pick<LargeScaleChoices, 'shards' | 'size'>
@@ -21,6 +27,7 @@ export interface LargeScaleOptions extends Pick<
   readonly whole?: number
   readonly search?: true
   readonly compare?: true
+  readonly calibrate?: true
   readonly cross?: number
   readonly for?: number
   readonly warmup?: number
@@ -56,7 +63,13 @@ export function largeScaleOptions(): readonly Option[] {
       `shards that are simulated whole; the others are stand-ins (default all for up to ${WHOLE_VALIDATORS_MAX} validators, else ${SAMPLE_SHARDS})`,
     ),
     new Option('--search', 'find the highest rate that is carried, beginning with --rate'),
-    new Option('--compare', 'run a sample and then all shards whole, and compare them').conflicts('search'),
+    new Option('--compare', 'run a sample and then all shards whole, and compare them').conflicts(
+      'search',
+    ),
+    new Option(
+      '--calibrate',
+      "replay one member's inputs into a real validator, and compare their CPU time",
+    ).conflicts(['search', 'compare', 'whole', 'routing', 'layout', 'workers', 'drain']),
     option('--rate <n>', integerIn(1, RATE_MAX), 'transfers a second (default 250 a shard)'),
     option('--cross <share>', share, 'transfers to another shard (default 50%, 0% for one shard)'),
     option('--for <time>', seconds(1), 'simulated duration of the load (default 60s)'),
@@ -118,7 +131,10 @@ export function largeScaleTaskOf(
   const plan = planLargeScale({
     ...options,
     ...shape,
-    wholeShards: options.whole ?? (options.compare && Math.min(SAMPLE_SHARDS, shape.shards)),
+    wholeShards:
+      options.whole ??
+      (options.calibrate && 1) ??
+      (options.compare && Math.min(SAMPLE_SHARDS, shape.shards)),
     crossShare: options.cross,
     loadMs: options.for,
     warmUpMs: options.warmup,
@@ -132,9 +148,17 @@ export function largeScaleTaskOf(
   const problem = [
     plan.shards === 1 && plan.crossShare > 0 && '--cross: expected 0% for one shard',
     plan.entries > plan.size && `--entries: expected at most ${plan.size}, got ${plan.entries}`,
-    plan.wholeShards > plan.shards && `--whole: expected at most ${plan.shards}, got ${plan.wholeShards}`,
-    plan.wholeShards < plan.shards && plan.routing === 'xor' && `--whole: expected all ${plan.shards} shards with --routing xor, got ${plan.wholeShards}`,
-    plan.wholeShards === plan.shards && options.compare === true && `--compare: expected --whole below the ${plan.shards} shards`,
+    plan.wholeShards > plan.shards &&
+      `--whole: expected at most ${plan.shards}, got ${plan.wholeShards}`,
+    plan.wholeShards < plan.shards &&
+      plan.routing === 'xor' &&
+      `--whole: expected all ${plan.shards} shards with --routing xor, got ${plan.wholeShards}`,
+    plan.wholeShards === plan.shards &&
+      options.compare === true &&
+      `--compare: expected --whole below the ${plan.shards} shards`,
+    plan.entries === plan.size &&
+      options.calibrate === true &&
+      `--entries: expected less than ${plan.size} with --calibrate: the recorded member has no clients`,
     plan.warmUpMs >= plan.loadMs && '--warmup: expected less than --for',
   ].find((line) => line !== false)
   if (problem !== undefined) throw new InputError([problem])

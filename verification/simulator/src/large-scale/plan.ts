@@ -109,6 +109,23 @@ export function scaleOf({ shards, wholeShards }: LargeScalePlan): number {
   return shards / wholeShards
 }
 
+/**
+ * When a shard starts, within one block interval. Real shards are not in step, and multiples of the
+ * golden ratio spread any number of them evenly.
+ */
+export function phaseMsOf({ timing }: LargeScalePlan, shard: number): number {
+  return timing.blockIntervalMs * (((shard * (Math.sqrt(5) - 1)) / 2) % 1)
+}
+
+/**
+ * The whole shard at the other end of what the whole `shard` exchanges with `other`. The relation
+ * is mutual, so acknowledgements return to where the messages came from. With an even number of
+ * whole shards none is its own partner.
+ */
+export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other: number): number {
+  return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
+}
+
 /** No link is faster. */
 export function delayMinMsOf({ delayMs }: LargeScalePlan): number {
   return Math.floor(delayMs * (1 - DELAY_SPREAD))
@@ -125,5 +142,7 @@ export function memoryMegabytesOf(plan: LargeScalePlan, workers: number): number
   const replicaKb = 110 + 0.2 * shards + 0.05 * size
   // A run in overload keeps the time of every transfer that waits.
   const waitingKb = (rate * loadMs * 16) / 1e6 / scaleOf(plan)
-  return Math.ceil(150 + 400 * workers + wholeShards * 5 + (wholeShards * size * replicaKb + waitingKb) / 1e3)
+  return Math.ceil(
+    150 + 400 * workers + wholeShards * 5 + (wholeShards * size * replicaKb + waitingKb) / 1e3,
+  )
 }

@@ -13,8 +13,7 @@ import type { GroupOutcome } from './shard-group.ts'
 import type { ShardOutcome } from './shard-run.ts'
 import { ACCOUNTS_PER_SHARD, BALANCE } from './genesis.ts'
 import { bottleneckOf, type Busy, busyOf } from './bottleneck.ts'
-import { type LargeScalePlan, scaleOf } from './plan.ts'
-import { partnerOf } from './stand-in.ts'
+import { type LargeScalePlan, partnerOf, scaleOf } from './plan.ts'
 import { createTally, openOf } from './tally.ts'
 
 /** What the run took of this machine: the one part of a result that the plan does not decide. */
@@ -178,13 +177,18 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
 }
 
 /** Balances and money in flight are the supply, and nothing arrives that was not sent. */
-function moneyProblemsOf(plan: LargeScalePlan, shards: readonly ShardOutcome[], open: number): string[] {
+function moneyProblemsOf(
+  plan: LargeScalePlan,
+  shards: readonly ShardOutcome[],
+  open: number,
+): string[] {
   const problems = open < 0 ? ['more transfers ended than were sent'] : []
   let money = 0n
   for (const { shard, balances, totalOut } of shards) {
     money += balances
     for (const [to, out] of totalOut.entries()) {
-      const inFlight = out - (shards[partnerOf(plan, shard, to)]?.totalIn[to < shards.length ? shard : to] ?? 0n)
+      const inFlight =
+        out - (shards[partnerOf(plan, shard, to)]?.totalIn[to < shards.length ? shard : to] ?? 0n)
       money += inFlight
       if (inFlight < 0n || (inFlight > 0n && open === 0))
         problems.push(`${inFlight} are in flight from shard ${shard} to shard ${to}`)

@@ -42,6 +42,8 @@ function nextRateOf({ carried, missed }: RateBounds): number | null {
 export function whyMissed({ steadyState, counts }: LoadResult): string | null {
   if (counts.failed > 0) return `${counts.failed.toLocaleString('en')} transfers failed`
   if (steadyState.backlogTrend === null)
-    throw new InputError([`--for: expected trials that show a trend: ${steadyState.reasons.join()}`])
+    throw new InputError([
+      `--for: expected trials that show a trend: ${steadyState.reasons.join()}`,
+    ])
   return steadyState.reasons[steadyState.causes.indexOf('backlogGrows')] ?? null
 }

@@ -14,8 +14,8 @@ import { COSTS } from './costs.ts'
 import { createLedger, type LargeScaleGenesis } from './genesis.ts'
 import type { ShardTally } from './tally.ts'
 
-/** The wall clock of all validators at the start. */
-export const WALL_MS = 1_800_000_000_000
+/** The wall clock of all validators at the start: past, or a real one would refuse the blocks. */
+export const WALL_MS = 1_700_000_000_000
 /** One shard in so many executes every block a second time, in a ledger of its own. */
 const SHARDS_PER_SECOND_LEDGER = 16
 
@@ -47,7 +47,8 @@ export class ShardChain {
   readonly #second: Ledger | null
   readonly #size: number
   readonly #rules: FormRules
-  readonly #tally: ShardTally
+  /** Null with real signatures of clients, whose tags do not tell when they were sent. */
+  readonly #tally: ShardTally | null
   readonly #verdicts = new WeakMap<Uint8Array, { digest: Hash; verdict: BatchVerdict }>()
   readonly #executions = new Map<number, Execution>()
 
@@ -56,7 +57,7 @@ export class ShardChain {
     this.ledger = createLedger(genesis, shard, 1)
     this.#second = shard % SHARDS_PER_SECOND_LEDGER === 0 ? createLedger(genesis, shard, 2) : null
     this.#size = must(genesis.committeeSizes[shard], 'a shard has a size')
-    this.#tally = tally
+    this.#tally = genesis.signer.signTransfer === undefined ? tally : null
     this.#rules = {
       networkTag: networkTagOf(genesis.networkId),
       slotFirst: first,
@@ -101,7 +102,7 @@ export class ShardChain {
       if (doneAtMs.length > faultyMax && block.height > this.#reportedHeight) {
         const atMs = must(doneAtMs.toSorted((a, b) => a - b)[faultyMax], 'f + 1 have executed')
         this.#reportedHeight = block.height
-        this.#tally.onReported(executed.event, atMs, WALL_MS + atMs - block.timeMs)
+        this.#tally?.onReported(executed.event, atMs, WALL_MS + atMs - block.timeMs)
       }
       if (doneAtMs.length === this.#size) this.#forget(execution)
     }

@@ -1,4 +1,5 @@
-import type { PeerMessage, Seat } from '@shardnet/protocol/wire'
+import type { Purpose } from '@shardnet/protocol/consensus'
+import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
 import type { Trace } from '../world/trace.ts'
 import type { ShardChain } from './shard-chain.ts'
 import type { LargeScaleGenesis } from './genesis.ts'
@@ -8,6 +9,7 @@ import type { ShardTally } from './tally.ts'
 /** A message inside a shard: all receivers get the same object, which nobody changes. */
 export interface Parcel {
   readonly input: { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
+  readonly purpose: Purpose
   /** Its length on the wire. */
   readonly bytes: number
 }
@@ -18,6 +20,16 @@ export interface CrossFrame {
   readonly to: Seat
   readonly arrivesAtMs: number
   readonly bytes: Uint8Array
+}
+
+/** Hears what one member gets, whom it pushes bundles to, and what it writes to its log. */
+export interface MemberTap {
+  received(parcel: Parcel): void
+  receivedAcross(frame: CrossFrame): void
+  pushed(to: Seat): void
+  logged(record: LogRecord): void
+  /** Whether a message that it sends to its committee is lost on the way. */
+  loses(message: PeerMessage): boolean
 }
 
 /** What the validators of a shard have done, from the start. */

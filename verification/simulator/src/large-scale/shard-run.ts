@@ -10,8 +10,15 @@ import { Processor } from './resources.ts'
 import { ShardChain } from './shard-chain.ts'
 import type { Activity, CrossFrame, Parcel, ShardContext } from './shard-context.ts'
 import type { LargeScaleGenesis } from './genesis.ts'
-import { APART_MS_MIN, delayMinMsOf, type LargeScalePlan, windowMsOf } from './plan.ts'
-import { partnerOf, StandIn } from './stand-in.ts'
+import {
+  APART_MS_MIN,
+  delayMinMsOf,
+  type LargeScalePlan,
+  partnerOf,
+  phaseMsOf,
+  windowMsOf,
+} from './plan.ts'
+import { StandIn } from './stand-in.ts'
 import { type ReportedBlock, ShardTally } from './tally.ts'
 
 /** The outcome of one shard. */
@@ -71,7 +78,7 @@ export class ShardRun implements ShardContext {
       return new Member(this, { self, entry, processor, queue: this.#queue ?? new EventQueue() })
     })
     this.#meter = new Meter(this, this.#members)
-    for (const member of this.#members) member.start()
+    for (const member of this.#members) member.at(phaseMsOf(plan, shard), () => member.start())
   }
 
   get members(): readonly Member[] {
@@ -88,12 +95,12 @@ export class ShardRun implements ShardContext {
   deliverAcross(from: number, to: Seat, bytes: Uint8Array, sentMs: number): void {
     const delayMs = Math.max(windowMsOf(this.plan), this.#links.delayMsOf(from, to.validator))
     const partner = partnerOf(this.plan, this.shard, to.shard)
-    const isWhole = partner === to.shard
+    const standIn = partner === to.shard ? null : this.#standInOf(to.shard)
     this.#outgoing.push({
-      from: { shard: isWhole ? this.shard : to.shard, validator: from },
+      from: { shard: standIn === null ? this.shard : to.shard, validator: from },
       to: { shard: partner, validator: to.validator },
-      arrivesAtMs: sentMs + delayMs,
-      bytes: isWhole ? bytes : this.#standInOf(to.shard, partner).frameFor(bytes),
+      arrivesAtMs: sentMs + delayMs + (standIn?.lagMs ?? 0),
+      bytes: standIn?.frameFor(bytes) ?? bytes,
     })
   }
 
@@ -136,9 +143,8 @@ export class ShardRun implements ShardContext {
     return { shard, blocks, latencies, usage, activity, trace, balances, totalOut, totalIn }
   }
 
-  #standInOf(shard: number, partner: number): StandIn {
-    const standIn =
-      this.#standIns.get(shard) ?? new StandIn(this.genesis, this.chain.ledger, shard, partner)
+  #standInOf(shard: number): StandIn {
+    const standIn = this.#standIns.get(shard) ?? new StandIn(this, shard)
     this.#standIns.set(shard, standIn)
     return standIn
   }

@@ -17,26 +17,21 @@ import {
   writeOutboxMessage,
 } from '@shardnet/protocol/wire'
 import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
-import type { LargeScalePlan } from './plan.ts'
-
-/**
- * The whole shard at the other end of what the whole `shard` exchanges with `other`. The relation
- * is mutual, so acknowledgements return to where the messages came from. With an even number of
- * whole shards none is its own partner.
- */
-export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other: number): number {
-  return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
-}
+import { partnerOf, phaseMsOf } from './plan.ts'
+import type { ShardContext } from './shard-context.ts'
+import { laterTag } from './tally.ts'
 
 /**
  * What a whole shard sees of a shard that is not simulated. All shards have the same load and the
  * same machines, so the stand-in behaves as the whole shard does: each bundle that it is sent, it
- * sends at the same moment, from the same seat, to that shard's partner. It only makes the bundle
- * its own, with payees in the partner, a new proof, and a certificate of its committee.
+ * sends from the same seat to that shard's partner. It only makes the bundle its own, with payees
+ * in the partner, a new proof, and a certificate of its committee.
  *
  * It has no replica, ledger or timing, and so nothing to update when the protocol's rules change.
  */
 export class StandIn {
+  /** How much later than the whole shard it does everything; so do its clients. */
+  readonly lagMs: number
   readonly #genesis: LargeScaleGenesis
   readonly #source: Ledger
   readonly #shard: number
@@ -44,12 +39,15 @@ export class StandIn {
   readonly #accumulator = new Accumulator()
   #last: { readonly received: Uint8Array; readonly sent: Uint8Array } | null = null
 
-  /** @param source the ledger of the whole shard whose bundles to `shard` go on to `partner`. */
-  constructor(genesis: LargeScaleGenesis, source: Ledger, shard: number, partner: number) {
-    this.#genesis = genesis
-    this.#source = source
+  /** Stands in for `shard`, towards the whole shard `source` and its partner. */
+  constructor(source: ShardContext, shard: number) {
+    const { plan } = source
+    const aheadMs = phaseMsOf(plan, shard) - phaseMsOf(plan, source.shard)
+    this.lagMs = aheadMs < 0 ? aheadMs + plan.timing.blockIntervalMs : aheadMs
+    this.#genesis = source.genesis
+    this.#source = source.chain.ledger
     this.#shard = shard
-    this.#partner = partner
+    this.#partner = partnerOf(plan, source.shard, shard)
   }
 
   /** The frame for the partner. Call it at once: the source must still have the messages. */
@@ -58,7 +56,10 @@ export class StandIn {
       return this.#last.sent
     const decoded = decodeWith(received, readPeerMessage)
     mustHold(decoded.kind === 'value' && decoded.value.kind === 'import', 'relays push bundles')
-    const sent = encodePeerMessage({ kind: 'import', bundle: this.#bundleFor(decoded.value.bundle) })
+    const sent = encodePeerMessage({
+      kind: 'import',
+      bundle: this.#bundleFor(decoded.value.bundle),
+    })
     this.#last = { received, sent }
     return sent
   }
@@ -99,7 +100,8 @@ export class StandIn {
         const random = 256 * (message.to.at(-2) ?? 0) + (message.to.at(-1) ?? 0)
         const end = ((random % ACCOUNTS_PER_SHARD) + 1) * ROW_BYTES
         const to = accounts.subarray(end - ADDRESS_BYTES, end)
-        writeOutboxMessage(writer, { ...message, source: this.#shard, to })
+        const tag = laterTag(message.tag, this.lagMs)
+        writeOutboxMessage(writer, { ...message, source: this.#shard, to, tag })
       }
     })
     mustHold(decoded.kind === 'value', 'an outbox has whole messages')

@@ -6,8 +6,7 @@ import {
   resultNameOf,
   TAG_BYTES,
 } from '@shardnet/protocol/wire'
-import type { LargeScalePlan } from './plan.ts'
-import { partnerOf } from './stand-in.ts'
+import { type LargeScalePlan, partnerOf } from './plan.ts'
 
 const COMMITTED = { kind: 'committed' } as const
 
@@ -18,6 +17,13 @@ const COMMITTED = { kind: 'committed' } as const
  */
 export function writeTag(view: DataView, at: number, sentMs: number, isCross: boolean): void {
   view.setFloat64(at, isCross ? -sentMs : sentMs)
+}
+
+/** The tag of a transfer to another shard, had it been sent so much later. */
+export function laterTag(tag: Uint8Array, laterMs: number): Uint8Array {
+  const { bytes, view } = arenaOf(tag.slice())
+  writeTag(view, 0, laterMs - view.getFloat64(0), true)
+  return bytes
 }
 
 /** An empty tally with the plan's window. */

@@ -1,6 +1,14 @@
 import { must } from '@shardnet/protocol/primitives'
 import { readCheckout } from '../run/checkout.ts'
-import { describePlan, describeResult, detailsOf, type Fact, lineOf, provenanceOf, settingsOf } from './describe.ts'
+import {
+  describePlan,
+  describeResult,
+  detailsOf,
+  type Fact,
+  lineOf,
+  provenanceOf,
+  settingsOf,
+} from './describe.ts'
 import { runLargeScale } from './run.ts'
 import { type LargeScalePlan, scaleOf } from './plan.ts'
 import { compareSample, describeDifference } from './compare.ts'
@@ -21,6 +29,8 @@ export interface LargeScaleTask {
   readonly layout: string | null
   /** The command that repeats the run. */
   readonly command: string
+  /** Ends the task with its reason. */
+  readonly signal?: AbortSignal
 }
 
 type Log = (line: string) => void
@@ -57,8 +67,12 @@ const MODES = {
   compare,
 } satisfies Record<LargeScaleTask['mode'], (task: LargeScaleTask, log: Log) => Promise<Performed>>
 
-function run({ plan, workers }: LargeScaleTask, changes: Partial<LargeScalePlan>) {
-  const onProgress = createProgress(plan)
+function run({ plan, workers, signal }: LargeScaleTask, changes: Partial<LargeScalePlan>) {
+  const show = createProgress(plan)
+  const onProgress: typeof show = (nowMs, open) => {
+    signal?.throwIfAborted()
+    show(nowMs, open)
+  }
   const options = workers === null ? { onProgress } : { onProgress, workers }
   return runLargeScale({ ...plan, ...changes }, options)
 }

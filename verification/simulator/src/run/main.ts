@@ -62,6 +62,11 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       const result = await runMutants(task, log)
       return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : VIOLATED, result }
     }
+    case 'calibration': {
+      // Only this task needs the validator's network.
+      const { calibrate } = await import('../large-scale/calibration/calibrate.ts')
+      return { code: CLEAN, result: await calibrate(task.plan, log) }
+    }
     case 'largeScale': {
       const { load: result } = await performLargeScale(task, log)
       return { code: result.safety.kind === 'passed' ? CLEAN : VIOLATED, result }

@@ -29,7 +29,7 @@ export type SimulatorTask =
       readonly seedsMax: number
       readonly isQuick: boolean
     }
-  | ({ readonly kind: 'largeScale' } & LargeScaleTask)
+  | ({ readonly kind: 'largeScale' | 'calibration' } & LargeScaleTask)
 
 interface Options extends LargeScaleOptions {
   readonly seeds?: number
@@ -129,7 +129,7 @@ function taskOf(options: Options, words: readonly string[]): SimulatorTask {
   const { size, seed, twin, twins, seeds = SEEDS_DEFAULT, first = 1 } = options
   if (size !== undefined)
     return {
-      kind: 'largeScale',
+      kind: options.calibrate ? 'calibration' : 'largeScale',
       ...largeScaleTaskOf(size, options, `npm run sim -- ${words.join(' ')}`),
     }
   const replay = { isTraced: options.trace === true, without: options.without?.split(',') ?? [] }

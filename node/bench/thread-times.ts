@@ -9,11 +9,14 @@ export interface ThreadTime {
 /** By the kind of thread. */
 export type ThreadTimes = ReadonlyMap<string, ThreadTime>
 
+/** Two of the kinds. */
 export const MAIN_THREAD = 'main thread'
+/** The one that checks the signatures of clients. */
+export const SIGNATURE_THREAD = 'signature worker'
 
 /** By the name in /proc. The BLS library's threads keep the name of the one that started them. */
 const kinds: Readonly<Record<string, string>> = {
-  signatures: 'signature worker',
+  signatures: SIGNATURE_THREAD,
   V8Worker: 'V8 helpers',
   MainThread: 'BLS threads',
   'libuv-worker': 'file system',
