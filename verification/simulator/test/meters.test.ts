@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { createWorld } from '../src/adversary/byzantine-world.ts'
 import { SCENARIOS } from '../src/composer/scenarios.ts'
 import { walkHeap } from '../src/meters/heap-walk.ts'
+import { mergedPeaks } from '../src/meters/peaks.ts'
 import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 
 test('the walk of a heap sees private fields, inherited ones too, and counts an object once', () => {
@@ -33,10 +34,17 @@ test('the walk of a heap sees private fields, inherited ones too, and counts an 
 
 for (const [name, planOf] of Object.entries(SCENARIOS))
   test(`composers stay within every limit: ${name}`, () => {
-    const { violation, faults } = createWorld(planOf(2)).run()
+    const { violation, faults, peaks } = createWorld(planOf(2)).run()
     assert.equal(violation, null)
     assert.ok(Object.keys(faults).some((fault) => fault.startsWith('composed: ')))
+    const [bytes = 0, limit = 0] = peaks['disk: bytes of views'] ?? []
+    assert.ok(bytes > 0 && bytes <= limit, `${bytes} of ${limit}`)
   })
+
+test("a meter's highest reading is the one nearest to its limit", () => {
+  const merged = mergedPeaks({ a: [90, 1_000] }, { a: [5, 10], b: [0, 3] }, { a: [40, 100] })
+  assert.deepEqual(merged, { a: [5, 10], b: [0, 3] })
+})
 
 test('a stop for lack of space is a violation unless the disk was made full', () => {
   for (const isFull of [false, true]) {

@@ -8,6 +8,7 @@ import {
   type LogRecord,
 } from '@shardnet/protocol/wire'
 import type { WorldPlan } from '../world/world-plan.ts'
+import type { Peaks } from './peaks.ts'
 
 /** The figures of docs/reference/resource-limits.md#disk. */
 const BATCHES_PER_AUTHOR = 8
@@ -61,19 +62,27 @@ export class DiskMeter {
   }
 
   /** What is beyond its limit; null when nothing is. */
-  excess(): string | null {
+  excess(peaks: Peaks): string | null {
     const { size } = this.#plan
     const views = this.#view - this.#baseView + 1
-    if (this.#viewBytes > views * (VIEW_BYTES + size * VIEW_BYTES_PER_MEMBER))
+    const viewBytesMax = views * (VIEW_BYTES + size * VIEW_BYTES_PER_MEMBER)
+    if (peaks.exceeds('disk: bytes of views', this.#viewBytes, viewBytesMax))
       return `${this.#viewBytes} bytes of blocks, votes and certificates for ${views} views`
-    if (this.#evidenceBytes > size * EVIDENCE_BYTES_PER_MEMBER)
+    if (
+      peaks.exceeds(
+        'disk: bytes of evidence',
+        this.#evidenceBytes,
+        size * EVIDENCE_BYTES_PER_MEMBER,
+      )
+    )
       return `${this.#evidenceBytes} bytes of evidence`
     this.#unordered = this.#unordered.filter(({ digest }) => !this.#pay(digest))
     const spent = new Map<string, number>()
     for (const body of this.#unordered) {
       const [payer, allowance] = this.#payerOf(body)
       const bytes = (spent.get(payer) ?? 0) + body.bytes
-      if (bytes > allowance) return `${bytes} unordered bytes of ${payer}, who has ${allowance}`
+      if (peaks.exceeds('disk: unordered bytes of one payer', bytes, allowance))
+        return `${bytes} unordered bytes of ${payer}, who has ${allowance}`
       spent.set(payer, bytes)
     }
     return null

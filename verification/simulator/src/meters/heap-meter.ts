@@ -2,6 +2,7 @@ import type { Replica } from '@shardnet/protocol/consensus'
 import type { Proposal, Vote } from '@shardnet/protocol/wire'
 import type { ValidatorProcess } from '../world/validator-process.ts'
 import { walkHeap } from './heap-walk.ts'
+import type { Peaks } from './peaks.ts'
 
 /** The figures of docs/reference/resource-limits.md#memory. */
 const VIEWS_AHEAD_PER_MEMBER = 4
@@ -37,9 +38,13 @@ interface Census {
 type Reading = readonly [name: string, held: number, limit: number]
 
 /** I12: what a process holds beyond its limit; null when nothing is. */
-export function heapExcessOf(process: ValidatorProcess, facts: ShardFacts): string | null {
+export function heapExcessOf(
+  process: ValidatorProcess,
+  facts: ShardFacts,
+  peaks: Peaks,
+): string | null {
   const readings = [...readingsOf(process.replica, facts), ...joinReadingsOf(process, facts)]
-  const over = readings.find(([, held, limit]) => held > limit)
+  const over = readings.find(([name, held, limit]) => peaks.exceeds(`memory: ${name}`, held, limit))
   return over === undefined ? null : `${over[1]} ${over[0]}, of at most ${over[2]}`
 }
 

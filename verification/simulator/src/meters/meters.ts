@@ -9,6 +9,7 @@ import type { WorldPlan } from '../world/world-plan.ts'
 import { digestsOf, DiskMeter } from './disk-meter.ts'
 import { heapExcessOf } from './heap-meter.ts'
 import { ParcelMeter } from './parcel-meter.ts'
+import { Peaks } from './peaks.ts'
 import type { Step } from './step.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 import { WorkMeter } from './work-meter.ts'
@@ -43,6 +44,7 @@ interface Shard {
  * budget of the replica what it thinks.
  */
 export class Meters {
+  readonly peaks = new Peaks()
   readonly #verdict: Verdict
   readonly #plan: WorldPlan
   readonly #isHonest: (seat: Seat) => boolean
@@ -63,7 +65,7 @@ export class Meters {
 
   onBoot(machine: Machine, records: readonly LogRecord[]): void {
     this.#shardOf(machine).machines.add(machine)
-    const traffic = new TrafficMeter(this.#plan, machine.seat.validator)
+    const traffic = new TrafficMeter(this.#plan, machine.seat.validator, this.peaks)
     this.#metered.set(machine, { disk: this.#diskOf(machine), work: null, traffic, usefulEpoch: 0 })
     const start = records.findLastIndex(({ kind }) => kind === 'epochStart')
     this.onDurable(machine, records.slice(Math.max(0, start)))
@@ -75,16 +77,21 @@ export class Meters {
       if (record.kind === 'epochStart') metered.disk = this.#diskOf(machine)
       metered.disk.take(record)
     }
-    this.#report('I25 disk', machine, 'logs in one epoch', metered.disk.excess())
+    this.#report('I25 disk', machine, 'logs in one epoch', metered.disk.excess(this.peaks))
   }
 
   onStepped(machine: Machine, step: Step): void {
     const metered = this.#of(machine)
     const { replica } = must(machine.process, 'a process steps')
     const { input, effects } = step
-    metered.work ??= new WorkMeter(replica, this.#isHonest, this.#shardOf(machine).ordered)
+    metered.work ??= new WorkMeter(
+      replica,
+      this.#isHonest,
+      this.#shardOf(machine).ordered,
+      this.peaks,
+    )
     this.#report('I26 work', machine, 'checks', metered.work.take(step))
-    metered.parcels ??= new ParcelMeter(replica)
+    metered.parcels ??= new ParcelMeter(replica, this.peaks)
     this.#report('I26 work', machine, 'on the direct path', metered.parcels.take(step))
     if (input.kind === 'batchChecked' && input.verdict === 'unchecked')
       metered.traffic.onUnchecked(input.digest)
@@ -140,7 +147,8 @@ export class Meters {
     const joins = (this.#uselessJoins.get(machine) ?? 0) + 1
     this.#uselessJoins.set(machine, joins)
     const excess = `${joins} snapshots in a row whose epochs honest members had pruned`
-    if (joins > USELESS_JOINS_MAX) this.#report('I29 joins', machine, 'fetches', excess)
+    if (this.peaks.exceeds('joins: useless ones in a row', joins, USELESS_JOINS_MAX))
+      this.#report('I29 joins', machine, 'fetches', excess)
   }
 
   /** Walks the heap of the next machine when that is due; one that joins goes first. */
@@ -151,7 +159,7 @@ export class Meters {
     const machine = up.find(({ process }) => process?.join) ?? up[this.#walks++ % up.length]
     if (!machine?.process) return
     this.#walkedAtMs = nowMs
-    const excess = heapExcessOf(machine.process, this.#shardOf(machine))
+    const excess = heapExcessOf(machine.process, this.#shardOf(machine), this.peaks)
     this.#report('I12 bounded', machine, 'keeps', excess)
   }
 

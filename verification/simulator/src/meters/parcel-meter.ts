@@ -1,5 +1,6 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import { Bucket } from './bucket.ts'
+import type { Peaks } from './peaks.ts'
 import type { Step } from './step.ts'
 
 /** The figures of docs/reference/resource-limits.md#parcels. */
@@ -16,6 +17,7 @@ const TRANSACTION_BYTES_MIN = 64
  */
 export class ParcelMeter {
   readonly #replica: Replica
+  readonly #peaks: Peaks
   /** Bytes that are valid or under check, by member and view. */
   readonly #taken = new Map<string, number>()
   readonly #checks = new Map<number, { readonly slot: string; readonly bytes: number }>()
@@ -24,7 +26,8 @@ export class ParcelMeter {
   /** Bytes that it may still send for what its clients brought. */
   #credit = 0
 
-  constructor(replica: Replica) {
+  constructor(replica: Replica, peaks: Peaks) {
+    this.#peaks = peaks
     this.#replica = replica
   }
 
@@ -39,7 +42,8 @@ export class ParcelMeter {
       const slot = `member ${input.from} in view ${this.#replica.parameters.epoch}/${view}`
       this.#checks.set(effect.check, { slot, bytes: effect.body.length })
       const bytes = this.#add(slot, effect.body.length)
-      if (bytes > this.#share) return `checks ${bytes} bytes of parcels of ${slot}`
+      if (this.#peaks.exceeds('parcels: bytes of a member in a view', bytes, this.#share))
+        return `checks ${bytes} bytes of parcels of ${slot}`
     }
     if (this.#credit < 0) return `sends its parcels more than ${ATTEMPTS} times`
     return input.kind === 'parcelChecked' ? this.#onChecked(input) : null
@@ -67,7 +71,8 @@ export class ParcelMeter {
     const bucket = this.#forged.get(from) ?? new Bucket(FORGED_PER_SECOND / parameters.size)
     this.#forged.set(from, bucket)
     const level = Math.round(bucket.add(count, nowMs))
-    if (level <= FORGED_BURST + (VIEWS_AT_ONCE * this.#share) / TRANSACTION_BYTES_MIN) return null
+    const limit = FORGED_BURST + (VIEWS_AT_ONCE * this.#share) / TRANSACTION_BYTES_MIN
+    if (!this.#peaks.exceeds('parcels: invalid transactions', level, limit)) return null
     return `checks invalid parcels of member ${from}, ${level} transactions ahead of the rate`
   }
 }

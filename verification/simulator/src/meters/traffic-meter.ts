@@ -3,6 +3,7 @@ import type { PeerMessage } from '@shardnet/protocol/wire'
 import { hashOf, requestedBy } from '../world/message-hash.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import { Bucket } from './bucket.ts'
+import type { Peaks } from './peaks.ts'
 
 /** The figures of docs/reference/resource-limits.md#traffic. */
 const ASKED_AGAIN_MAX = 3
@@ -47,13 +48,15 @@ interface Link {
  */
 export class TrafficMeter {
   readonly #self: number
+  readonly #peaks: Peaks
   readonly #tickBytes: number
   readonly #tickMs: number
   readonly #links = new Map<number, Link>()
   /** By what was requested: whether it came since, and how often it was requested after it came. */
   readonly #requests = new Map<Hash, { hasCome: boolean; again: number }>()
 
-  constructor({ size, shards, timing }: WorldPlan, self: number) {
+  constructor({ size, shards, timing }: WorldPlan, self: number, peaks: Peaks) {
+    this.#peaks = peaks
     this.#self = self
     this.#tickBytes =
       TICK_BYTES + size * TICK_BYTES_PER_MEMBER + (shards - 1) * TICK_BYTES_PER_SOURCE
@@ -88,7 +91,9 @@ export class TrafficMeter {
       return null
     }
     const level = Math.round(link.bucket.add(bytes, nowMs))
-    if (level > BURST_TICKS * this.#tickBytes)
+    if (
+      this.#peaks.exceeds('traffic: bytes ahead of the rate', level, BURST_TICKS * this.#tickBytes)
+    )
       return `sends member ${to} a ${message.kind}, ${level} bytes ahead of its rate`
     const hash = requestedBy(message)
     return hash === null ? null : this.#onRequest(hash, message.kind)
@@ -98,7 +103,8 @@ export class TrafficMeter {
     const known = this.#requests.get(hash)
     const again = known === undefined ? 0 : known.again + (known.hasCome ? 1 : 0)
     this.#requests.set(hash, { hasCome: false, again })
-    if (again <= ASKED_AGAIN_MAX) return null
+    if (!this.#peaks.exceeds('traffic: requests for what has come', again, ASKED_AGAIN_MAX))
+      return null
     return `sends a ${kind} for what honest members have sent it ${again} times: ${hash}`
   }
 

@@ -10,6 +10,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { AGGREGATE_CHECKS } from '../world/charged-crypto.ts'
 import { Bucket } from './bucket.ts'
+import type { Peaks } from './peaks.ts'
 import type { Step } from './step.ts'
 
 /** The figures of docs/reference/resource-limits.md#work, in Ed25519 checks. */
@@ -20,6 +21,7 @@ const BUNDLES_BURST = 1_500
 /** What one block may name is fetched whatever the budget says. */
 const NAMED_BURST = 32 * AGGREGATE_CHECKS
 const MESSAGES_PER_CHECK = 50
+const MEMBER_METER = "work: a member's checks, +1 message of each kind"
 
 /**
  * I26 for one process: the work that faulty members cause, and that gets the shard nowhere, stays
@@ -28,6 +30,7 @@ const MESSAGES_PER_CHECK = 50
  */
 export class WorkMeter {
   readonly #replica: Replica
+  readonly #peaks: Peaks
   readonly #isHonest: (seat: Seat) => boolean
   /** What the shard's final blocks name. */
   readonly #ordered: ReadonlySet<Hash>
@@ -42,7 +45,13 @@ export class WorkMeter {
   /** By source: each message is hashed once for free. */
   readonly #reached = new Map<number, number>()
 
-  constructor(replica: Replica, isHonest: (seat: Seat) => boolean, ordered: ReadonlySet<Hash>) {
+  constructor(
+    replica: Replica,
+    isHonest: (seat: Seat) => boolean,
+    ordered: ReadonlySet<Hash>,
+    peaks: Peaks,
+  ) {
+    this.#peaks = peaks
     this.#replica = replica
     this.#isHonest = isHonest
     this.#ordered = ordered
@@ -81,8 +90,9 @@ export class WorkMeter {
     if (checks <= 0) return null
     const bucket = this.#bucketOf(`${shard}/${from}`, MEMBERS_PER_SECOND / size)
     const level = Math.round(bucket.add(checks, this.#replica.nowMs))
-    const kinds = level > MEMBER_BURST ? (this.#beyond.get(from) ?? []) : []
-    this.#beyond.set(from, level > MEMBER_BURST ? [...kinds, message.kind] : [])
+    const isBeyond = this.#peaks.exceeds(MEMBER_METER, level, MEMBER_BURST)
+    const kinds = isBeyond ? (this.#beyond.get(from) ?? []) : []
+    this.#beyond.set(from, isBeyond ? [...kinds, message.kind] : [])
     if (!kinds.includes(message.kind)) return null
     return `a ${message.kind} of ${shard}/${from}, ${level} checks ahead of the rate`
   }
@@ -93,7 +103,8 @@ export class WorkMeter {
     const bucket = this.#bucketOf(payer, BUNDLES_PER_SECOND)
     const level = Math.round(bucket.add(checks, this.#replica.nowMs))
     this.#charges.set(digest, [bucket, checks])
-    if (level <= BUNDLES_BURST + NAMED_BURST) return null
+    if (!this.#peaks.exceeds('work: checks of bundles', level, BUNDLES_BURST + NAMED_BURST))
+      return null
     return `a bundle of ${payer}, ${level} checks ahead of the rate`
   }
 

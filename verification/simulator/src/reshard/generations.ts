@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { Inheritance } from '@shardnet/protocol/snapshot'
 import { createWorld } from '../adversary/byzantine-world.ts'
+import { mergedPeaks } from '../meters/peaks.ts'
 import type { Violation } from '../checkers/verdict.ts'
 import { FaultCounts } from '../faults/fault-counts.ts'
 import { inheritanceContextOf } from '../world/genesis.ts'
@@ -109,5 +110,6 @@ function sumOf(before: RunResult, more: RunResult, generation: number): RunResul
     acknowledged: before.acknowledged + more.acknowledged,
     committed: before.committed + more.committed,
     faults: counts.entries(),
+    peaks: mergedPeaks(before.peaks, more.peaks),
   }
 }

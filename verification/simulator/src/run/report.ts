@@ -43,6 +43,19 @@ export function faultsText({ faults }: Totals): string {
   ].join('\n')
 }
 
+/** The reading of each meter that came nearest to its limit. */
+export function peaksText({ peaks }: Totals): string {
+  const rows = Object.entries(peaks)
+    .toSorted(([a], [b]) => a.localeCompare(b))
+    .map(([meter, [reading, limit]]) =>
+      row(
+        `  ${meter}`,
+        `${number(reading)} of ${number(limit)}, ${number((100 * reading) / limit)} %`,
+      ),
+    )
+  return ['highest readings of the meters', ...rows].join('\n')
+}
+
 function countRows(counts: Readonly<Record<string, number>>): string[] {
   const names = Object.keys(counts).sort()
   return names.map((name) => row(`  ${name}`, number(counts[name] ?? 0)))

@@ -1,5 +1,5 @@
 import type { Job } from './job.ts'
-import { faultsText, totalsText } from './report.ts'
+import { faultsText, peaksText, totalsText } from './report.ts'
 import { describeFailure, failureText } from './run-one.ts'
 import { runRange, type RangeRun } from './run-range.ts'
 import { RESHARD_JOBS, SEED_JOBS, type Failure, type SeedJobResult } from './seed-job.ts'
@@ -12,7 +12,7 @@ const SEEDS = {
   emptyTotals,
   mergeTotals,
   totalsText: (totals: Totals, seconds: number) =>
-    `${totalsText(totals, seconds)}\n${faultsText(totals)}`,
+    `${totalsText(totals, seconds)}\n${faultsText(totals)}\n${peaksText(totals)}`,
 } as const
 const RESHARD_SEEDS = { ...SEEDS, flag: '--reshard --seeds', jobs: RESHARD_JOBS }
 

@@ -1,3 +1,4 @@
+import { mergedPeaks, type PeakReadings } from '../meters/peaks.ts'
 import type { RunResult } from '../world/world.ts'
 
 /** Sums over many seeds, as plain data for workers and JSON. */
@@ -22,6 +23,7 @@ export interface Totals {
   acknowledged: number
   committed: number
   faults: Record<string, number>
+  peaks: PeakReadings
 }
 
 export function emptyTotals(): Totals {
@@ -40,6 +42,7 @@ export function emptyTotals(): Totals {
     acknowledged: 0,
     committed: 0,
     faults: {},
+    peaks: {},
   }
 }
 
@@ -58,6 +61,7 @@ export function addRun(totals: Totals, result: RunResult): void {
   totals.acknowledged += result.acknowledged
   totals.committed += result.committed
   addFaults(totals, result.faults)
+  totals.peaks = mergedPeaks(totals.peaks, result.peaks)
 }
 
 export function mergeTotals(totals: Totals, more: Totals): void {
@@ -75,6 +79,7 @@ export function mergeTotals(totals: Totals, more: Totals): void {
   totals.acknowledged += more.acknowledged
   totals.committed += more.committed
   addFaults(totals, more.faults)
+  totals.peaks = mergedPeaks(totals.peaks, more.peaks)
 }
 
 function addFaults(totals: Totals, faults: Readonly<Record<string, number>>): void {

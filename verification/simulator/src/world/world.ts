@@ -46,6 +46,7 @@ export interface RunResult {
   readonly acknowledged: number
   readonly committed: number
   readonly faults: Readonly<Record<string, number>>
+  readonly peaks: Checkers['meters']['peaks']['readings']
 }
 
 /** Replaces the honest validator of a seat with an actor that has its keys. */
@@ -378,8 +379,7 @@ export class World {
   #result(): RunResult {
     const { plan, checkers, queue } = this
     const heights = this.machines.map((_, shard) => checkers.agreement.heightOf(shard))
-    this.trace.mix(queue.count)
-    for (const height of heights) this.trace.mix(height)
+    for (const value of [queue.count, ...heights]) this.trace.mix(value)
     return {
       seed: plan.seed,
       kind: plan.kind,
@@ -394,6 +394,7 @@ export class World {
       acknowledged: checkers.clients.acknowledged,
       committed: checkers.clients.committed,
       faults: this.counts.entries(),
+      peaks: checkers.meters.peaks.readings,
     }
   }
 }
