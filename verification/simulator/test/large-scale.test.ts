@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { LoadResult, renderReport } from '@shardnet/load-generator'
 import { InputError } from '../src/run/input-error.ts'
 import { parseOptions } from '../src/run/options.ts'
+import { COSTS, FACTORS } from '../src/large-scale/costs.ts'
 import { runLargeScale } from '../src/large-scale/run.ts'
 import { ShardChain } from '../src/large-scale/shard-chain.ts'
 import type { CrossFrame } from '../src/large-scale/shard-context.ts'
@@ -131,10 +132,11 @@ test('overload is not steady, and the resource that is full is named', () => {
   const easy = runHere({ ...base, loadMs: 45_000 }).load
   assert.deepEqual([easy.steadyState.kind, easy.bottleneck.kind], ['steady', 'none'])
   assert.ok(Math.abs(easy.committedPerSecond - 1_000) < 60)
-  // Each bound follows from a cost: 0.094 ms a transfer, and 3 x 168 bytes from one entry.
+  // Each bound follows from a cost: the CPU time of a transfer, and 3 x 168 bytes from one entry.
+  const cores = 0.745 * (FACTORS.clients * COSTS.checkTransactionMs + COSTS.executeMs)
   const cases = [
-    { change: { cores: 0.07 }, limit: 'cpu', rateMax: 745 },
-    { change: { sharedCores: 0.28 }, limit: 'cpu', rateMax: 745 },
+    { change: { cores }, limit: 'cpu', rateMax: 745 },
+    { change: { sharedCores: 4 * cores }, limit: 'cpu', rateMax: 745 },
     { change: { uplinkMbit: 2, entries: 1 }, limit: 'network', rateMax: 500 },
   ]
   for (const { change, limit, rateMax } of cases) {

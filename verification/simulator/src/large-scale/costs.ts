@@ -38,15 +38,15 @@ export const COSTS = {
  */
 export const FACTORS = {
   /** Steps, frames and log writes that follow each other closely. */
-  events: 2,
+  events: 1.2,
   /** Wake-ups, with all that no other group explains, such as compilation. */
-  wakeUps: 1,
+  wakeUps: 4,
   /** Timers and pings. */
-  upkeep: 1,
+  upkeep: 0.5,
   /** Validators' signatures, and erasure coding. */
-  validators: 1,
+  validators: 1.4,
   /** Clients' signatures. */
-  clients: 0.3,
+  clients: 0.25,
 } as const
 
 /** The accuracy of the model, as every result states it. */
