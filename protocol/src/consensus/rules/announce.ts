@@ -20,7 +20,7 @@ export const PUSHED_MESSAGES_MAX = 64
  * block before is seen, so the second is there in time, and a third would come too late.
  */
 const HOLD_PER_INTERVAL = 2 / 3
-/** What is overdue for so many views has been left out by a proposer that had time to hear of it. */
+/** What is overdue for so many views was left out by a proposer that had time to hear of it. */
 const PASSED_OVER_VIEWS = 2
 /**
  * The first receivers that offer a bundle at once, as seats after its first message's number. The

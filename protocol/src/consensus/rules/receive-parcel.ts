@@ -56,9 +56,7 @@ export function onParcelChecked(
   { check, from, count }: { readonly check: number; readonly from: number; readonly count: number },
   verdict: BatchVerdict | 'unchecked',
 ): void {
-  const parcel = replica.direct.held.get(check)
-  if (verdict !== 'valid') replica.direct.held.delete(check)
-  else if (parcel !== undefined) parcel.isChecked = true
+  replica.direct.onChecked(check, verdict === 'valid')
   if (verdict === 'valid' || verdict === 'unchecked') return
   replica.budgets.add(from, 'parcel', AGGREGATE_COST + count, replica.nowMs)
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'parcel', code: verdict } })

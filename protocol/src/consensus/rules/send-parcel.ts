@@ -55,18 +55,19 @@ export function parcelCapacity(replica: Replica, nowMs: number): number {
 /** Checked transactions of our clients take the direct path. */
 export function onOwnParcel(replica: Replica, input: Extract<Input, { kind: 'parcel' }>): void {
   const parcel = new OwnParcel(input.id, input, replica.nowMs)
-  replica.direct.own.set(parcel.id, parcel)
+  replica.direct.addOwn(parcel)
   sendParcel(replica, parcel)
   if (replica.direct.takeTimer()) replica.setTimer('parcel', patienceOf(replica))
 }
 
-function sendParcel(replica: Replica, { body, count, views }: OwnParcel): void {
+function sendParcel(replica: Replica, parcel: OwnParcel): void {
+  const { body, count, views } = parcel
   const { self, size } = replica.parameters
   // Who was late twice is far from the proposers, and aims one view further.
   const lead = views.length === ATTEMPTS_MAX - 1 ? 1 : 0
   const view = nextTurnOf(replica, Math.max(replica.view, (views.at(-1) ?? 0) + 1 + lead))
   const proposer = proposerOf(view, size)
-  views.push(view)
+  parcel.onSent(view)
   if (proposer === self) replica.direct.hold({ view, count, body, from: self, isChecked: true })
   else replica.send([proposer], 'consensus', { kind: 'parcel', view, count, body })
 }
@@ -119,7 +120,7 @@ export function findParcels(replica: Replica, { author, digest, body }: BatchEnt
   for (let at = 0, index = 0; sent.length > 0 && at < body.length; at += lengthAt(at), index++)
     for (const parcel of sent)
       if (equalBytes(parcel.body, body.subarray(at, at + parcel.body.length)))
-        parcel.places.set(author, { digest, index })
+        parcel.onPlaced(author, { digest, index })
 }
 
 /**
@@ -128,11 +129,12 @@ export function findParcels(replica: Replica, { author, digest, body }: BatchEnt
  */
 export function settleParcels(replica: Replica, body: BlockBody): void {
   replica.direct.onFinal(body, replica.nowMs)
-  for (const { id, places } of replica.direct.own.values()) {
+  for (const parcel of replica.direct.own.values()) {
+    const { id, places } = parcel
     const batch = body.batches.find(({ author, digest }) => places.get(author)?.digest === digest)
     const place = batch && places.get(batch.author)
     if (place === undefined) continue
-    replica.direct.own.delete(id)
+    replica.direct.dropOwn(parcel)
     replica.emit({ kind: 'parcelOrdered', id, ...place })
   }
 }
@@ -163,11 +165,9 @@ function isNamed({ tree, blocks }: Replica, { places }: OwnParcel): boolean {
   return named.some(({ author, digest }) => places.get(author)?.digest === digest)
 }
 
-function returnParcel(replica: Replica, { id, body }: OwnParcel): void {
-  const { own, held } = replica.direct
-  own.delete(id)
-  for (const [check, parcel] of held) if (parcel.body === body) held.delete(check)
-  replica.emit({ kind: 'parcelReturned', id })
+function returnParcel(replica: Replica, parcel: OwnParcel): void {
+  replica.direct.dropOwn(parcel)
+  replica.emit({ kind: 'parcelReturned', id: parcel.id })
 }
 
 function patienceOf({ parameters: { timing }, pacemaker, proposerStats }: Replica): number {

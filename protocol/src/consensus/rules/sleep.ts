@@ -70,7 +70,7 @@ export function isNextBlockAwaited(replica: Replica): boolean {
   return replica.sleep.isAwaited(nextViewOf(replica))
 }
 
-/** What all members see alike: no proposal yet, and two blocks in a row that leave nothing to do. */
+/** What all members see alike: no proposal yet, and two blocks in a row that leave no work. */
 function mayOthersSleep({ view, tree, certificates, blocks }: Replica): boolean {
   if (tree.ofView.has(view)) return false
   const certificate = certificates.forParent(view - 1)

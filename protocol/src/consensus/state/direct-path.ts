@@ -27,10 +27,8 @@ export class OwnParcel {
   readonly body: Uint8Array
   readonly count: number
   readonly sinceMs: number
-  /** The views whose proposers got it, in order. */
-  readonly views: number[] = []
-  /** By author: its newest batch that has the parcel. */
-  readonly places = new Map<number, ParcelPlace>()
+  readonly #views: number[] = []
+  readonly #places = new Map<number, ParcelPlace>()
 
   constructor(id: number, { body, count }: Omit<Parcel, 'view'>, nowMs: number) {
     this.id = id
@@ -38,12 +36,30 @@ export class OwnParcel {
     this.count = count
     this.sinceMs = nowMs
   }
+
+  /** The views whose proposers got it, in order. */
+  get views(): readonly number[] {
+    return this.#views
+  }
+
+  /** By author: its newest batch that has the parcel. */
+  get places(): ReadonlyMap<number, ParcelPlace> {
+    return this.#places
+  }
+
+  onSent(view: number): void {
+    this.#views.push(view)
+  }
+
+  onPlaced(author: number, place: ParcelPlace): void {
+    this.#places.set(author, place)
+  }
 }
 
 /** A parcel that waits for a proposal of ours. */
 export interface HeldParcel extends Parcel {
   readonly from: number
-  isChecked: boolean
+  readonly isChecked: boolean
 }
 
 /**
@@ -51,10 +67,8 @@ export interface HeldParcel extends Parcel {
  * load of the shard. It is in memory only, because no client has an answer for any of it.
  */
 export class DirectPath {
-  /** By the host's number, oldest first. */
-  readonly own = new Map<number, OwnParcel>()
-  /** By the number of their check, in the order of arrival. */
-  readonly held = new Map<number, HeldParcel>()
+  readonly #own = new Map<number, OwnParcel>()
+  readonly #held = new Map<number, HeldParcel>()
   #nextCheck = 1
   #isTimerSet = false
   #orderedBytes = 0
@@ -63,22 +77,49 @@ export class DirectPath {
   #restMs = 0
   #restsUntilMs = -Infinity
 
+  /** By the host's number, oldest first. */
+  get own(): ReadonlyMap<number, OwnParcel> {
+    return this.#own
+  }
+
+  /** By the number of their check, in the order of arrival. */
+  get held(): ReadonlyMap<number, HeldParcel> {
+    return this.#held
+  }
+
   get isEmpty(): boolean {
-    return this.own.size === 0 && this.held.size === 0
+    return this.#own.size === 0 && this.#held.size === 0
+  }
+
+  addOwn(parcel: OwnParcel): void {
+    this.#own.set(parcel.id, parcel)
+  }
+
+  /** A parcel of ours is final or returned; we no longer hold it for a turn of our own either. */
+  dropOwn({ id, body }: OwnParcel): void {
+    this.#own.delete(id)
+    for (const [check, parcel] of this.#held) if (parcel.body === body) this.#held.delete(check)
   }
 
   /** Returns the number of its check. */
   hold(parcel: HeldParcel): number {
-    this.held.set(this.#nextCheck, parcel)
+    this.#held.set(this.#nextCheck, parcel)
     return this.#nextCheck++
   }
 
+  /** Keeps a valid parcel for our proposal, and drops any other. */
+  onChecked(check: number, isValid: boolean): void {
+    const parcel = this.#held.get(check)
+    if (parcel !== undefined && isValid) this.#held.set(check, { ...parcel, isChecked: true })
+    else this.#held.delete(check)
+  }
+
   heldFor(view: number): HeldParcel[] {
-    return [...this.held.values()].filter((parcel) => parcel.view === view)
+    return [...this.#held.values()].filter((parcel) => parcel.view === view)
   }
 
   dropHeldBelow(view: number): void {
-    for (const [check, parcel] of this.held) if (parcel.view < view) this.held.delete(check)
+    for (const [check, parcel] of this.#held) if (parcel.view < view) this.#held.delete(check)
   }
 
   /** True when the timer of the oldest parcel has to be set; now it counts as set. */
