@@ -152,7 +152,7 @@ export class Validator {
   /**
    * Executes what the log holds, joins the network and serves clients.
    * @param awaitPeers is awaited with the p2p port bound, before it joins the network.
-   * @throws LogError, NetworkError, RpcError or AdminError, each with one sentence for the operator.
+   * @throws LogError, NetworkError, RpcError or AdminError, with one sentence for the operator.
    */
   async start(awaitPeers: () => Promise<unknown>): Promise<void> {
     const { network, finder } = this.#services

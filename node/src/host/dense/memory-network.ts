@@ -202,7 +202,7 @@ export class MemoryNetwork implements Transport {
     const pending = this.#receive(sender.#options.self, purpose, frame)
     if (pending === undefined) return
     channel.handlingBytes += bytes
-    // A handler that fails is our own mistake: its rejection stays unhandled, and ends the validator.
+    // A handler that fails is our mistake: its rejection stays unhandled, and ends the validator.
     void pending.finally(() => {
       channel.handlingBytes -= bytes
       this.#announce(channel)

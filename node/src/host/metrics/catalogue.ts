@@ -212,7 +212,6 @@ const processMetrics = {
   processValidators: {
     kind: 'gauge',
     name: 'shardnet_process_validators',
-    isLean: true,
     help: 'Validators in the process: 1, except in the dense mode, where each reports an equal part of its memory and processor time.',
   },
   residentBytes: {

@@ -88,8 +88,8 @@ function spare(muxer: MuxerInside): void {
 }
 
 /**
- * The muxer pings, and would wait for ever. libp2p's own monitor opens a stream for each ping, which
- * costs an idle validator half as much as its blocks.
+ * The muxer pings, and would wait for ever. libp2p's own monitor opens a stream for each ping,
+ * which costs an idle validator half as much as its blocks.
  */
 function limitPings(muxer: MuxerInside, connection: MessageStream, limitMs: number): void {
   const ping = muxer.ping.bind(muxer)

@@ -8,6 +8,7 @@ export interface ForeignLimits {
   readonly idleMs: number
 }
 
+/** The limits of a validator's links to other shards. */
 export const FOREIGN_LIMITS: ForeignLimits = { linksMax: 256, idleMs: 60_000 }
 
 interface Place {

@@ -105,7 +105,7 @@ export type Unsubscribe = () => void
 export interface ValidatorApi {
   readonly identity: ValidatorIdentity
   status(): ValidatorStatus
-  /** A client asks about the chain and may ask again: the shard does not sleep before its next block. */
+  /** A client asks about the chain and may ask again: no sleep comes before the next block. */
   keepAwake(): void
   /** How far a join or a standby is, as a sentence; null without one. */
   joining(): string | null
