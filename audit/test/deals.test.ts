@@ -34,7 +34,7 @@ function buildDeals(): FixtureNetwork {
   const network = new FixtureNetwork({ epochLimits: { epochBlocks: 3 } })
   const [zero, one] = [network.shard(0), network.shard(1)]
   const [late, paid, poor] = [dealOf(0, 3), dealOf(1, 6), dealOf(2, 9, 5_000_000)]
-  const [open, tooFar, cheap] = [dealOf(3, 1_001), dealOf(4, 1_002), dealOf(5, 9)]
+  const [open, tooFar, cheap] = [dealOf(3, 4_001), dealOf(4, 4_002), dealOf(5, 9)]
   const first = [late, paid, poor, open, tooFar].map((deal) => network.lock({ ...deal, index: 0 }))
   zero.extend({
     batches: [zero.batch(0, [...first, network.lock({ ...cheap, index: 0, fee: 99 })])],

@@ -37,7 +37,7 @@ test('a deal is planned shortly before its time, with a deadline from the height
   clock.horizonMs = 3_000
   const rows = planner.plan(256, [70, 70, 70])
   assert.equal(rows.length, PLAN_COLUMNS)
-  assert.equal(planned(rows, 0, planColumn.validUntil), 1_070)
+  assert.equal(planned(rows, 0, planColumn.validUntil), 4_070)
 })
 
 test('deals beyond the signers or the balances are refused before the start', () => {

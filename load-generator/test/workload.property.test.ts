@@ -232,7 +232,7 @@ test('a workload document has the fields of its profile with their fallbacks, an
     accounts: 'uniform',
     payloadBytes: 0,
     fee: 1,
-    validityHeights: 1_200,
+    validityHeights: 4_800,
     seed: 1,
   })
   const given: Readonly<Partial<Record<ProfileName, object>>> = { trace: { file: 'a.csv' } }

@@ -20,7 +20,9 @@ const sized = (size: string, spec: object = {}) =>
 test('an epochBytes that nobody names fits the disks, from the smallest to those of 2018', () => {
   assert.equal(networkPlanOf(sized('10Gi'), 1).protocol.epochBytes, 512 * MEBIBYTE)
   assert.equal(networkPlanOf(sized('600Mi'), 1).protocol.epochBytes, 80 * MEBIBYTE)
-  assert.equal(diskProblem(networkPlanOf(sized('64Mi'), 1, 'local'), '64Mi', 'local'), null)
+  const smallest = sized('64Mi', { protocol: { epochBlocks: 3_600 } })
+  assert.equal(diskProblem(networkPlanOf(smallest, 1, 'local'), '64Mi', 'local'), null)
+  assert.equal(diskProblem(networkPlanOf(sized('96Mi'), 1, 'local'), '96Mi', 'local'), null)
   for (const shards of [112, 592]) {
     const large = sized('10Gi', { shards, validatorsPerShard: 41_440 / shards })
     assert.equal(diskProblem(networkPlanOf(large, 1), '10Gi', 'pods'), null)

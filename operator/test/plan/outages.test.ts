@@ -73,7 +73,7 @@ const TABLE: readonly Row[] = [
     'Degraded: ValidatorObserving',
     'FTTTF',
     'Degraded',
-    /Who\. The epoch ends in 3000 blocks: about 83 min/,
+    /Who\. The epoch ends in 10200 blocks: about 283 min/,
   ],
   [
     { validators: ['down', 'down'], recovery: 'ValidatorObserving' },

@@ -1,8 +1,8 @@
 /**
  * CPU time of a validator's work, in milliseconds of one 2.0 GHz core. The figures come from the
  * micro-benchmarks of `node/bench` with the WebAssembly signature kernel, and from the profile of a
- * saturated shard; `stepMs`, `persistMs` and the first three are estimates. `ChargedCrypto` has those of validators'
- * signatures, for the same core.
+ * saturated shard; `stepMs`, `persistMs` and the first three are estimates. `ChargedCrypto` has
+ * those of validators' signatures, for the same core.
  */
 export const COSTS = {
   /** An input that finds the process asleep and its caches cold. */

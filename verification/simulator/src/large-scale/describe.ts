@@ -59,7 +59,7 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
 }
 
 /** The network's rate of commits with its confidence interval; a sample's is scaled up. */
-export function committedOf({ plan, load }: LargeScaleResult): string {
+function committedOf({ plan, load }: LargeScaleResult): string {
   const interval = load.steadyState.committedPerSecond
   const scaled = (rate: number) => whole(scaleOf(plan) * rate)
   const within = interval === null ? '' : ` ± ${scaled((interval.high - interval.low) / 2)}`

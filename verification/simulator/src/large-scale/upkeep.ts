@@ -2,7 +2,7 @@ import { FOREIGN_LIMITS } from '@shardnet/node/parts'
 import type { Seat } from '@shardnet/protocol/wire'
 import { COSTS } from './costs.ts'
 
-/** Milliseconds of CPU time a second that a validator takes without any input, before its factor. */
+/** Milliseconds of CPU time a second that a validator takes without input, before its factor. */
 export function upkeepMsOf(connections: number): number {
   return COSTS.timersMs + connections * COSTS.connectionMs
 }

@@ -117,7 +117,7 @@ async function play(
   }
 }
 
-/** Milliseconds of the validator's CPU time in a stretch in which each peer sends so many frames. */
+/** Milliseconds of the validator's CPU time while each peer sends so many frames. */
 async function sendRounds(
   { pid }: RealValidator,
   peers: readonly ReplayPeer[],
