@@ -86,7 +86,10 @@ test('one validator of a dense process is killed, paused, cut off or fails, and 
   await goesOn(healed.height)
 
   const refused = await place.run('up --detach --mode processes'.split(' '))
-  assert.match(`${refused.code} ${refused.errors}`, /^2 .*--mode: expected dense while/)
+  assert.match(
+    `${refused.code} ${refused.errors}`,
+    /^2 .*--mode: expected dense .* runs, got processes: stop/,
+  )
   await run('scale 2')
   assert.match(await run('logs 1/2 --lines 1000'), /ledger inherited/)
   assert.match(await run('down --check'), /\b2 processes/)

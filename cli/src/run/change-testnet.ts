@@ -90,7 +90,7 @@ function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet
 
 function mustKeepMode({ name, mode }: TestnetStatus, { mode: wanted }: ChangeOptions): void {
   if (wanted === undefined || wanted === 'bySize' || wanted === mode) return
-  const expected = `${mode} while testnet ${name} runs (first: ${commandsFor(name).down})`
+  const expected = `${mode} while testnet ${name} runs: stop it first with ${commandsFor(name).down}`
   throw new InputError([flagProblem('--mode', expected, wanted)])
 }
 
