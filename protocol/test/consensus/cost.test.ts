@@ -108,6 +108,23 @@ test('one bad vote among sixteen is found by halves', () => {
   assert(cluster.checks - before <= 10, `${cluster.checks - before} checks`)
 })
 
+test('f bad votes in one round are found in as many steps', () => {
+  const cluster = new Cluster(40, 55)
+  const forge = new Forge(cluster)
+  const { replica, feed } = voter(cluster, 0)
+  const signers = Array.from({ length: 40 }, (_, signer) => signer)
+  const forgers = new Set(signers.filter((signer) => signer % 2 === 1 && signer < 26))
+  for (const signer of signers) {
+    const message = forge.vote(signer, 'skip', 2)
+    assert(message.kind === 'vote')
+    const signature = forgers.has(signer) ? new Uint8Array(96) : message.vote.signature
+    const before = cluster.checks
+    if (signer > 0) feed({ kind: 'vote', vote: { ...message.vote, signature } }, signer)
+    assert(cluster.checks - before <= 11, `${cluster.checks - before} checks`)
+  }
+  assert.equal(replica.votes.suspects.size, 13)
+})
+
 test('no step of a validator that catches up checks more than votes can wait for', () => {
   const cluster = new Cluster(4, 56)
   cluster.run(2_000)

@@ -158,10 +158,12 @@ export function tryCertify(replica: Replica, kind: VoteKind, view: number, value
     sendToNextProposer(replica, certificate)
     return
   }
-  const bad = badSignersOf(replica, agreeing)
-  replica.budgets.chargeChecks(bad, 'vote', replica.nowMs)
-  for (const signer of bad) refuseVote(replica, signer, { view, kind })
-  if (bad.length > 0) tryCertify(replica, kind, view, value)
+  // Without one bad vote there is no quorum, so the search for the next can wait for another step.
+  const [bad] = badSignersOf(replica, agreeing)
+  if (bad === undefined) return
+  replica.budgets.chargeChecks([bad], 'vote', replica.nowMs)
+  refuseVote(replica, bad, { view, kind })
+  tryCertify(replica, kind, view, value)
 }
 
 /** The member sent a bad signature: its vote of that round goes, and it becomes a suspect. */
@@ -194,16 +196,16 @@ export function sumOf(replica: Replica, votes: readonly Summand[]): Certificate 
 
 /**
  * Finds the invalid votes of an invalid aggregate by halves: one invalid vote among n costs 2 log n
- * checks instead of n. Returns at least one.
+ * checks instead of n. Yields at least one, and checks no more than the caller asks for.
  */
-export function badSignersOf(replica: Replica, votes: readonly Summand[]): number[] {
+export function* badSignersOf(replica: Replica, votes: readonly Summand[]): Generator<number> {
   const [only] = votes
-  if (votes.length === 1 && only !== undefined) return [only[0]]
+  if (votes.length === 1 && only !== undefined) return yield only[0]
   const middle = votes.length >> 1
-  return [votes.slice(0, middle), votes.slice(middle)].flatMap((half) => {
+  for (const half of [votes.slice(0, middle), votes.slice(middle)]) {
     const sum = sumOf(replica, half)
-    return sum !== null && isSumValid(replica, sum) ? [] : badSignersOf(replica, half)
-  })
+    if (sum === null || !isSumValid(replica, sum)) yield* badSignersOf(replica, half)
+  }
 }
 
 /**

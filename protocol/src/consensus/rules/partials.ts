@@ -64,7 +64,7 @@ export function tryCertifyPartials(replica: Replica, statement: Statement): void
 
 /** Those who made the search necessary share its cost. False when it found nobody. */
 function refuseBad(replica: Replica, statement: Statement, summands: readonly Summand[]): boolean {
-  const bad = badSignersOf(replica, summands)
+  const bad = [...badSignersOf(replica, summands)]
   replica.budgets.chargeChecks(bad, 'partial', replica.nowMs)
   for (const sender of bad) {
     // A head is in its own partial, so no sender has two summands.

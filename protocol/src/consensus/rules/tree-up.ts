@@ -63,7 +63,7 @@ function sendPartial(replica: Replica, climb: Climb): void {
       replica.budgets.waive(AGGREGATE_COST)
       replica.send(collectorsOf(partial.view, size), 'consensus', { kind: 'partial', partial })
     } else {
-      const bad = badSignersOf(replica, votes)
+      const bad = [...badSignersOf(replica, votes)]
       replica.budgets.chargeChecks(bad, 'vote', replica.nowMs)
       for (const signer of bad) refuseVote(replica, signer, climb.vote)
       if (bad.length > 0) return sendPartial(replica, climb)
