@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
+import type { Hash } from '../../src/primitives/hash.ts'
+import { Random } from '../../src/primitives/random.ts'
 import { Cluster } from './cluster.ts'
 import { NEIGHBOUR, Neighbour } from './neighbour.ts'
 
@@ -66,6 +68,20 @@ for (const size of [4, 7]) {
     cluster.kill(seat(0))
     assert(msUntilOrdered(cluster, seat(2)) < 2_100)
   })
+
+  test(`dead proposers of ${size} do not lengthen the view timeout while others had no work`, () => {
+    const { cluster, seat } = asleep(size)
+    const random = new Random(size, 'pauses')
+    const dead = Math.trunc((size - 1) / 3)
+    for (let after = 0; after < dead; after++) cluster.kill(seat(after))
+    const { replica } = cluster.machine(seat(dead))
+    for (let sequence = 1; sequence <= 30; sequence++) {
+      assert(cluster.pack(seat(dead), `batch ${sequence}`))
+      msUntil(cluster, () => replica.finalOrdering.lastSequence[seat(dead)] === sequence)
+      assert((replica.proposerStats.usualMs ?? 0) < 500)
+      cluster.run(random.pick([10, 200, 1_500, 9_500]))
+    }
+  })
 }
 
 test('a bundle wakes a shard', () => {
@@ -117,6 +133,29 @@ test('an open escrow keeps the blocks coming', () => {
   }
   msUntilBlock(cluster)
   for (let block = 0; block < 5; block++) assert(msUntilBlock(cluster) < 1_100)
+})
+
+test('what the last deadline puts into an outbox is shown before the shard sleeps', () => {
+  const { cluster } = asleep()
+  const deadline = cluster.checkAgreement() + 3
+  const outbox = 'ab'.repeat(32) as Hash
+  for (const machine of cluster.machines) {
+    const feed = machine.feed.bind(machine)
+    machine.feed = (input) => {
+      if (input.kind !== 'executed') return feed(input)
+      const isOpen = input.height < deadline
+      feed({
+        ...input,
+        hasDeadlines: isOpen,
+        roots: { ...input.roots, ...(!isOpen && { outbox }) },
+      })
+    }
+  }
+  const { replica } = cluster.machine(0)
+  msUntil(cluster, () => replica.tip.height === deadline)
+  const isShown = () => replica.blocks.get(replica.tip.hash)?.executed.roots.outbox === outbox
+  assert(msUntil(cluster, isShown) < 1_100)
+  assert(msUntilBlock(cluster) + msUntilBlock(cluster) > 8_000)
 })
 
 test('a member that restarts catches up at once, and the shard sleeps again', () => {

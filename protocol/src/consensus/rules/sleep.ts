@@ -88,6 +88,8 @@ function isQuiet(block: BlockEntry | undefined): boolean {
 /** What only we may know. An observer and a full disk wait for the end of the epoch. */
 function isBlockAwaited(replica: Replica): boolean {
   const { view, votes, execution, batches, imports, fetches, hints } = replica
+  const roots = execution.roots.get(execution.height)
+  const shown = replica.blocks.get(replica.tip.hash)?.executed.roots
   return (
     replica.sleep.isAwaited(view) ||
     !replica.canVote ||
@@ -98,6 +100,8 @@ function isBlockAwaited(replica: Replica): boolean {
     !replica.batchAcks.isEmpty ||
     replica.chunks.unfinished().length > 0 ||
     votes.of(view, 'skip').size + votes.of(view, 'prepare').size > 0 ||
-    isStopped(execution.roots.get(execution.height)?.drain)
+    // An empty block in which an escrow times out fills an outbox too.
+    roots?.outbox !== shown?.outbox ||
+    isStopped(roots?.drain)
   )
 }

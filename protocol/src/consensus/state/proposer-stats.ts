@@ -77,12 +77,14 @@ export class ProposerStats {
     const quorum = this.#size - this.#faultyMax
     if (this.#members.size < quorum) return
     const measured = [...this.#members.values()].flatMap((member) => member.tookMs ?? [])
-    this.#usualMs = measured.sort((a, b) => a - b)[quorum - 1] ?? null
+    // Turns without work are not measured, so the f slowest go from those that were.
+    if (measured.length >= quorum)
+      this.#usualMs = measured.sort((a, b) => b - a)[this.#faultyMax] ?? null
   }
 
   /**
-   * Within how many milliseconds a quorum of the members has its turns; null until as many were
-   * measured.
+   * Within how many milliseconds all but f of the measured members have their turns; null until a
+   * quorum was measured.
    */
   get usualMs(): number | null {
     return this.#usualMs
