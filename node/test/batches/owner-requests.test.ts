@@ -41,6 +41,8 @@ function drainOf(round: DrainRound): Drain {
 class Shard {
   drain: Drain | undefined
   capacity = 0
+  parcelCapacity = 0
+  readonly parcels: number[] = []
   readonly bodies: Uint8Array[] = []
   readonly #client = { isOpen: true, owner: 'host' }
   #checked = Promise.withResolvers<void>()
@@ -65,8 +67,8 @@ class Shard {
         this.queue.onBatchLogged(digestOf(this.bodies.push(body)), null)
       },
       capacity: () => this.capacity,
-      sendParcel: () => undefined,
-      parcelCapacity: () => 0,
+      sendParcel: ({ id }) => this.parcels.push(id),
+      parcelCapacity: () => this.parcelCapacity,
       blockDueAtMs: () => -Infinity,
       drain: () => this.drain,
       executedHeight: () => 0,
@@ -154,4 +156,19 @@ test('a stopped shard refuses what comes and what waits; after a cancel all may 
   assert.deepEqual([cancelled, shard.queue.pending], [['logged'], 0])
   shard.drain = drainOf(drainRound.open)
   assert.deepEqual(await shard.submitChecked(0, 1, 2), ['logged', 'logged', 'logged'])
+})
+
+test('a stopped shard does not refuse a parcel that came back, which a block may have', async (t) => {
+  const shard = new Shard()
+  t.after(() => shard.queue.close())
+  shard.parcelCapacity = 1_000
+  shard.allow(1)
+  const sent = [await shard.submitChecked(0), await shard.submitChecked(1)]
+  shard.allow(0)
+  shard.drain = drainOf(drainRound.stopped)
+  for (const id of shard.parcels) shard.queue.onParcelEnded({ kind: 'parcelReturned', id })
+  shard.allow(0)
+  shard.allow(8)
+  assert.deepEqual(sent, [['logged'], ['logged']])
+  assert.deepEqual([shard.bodies, shard.queue.pending], [[transfer(0), transfer(1)], 0])
 })

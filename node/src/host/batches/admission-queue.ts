@@ -261,7 +261,13 @@ export class AdmissionQueue {
     const refusal = this.#requests.take(bytes, this.#ports.drain())
     if (refusal !== null) return refusal
     const awaited = [{ listener, reference, count: 1, places: 0 }]
-    const packed = { body: new Uint8Array(bytes), count: 1, awaited, packedAtMs: performance.now() }
+    const packed = {
+      body: new Uint8Array(bytes),
+      count: 1,
+      awaited,
+      packedAtMs: performance.now(),
+      hasReturned: false,
+    }
     const behind = this.#sealed.findLastIndex(({ body }) => isOwnerRequest(body, 0))
     this.#sealed.splice(behind + 1, 0, packed)
     this.#checked += 1
@@ -269,11 +275,14 @@ export class AdmissionQueue {
     return null
   }
 
-  /** What waits in a stopped shard would only end STOPPED, in blocks that the drain waits for. */
+  /**
+   * What waits in a stopped shard would only end STOPPED, in blocks that the drain waits for. A
+   * parcel that came back may be executed already, and a refusal would deny that.
+   */
   #refuseWaiting(): void {
     if (this.#packer.count > 0) this.#sealed.push(this.#packer.take(performance.now()))
-    const requests = this.#sealed.findLastIndex(({ body }) => isOwnerRequest(body, 0)) + 1
-    for (const packed of this.#sealed.splice(requests)) {
+    const last = this.#sealed.findLastIndex((it) => it.hasReturned || isOwnerRequest(it.body, 0))
+    for (const packed of this.#sealed.splice(last + 1)) {
       const arena = arenaOf(packed.body)
       for (let at = 0; at < packed.body.length; at += transactionLengthAt(arena, at))
         this.#nonces.release(arena.view, at)

@@ -16,6 +16,8 @@ export interface PackedBatch {
   /** Without transactions that are packed again: their clients have their answers already. */
   readonly awaited: readonly Awaited[]
   readonly packedAtMs: number
+  /** It holds a parcel that came back, which a proposer may have put into a block all the same. */
+  readonly hasReturned: boolean
 }
 
 /** Gathers transactions until a batch is full or old enough. */
@@ -77,6 +79,7 @@ export class BatchPacker {
       count: this.#count,
       awaited: this.#awaited,
       packedAtMs: nowMs,
+      hasReturned: this.#hasReturned,
     }
     this.#length = 0
     this.#count = 0
