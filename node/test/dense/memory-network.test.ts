@@ -83,6 +83,40 @@ test('shapers of both ends decide, and frames that are delayed inbound hold the 
   assert.deepEqual([b.got, delayed.length], [['0:0'], 4])
 })
 
+test('a delayed frame waits for the end of a pause, and is lost with a stop', async () => {
+  const board: Switchboard = new Map()
+  const delayed: (() => void)[] = []
+  const a = await started(board, 0)
+  const b = await started(board, 1, { shape: ({ deliver }) => (delayed.push(deliver), 'later') })
+  for (const first of [1, 2, 3]) a.network.send(seat(1), 'sync', Uint8Array.of(first))
+  await turn()
+  b.network.setPaused(true)
+  delayed[0]?.()
+  await turn()
+  assert.deepEqual(b.got.slice(), [])
+  b.network.setPaused(false)
+  delayed[1]?.()
+  await turn()
+  assert.deepEqual(b.got, ['0:1', '0:2'])
+  await b.network.stop()
+  delayed[2]?.()
+  await turn()
+  assert.deepEqual(b.got, ['0:1', '0:2'])
+})
+
+test('frames that a stopped validator had delayed do not hold up those for its restart', async () => {
+  const board: Switchboard = new Map()
+  const [a, b] = [await started(board, 0), await started(board, 1, { shape: () => 'later' })]
+  for (const first of [1, 2, 3, 4])
+    a.network.send(seat(1), 'sync', new Uint8Array(MEBIBYTE).fill(first, 0, 1))
+  await turn()
+  await b.network.stop()
+  const restarted = await started(board, 1)
+  await turn()
+  await turn()
+  assert.deepEqual(restarted.got, ['0:4'])
+})
+
 test('a frame is handled in the context of its receiver, who so owns what goes wrong', async () => {
   const owner = new AsyncLocalStorage<string>()
   const board: Switchboard = new Map()

@@ -43,6 +43,9 @@ export class MemoryNetwork implements Transport {
   readonly #outbound = new Map<string, Map<Purpose, Channel>>()
   /** Channels to us that may have a frame. */
   readonly #due = new Set<Channel>()
+  /** Frames that our shaper holds, and those that it gave back during a pause, in their order. */
+  readonly #delayed = new Set<() => void>()
+  readonly #released: (() => void)[] = []
   readonly #planTurn = AsyncResource.bind(() => void setImmediate(() => this.#turn()))
   #handler: FrameHandler | null = null
   #isRunning = false
@@ -78,12 +81,14 @@ export class MemoryNetwork implements Transport {
     if (this.#isRunning) this.#switchboard.delete(this.#name)
     this.#isRunning = false
     this.#outbound.clear()
+    for (const release of this.#delayed) release()
   }
 
   /** While it is paused, no frame leaves and none arrives. */
   setPaused(isPaused: boolean): void {
     this.#isPaused = isPaused
     if (isPaused) return
+    for (const release of this.#released.splice(0)) release()
     this.#collect()
     for (const channels of this.#outbound.values())
       for (const channel of channels.values()) this.#announce(channel)
@@ -212,13 +217,19 @@ export class MemoryNetwork implements Transport {
   /** A delayed frame counts as in work, so that a slow link holds its sender back. */
   #receive(peer: Seat, purpose: Purpose, frame: Uint8Array): void | Promise<void> {
     const handler = must(this.#handler, 'onFrame is set before start')
-    let release: (() => void) | null = null
-    const deliver = (): void => release?.()
+    let settle: ((handled: void | Promise<void>) => void) | null = null
+    const release = (): void => {
+      if (!this.#delayed.delete(release)) return
+      settle?.(this.#isRunning ? handler(peer, purpose, frame) : undefined)
+    }
+    const deliver = (): void => (this.#isPaused ? void this.#released.push(release) : release())
     const bytes = frame.length
     const verdict = this.#shaper.shape({ direction: 'inbound', peer, purpose, bytes, deliver })
     if (verdict === 'pass') return handler(peer, purpose, frame)
-    if (verdict === 'later')
-      return new Promise((resolve) => (release = () => resolve(handler(peer, purpose, frame))))
+    if (verdict === 'later') {
+      this.#delayed.add(release)
+      return new Promise((resolve) => (settle = resolve))
+    }
     this.traffic[purpose].framesShaped++
     return undefined
   }
