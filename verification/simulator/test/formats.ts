@@ -41,7 +41,7 @@ interface Format {
 
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
-const MESSAGE_KINDS = 25
+const MESSAGE_KINDS = 28
 const EVENT_PARTS = ['batches', 'credits', 'reads', 'decisions']
 const SEEDS_MAX = 300
 

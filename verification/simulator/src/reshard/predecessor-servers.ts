@@ -52,6 +52,8 @@ export class PredecessorServers {
       const message = snapshots.answer(request, offers.filesFor(successor))
       return message?.kind === 'state' ? { bytes: message.bytes, isByzantine: false } : null
     }
+    // A shard that has not ended an epoch yet has no snapshot to lie with.
+    if (this.#world.checkers.archive[to.shard]?.size === 0) return null
     const random = this.#random
     const name = `${asker} at ${seatName(to)}`
     const kept = random.chance(SWITCH_RATE) ? undefined : this.#shown.get(name)
