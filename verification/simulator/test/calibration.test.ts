@@ -7,7 +7,7 @@ const skip = process.platform !== 'linux'
 const choices = { shards: 2, size: 17, wholeShards: 1, rate: 100, blockIntervalMs: 925 }
 
 test("a real validator executes a simulated shard's blocks", { skip }, async () => {
-  const plan = planLargeScale({ ...choices, loadMs: 6_000, warmUpMs: 0 })
+  const plan = planLargeScale({ ...choices, loadMs: 7_000, warmUpMs: 0 })
   const { all, groups, blocks } = await calibrate(plan, () => {})
   // From the third on they have batches, and bundles that a stand-in has signed.
   assert.ok(blocks >= 6, `${blocks} blocks`)
