@@ -4,7 +4,7 @@ import { renderReport } from '@shardnet/load-generator'
 import { compareSample } from '../src/large-scale/compare.ts'
 import { partnerOf, planLargeScale } from '../src/large-scale/plan.ts'
 import { runLargeScale } from '../src/large-scale/run.ts'
-import { searchRate } from '../src/large-scale/search.ts'
+import { searchRate, whyMissed } from '../src/large-scale/search.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
 import { parseOptions } from '../src/run/options.ts'
 
@@ -16,7 +16,7 @@ async function perform(words: string) {
   return { ...result, text: lines.join('\n') }
 }
 
-test('a sample is within 5 % of the run with all shards whole', async () => {
+test('in latency and the busiest thread, a sample is within 5 % of the whole run', async () => {
   // Enough shards for paced bundles, and members for the rules of large committees. With half of
   // the transfers crossing, the p50 of all would lie in the gap between the two kinds.
   const choices = { shards: 9, size: 17, rate: 900, crossShare: 0.7, loadMs: 18_000 }
@@ -24,15 +24,16 @@ test('a sample is within 5 % of the run with all shards whole', async () => {
     runLargeScale(planLargeScale({ ...choices, blockIntervalMs: 500, wholeShards }))
   const [sample, all] = [await run(2), await run(9)]
   const differences = compareSample(sample, all)
-  for (const name of [
-    'p50 ms',
-    'p50 ms inside a shard',
-    'p50 ms across shards',
-    'busiest main thread, %',
-    'cores of a validator',
-  ]) {
+  for (const [name, shareMax] of [
+    ['p50 ms', 0.05],
+    ['p50 ms inside a shard', 0.05],
+    ['p50 ms across shards', 0.05],
+    ['busiest main thread, %', 0.05],
+    // Among stand-ins, members fetch a third more bundles, and each fetch wakes two of them.
+    ['cores of a validator', 0.1],
+  ] as const) {
     const difference = differences.find(({ figure }) => figure === name)
-    assert.ok(difference && Math.abs(difference.share) < 0.05, JSON.stringify(differences))
+    assert.ok(difference && Math.abs(difference.share) < shareMax, JSON.stringify(differences))
   }
   assert.ok(sample.steps < 0.3 * all.steps)
 })
@@ -114,4 +115,14 @@ test('--search finds the rate that an uplink allows', async () => {
   assert.ok(plan.rate > 190 && plan.rate < 265, text)
   assert.equal(load.counts.lost, 0)
   assert.match(text, /search +\d+\/s are carried, \d+\/s not\. Full: the uplink/)
+})
+
+test('a backlog that seems to grow fast is a miss, also in a trial too short to be sure', async () => {
+  const { load } = await perform('--size 1x4 --rate 100 --for 9s --workers 1')
+  const growingBy = (perSecond: number) => {
+    const backlogTrend = { perSecond, low: -5, high: 70, pValue: 0.2, isSignificant: false }
+    return whyMissed({ ...load, steadyState: { ...load.steadyState, backlogTrend } }, 100)
+  }
+  assert.equal(growingBy(3), null)
+  assert.match(growingBy(33) ?? '', /seems to grow by 33 %/)
 })

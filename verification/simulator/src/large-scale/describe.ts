@@ -21,12 +21,15 @@ export function describePlan(plan: LargeScalePlan): string[] {
   return [title, ...settingsOf(plan).map(lineOf)]
 }
 
+const wholeOf = ({ wholeShards }: LargeScalePlan) =>
+  wholeShards === 1 ? 'whole shard' : `${wholeShards} whole shards`
+
 /** The figures of a run, for people; `layout` names the machines of its price. */
 export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
   const { latency, steadyState, counting, counts, safety, cost } = result.load
   const { inside, across } = result.latencies
   const scale = scaleOf(result.plan)
-  const ofSample = scale > 1 ? ` in the ${result.plan.wholeShards} whole shards` : ''
+  const ofSample = scale > 1 ? ` in the ${wholeOf(result.plan)}` : ''
   const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
   return [
     fact(
@@ -86,7 +89,7 @@ export function provenanceOf({ commit, isDirty }: Checkout): Fact[] {
 /** The settings of the model, for which the result of a real load has no fields. */
 export function settingsOf(plan: LargeScalePlan): Fact[] {
   const { timing, sharedCores, shards, wholeShards } = plan
-  const sample = `${wholeShards} of ${shards} shards are simulated whole, and stand-ins replace the others. Counts and rates are of these ${wholeShards} unless scaled; the price is of all`
+  const sample = `${wholeShards} of ${shards} shards ${wholeShards === 1 ? 'is' : 'are'} simulated whole, and stand-ins replace the others. Counts and rates are of the ${wholeOf(plan)} unless scaled; the price is of all`
   const cores =
     sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
   return [

@@ -158,7 +158,7 @@ export function largeScaleTaskOf(
       `--compare: expected --whole below the ${plan.shards} shards`,
     plan.entries === plan.size &&
       options.calibrate === true &&
-      `--entries: expected less than ${plan.size} with --calibrate: the recorded member has no clients`,
+      `--entries: expected less than ${plan.size} with --calibrate, got ${plan.entries}${options.entries === undefined ? ' by default' : ''}: the recorded member has no clients`,
     plan.warmUpMs >= plan.loadMs && '--warmup: expected less than --for',
   ].find((line) => line !== false)
   if (problem !== undefined) throw new InputError([problem])

@@ -4,6 +4,8 @@ import { RATE_MAX } from './plan.ts'
 
 /** The search ends when a rate that was missed is at most so far above one that was carried. */
 const PRECISION = 1.05
+/** A backlog that seems to grow by this part of the rate is a miss, significant or not. */
+const GROWTH_SHARE_MAX = 0.1
 
 /** Transfers a second. Null: no rate was carried, or none was missed. */
 export interface RateBounds {
@@ -36,14 +38,18 @@ function nextRateOf({ carried, missed }: RateBounds): number | null {
 }
 
 /**
- * Why a trial did not carry its rate; null if it did.
+ * Why a trial did not carry the `offered` transfers a second of its whole shards; null if it did.
  * @throws InputError when it was too short to tell.
  */
-export function whyMissed({ steadyState, counts }: LoadResult): string | null {
+export function whyMissed({ steadyState, counts }: LoadResult, offered: number): string | null {
   if (counts.failed > 0) return `${counts.failed.toLocaleString('en')} transfers failed`
   if (steadyState.backlogTrend === null)
     throw new InputError([
       `--for: expected trials that show a trend: ${steadyState.reasons.join()}`,
     ])
-  return steadyState.reasons[steadyState.causes.indexOf('backlogGrows')] ?? null
+  const reason = steadyState.reasons[steadyState.causes.indexOf('backlogGrows')]
+  if (reason !== undefined) return reason
+  const share = steadyState.backlogTrend.perSecond / offered
+  if (share <= GROWTH_SHARE_MAX) return null
+  return `the backlog seems to grow by ${Math.round(100 * share)} % of what is offered; a longer --for would tell`
 }

@@ -86,7 +86,7 @@ async function search(task: LargeScaleTask, log: Log): Promise<Performed> {
     const trial = await run(task, { rate, drainMs: 0 })
     trials.push(trial)
     if (isViolated(trial)) return null
-    const why = whyMissed(trial.load)
+    const why = whyMissed(trial.load, rate / scaleOf(trial.plan))
     const value = why === null ? 'carried' : `missed: ${why}. ${trial.load.bottleneck.text}`
     log(lineOf({ name: 'trial', value: `${rate.toLocaleString('en')}/s ${value}` }))
     return why === null
