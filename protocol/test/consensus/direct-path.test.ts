@@ -90,6 +90,13 @@ test('a parcel comes back when its proposer is dead, and later ones pass that me
   assert(quick.length >= 10, JSON.stringify(times))
 })
 
+test('in a large committee a parcel waits for a skipped view, and becomes no batch', () => {
+  const cluster = started(64)
+  const { proposer: dead } = nextTurn(cluster)
+  cluster.kill(dead)
+  assert.equal(deliver(cluster, (dead + 9) % 64, 0).end, 'parcelOrdered')
+})
+
 test('a parcel in a batch that no final block names is not reported as ordered', () => {
   const cluster = started()
   const { proposer } = nextTurn(cluster)

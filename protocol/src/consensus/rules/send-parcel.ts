@@ -30,6 +30,12 @@ const PATIENCE_SHARE_MAX = 3 / 4
  * A parcel that a proposal has gets the time of that view: a batch of ours would only repeat it.
  */
 const NAMED_TIMEOUTS = 1.25
+/**
+ * Above so many members, both waits grow with the committee. A slow turn returns the parcels of all
+ * n members at once, and their batches are n² frames and log writes, which make the next turns
+ * slower still.
+ */
+const SMALL_SIZE_MAX = 16
 /** All our parcels together have at most so many times a member's share of one view. */
 const SHARES_MAX = 4
 
@@ -147,7 +153,7 @@ export function onParcelTimer(replica: Replica): void {
   direct.onTimer()
   for (const parcel of direct.own.values()) {
     const patienceMs = isNamed(replica, parcel)
-      ? viewTimeoutMs * NAMED_TIMEOUTS
+      ? timeoutOf(replica) * NAMED_TIMEOUTS
       : patienceOf(replica)
     const leftMs = Math.ceil(parcel.sinceMs + patienceMs - nowMs)
     if (leftMs > 0) nextMs = Math.min(nextMs, leftMs, patienceOf(replica))
@@ -170,8 +176,15 @@ function returnParcel(replica: Replica, parcel: OwnParcel): void {
   replica.emit({ kind: 'parcelReturned', id: parcel.id })
 }
 
-function patienceOf({ parameters: { timing }, pacemaker, proposerStats }: Replica): number {
-  const turnMs = Math.max(timing.blockIntervalMs * pacemaker.stretch, proposerStats.usualMs ?? 0)
-  const patienceMs = timing.viewTimeoutMs * PATIENCE_SHARE + PATIENCE_TURNS * turnMs
-  return Math.ceil(Math.min(patienceMs, timing.viewTimeoutMs * PATIENCE_SHARE_MAX))
+function patienceOf(replica: Replica): number {
+  const { parameters, pacemaker, proposerStats } = replica
+  const pauseMs = parameters.timing.blockIntervalMs * pacemaker.stretch
+  const turnMs = Math.max(pauseMs, proposerStats.usualMs ?? 0)
+  const patienceMs = timeoutOf(replica) * PATIENCE_SHARE + PATIENCE_TURNS * turnMs
+  return Math.ceil(Math.min(patienceMs, timeoutOf(replica) * PATIENCE_SHARE_MAX))
+}
+
+/** The view timeout, as the waits of a parcel count it. */
+function timeoutOf({ parameters: { timing, size } }: Replica): number {
+  return timing.viewTimeoutMs * Math.max(1, size / SMALL_SIZE_MAX)
 }
