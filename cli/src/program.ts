@@ -1,6 +1,7 @@
 import { Command } from 'commander'
 import { addBalance } from './commands/balance.ts'
 import { addCheck } from './commands/check.ts'
+import { addCommittees } from './commands/committees.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addConfig } from './commands/config.ts'
 import { addCost } from './commands/cost.ts'
@@ -49,6 +50,7 @@ const commands: readonly AddCommand[] = [
   addKubectl,
   addReport,
   addCost,
+  addCommittees,
   addConfig,
   addDoctor,
   addDown,

@@ -1,0 +1,20 @@
+import type { Command } from 'commander'
+import { jsonOption } from '../command.ts'
+import type { ExitCode } from '../exit-code.ts'
+import type { CommitteeFlags } from '../run/committees.ts'
+
+/** `shardnet committees`: how large committees have to be. */
+export function addCommittees(program: Command, end: (code: ExitCode) => void): void {
+  program
+    .command('committees')
+    .description('compute how large committees must be for a share of faulty validators')
+    .option('--shards <N>', 'required: number of shards')
+    .option('--faulty <SHARE>', 'required: share of all validators that is faulty, such as 20%')
+    .option('--risk <N>', 'accepted probability of a captured committee (default: 1e-6)')
+    .option('--validators <N>', 'print the probability for this many in each shard instead')
+    .addOption(jsonOption('also write the answer to FILE'))
+    .action(async (flags: CommitteeFlags) => {
+      const { answerCommittees } = await import('../run/committees.ts')
+      end(answerCommittees(flags))
+    })
+}

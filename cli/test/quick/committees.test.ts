@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { probabilityText } from '../../src/view/format.ts'
+import { runHere } from '../run-here.ts'
+
+const ask = (context: TestContext, flags: string) =>
+  runHere(context, ['committees', ...flags.split(' ')])
+
+test('the smallest size keeps the risk, and the one of 3f + 1 below it does not', async (context) => {
+  const flags = '--shards 112 --faulty 20%'
+  const found = await ask(context, `${flags} --json`)
+  const { validatorsPerShard: size, anyLog10, keepsRisk } = JSON.parse(found.output)
+  assert.deepEqual([found.code, keepsRisk, size % 3], [0, true, 1])
+  assert.ok(anyLog10 <= -6)
+  const smaller = await ask(context, `${flags} --validators ${size - 3} --risk 1e-6`)
+  assert.equal(smaller.code, 1)
+  assert.match(smaller.output, /do not keep/)
+})
+
+test('a given size is not judged without a risk', async (context) => {
+  const { code, output } = await ask(context, '--shards 4 --faulty 25% --validators 4')
+  assert.equal(code, 0)
+  // 445 of the 1,820 committees have two faulty members or more.
+  assert.match(output, /^Committees .*\nFaulty +4 of 16 .*\nOne captured +0.245\n/)
+})
+
+test('the share is rounded up only where it is no whole number', async (context) => {
+  for (const [share, faulty] of [
+    ['7%', 7],
+    ['7.01%', 8],
+    ['0%', 0],
+  ]) {
+    const { output } = await ask(context, `--shards 4 --validators 25 --faulty ${share} --json`)
+    assert.equal(JSON.parse(output).faulty, faulty)
+  }
+})
+
+test('against a third of all validators no size helps', async (context) => {
+  const { code, output } = await ask(context, '--shards 2 --faulty 34%')
+  assert.equal(code, 1)
+  assert.match(output, /^No committee of up to 512/)
+})
+
+test('all bad flags are named at once', async (context) => {
+  const { code, errors } = await ask(context, '--faulty 0.2 --risk 1 --validators 513')
+  assert.equal(code, 2)
+  for (const flag of ['--shards', '--faulty', '--risk', '--validators'])
+    assert.match(errors, new RegExp(`${flag}: expected`))
+})
+
+test('a probability keeps three digits at any size', () => {
+  const texts = [0, -0.5, -4.00001, -9.18, -514.5, -Infinity].map(probabilityText)
+  assert.deepEqual(texts, ['1', '0.316', '1.00e-4', '6.61e-10', '3.16e-515', '0'])
+})
