@@ -51,7 +51,7 @@ export const FACTORS = {
 
 /** The accuracy of the model, as every result states it. */
 export const CALIBRATION =
-  'CPU times are fitted to a replay into one real validator, on a core of an AMD EPYC (docs/explanation/large-scale-simulation.md)'
+  'CPU times are fitted to a replay into one real validator, and are those of its machine (docs/reference/benchmarks.md#calibration)'
 
 /** What one validator has. */
 export interface MachineType {
