@@ -33,6 +33,11 @@ const DISK_POLL_MS = 100
 const OVERTIME_MS_MAX = 10 * 60_000
 /** The validator that `validator.ts` makes Byzantine. */
 const HOSTILE: Seat = { shard: 0, validator: VALIDATORS - 1 }
+/** Epochs of the default length do not fit the smallest budget. */
+const SMALLEST_DISK = {
+  storage: { size: `${DISK_BYTES_MIN / 2 ** 20}Mi` },
+  protocol: { epochBlocks: 3_600 },
+}
 
 /**
  * An attack scenario: measures the honest throughput before, under and after the attack, then
@@ -219,9 +224,7 @@ function document(attack: Attack): Testnet {
       shards: 1,
       validatorsPerShard: VALIDATORS,
       genesis: { accountsPerShard: ACCOUNTS_PER_SHARD },
-      ...(attack === 'hostile-member'
-        ? { storage: { size: `${DISK_BYTES_MIN / 2 ** 20}Mi` } }
-        : {}),
+      ...(attack === 'hostile-member' ? SMALLEST_DISK : {}),
     },
   })
 }
