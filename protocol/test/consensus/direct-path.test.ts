@@ -5,9 +5,11 @@ import { memberShareOf } from '../../src/consensus/parameters.ts'
 import { parcelCapacity } from '../../src/consensus/rules/send-parcel.ts'
 import { joinBytes } from '../../src/primitives/bytes.ts'
 import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
+import { batchDigestOf } from '../../src/wire/batch.ts'
 import { proposerOf } from '../../src/wire/committee.ts'
 import { encodeTransfer } from '../../src/wire/transaction.ts'
 import { Cluster } from './cluster.ts'
+import { Forge } from './forge.ts'
 
 function transfer(nonce: number, payload: Uint8Array = new Uint8Array(0)): Uint8Array {
   const key = new Uint8Array(32)
@@ -106,6 +108,25 @@ test('a parcel in a batch that no final block names is not reported as ordered',
   cluster.connected = (from) => from !== entry || cluster.machine(entry).replica.batches.size === 0
   assert.equal(deliver(cluster, entry, 1).end, 'parcelReturned')
   assert.equal(cluster.machine(entry).replica.batches.size, 1)
+})
+
+test('a proposal for a view that has not begun holds no parcel back', () => {
+  const cluster = started(19)
+  const { view, proposer } = nextTurn(cluster)
+  const forge = new Forge(cluster)
+  cluster.tamper = (from, to, message) => {
+    if (to !== proposer || message.kind !== 'parcel') return [message]
+    const batch = forge.batch(proposer, 1, message.body)
+    const digest = batchDigestOf(batch.signed.header)
+    const batches = [{ author: proposer, sequence: 1, length: batch.body.length, digest }]
+    const proposal = forge.proposal(view + 19, {}, { body: { imports: [], batches } })
+    cluster.send(proposer, [from], batch)
+    cluster.send(proposer, [from], { kind: 'proposal', proposal })
+    return []
+  }
+  const { end, ms } = deliver(cluster, 0, 1)
+  assert(cluster.machine(0).replica.tree.ofView.has(view + 19))
+  assert(end === 'parcelReturned' && ms < 700, `${end} after ${ms} ms`)
 })
 
 test('a parcel inside the payload of another transaction is not reported as ordered', () => {

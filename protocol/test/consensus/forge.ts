@@ -106,10 +106,14 @@ export class Forge {
     return { ...proposal, header, body, signature }
   }
 
-  /** A batch by an author; `text` is what makes its digest another one. */
-  batch(author: number, sequence: number, text: string): Extract<PeerMessage, { kind: 'batch' }> {
+  /** A batch by an author; `content` is its body, or a text that is padded to one. */
+  batch(
+    author: number,
+    sequence: number,
+    content: string | Uint8Array,
+  ): Extract<PeerMessage, { kind: 'batch' }> {
     const { networkId, crypto } = this.#parameters(author)
-    const body = asciiBytes(text.padEnd(80, '.'))
+    const body = typeof content === 'string' ? asciiBytes(content.padEnd(80, '.')) : content
     const place = { networkId, shard: 0, epoch: 0, author, sequence }
     const header = { ...place, count: 1, length: body.length, bodyHash: hashOfBytes(sha256(body)) }
     const signature = crypto.signPeer(bytesOfHash(batchDigestOf(header)))

@@ -165,9 +165,13 @@ export function onParcelTimer(replica: Replica): void {
   if (nextMs < Infinity && direct.takeTimer()) replica.setTimer('parcel', nextMs)
 }
 
-/** Whether the proposal of an open view names a batch that has the parcel. */
-function isNamed({ tree, blocks }: Replica, { places }: OwnParcel): boolean {
-  const named = tree.ofView.values().flatMap((hash) => blocks.get(hash)?.body.batches ?? [])
+/**
+ * Whether the proposal of an open view names a batch that has the parcel. Later views do not count:
+ * a member can sign a proposal for one at no cost, and show it to us alone.
+ */
+function isNamed({ tree, blocks, view }: Replica, { places }: OwnParcel): boolean {
+  const begun = tree.ofView.entries().filter(([at]) => at <= view)
+  const named = begun.flatMap(([, hash]) => blocks.get(hash)?.body.batches ?? [])
   return named.some(({ author, digest }) => places.get(author)?.digest === digest)
 }
 
