@@ -114,3 +114,22 @@ test('batches that wait on a full link are not fetched as well, and a lost one s
   isLost = true
   assert(fetchesOfBatch() > 0)
 })
+
+for (const size of [7, 19])
+  test(`f of ${size} that ignore and withhold acknowledgements delay a batch by their own turns`, () => {
+    const cluster = new Cluster(size, 1)
+    cluster.run(100)
+    const { replica, disk } = cluster.machine(0)
+    const [first, { faultyMax }] = [replica.view, replica.parameters]
+    const isFaulty = (seat: number) => seat >= first && seat < first + faultyMax
+    cluster.tamper = (from, to, message) =>
+      ACKS.has(message.kind) && (isFaulty(from) || isFaulty(to)) ? [] : [message]
+    cluster.pack(0, 'honest')
+    runUntil(cluster, () => replica.finalOrdering.lastSequence[0] === 1)
+    const views = disk.flatMap((one) =>
+      one.kind === 'proposal' && one.proposal.body.batches.length > 0
+        ? one.proposal.header.view
+        : [],
+    )
+    assert.deepEqual(views, [first + faultyMax])
+  })

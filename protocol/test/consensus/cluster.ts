@@ -244,13 +244,18 @@ export class Cluster {
 
   /**
    * I9: nobody signed two values of one kind in one view, or COMMIT and SKIP in one view, even
-   * across restarts.
+   * across restarts. Each epoch counts apart: the next one uses the views of fillers again.
    */
   checkOwnVotes(except: readonly number[] = []): void {
     for (const index of this.machines.keys()) {
       if (except.includes(index)) continue
       const values = new Map<string, Hash>()
-      for (const { kind, view, value } of this.ownVotesOf(index)) {
+      let epoch = 0
+      for (const record of this.machine(index).disk) {
+        if (record.kind === 'epochStart') epoch = record.link.header.epoch + 1
+        if (record.kind !== 'vote') continue
+        const { kind, value } = record.vote
+        const view = `${epoch}/${record.vote.view}`
         const known = values.get(`${kind} ${view}`)
         assert(
           known === undefined || known === value,

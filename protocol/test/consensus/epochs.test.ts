@@ -280,3 +280,24 @@ test('members that may have prepared the end do not call their epoch open', () =
   cluster.run(2_000)
   assert.deepEqual([epochOf(cluster, 0), replica.handover.open.size], [0, 0])
 })
+
+test('the view of a filler gets a second PREPARE, but only in the next epoch', () => {
+  const cluster = clusterOf(1)
+  const machine = cluster.machine(0)
+  const blocksOf = (mark: string) =>
+    recordsOf(machine, 'proposal').filter(({ proposal }) => proposal.body.mark?.kind === mark)
+  const endView = () => blocksOf('end')[0]?.proposal.header.view
+  cluster.tamper = (_, __, message) =>
+    message.kind === 'vote' && message.vote.kind === 'commit' && message.vote.view === endView()
+      ? []
+      : [message]
+  load(cluster, 2_000)
+  const { view } = must(blocksOf('filler')[0], 'a filler').proposal.header
+  const votes = cluster.ownVotesOf(0).filter((one) => one.kind === 'prepare' && one.view === view)
+  assert.equal(new Set(votes.map(({ value }) => value)).size, 2)
+  cluster.checkOwnVotes()
+  cluster.checkAgreement()
+  const [first] = votes
+  machine.disk.unshift({ kind: 'vote', vote: { ...must(first, 'a vote'), value: ZERO_HASH } })
+  assert.throws(() => cluster.checkOwnVotes(), /two prepare votes/)
+})

@@ -242,3 +242,16 @@ test('a suspected proposer may keep the block interval, however short the usual 
   assert.equal(skipsSeen(cluster), 0)
   assert(proposersOfLast(cluster, 4).has(2))
 })
+
+test('each dead member in consecutive seats doubles the wait for the next block', () => {
+  const cluster = new Cluster(19, 1)
+  cluster.run(100)
+  const { replica } = cluster.machine(0)
+  for (let at = 0; at < 6; at++) cluster.kill(replica.view + at)
+  const height = cluster.checkAgreement()
+  cluster.pack(0, 'waits')
+  cluster.run((2 ** 6 - 1) * TIMEOUT_MS - 1_000)
+  assert.equal(cluster.checkAgreement(), height)
+  cluster.run(3_000)
+  assert.equal(replica.finalOrdering.lastSequence[0], 1)
+})

@@ -22,7 +22,8 @@ const context = snapshotContextOf(ledger, 200)
 const file = fileOf(ledger, context)
 change(ledger, { accounts: 1 })
 const newerFile = fileOf(ledger, context, 2)
-const newestFile = fileOf(ledger, context, 9)
+/** The lowest epoch beside which `file` is too old. */
+const newestFile = fileOf(ledger, context, 3)
 const honest = serverOf(context, file)
 const newer = serverOf(context, newerFile)
 const newest = serverOf(context, newestFile)
@@ -139,7 +140,7 @@ test('an old snapshot that comes first is not taken, however slow the honest pee
         sent.filter(({ to }) => to === 1).map(({ bytes }) => bytes),
       )
     }
-    assert.equal(join.draft.epoch, 9, `${delayMs} ms`)
+    assert.equal(join.draft.epoch, 3, `${delayMs} ms`)
   }
 })
 
