@@ -48,16 +48,18 @@ export function trustOf(genesis: Genesis): Trust {
 /** Whom a request of `shardnet_callSigned` was for, and its text. */
 export interface SignedQuestion {
   readonly networkId: Hash
-  /** Of the seat that was asked, from the genesis. */
+  /** The shard that the question is about. */
+  readonly shard: number
+  /** Of the validator that was asked, from the genesis. */
   readonly peerKey: string
   readonly request: string
 }
 
-/** Whether that validator of that network gave this response to this request. */
+/** Whether that validator of that network and shard gave this response to this request. */
 export function isSignedAnswer(
   { response, signature }: { readonly response: string; readonly signature: string },
-  { networkId, peerKey, request }: SignedQuestion,
+  { peerKey, request, ...signer }: SignedQuestion,
 ): boolean {
-  const digest = signedAnswerDigest(networkId, request, response)
+  const digest = signedAnswerDigest(signer, request, response)
   return ed25519.verify(bytesOfHex(signature), digest, bytesOfHex(peerKey))
 }

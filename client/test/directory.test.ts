@@ -7,7 +7,13 @@ import { Directory } from '../src/testnet/directory.ts'
 const SEAT = { shard: 0, validator: 1 }
 const replyOf = (address: string) => {
   const self = { networkId: '00'.repeat(32), shard: 0, validator: 0 }
-  return { ...self, addresses: [null, address], entryPoints: [], succession: null }
+  return {
+    ...self,
+    addresses: [null, address],
+    entryPoints: [],
+    newestConfiguration: 0,
+    succession: null,
+  }
 }
 
 function routesBy(informant: string, address: string, map?: (address: string) => string | null) {

@@ -77,7 +77,8 @@ export class Sink {
       if (data instanceof Uint8Array) this.#onMessage(session, data)
     })
     const networkId = this.#networkId
-    send(session, { kind: 'welcome', shard: 0, validator, networkId, height: this.#height })
+    const id = { shard: 0, validator }
+    send(session, { kind: 'welcome', id, ...id, configuration: 0, networkId, height: this.#height })
   }
 
   #onMessage(session: Session, data: Uint8Array): void {
@@ -147,6 +148,7 @@ function encoded(height: number, tags: Uint8Array): Uint8Array {
     timeMs: height,
     batches: count === 0 ? [] : [batch],
     credits: [],
+    configuration: 0,
     decisions: [],
   }
   const writer = new ByteWriter(1_024)

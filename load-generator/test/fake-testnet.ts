@@ -146,6 +146,7 @@ export class FakeTestnet {
       timeMs: height,
       batches,
       credits: creditOutcomes(credits),
+      configuration: 0,
       decisions: [],
     }
   }

@@ -123,6 +123,8 @@ export class FakeValidator {
     socket.on('message', (data) => this.#onMessage(session, data as Buffer))
     const { length: height } = this.#chain
     const welcome = {
+      id: { shard: this.#shard, validator: this.#validator },
+      configuration: 0,
       shard: this.#shard,
       validator: this.#validator,
       networkId: this.#networkId,

@@ -112,6 +112,7 @@ function eventOf({
     timeMs: height,
     batches: names.length > 0 ? [batch] : [],
     credits: credits.length > 0 ? [credit] : [],
+    configuration: 0,
     decisions: [],
   }
 }

@@ -1,5 +1,11 @@
 import * as z from 'zod'
-import { bytesOfHash, domainHash, type Hash, sha256 } from '@shardnet/protocol/primitives'
+import {
+  bytesOfHash,
+  ByteWriter,
+  domainHash,
+  type Hash,
+  sha256,
+} from '@shardnet/protocol/primitives'
 import { PEER_SIGNATURE_BYTES, TAG_BYTES } from '@shardnet/protocol/wire'
 import { hexText, SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from '../genesis/shapes.ts'
 import { hash, hex, listOf, whole } from './rpc-shapes.ts'
@@ -30,16 +36,19 @@ export const committeeMethods = {
     result: z.lazy(() =>
       z.object({
         networkId: hash,
-        shard: whole.describe('of this validator'),
+        shard: whole.describe("of this validator's id"),
         validator: whole,
         addresses: z
           .array(address.nullable())
           .max(VALIDATORS_PER_SHARD_MAX)
           .readonly()
-          .describe('by seat of the shard that was asked for; null where none is known'),
+          .describe(
+            'of the validators whose ids have the shard that was asked for; null where none is known',
+          ),
         entryPoints: listOf(address)
           .refine(({ length }) => length <= ENTRY_POINTS_MAX)
           .describe('where the testnet may answer after a resharding'),
+        newestConfiguration: whole.describe('as `newest` of `shardnet_getConfigurations`'),
         succession: hex
           .max(LINK_DIGITS_MAX)
           .nullable()
@@ -51,10 +60,11 @@ export const committeeMethods = {
   },
   shardnet_callSigned: {
     text:
-      `Has one validator answer a JSON-RPC request of at most ${SIGNED_CALLS_MAX} calls and sign ` +
+      `Has the validator with this id answer a JSON-RPC request of at most ${SIGNED_CALLS_MAX} calls and sign ` +
       'the response with its peer key. Any other validator forwards the call to that one, so one ' +
       'address reaches all. The signature is over the domain hash `shardnet/answer/v1` of the ' +
-      'network id and the SHA-256 of both texts; a random `id` in the request makes it fresh. ' +
+      'network id, the shard in which it sits (u16) ' +
+      'and the SHA-256 of both texts; a random `id` in the request makes it fresh. ' +
       'The calls may be those of this page but for blocks, certificates, peers, genesis and ' +
       '`shardnet_fetchState`.',
     example: '{"shard":1,"validator":2,"request":"…JSON-RPC as a string…"}',
@@ -104,8 +114,16 @@ export const committeeMethods = {
   },
 } as const
 
-/** What a validator signs for `shardnet_callSigned`. */
-export function signedAnswerDigest(networkId: Hash, request: string, response: string): Uint8Array {
+/**
+ * What a validator signs for `shardnet_callSigned`. `shard` is that of its seat: one that has moved
+ * truthfully knows no account of its former shard, which must not count as that shard's word.
+ */
+export function signedAnswerDigest(
+  { networkId, shard }: { readonly networkId: Hash; readonly shard: number },
+  request: string,
+  response: string,
+): Uint8Array {
   const texts = [request, response].map((text) => sha256(new TextEncoder().encode(text)))
-  return bytesOfHash(domainHash('shardnet/answer/v1', bytesOfHash(networkId), ...texts))
+  const signer = new ByteWriter(34).hash(networkId).u16(shard).finish()
+  return bytesOfHash(domainHash('shardnet/answer/v1', signer, ...texts))
 }

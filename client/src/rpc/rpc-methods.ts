@@ -3,6 +3,7 @@ import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../genesis/genesis-document.ts'
 import { committeeMethods } from './committee-methods.ts'
+import { configurationMethods, configurationStatus } from './configuration-methods.ts'
 import { dealMethods, dealOfLock } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
 import { drainFields, reshardingMethods, reshardingStatus } from './resharding-methods.ts'
@@ -59,8 +60,9 @@ const methods = {
     result: z.lazy(() =>
       z.object({
         ...testnet(),
-        shard: whole,
-        validator: whole,
+        shard: whole.describe('of its seat'),
+        validator: whole.describe('the index of its seat'),
+        ...configurationStatus(),
         softwareVersion: z.string(),
         view: whole,
         committedHeight: whole,
@@ -106,7 +108,7 @@ const methods = {
   },
   shardnet_getPeers: {
     text:
-      'The other validators. Where other shards have more than 256 validators, it lists only ' +
+      'The other validators, by id. Where other shards have more than 256 validators, it lists only ' +
       'the linked ones of those.',
     params: z.strictObject({}),
     result: z.lazy(() =>
@@ -162,6 +164,7 @@ const methods = {
     ),
   },
   ...proofMethods,
+  ...configurationMethods,
   shardnet_sendTransaction: {
     text:
       "Submits a signed transaction, and answers when it is **durable in this validator's " +

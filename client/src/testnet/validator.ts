@@ -100,7 +100,14 @@ export class Validator {
         const answer = await lingering(signal, (late) =>
           clientOf(url).call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
         )
-        if (!isSignedAnswer(answer, { networkId, peerKey: this.#peerKey, request }))
+        if (
+          !isSignedAnswer(answer, {
+            networkId,
+            shard: this.seat.shard,
+            peerKey: this.#peerKey,
+            request,
+          })
+        )
           throw new RpcCallError(`${url}: not signed by ${this.#name}`, { kind: 'badAnswer' })
         this.#route = url
         return answer.response

@@ -6,6 +6,7 @@ import {
   ByteWriter,
   type Hash,
 } from '@shardnet/protocol/primitives'
+import type { Seat } from '@shardnet/protocol/wire'
 import { refusalNameOf, type RefusalCode } from '@shardnet/client/rpc'
 
 /** Path of the binary stream on a validator's HTTP port. */
@@ -50,8 +51,11 @@ export type ServerFrame =
   | {
       readonly kind: 'welcome'
       readonly networkId: Hash
+      readonly id: Seat
+      /** With `validator`, its seat under `configuration`. A move closes the stream. */
       readonly shard: number
       readonly validator: number
+      readonly configuration: number
       readonly height: number
     }
   | { readonly kind: 'refused'; readonly refusals: readonly Refusal[] }
@@ -141,8 +145,11 @@ export function encodeServerFrame(frame: ServerFrame): Uint8Array {
     case 'welcome':
       return writer
         .hash(frame.networkId)
+        .u16(frame.id.shard)
+        .u16(frame.id.validator)
         .u16(frame.shard)
         .u16(frame.validator)
+        .u32(frame.configuration)
         .u64(frame.height)
         .finish()
     case 'refused':
@@ -176,8 +183,10 @@ function readServerFrame(reader: ByteReader): ServerFrame {
       return {
         kind: 'welcome',
         networkId: reader.hash(),
+        id: { shard: reader.u16(), validator: reader.u16() },
         shard: reader.u16(),
         validator: reader.u16(),
+        configuration: reader.u32(),
         height: reader.u64(),
       }
     case TYPES.refused:

@@ -82,6 +82,8 @@ export class LocalApi implements ValidatorApi {
       disk: this.#parts.disk.state,
       notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
       accounts: chain.hasState ? ledger.accountCount : null,
+      configuration: 0,
+      reconfiguration: null,
       drain: this.#drain(),
       standby: this.#standby(),
       inherited: inherited && {

@@ -193,5 +193,6 @@ function identityOf({ config, genesis, networkId }: NodeSetup): ValidatorIdentit
   const { shard, validator } = config
   const { shards, validatorsPerShard } = genesis
   const softwareVersion = manifest.version
-  return { networkId, shard, validator, shards, validatorsPerShard, softwareVersion }
+  const id = { shard, validator }
+  return { networkId, id, shard, validator, shards, validatorsPerShard, softwareVersion }
 }

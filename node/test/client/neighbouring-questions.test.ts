@@ -192,12 +192,12 @@ const isImported = (one: wire.ImportBundle, ourShard = 1, trusted = trust) =>
 const signer = fixed.keysOf(0, 1)
 const peerKeyOf = (shard: number, seat: number) =>
   must(trust.committees[shard]?.members[seat], 'a seat').peerKey
-const digest = signedAnswerDigest(networkId, 'request', 'response')
+const digest = signedAnswerDigest({ networkId, shard: 0 }, 'request', 'response')
 const answer = {
   response: 'response',
   signature: hexOf(fixed.signWith(signer.peerSeed.reveal(), digest)),
 }
-const question = { networkId, peerKey: peerKeyOf(0, 1), request: 'request' }
+const question = { networkId, shard: 0, peerKey: peerKeyOf(0, 1), request: 'request' }
 
 const VERIFIERS: Readonly<Record<string, Row>> = {
   'commit certificate': {
@@ -286,7 +286,7 @@ const VERIFIERS: Readonly<Record<string, Row>> = {
     same: () => isSignedAnswer(answer, question),
     request: () => isSignedAnswer(answer, { ...question, request: 'earlier' }),
     seat: () => isSignedAnswer(answer, { ...question, peerKey: peerKeyOf(0, 2) }),
-    shard: () => isSignedAnswer(answer, { ...question, peerKey: peerKeyOf(1, 1) }),
+    shard: () => isSignedAnswer(answer, { ...question, shard: 1 }),
     network: () => isSignedAnswer(answer, { ...question, networkId: successor }),
   },
 }

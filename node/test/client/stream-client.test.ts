@@ -68,6 +68,8 @@ test('an arena reaches the API whole, and every transaction gets its one answer'
   const client = await StreamClient.connect(address, listener)
   assert.deepEqual(client.welcome, {
     kind: 'welcome',
+    id: { shard: 1, validator: 2 },
+    configuration: 0,
     networkId: NETWORK_ID,
     shard: 1,
     validator: 2,

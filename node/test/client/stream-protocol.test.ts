@@ -35,6 +35,8 @@ const clientFrames: fc.Arbitrary<ClientFrame> = fc.oneof(
 const serverFrames: fc.Arbitrary<ServerFrame> = fc.oneof(
   fc.record({
     kind: fc.constant('welcome' as const),
+    id: fc.record({ shard: fc.nat(65_535), validator: fc.nat(65_535) }),
+    configuration: fc.nat(),
     networkId: hash,
     shard: u16,
     validator: u16,

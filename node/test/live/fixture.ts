@@ -59,6 +59,7 @@ export function readingOf(stats: LiveStats, changes: Partial<LiveReading> = {}):
   return {
     identity: {
       networkId: domainHash('test/live', Uint8Array.of()),
+      id: { shard: 1, validator: 0 },
       shard: 1,
       validator: 0,
       shards: 3,
@@ -74,6 +75,8 @@ export function readingOf(stats: LiveStats, changes: Partial<LiveReading> = {}):
       votesFromEpoch: 2,
       disk: 'ample',
       accounts: 3,
+      configuration: 0,
+      reconfiguration: null,
       drain: null,
       standby: null,
       inherited: null,

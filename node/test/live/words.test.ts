@@ -40,6 +40,8 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
     votesFromEpoch: 2,
     disk: 'ample' as const,
     accounts: 3,
+    configuration: 0,
+    reconfiguration: null,
     drain: null,
     standby: null,
     inherited: null,

@@ -60,6 +60,7 @@ const questions: Readonly<Record<Method, Question | null>> = {
   shardnet_getPeers: null,
   shardnet_getAccount: null,
   shardnet_getCell: null,
+  shardnet_getConfigurations: null,
   shardnet_getGenesis: null,
   shardnet_getProof: null,
   shardnet_sendTransaction: null,

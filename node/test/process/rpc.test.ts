@@ -227,6 +227,7 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getPeers: {},
     shardnet_getAccount: { address: hexOf(addressOf(signer.slot, signer.key)), proof: true },
     shardnet_getCell: { key: hexOf(cell()), proof: true },
+    shardnet_getConfigurations: {},
     shardnet_getGenesis: {},
     shardnet_getProof: { kind: 'cell', key: hexOf(cell()) },
     shardnet_sendTransaction: { transaction: hexOf(transaction) },

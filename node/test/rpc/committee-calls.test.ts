@@ -14,6 +14,7 @@ import { keysOf } from '../wire/support/fixed-testnet.ts'
 import { FakeApi, NETWORK_ID, startServer } from './fixture.ts'
 
 const requestOf = (method: string) => JSON.stringify({ jsonrpc: '2.0', id: 'fresh', method })
+const SIGNER = { networkId: NETWORK_ID, shard: 1 }
 const STATUS = { shard: 1, validator: 3, request: requestOf('shardnet_status') }
 const NOT_FORWARDED = {
   failure: { kind: 'rpc', code: -32_010, data: undefined, retryAfterMs: null },
@@ -23,6 +24,7 @@ const NOT_FORWARDED = {
 async function startValidator(validator: number, rpcPort?: number) {
   const api = new FakeApi()
   api.identity.validator = validator
+  api.identity.id.validator = validator
   const book = (port = rpcPort) => ({
     peers: [{ shard: 1, validator: 3, address: '127.0.0.1:1', rpcPort: port }],
     entryPoints: [],
@@ -46,17 +48,18 @@ test('a call for another validator is forwarded, and comes back with that one’
   assert.deepEqual(addresses, [null, null, null, `127.0.0.1:${port}`, null, null, null])
   const { response, signature } = await client.call('shardnet_callSigned', STATUS)
   assert.partialDeepStrictEqual(JSON.parse(response), { id: 'fresh', result: { validator: 3 } })
-  const digest = signedAnswerDigest(NETWORK_ID, STATUS.request, response)
+  const digest = signedAnswerDigest(SIGNER, STATUS.request, response)
   assert.ok(new PeerVerifier().verifyPeer(keysOf(1, 3).peerKey, digest, bytesOfHex(signature)))
 })
 
-test('a signature is for one network, one request and one response', () => {
+test('a signature is for one network, one shard, one request and one response', () => {
   const digests = [
-    signedAnswerDigest(NETWORK_ID, 'ab', 'c'),
-    signedAnswerDigest(ZERO_HASH, 'ab', 'c'),
-    signedAnswerDigest(NETWORK_ID, 'a', 'c'),
-    signedAnswerDigest(NETWORK_ID, 'ab', 'bc'),
-    signedAnswerDigest(NETWORK_ID, 'a', 'bc'),
+    signedAnswerDigest(SIGNER, 'ab', 'c'),
+    signedAnswerDigest({ ...SIGNER, shard: 0 }, 'ab', 'c'),
+    signedAnswerDigest({ ...SIGNER, networkId: ZERO_HASH }, 'ab', 'c'),
+    signedAnswerDigest(SIGNER, 'a', 'c'),
+    signedAnswerDigest(SIGNER, 'ab', 'bc'),
+    signedAnswerDigest(SIGNER, 'a', 'bc'),
   ]
   assert.equal(new Set(digests.map(String)).size, digests.length)
 })
@@ -119,6 +122,7 @@ test('a tag is found as a whole tag, by the copy that had an effect, between the
       timeMs: 0,
       batches: [batch],
       credits,
+      configuration: 0,
       decisions: [],
     })
     ring.push({ ...block, event: writer.finish(), digest: ZERO_HASH })

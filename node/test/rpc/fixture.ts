@@ -45,6 +45,7 @@ export class FakeApi implements ValidatorApi {
   awaitOffer = (_successor: string, _waitMs: number): Promise<void> => Promise.resolve()
   readonly identity = {
     networkId: NETWORK_ID,
+    id: { shard: 1, validator: 2 },
     shard: 1,
     validator: 2,
     shards: 4,
@@ -99,6 +100,8 @@ export class FakeApi implements ValidatorApi {
       votesFromEpoch: 0,
       disk: 'ample' as const,
       accounts: 3,
+      configuration: 0,
+      reconfiguration: null,
       drain: null,
       standby: null,
       inherited: null,

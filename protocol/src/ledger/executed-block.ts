@@ -17,6 +17,8 @@ export interface CommittedBlock {
   readonly view: number
   readonly hash: Hash
   readonly timeMs: number
+  /** Of its header; 0 if absent. */
+  readonly configuration?: number
   /**
    * The block lies above the closing height of its epoch. No deadline passes in it: the epoch end
    * shows the roots of that height, and they have to be its own.

@@ -180,13 +180,14 @@ export class Ledger {
     this.#height = block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
     this.#checkpoint.noteTouched()
-    const { height, view, timeMs } = block
+    const { height, view, timeMs, configuration = 0 } = block
     const event = {
       shard: this.parameters.shard,
       height,
       view,
       blockHash: block.hash,
       timeMs,
+      configuration,
       batches,
       credits,
       decisions: this.#executor.deals.takeDecisions(),

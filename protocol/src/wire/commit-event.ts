@@ -19,6 +19,8 @@ export interface CommitEvent {
   readonly view: number
   readonly blockHash: Hash
   readonly timeMs: number
+  /** The configuration whose committee committed the block. */
+  readonly configuration: number
   readonly batches: readonly BatchOutcome[]
   readonly credits: readonly CreditOutcome[]
   /** In the order in which they were made. */
@@ -55,6 +57,7 @@ export interface CreditOutcome {
 /** Writes a commit event in its canonical encoding. */
 export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   writer.u16(event.shard).u64(event.height).u64(event.view).hash(event.blockHash).u64(event.timeMs)
+  writer.u32(event.configuration)
   writer.list(event.batches, (to, batch) => {
     to.u16(batch.author).u64(batch.sequence).u32(batch.count).raw(batch.tags)
     to.raw(batch.results).sized(batch.reads)
@@ -75,6 +78,7 @@ export function readCommitEvent(reader: ByteReader): CommitEvent {
     view: reader.u64(),
     blockHash: reader.hash(),
     timeMs: reader.u64(),
+    configuration: reader.u32(),
     batches: reader.list(BATCHES_PER_BLOCK_MAX, readBatchOutcome),
     credits: reader.list(IMPORTS_PER_BLOCK_MAX, readCreditOutcome),
     decisions: readDecisions(reader),

@@ -209,7 +209,15 @@ function serverFrames(random: Random, events: readonly Uint8Array[]): ServerFram
   }))
   const height = random.below(1_000)
   return [
-    { kind: 'welcome', networkId: hash(), shard: 1, validator: 2, height },
+    {
+      kind: 'welcome',
+      id: { shard: 1, validator: 2 },
+      configuration: 3,
+      networkId: hash(),
+      shard: 1,
+      validator: 2,
+      height,
+    },
     { kind: 'refused', refusals },
     { kind: 'acknowledged', ranges: [range(), range(), range()] },
     { kind: 'event', event: random.pick(events) },

@@ -16,6 +16,7 @@ export function liveView(reading: LiveReading): Json {
   return {
     version: VIEW_VERSION,
     ...identity,
+    id: { ...identity.id },
     ...status,
     timeMs,
     upSeconds: Math.floor((record.nowMs - record.startedAtMs) / 1000),

@@ -55,28 +55,28 @@ export class CommitteeCalls {
   }
 
   endpoints(api: ValidatorApi, asked: number): WrittenResult<'shardnet_getEndpoints'> {
-    const { networkId, shard, validator, shards, validatorsPerShard } = api.identity
+    const { networkId, id, shards, validatorsPerShard } = api.identity
     const members = this.book.peers.filter((peer) => peer.shard === asked)
     const known = new Map(members.map((peer) => [peer.validator, rpcAddressOf(peer)]))
     const length = asked < shards ? validatorsPerShard : 0
     return {
       networkId,
-      shard,
-      validator,
+      ...id,
       addresses: Array.from({ length }, (_, seat) => known.get(seat) ?? null),
       entryPoints: this.book.entryPoints.slice(0, ENTRY_POINTS_MAX),
+      newestConfiguration: api.status().reconfiguration?.newest ?? 0,
       succession: api.succession(),
     }
   }
 
-  /** Answers and signs a request for this seat, and forwards one for another. */
+  /** Answers and signs a request for this validator, and forwards one for another. */
   async callSigned(
     params: ReadParams<'shardnet_callSigned'>,
     call: CommitteeCall,
     dispatch: RpcDispatch,
   ): Promise<RpcResult> {
     const { api, client, turns } = call
-    if (!isSameSeat(params, api.identity)) return this.#forward(params, call)
+    if (!isSameSeat(params, api.identity.id)) return this.#forward(params, call)
     const { request } = params
     const { body } = await answerRpc(Buffer.from(request), SIGNED_CALLS_MAX, (method, inner) =>
       SIGNABLE.has(method) ? dispatch(method, inner) : Promise.resolve(NOT_SIGNABLE),
@@ -84,9 +84,7 @@ export class CommitteeCalls {
     return turns.run(client, (): RpcResult => {
       if (!client.isOpen) return notForwarded(params)
       const response = body ?? ''
-      const signature = hexOf(
-        this.#sign(signedAnswerDigest(api.identity.networkId, request, response)),
-      )
+      const signature = hexOf(this.#sign(signedAnswerDigest(api.identity, request, response)))
       return { kind: 'ok', json: JSON.stringify({ response, signature }) }
     })
   }

@@ -52,6 +52,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
     shardnet_status: () => ({ ...identity, ...status() }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
     shardnet_getPeers: peers,
+    shardnet_getConfigurations: () => ({ newest: 0, configurations: [] }),
     ...stateLookups(ledger),
     ...proofLookups(genesis, ledger, sources.headers),
     ...transactionLookups(sources),

@@ -111,6 +111,7 @@ const WITHOUT_STATE: ReadonlySet<LookupMethod> = new Set([
   'shardnet_getNetwork',
   'shardnet_getPeers',
   'shardnet_getGenesis',
+  'shardnet_getConfigurations',
 ])
 
 /** Reads something when it is the client's turn. */

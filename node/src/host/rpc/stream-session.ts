@@ -44,9 +44,10 @@ export class StreamSession {
         this.#replies.acknowledged(firstReference, count)
       },
     }
-    const { networkId, shard, validator } = api.identity
-    const height = api.status().executedHeight
-    guard.send(encodeServerFrame({ kind: 'welcome', networkId, shard, validator, height }))
+    const { networkId, id, shard, validator } = api.identity
+    const { executedHeight: height, configuration } = api.status()
+    const welcome = { networkId, id, shard, validator, configuration, height }
+    guard.send(encodeServerFrame({ kind: 'welcome', ...welcome }))
     guard.onMessage((data, isBinary) => this.#onMessage(data, isBinary))
     guard.socket.on('close', () => this.#feed?.stop())
   }

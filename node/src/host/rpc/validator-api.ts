@@ -6,11 +6,15 @@ import type {
   WrittenResult,
 } from '@shardnet/client/rpc'
 import type { Hash } from '@shardnet/protocol/primitives'
+import type { Seat } from '@shardnet/protocol/wire'
 import type { LiveRecord } from '../live/live-stats.ts'
 
-/** What never changes while a validator runs. */
+/** What never changes while a validator has one seat. */
 export interface ValidatorIdentity {
   readonly networkId: Hash
+  /** Its seat in the genesis, by which it is addressed. */
+  readonly id: Seat
+  /** With `validator`, the seat that it has. */
   readonly shard: number
   readonly validator: number
   readonly shards: number

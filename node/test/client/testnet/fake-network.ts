@@ -185,7 +185,13 @@ export class FakeNetwork {
         return this.fetch(`http://${this.addressOf(target)}/`, init)
       const calls: Call[] = JSON.parse(call.params.request)
       const response = JSON.stringify(calls.map((each) => this.#respond(seat, each)))
-      const signature = signerOf(seat)(signedAnswerDigest(this.id, call.params.request, response))
+      const signature = signerOf(seat)(
+        signedAnswerDigest(
+          { networkId: this.id, shard: seat.shard },
+          call.params.request,
+          response,
+        ),
+      )
       return Response.json({
         jsonrpc: '2.0',
         id: 1,
@@ -217,6 +223,7 @@ export class FakeNetwork {
       addresses: [0, 1, 2, 3].map((validator) => this.addressOf({ shard, validator })),
       entryPoints:
         this.successor === null ? [] : [this.successor.addressOf({ shard: 0, validator: 2 })],
+      newestConfiguration: 0,
       succession: this.succession,
     }
   }

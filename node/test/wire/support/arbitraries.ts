@@ -272,6 +272,7 @@ const commitEvent: Arbitrary<CommitEvent> = fc.record({
   view: u64,
   blockHash: hash,
   timeMs: u64,
+  configuration: u32,
   decisions: fc.array(
     fc.record({ deal: bytesOf(32), tag: bytesOf(8), code: fc.constantFrom(1, 2, 3) }),
     { maxLength: 3 },

@@ -157,7 +157,15 @@ const fixedClientFrames: readonly ClientFrame[] = [
 ]
 
 const fixedServerFrames: readonly ServerFrame[] = [
-  { kind: 'welcome', networkId, shard: 0, validator: 2, height: 17 },
+  {
+    kind: 'welcome',
+    id: { shard: 1, validator: 2 },
+    configuration: 3,
+    networkId,
+    shard: 0,
+    validator: 2,
+    height: 17,
+  },
   {
     kind: 'refused',
     refusals: [

@@ -182,6 +182,7 @@ export const fixedEvent: CommitEvent = {
     },
   ],
   credits: [{ source: 1, first: 0, count: 2, tags: fixedBytes('credited', 16) }],
+  configuration: 0,
   decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('lock', 8), code: 1 }],
 }
 

@@ -12,6 +12,8 @@ export const frameKinds: {
     networkId: hash,
     shard: u16,
     validator: u16,
+    id: fc.record({ shard: u16, validator: u16 }),
+    configuration: u32,
     height: u64,
   }),
   refused: fc.record({

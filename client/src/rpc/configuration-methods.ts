@@ -1,0 +1,59 @@
+import * as z from 'zod'
+import { hash, hex, listOf, whole } from './rpc-shapes.ts'
+
+/** Configurations in one page; each costs its reader one check of an aggregate signature. */
+export const CONFIGURATIONS_PER_PAGE_MAX = 32
+/** A header with a certificate of the largest committee has less than 1 KB. */
+const PROOF_DIGITS_MAX = 3_072
+
+/** The row of `rpc-methods.ts` that serves configurations and their randomness. */
+export const configurationMethods = {
+  shardnet_getConfigurations: {
+    text:
+      'The configurations of a testnet with reconfiguration, each with the distributed ' +
+      'randomness that drew its seats. Configuration 0 is the genesis. A proof is signed by the ' +
+      'reference committee of the configuration before, so verify them in order. They are never ' +
+      'pruned.',
+    example: '{"from":1}',
+    params: z.strictObject({ from: z.int().min(1).default(1) }),
+    result: z.lazy(() =>
+      z.object({
+        newest: whole.describe('the highest one that this validator has'),
+        configurations: z
+          .array(
+            z.object({
+              number: whole,
+              hash,
+              randomness: hash,
+              proof: hex
+                .max(PROOF_DIGITS_MAX)
+                .describe('the configuration, and the certified header of shard 0 that names it'),
+            }),
+          )
+          .max(CONFIGURATIONS_PER_PAGE_MAX)
+          .readonly()
+          .describe(`from \`from\` on, at most ${CONFIGURATIONS_PER_PAGE_MAX}`),
+      }),
+    ),
+  },
+} as const
+
+/** The fields of `shardnet_status` about membership: one validator's word, without a proof. */
+export function configurationStatus() {
+  return {
+    id: z
+      .object({ shard: whole, validator: whole })
+      .describe('its validator id: its seat in the genesis, which names its pod and its keys'),
+    configuration: whole.describe('under which it has its seat; 0 is the genesis'),
+    reconfiguration: z
+      .object({
+        newest: whole.describe('the highest configuration whose proof it has'),
+        isDrawing: z.boolean().describe('in shard 0: the next randomness is being generated'),
+        waitsFor: listOf(whole).describe(
+          'in shard 0: the shards that have yet to report the newest configuration',
+        ),
+      })
+      .nullable()
+      .describe('null in a testnet without reconfiguration'),
+  }
+}
