@@ -41,7 +41,7 @@ function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {
   writer.u32(protocol.batchBytesMax).u32(protocol.batchAgeMs).u32(protocol.payloadBytesMax)
   writer.u32(protocol.outboxWindow).u32(protocol.networkDelayMs)
   writer.u32(protocol.epochBlocks).u64(protocol.epochBytes)
-  writer.u8(protocol.routing === 'xor' ? 1 : 0)
+  writer.u8(protocol.routing === 'xor' ? 1 : 0).u32(protocol.reconfigureEveryMs)
 }
 
 /** What each account of the table holds before the first block. */

@@ -56,6 +56,9 @@ export const ProtocolParameters = z
       .max(2 ** 40)
       .default(536_870_912)
       .describe('An epoch closes earlier when its blocks have ordered this many bytes.'),
+    reconfigureEveryMs: milliseconds(0, 2 ** 32 - 1)
+      .default(0)
+      .describe('Block time between two draws of validators that change their shard; 0 is never.'),
     // No default: the files of a genesis that does not set it stay as they are.
     routing: z
       .enum(['direct', 'xor'], { error: 'one of "direct", "xor"' })

@@ -2,6 +2,8 @@ import type { Hash } from '../primitives/hash.ts'
 import type { SignedBatchHeader } from '../wire/batch.ts'
 import type { BlockHeader } from '../wire/block.ts'
 import type { Certificate } from '../wire/certificate.ts'
+import type { ConfigurationProof } from '../wire/configuration-proof.ts'
+import type { EpochLink } from '../wire/epoch-link.ts'
 import type { LogRecord } from '../wire/log-record.ts'
 import type { PeerMessage } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
@@ -82,6 +84,13 @@ export type Effect =
   | { readonly kind: 'batchLogged'; readonly digest: Hash; readonly replaces: Hash | null }
   /** The peers have pruned our epoch: only a snapshot brings this validator further. */
   | { readonly kind: 'needState' }
+  /**
+   * Store the configuration after the newest, and answer with `configured`. Without a proof it has
+   * to be fetched, and may not exist.
+   */
+  | { readonly kind: 'needConfiguration'; readonly proof: ConfigurationProof | null }
+  /** After this epoch end our seat is another validator's. The replica begins no further epoch. */
+  | { readonly kind: 'leave'; readonly link: EpochLink }
   /**
    * More than f members are faulty, or our kernel disagrees with a certificate: stop the process,
    * keep the evidence, and do not start again before somebody has looked at it.

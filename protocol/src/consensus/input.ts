@@ -1,5 +1,6 @@
 import type { Hash } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
+import type { EpochLink } from '../wire/epoch-link.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 import type { PeerMessage } from '../wire/peer-message.ts'
 
@@ -74,6 +75,11 @@ export type Input =
   | { readonly kind: 'paced'; readonly stretch: number }
   /** A client waits for the next block, so the shard does not sleep before it. */
   | { readonly kind: 'awaited' }
+  /**
+   * The host has added a configuration, or has a link of our shard from outside of the committee,
+   * whose check it has charged to the sender.
+   */
+  | { readonly kind: 'configured'; readonly link?: EpochLink }
   | { readonly kind: 'disk'; readonly level: DiskLevel }
   /** The persist with this id, and all before it, are on disk. */
   | { readonly kind: 'persisted'; readonly id: number }

@@ -1,9 +1,10 @@
+import type { Configurations } from '../membership/configurations.ts'
 import type { CoderPort } from '../primitives/coder-port.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
-import { genesisBlockHashOf, type Roots, blockHashOf, type BlockHeader } from '../wire/block.ts'
+import { genesisBlockHashOf, type Roots, blockHashOf, configurationAfter, type BlockHeader } from '../wire/block.ts'
 import { contextHashOf } from '../wire/certificate.ts'
 import {
   type Committee,
@@ -51,13 +52,15 @@ export interface BaseBlock {
   readonly roots: Roots
 }
 
-/** The configuration of a replica; it never changes. */
+/** The settings of a replica; they never change. */
 export interface ReplicaOptions {
   readonly networkId: Hash
   readonly epoch: number
   readonly shard: number
-  /** All shards' committees, by shard. */
+  /** All shards' committees in the genesis, by shard. */
   readonly committees: readonly Committee[]
+  /** Of a network that reconfigures. The host adds what is durable, and then feeds `configured`. */
+  readonly configurations?: Configurations | undefined
   /** Our seat in the committee of `shard`. */
   readonly self: number
   readonly genesisRoots: Roots
@@ -88,6 +91,8 @@ export interface TestingOptions {
 
 /** The options with what follows from them in one epoch. */
 export interface ReplicaParameters extends ReplicaOptions {
+  /** Number of the configuration that `committee` is of. */
+  readonly configuration: number
   readonly committee: Committee
   readonly size: number
   readonly faultyMax: number
@@ -120,6 +125,7 @@ export const deriveParameters = memoize((options: ReplicaOptions): ReplicaParame
   const hasTree = options.testing?.hasTree ?? isTreeFaster(size, networkDelayMs)
   return {
     ...options,
+    configuration: 0,
     committee,
     size,
     faultyMax: faultyMaxOf(size),
@@ -141,10 +147,15 @@ export const deriveParameters = memoize((options: ReplicaOptions): ReplicaParame
 export function parametersAfter(before: ReplicaParameters, end: BlockHeader): ReplicaParameters {
   const { view, height, timeMs, executed } = end
   const epoch = end.epoch + 1
-  const committee = committeeAt(before.committee, epoch)
+  const configuration = configurationAfter(end)
+  const seated =
+    configuration === before.configuration
+      ? before.committee
+      : before.configurations?.committeeOf(before.shard, configuration)
+  const committee = committeeAt(must(seated, 'an epoch begins under a known configuration'), epoch)
   const context = contextHashOf(before.networkId, before.shard, epoch, committeeHashOf(committee))
   const base = { hash: blockHashOf(end), view, height, timeMs, roots: executed.roots }
-  return { ...before, epoch, committee, context, base }
+  return { ...before, epoch, configuration, committee, context, base }
 }
 
 /** Longest batch that a proposer makes of parcels, in bytes. */
@@ -158,10 +169,11 @@ export function memberShareOf(parameters: ReplicaParameters): number {
 }
 
 /** What a replica needs to verify commit certificates of any shard and epoch. */
-export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trust {
+export function trustOf({ networkId, committees, configurations, crypto }: ReplicaOptions): Trust {
   return {
     networkId,
     committees,
+    configurations,
     verifyAggregate: (...signed) => crypto.verifyAggregate(...signed),
   }
 }

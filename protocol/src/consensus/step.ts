@@ -85,6 +85,9 @@ function handle(replica: Replica, input: Input): void {
     }
     case 'awaited':
       return onAwaited(replica)
+    case 'configured':
+      if (input.link !== undefined) onEpochLink(replica, input.link)
+      return
     case 'disk':
       return replica.setDiskLevel(input.level)
     case 'foreignImport':

@@ -1,2 +1,4 @@
-/** How likely committees that are drawn at random have too many faulty members. */
+/** Who sits in which committee, and how likely a committee has too many faulty members. */
 export { type Capture, captureOf, type Population, smallestCommitteeOf } from './capture.ts'
+export { Configurations } from './configurations.ts'
+export { drawMoves, Draws, moversOf } from './cuckoo.ts'

@@ -1,5 +1,6 @@
 import { decodeWith } from '../primitives/byte-reader.ts'
 import { equalBytes, joinBytes } from '../primitives/bytes.ts'
+import { configurationAfter } from '../wire/block.ts'
 import { faultyMaxOf, quorumOf } from '../wire/committee.ts'
 import { checkEpochLink, type EpochLink } from '../wire/epoch-link.ts'
 import { pieceBytesOf, type SnapshotContext } from './context.ts'
@@ -26,6 +27,11 @@ interface JoinOptions extends SnapshotContext {
   readonly size: number
   /** The oldest snapshot that is of use. */
   readonly epochMin: number
+  /**
+   * Only snapshots that begin an epoch of this configuration are of use. In an earlier one the
+   * validator may have voted from a log that it no longer has.
+   */
+  readonly configuration?: number
   /** After this a request counts as lost. A peer that answered wrongly is ignored as long. */
   readonly timeoutMs: number
   /** The pause after a peer had no snapshot of use; a quarter of the timeout by default. */
@@ -229,7 +235,10 @@ export class Join {
 
   #onOffer(peer: Peer, link: EpochLink, manifest: Uint8Array, nowMs: number): void {
     if (peer.phase !== 'asked') return
-    if (this.#options.accepts?.(link) === false) return this.#pollLater(peer, nowMs)
+    const { accepts, configuration } = this.#options
+    // mutant: snapshot-of-earlier-seat
+    const isOther = configuration !== undefined && configurationAfter(link.header) !== configuration
+    if (isOther || accepts?.(link) === false) return this.#pollLater(peer, nowMs)
     const download = this.#downloadOf(link, manifest)
     if (download === null) {
       rest(peer, nowMs + this.#options.timeoutMs)

@@ -2,6 +2,7 @@ import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
+import { readConfiguration, writeConfiguration, type Configuration } from './configuration.ts'
 import { isSameDrain, readDrain, writeDrain, type Drain } from './drain.ts'
 
 /** Most batches that one block may name. */
@@ -21,22 +22,31 @@ export interface Roots {
    * the clear because consensus, successors and light clients act on it from a header alone.
    */
   readonly drain?: Drain
+  /**
+   * The configuration of the next epoch: the newest that the ledger knows, absent while that is the
+   * genesis. In the clear for the same reason.
+   */
+  readonly next?: Configuration
 }
 
 /** Writes roots as headers and checkpoints carry them. */
 export function writeRoots(writer: ByteWriter, roots: Roots): void {
   writeDrain(writer.hash(roots.state).hash(roots.outbox).hash(roots.result), roots.drain)
+  writer.optional(roots.next ?? null, writeConfiguration)
 }
 
 /** Reads roots; use with `decodeWith`. */
 export function readRoots(reader: ByteReader): Roots {
   const [state, outbox, result] = [reader.hash(), reader.hash(), reader.hash()]
-  return { state, outbox, result, ...readDrain(reader) }
+  const roots = { state, outbox, result, ...readDrain(reader) }
+  const next = reader.optional(readConfiguration)
+  return next === null ? roots : { ...roots, next }
 }
 
 /** Whether two executions led to the same roots. */
 export function isSameRoots(a: Roots, b: Roots): boolean {
   const isSameState = a.state === b.state && a.outbox === b.outbox && a.result === b.result
+  if (a.next?.number !== b.next?.number || a.next?.randomness !== b.next?.randomness) return false
   // mutant: any-drain
   return isSameState && isSameDrain(a.drain, b.drain)
 }
@@ -50,6 +60,8 @@ export interface BlockHeader {
   readonly context: Hash
   readonly shard: number
   readonly epoch: number
+  /** Number of the configuration whose committee signs in this epoch. */
+  readonly configuration: number
   readonly view: number
   readonly height: number
   readonly parentHash: Hash
@@ -64,6 +76,11 @@ export interface BlockHeader {
    */
   readonly lastCommitted: { readonly view: number; readonly hash: Hash }
   readonly bodyRoot: Hash
+}
+
+/** Number of the configuration that follows if the epoch ends with this block. */
+export function configurationAfter({ executed }: Pick<BlockHeader, 'executed'>): number {
+  return executed.roots.next?.number ?? 0
 }
 
 /** A batch as a block names it. */
@@ -98,8 +115,6 @@ export interface EpochEndMark {
   readonly kind: 'end'
   /** The epoch end before this one; the genesis block in the first epoch. */
   readonly previous: Hash
-  /** `committeeHashOf` the shard's committee in the next epoch. */
-  readonly committee: Hash
 }
 
 /** A block above the epoch end names it: its certificate proves that end, and it is never final. */
@@ -130,6 +145,7 @@ export function writeBlockHeader(writer: ByteWriter, header: BlockHeader): void 
     .hash(header.context)
     .u16(header.shard)
     .u64(header.epoch)
+    .u32(header.configuration)
     .u64(header.view)
     .u64(header.height)
   writer.hash(header.parentHash).u64(header.parentView).u16(header.proposer).u64(header.timeMs)
@@ -143,6 +159,7 @@ export function readBlockHeader(reader: ByteReader): BlockHeader {
     context: reader.hash(),
     shard: reader.u16(),
     epoch: reader.u64(),
+    configuration: reader.u32(),
     view: reader.u64(),
     height: reader.u64(),
     parentHash: reader.hash(),
@@ -177,7 +194,7 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   )
   const { mark } = body
   if (mark === undefined) writer.u8(0)
-  else if (mark.kind === 'end') writer.u8(1).hash(mark.previous).hash(mark.committee)
+  else if (mark.kind === 'end') writer.u8(1).hash(mark.previous)
   else if (mark.kind === 'filler') writer.u8(2).hash(mark.end)
   else writer.u8(3)
 }
@@ -195,7 +212,7 @@ export function readBlockBody(reader: ByteReader): BlockBody {
   }
   const mark = reader.u8()
   if (mark === 1)
-    return { ...body, mark: { kind: 'end', previous: reader.hash(), committee: reader.hash() } }
+    return { ...body, mark: { kind: 'end', previous: reader.hash() } }
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
   if (mark === 3) return { ...body, mark: { kind: 'closing' } }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)

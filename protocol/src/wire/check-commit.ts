@@ -9,6 +9,10 @@ export interface Trust {
   readonly networkId: Hash
   /** One committee per shard, in order of shard. */
   readonly committees: readonly Committee[]
+  /** The verified configurations. Without them only the committees of the genesis are known. */
+  readonly configurations?:
+    | { committeeOf(shard: number, configuration: number): Committee | null }
+    | undefined
   readonly verifyAggregate: CryptoPort['verifyAggregate']
 }
 
@@ -16,6 +20,8 @@ export interface Trust {
 export type CommitRejection =
   | 'wrongShard'
   | 'unknownCommittee'
+  /** Not the sender's fault: fetch the configuration, and check again. */
+  | 'unknownConfiguration'
   | 'wrongContext'
   | 'wrongCertificate'
   | 'wrongSigners'
@@ -36,7 +42,10 @@ export function checkCommitCertificate(
   if (header.shard !== shard) return 'wrongShard'
   const first = trust.committees[header.shard]
   if (first?.shard !== header.shard) return 'unknownCommittee'
-  const committee = committeeAt(first, header.epoch)
+  const seated =
+    header.configuration === 0 ? first : trust.configurations?.committeeOf(shard, header.configuration)
+  if (!seated) return 'unknownConfiguration'
+  const committee = committeeAt(seated, header.epoch)
   const expected = contextHashOf(
     trust.networkId,
     header.shard,

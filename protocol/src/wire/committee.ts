@@ -11,6 +11,9 @@ export interface Seat {
   readonly validator: number
 }
 
+/** A validator's seat in the genesis. It names its keys, folder and address wherever it sits. */
+export type ValidatorId = Seat
+
 /** A seat as text, `shard/validator`, for map keys and logs. */
 export function seatName({ shard, validator }: Seat): string {
   return `${shard}/${validator}`
@@ -37,8 +40,8 @@ const withEpoch = memoize(
 )
 
 /**
- * A shard's committee in an epoch, from its committee in any other: members never change. Repeated
- * calls return the same object, so that it is hashed once.
+ * A shard's committee in an epoch, from its committee in any other of that configuration.
+ * Repeated calls return the same object, so that it is hashed once.
  */
 export function committeeAt(known: Committee, epoch: number): Committee {
   return known.epoch === epoch ? known : withEpoch(known, epoch)

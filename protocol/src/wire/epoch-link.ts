@@ -37,7 +37,7 @@ export interface EpochStart {
 /** Writes an epoch link: header, mark, optional filler and certificate. */
 export function writeEpochLink(writer: ByteWriter, link: EpochLink): void {
   writeBlockHeader(writer, link.header)
-  writer.hash(link.mark.previous).hash(link.mark.committee).optional(link.filler, writeBlockHeader)
+  writer.hash(link.mark.previous).optional(link.filler, writeBlockHeader)
   writeCertificate(writer, link.certificate)
 }
 
@@ -45,7 +45,7 @@ export function writeEpochLink(writer: ByteWriter, link: EpochLink): void {
 export function readEpochLink(reader: ByteReader): EpochLink {
   return {
     header: readBlockHeader(reader),
-    mark: { kind: 'end', previous: reader.hash(), committee: reader.hash() },
+    mark: { kind: 'end', previous: reader.hash() },
     filler: reader.optional(readBlockHeader),
     certificate: readCertificate(reader),
   }
@@ -55,7 +55,7 @@ export function readEpochLink(reader: ByteReader): EpochLink {
 export type LinkRejection = CommitRejection | 'noEpochEnd' | 'wrongFiller'
 
 /**
- * Null when the link proves an epoch end of `shard`. Members never change, so it needs no link
+ * Null when the link proves an epoch end of `shard`. It needs its configuration, and no link
  * before it. Costs one pairing, after the cheap checks.
  */
 export function checkEpochLink(link: EpochLink, shard: number, trust: Trust): LinkRejection | null {
@@ -67,5 +67,6 @@ export function checkEpochLink(link: EpochLink, shard: number, trust: Trust): Li
 
 function isFillerOf(filler: BlockHeader, end: BlockHeader): boolean {
   const root = bodyRootOf({ ...EMPTY_BODY, mark: { kind: 'filler', end: blockHashOf(end) } })
-  return filler.shard === end.shard && filler.epoch === end.epoch && filler.bodyRoot === root
+  const isSameEpoch = filler.epoch === end.epoch && filler.configuration === end.configuration
+  return filler.shard === end.shard && isSameEpoch && filler.bodyRoot === root
 }

@@ -23,6 +23,7 @@ export {
   type Roots,
   writeRoots,
   blockHashOf,
+  configurationAfter,
   bodyRootOf,
   genesisBlockHashOf,
   readBlockBody,
@@ -60,6 +61,7 @@ export {
 export {
   type Committee,
   type CommitteeMember,
+  type ValidatorId,
   committeeAt,
   committeeHashOf,
   faultyMaxOf,
@@ -176,3 +178,5 @@ export {
   readEpochLink,
   writeEpochLink,
 } from './epoch-link.ts'
+export { type Configuration, configurationHashOf, readConfiguration, writeConfiguration } from './configuration.ts'
+export { type ConfigurationProof, proofOfLink, readConfigurationProof, writeConfigurationProof } from './configuration-proof.ts'

@@ -280,6 +280,7 @@ function propose(replica: Replica, draft: Draft): void {
     context: parameters.context,
     shard: parameters.shard,
     epoch: parameters.epoch,
+    configuration: parameters.configuration,
     view,
     height: parent.height + 1,
     parentHash: parent.hash,

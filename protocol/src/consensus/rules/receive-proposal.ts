@@ -28,9 +28,10 @@ export function onProposal(
   proposal: Proposal,
 ): ProposalViolation | NothingNew | null {
   const { header } = proposal
-  const { size, context, shard, epoch } = replica.parameters
+  const { size, context, shard, epoch, configuration } = replica.parameters
   if (header.context !== context || header.shard !== shard || header.epoch !== epoch)
     return 'wrongContext'
+  if (header.configuration !== configuration) return 'wrongContext'
   if (header.proposer !== proposerOf(header.view, size)) return 'wrongProposer'
   if (header.parentView >= header.view || header.lastCommitted.view > header.parentView)
     return 'badViews'

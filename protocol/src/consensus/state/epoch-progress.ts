@@ -1,6 +1,5 @@
 import type { Hash } from '../../primitives/hash.ts'
-import { bodyRootOf, EMPTY_BODY, type BlockBody, type BlockHeader } from '../../wire/block.ts'
-import { committeeAt, committeeHashOf } from '../../wire/committee.ts'
+import { bodyRootOf, configurationAfter, EMPTY_BODY, type BlockBody, type BlockHeader } from '../../wire/block.ts'
 import { isLastRound, type Drain } from '../../wire/drain.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'
@@ -25,14 +24,13 @@ const IMPORT_OVERHEAD_BYTES = 2_048
 export function closingBodyOf(
   parent: EpochProgress,
   executedHeight: number,
-  { base, committee, epoch }: ReplicaParameters,
+  { base }: ReplicaParameters,
 ): BlockBody | null {
   if (parent.kind === 'open') return null
   if (parent.kind === 'ended') return { ...EMPTY_BODY, mark: { kind: 'filler', end: parent.end } }
   // mutant: early-end
   if (executedHeight < parent.height) return { ...EMPTY_BODY, mark: { kind: 'closing' } }
-  const next = committeeHashOf(committeeAt(committee, epoch + 1))
-  return { ...EMPTY_BODY, mark: { kind: 'end', previous: base.hash, committee: next } }
+  return { ...EMPTY_BODY, mark: { kind: 'end', previous: base.hash } }
 }
 
 interface Block {
@@ -48,7 +46,7 @@ export function applyProgress(
   { hash, height, executed, body }: Block,
   parameters: ReplicaParameters,
 ): EpochProgress | null {
-  // mutant: any-committee
+  // mutant: any-previous-end
   const closing = closingBodyOf(parent, executed.height, parameters)
   // mutant: closing-orders-2
   if (closing !== null && bodyRootOf(closing) !== bodyRootOf(body)) return null
@@ -57,6 +55,7 @@ export function applyProgress(
   if (body.mark !== undefined) return null
   const { epochBlocks, epochBytes } = parameters.epochLimits
   if (epochBlocks === 0) return parent
+  if (configurationAfter({ executed }) > parameters.configuration) return { kind: 'closed', height }
   let { bytes } = parent
   for (const item of [...body.batches, ...body.imports]) bytes += loggedBytesOf(item)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes

@@ -1,0 +1,145 @@
+import { must, mustHold } from '../primitives/errors.ts'
+import { configurationAfter } from '../wire/block.ts'
+import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
+import type { Committee, Seat, ValidatorId } from '../wire/committee.ts'
+import type { ConfigurationProof } from '../wire/configuration-proof.ts'
+import type { Configuration } from '../wire/configuration.ts'
+import { drawMoves } from './cuckoo.ts'
+
+/** The seats of every so many configurations are kept; those between are drawn again on demand. */
+const KEPT_EVERY = 64
+/** Configurations whose lookups are cached. Three are in use at a time. */
+const CACHED_MAX = 8
+
+/** Validator ids by shard and index of their seats. */
+type Occupants = readonly (readonly ValidatorId[])[]
+
+interface Seating {
+  readonly occupants: Occupants
+  /** By shard and index of the validator id. */
+  readonly seats: readonly (readonly Seat[])[]
+  readonly committees: Map<number, Committee>
+}
+
+/**
+ * The chain of a network's configurations from the genesis on, and who sits where in each. The
+ * committee of shard 0 under one configuration certifies the next, so no other shard can choose
+ * its own successors. The chain only grows. As `Trust.configurations` it makes headers checkable.
+ */
+export class Configurations {
+  readonly #genesis: Pick<Trust, 'networkId' | 'committees'>
+  readonly #proofs: ConfigurationProof[] = []
+  readonly #kept = new Map<number, Occupants>()
+  readonly #cached = new Map<number, Seating>()
+
+  constructor({ networkId, committees }: Pick<Trust, 'networkId' | 'committees'>) {
+    this.#genesis = { networkId, committees }
+  }
+
+  /** Number of the last known configuration; 0 is the genesis. */
+  get newest(): number {
+    return this.#proofs.length
+  }
+
+  /** Null if unknown. */
+  at(number: number): Configuration | null {
+    if (number === 0) return { number, randomness: this.#genesis.networkId }
+    return this.proofOf(number)?.header.executed.roots.next ?? null
+  }
+
+  /** Null if unknown, and for the genesis. */
+  proofOf(number: number): ConfigurationProof | null {
+    return this.#proofs[number - 1] ?? null
+  }
+
+  /** Whether a header claims to prove the configuration after the newest. Verifies nothing. */
+  isNext({ header }: ConfigurationProof): boolean {
+    const { newest } = this
+    return header.shard === 0 && header.configuration === newest && configurationAfter(header) === newest + 1
+  }
+
+  /** Null if this proves the configuration after the newest. Costs at most one pairing. */
+  check(proof: ConfigurationProof, verifyAggregate: Trust['verifyAggregate']): CommitRejection | 'notNext' | null {
+    if (!this.isNext(proof)) return 'notNext'
+    const trust = { ...this.#genesis, configurations: this, verifyAggregate }
+    return checkCommitCertificate(proof.header, proof.certificate, 0, trust)
+  }
+
+  /** Appends what `check` has passed. A validator makes it durable first. */
+  add({ header, certificate }: ConfigurationProof): void {
+    mustHold(this.isNext({ header, certificate }), 'configurations are added in order')
+    // Copies, because small arrays keep the buffer that they share with others.
+    const signers = new Uint8Array(certificate.signers)
+    const signature = new Uint8Array(certificate.signature)
+    this.#proofs.push({ header, certificate: { ...certificate, signers, signature } })
+  }
+
+  /** Null for an unknown shard or configuration. Its epoch is that of the genesis. */
+  committeeOf(shard: number, number: number): Committee | null {
+    const all = this.#genesis.committees
+    const first = all[shard]
+    if (first === undefined || number > this.newest) return null
+    if (number === 0) return first
+    const { occupants, committees } = this.#seatingOf(number)
+    const committee = committees.get(shard) ?? {
+      ...first,
+      members: must(occupants[shard], 'a shard has seats').map((id) =>
+        must(all[id.shard]?.members[id.validator], 'a validator has keys'),
+      ),
+    }
+    committees.set(shard, committee)
+    return committee
+  }
+
+  /** Where a validator of the genesis sits in a known configuration. */
+  seatOf(id: ValidatorId, number: number): Seat {
+    return number === 0 ? { shard: id.shard, validator: id.validator } : entryOf(this.#seatingOf(number).seats, id)
+  }
+
+  /** Who has an existing seat in a known configuration. */
+  idAt(seat: Seat, number: number): ValidatorId {
+    return number === 0 ? { shard: seat.shard, validator: seat.validator } : entryOf(this.#seatingOf(number).occupants, seat)
+  }
+
+  #seatingOf(number: number): Seating {
+    const known = this.#cached.get(number)
+    if (known !== undefined) return known
+    const occupants = this.#occupantsOf(number)
+    const seats = occupants.map((ids) => [...ids])
+    for (const [shard, ids] of occupants.entries())
+      for (const [validator, id] of ids.entries())
+        must(seats[id.shard], 'an id names a shard')[id.validator] = { shard, validator }
+    const seating = { occupants, seats, committees: new Map<number, Committee>() }
+    // The lowest goes, so that questions about old configurations do not displace those in use.
+    if (this.#cached.size === CACHED_MAX) this.#cached.delete(Math.min(...this.#cached.keys()))
+    this.#cached.set(number, seating)
+    return seating
+  }
+
+  #occupantsOf(number: number): Occupants {
+    mustHold(number <= this.newest, 'seats are asked of a known configuration')
+    let at = number
+    while (at > 0 && !this.#kept.has(at) && !this.#cached.has(at)) at--
+    let occupants =
+      this.#kept.get(at) ??
+      this.#cached.get(at)?.occupants ??
+      this.#genesis.committees.map(({ members }, shard) => members.map((_, validator) => ({ shard, validator })))
+    while (at++ < number) {
+      occupants = afterMoves(occupants, must(this.at(at), 'the chain has no gap'))
+      if (at % KEPT_EVERY === 0) this.#kept.set(at, occupants)
+    }
+    return occupants
+  }
+}
+
+function afterMoves(before: Occupants, configuration: Configuration): Occupants {
+  const after = before.map((ids) => [...ids])
+  const sizes = before.map(({ length }) => length)
+  for (const { from, to } of drawMoves(configuration, sizes))
+    must(after[to.shard], 'a seat names a shard')[to.validator] = entryOf(before, from)
+  return after
+}
+
+function entryOf(table: Occupants, { shard, validator }: Seat): Seat {
+  return must(table[shard]?.[validator], 'the network has this seat')
+}
