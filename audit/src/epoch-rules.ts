@@ -2,7 +2,6 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
   bodyRootOf,
-  committeeHashOf,
   type BlockBody,
   type BlockHeader,
   type EpochLink,
@@ -60,7 +59,7 @@ export class ClosingCheck {
         : `${mark?.kind ?? 'no mark'} before height ${closedAt} is executed`
     if (mark?.kind !== 'end') return `it shows the closing height ${closedAt} and is no end`
     if (mark.previous !== this.#base.hash) return 'it names another end before it'
-    return committeeProblem(mark.committee, this.#rules)
+    return null
   }
 
   #after(state: BranchState, { hash, header, body }: RecordedBlock): BranchState {
@@ -90,7 +89,7 @@ export function linkProblem(link: EpochLink, rules: ShardRules): string | null {
   const { kind, view, value } = certificate
   if (kind !== 'commit' || view !== certified.view || value !== blockHashOf(certified))
     return 'its certificate does not commit its block'
-  return committeeProblem(mark.committee, rules)
+  return null
 }
 
 /** Whether the header's body orders nothing and names this epoch end. */
@@ -100,9 +99,4 @@ export function isFillerOf(header: BlockHeader, end: Hash): boolean {
 
 function hasOnly(header: BlockHeader, mark: NonNullable<BlockBody['mark']>): boolean {
   return header.bodyRoot === bodyRootOf({ imports: [], batches: [], mark })
-}
-
-function committeeProblem(named: Hash, { committee, epoch }: ShardRules): string | null {
-  const next = committeeHashOf({ ...committee, epoch: epoch + 1 })
-  return named === next ? null : 'it names another next committee'
 }

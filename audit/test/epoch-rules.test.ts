@@ -66,9 +66,6 @@ finds('an end of an open epoch', /epochEndWrong.*open epoch/, (shard) => {
   handOver(shard)
   commitEnd(shard)
 })
-finds('an end with another committee', /epochEndWrong.*committee/, (shard) =>
-  shard.extend(marked({ ...endMarkOf(shard), committee: OTHER })),
-)
 finds('an end that names another base', /epochEndWrong.*another end/, (shard) =>
   shard.extend(marked({ ...endMarkOf(shard), previous: OTHER })),
 )

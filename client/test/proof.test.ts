@@ -130,6 +130,7 @@ function proofOf(): TransactionProof {
     context,
     shard: 2,
     epoch: EPOCH,
+    configuration: 0,
     view: VIEW,
     height: HEIGHT + 2,
     parentHash: ZERO_HASH,

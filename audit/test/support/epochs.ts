@@ -9,7 +9,7 @@ export function marked(mark: NonNullable<BlockBody['mark']>): BlockPlan {
 }
 
 export function endMarkOf(shard: FixtureShard): EpochLink['mark'] {
-  return { kind: 'end', previous: shard.base, committee: shard.committeeHashIn(shard.epoch + 1) }
+  return { kind: 'end', previous: shard.base }
 }
 
 /** Commits the epoch end, and if asked a filler that proves it. */

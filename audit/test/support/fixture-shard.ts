@@ -342,6 +342,7 @@ export class FixtureShard {
       context: this.context,
       shard: this.index,
       epoch: this.epoch,
+      configuration: 0,
       view,
       height: (tip.header?.height ?? 0) + 1,
       parentHash: tip.hash,

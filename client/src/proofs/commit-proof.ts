@@ -57,6 +57,7 @@ export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'
 const PROBLEMS = {
   wrongShard: invalid('wrongCommittee', 'a block of another shard'),
   unknownCommittee: invalid('wrongCommittee', 'a block of a shard that the network does not have'),
+  unknownConfiguration: invalid('wrongCommittee', 'a block of a configuration that is not proved'),
   wrongContext: invalid('wrongCommittee', 'a block of another committee'),
   wrongCertificate: invalid('badCertificate', 'no commit certificate of this block'),
   wrongSigners: invalid('badCertificate', 'signers outside the committee'),

@@ -74,7 +74,7 @@ function linkOf(
   drain?: wire.Drain,
   changes: Partial<wire.BlockHeader> = {},
 ): wire.EpochLink {
-  const mark = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
+  const mark = { kind: 'end', previous: ZERO_HASH } as const
   const executed = { height: ledger.height, roots: { ...ledger.roots, ...(drain && { drain }) } }
   const bodyRoot = wire.bodyRootOf({ ...wire.EMPTY_BODY, mark })
   return { ...certify(ledger, { bodyRoot, executed, ...changes }), mark, filler: null }

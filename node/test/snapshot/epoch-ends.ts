@@ -16,7 +16,7 @@ export const context = {
 
 /** Each epoch has one block, its end. */
 export function startOf(epoch: number, drain?: Drain): EpochStart {
-  const mark = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
+  const mark = { kind: 'end', previous: ZERO_HASH } as const
   const bodyRoot = bodyRootOf({ ...EMPTY_BODY, mark })
   const executed = { height: ledger.height, roots: { ...ledger.roots, ...(drain && { drain }) } }
   const end = certify(ledger, { epoch: epoch - 1, height: epoch, bodyRoot, executed })

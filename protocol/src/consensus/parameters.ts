@@ -4,7 +4,13 @@ import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
-import { genesisBlockHashOf, type Roots, blockHashOf, configurationAfter, type BlockHeader } from '../wire/block.ts'
+import {
+  genesisBlockHashOf,
+  type Roots,
+  blockHashOf,
+  configurationAfter,
+  type BlockHeader,
+} from '../wire/block.ts'
 import { contextHashOf } from '../wire/certificate.ts'
 import {
   type Committee,

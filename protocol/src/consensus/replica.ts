@@ -88,6 +88,7 @@ export class Replica {
   beginEpoch({ link, inNext, acknowledged }: EpochStart): void {
     // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
+    if (parameters.configuration !== this.parameters.configuration) this.#reconfigure(parameters)
     this.#epoch = createEpochParts(parameters, { inNext, acknowledged })
     this.#epochBeganAtMs = this.nowMs
     this.#ends.set(link.header.epoch, parameters.base.hash)
@@ -95,6 +96,16 @@ export class Replica {
     this.imports.dropNamed()
     this.pacemaker.resumeIn(parameters.base.view)
     this.output.endEpoch()
+  }
+
+  /** A newcomer inherits nothing that is held against its seat. */
+  #reconfigure({ committee, configuration }: ReplicaParameters): void {
+    this.imports.dropBelow(configuration - 1)
+    for (const [seat, { peerKey }] of this.parameters.committee.members.entries()) {
+      if (peerKey === committee.members[seat]?.peerKey) continue
+      for (const part of [this.standing, this.proposerStats, this.logCheck]) part.forget(seat)
+      this.budgets.forget(seat, this.nowMs)
+    }
   }
 
   /** Monotonic time of the last handover. */

@@ -191,8 +191,7 @@ function onMessage(
     case 'link':
       return onEpochLink(replica, message.link)
     case 'gone':
-      // A join would continue this log in a later epoch. The members say it again.
-      if (!replica.logCheck.isPending) onEpochGone(replica, from)
+      onEpochGone(replica, from)
       return null
     case 'askEpochOpen':
       answerWhetherOpen(replica, from, message.nonce)
@@ -344,9 +343,8 @@ function progress(replica: Replica): void {
   connectCommitted(replica)
   deliverCommitted(replica)
   if (replica.isHalted) return
-  const maySign = !replica.logCheck.isPending
-  if (maySign) tryHandOver(replica)
-  if (maySign && replica.handover.link === null) {
+  tryHandOver(replica)
+  if (!replica.logCheck.isPending && replica.handover.link === null) {
     tryCommitVotes(replica)
     if (replica.proposerStats.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
     followParcels(replica)

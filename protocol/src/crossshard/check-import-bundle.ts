@@ -65,13 +65,14 @@ const checkOnce = memoize(
   (known, context) =>
     known.signed !== null &&
     known.committees === context.committees &&
+    known.configurations === context.configurations &&
     known.networkId === context.networkId &&
     known.ourShard === context.ourShard &&
     context.verifyAggregate(...known.signed),
 )
 
 function checkAnew(bundle: ImportBundle, context: BundleContext): Checked {
-  const { networkId, committees, ourShard } = context
+  const { networkId, committees, configurations, ourShard } = context
   const asked: Parameters<Trust['verifyAggregate']>[] = []
   const verifyAggregate: Trust['verifyAggregate'] = (...signed) => {
     asked.push(signed)
@@ -85,7 +86,7 @@ function checkAnew(bundle: ImportBundle, context: BundleContext): Checked {
   const verdict: BundleVerdict =
     code === null ? { kind: 'valid', digest: importDigestOf(bundle) } : { kind: 'invalid', code }
   const signed = code === null ? must(asked[0], 'a valid bundle has one signature') : null
-  return { networkId, committees, ourShard, verdict, signed }
+  return { networkId, committees, configurations, ourShard, verdict, signed }
 }
 
 /** Between which shards, of which pair, and how many messages: a few hashes. */

@@ -78,6 +78,8 @@ export interface RelayCommit {
    * must relay.
    */
   readonly pairs: readonly (PairState | null)[] | null
+  /** Another height with the same outbox root, if `pairs` is of that. */
+  readonly exposedHeight?: number
   readonly nowMs: number
 }
 
@@ -102,6 +104,7 @@ interface Route {
 }
 
 interface Exposed {
+  readonly exposedHeight: number
   readonly header: BlockHeader
   readonly certificate: Certificate
   readonly pairs: readonly (PairState | null)[]
@@ -153,12 +156,12 @@ export class Relay {
    * from now on.
    */
   onCommitted(commit: RelayCommit): RelayOrder[] {
-    const { header, certificate, pairs, nowMs } = commit
+    const { header, certificate, pairs, nowMs, exposedHeight = header.executed.height } = commit
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (pairs === null || header.executed.height <= (this.#exposed?.header.executed.height ?? 0))
       return []
     const before = this.#exposed?.header ?? null
-    this.#exposed = { header, certificate, pairs, sinceMs: this.#nowMs }
+    this.#exposed = { header, certificate, pairs, exposedHeight, sinceMs: this.#nowMs }
     const orders: RelayOrder[] = []
     for (const route of this.#routes)
       if (before === null || this.#isDue(route, before, header))
@@ -323,7 +326,7 @@ export class Relay {
   }
 
   #orderTo(route: Route, first: number, countMax: number, place: number): RelayOrder {
-    const { header, certificate } = must(this.#exposed, 'something is exposed')
+    const { header, certificate, exposedHeight } = must(this.#exposed, 'something is exposed')
     const { destination } = route
     const size = must(this.#parameters.committeeSizes[destination], 'size of a committee')
     const isLarge = size > ALL_TO_ALL_SIZE_MAX
@@ -336,7 +339,7 @@ export class Relay {
     return {
       destination,
       validators,
-      exposedHeight: header.executed.height,
+      exposedHeight,
       first,
       countMax,
       header,

@@ -55,11 +55,18 @@ export class Configurations {
   /** Whether a header claims to prove the configuration after the newest. Verifies nothing. */
   isNext({ header }: ConfigurationProof): boolean {
     const { newest } = this
-    return header.shard === 0 && header.configuration === newest && configurationAfter(header) === newest + 1
+    return (
+      header.shard === 0 &&
+      header.configuration === newest &&
+      configurationAfter(header) === newest + 1
+    )
   }
 
   /** Null if this proves the configuration after the newest. Costs at most one pairing. */
-  check(proof: ConfigurationProof, verifyAggregate: Trust['verifyAggregate']): CommitRejection | 'notNext' | null {
+  check(
+    proof: ConfigurationProof,
+    verifyAggregate: Trust['verifyAggregate'],
+  ): CommitRejection | 'notNext' | null {
     if (!this.isNext(proof)) return 'notNext'
     const trust = { ...this.#genesis, configurations: this, verifyAggregate }
     return checkCommitCertificate(proof.header, proof.certificate, 0, trust)
@@ -93,12 +100,16 @@ export class Configurations {
 
   /** Where a validator of the genesis sits in a known configuration. */
   seatOf(id: ValidatorId, number: number): Seat {
-    return number === 0 ? { shard: id.shard, validator: id.validator } : entryOf(this.#seatingOf(number).seats, id)
+    return number === 0
+      ? { shard: id.shard, validator: id.validator }
+      : entryOf(this.#seatingOf(number).seats, id)
   }
 
   /** Who has an existing seat in a known configuration. */
   idAt(seat: Seat, number: number): ValidatorId {
-    return number === 0 ? { shard: seat.shard, validator: seat.validator } : entryOf(this.#seatingOf(number).occupants, seat)
+    return number === 0
+      ? { shard: seat.shard, validator: seat.validator }
+      : entryOf(this.#seatingOf(number).occupants, seat)
   }
 
   #seatingOf(number: number): Seating {
@@ -123,7 +134,9 @@ export class Configurations {
     let occupants =
       this.#kept.get(at) ??
       this.#cached.get(at)?.occupants ??
-      this.#genesis.committees.map(({ members }, shard) => members.map((_, validator) => ({ shard, validator })))
+      this.#genesis.committees.map(({ members }, shard) =>
+        members.map((_, validator) => ({ shard, validator })),
+      )
     while (at++ < number) {
       occupants = afterMoves(occupants, must(this.at(at), 'the chain has no gap'))
       if (at % KEPT_EVERY === 0) this.#kept.set(at, occupants)

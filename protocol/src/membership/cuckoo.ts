@@ -40,7 +40,10 @@ export class Draws {
 
   #nextWord(): number {
     if (this.#words.length === 0) {
-      const preimage = new ByteWriter(36).hash(this.#seed).u32(this.#counter++).finish()
+      const preimage = new ByteWriter(36)
+        .hash(this.#seed)
+        .u32(this.#counter++)
+        .finish()
       const bytes = bytesOfHash(domainHash('shardnet/draw/v1', preimage))
       const view = new DataView(bytes.buffer, bytes.byteOffset)
       for (let at = 0; at < bytes.length; at += 4) this.#words.push(view.getUint32(at))

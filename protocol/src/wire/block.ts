@@ -211,8 +211,7 @@ export function readBlockBody(reader: ByteReader): BlockBody {
     })),
   }
   const mark = reader.u8()
-  if (mark === 1)
-    return { ...body, mark: { kind: 'end', previous: reader.hash() } }
+  if (mark === 1) return { ...body, mark: { kind: 'end', previous: reader.hash() } }
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
   if (mark === 3) return { ...body, mark: { kind: 'closing' } }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)

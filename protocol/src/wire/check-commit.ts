@@ -43,7 +43,9 @@ export function checkCommitCertificate(
   const first = trust.committees[header.shard]
   if (first?.shard !== header.shard) return 'unknownCommittee'
   const seated =
-    header.configuration === 0 ? first : trust.configurations?.committeeOf(shard, header.configuration)
+    header.configuration === 0
+      ? first
+      : trust.configurations?.committeeOf(shard, header.configuration)
   if (!seated) return 'unknownConfiguration'
   const committee = committeeAt(seated, header.epoch)
   const expected = contextHashOf(

@@ -178,5 +178,15 @@ export {
   readEpochLink,
   writeEpochLink,
 } from './epoch-link.ts'
-export { type Configuration, configurationHashOf, readConfiguration, writeConfiguration } from './configuration.ts'
-export { type ConfigurationProof, proofOfLink, readConfigurationProof, writeConfigurationProof } from './configuration-proof.ts'
+export {
+  type Configuration,
+  configurationHashOf,
+  readConfiguration,
+  writeConfiguration,
+} from './configuration.ts'
+export {
+  type ConfigurationProof,
+  proofOfLink,
+  readConfigurationProof,
+  writeConfigurationProof,
+} from './configuration-proof.ts'

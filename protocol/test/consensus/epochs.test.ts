@@ -161,11 +161,10 @@ test('a part of the log restores a replica without the parts in front of it', ()
 })
 
 test('voters refuse every other body at the end of an epoch, and a mark before it', () => {
-  const end = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
+  const end = { kind: 'end', previous: ZERO_HASH } as const
   const forgeries: ((body: BlockBody) => BlockBody | null)[] = [
     ({ mark }) => (mark ? EMPTY_BODY : null),
-    ({ mark }) =>
-      mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark, committee: ZERO_HASH } } : null,
+    ({ mark }) => (mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark } } : null),
     ({ mark }) =>
       mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark, previous: ZERO_HASH } } : null,
     ({ mark }) => (mark ? null : { ...EMPTY_BODY, mark: end }),

@@ -69,6 +69,7 @@ export class Forge {
       context,
       shard: 0,
       epoch: 0,
+      configuration: 0,
       view,
       height: 1,
       parentHash: genesisHash,

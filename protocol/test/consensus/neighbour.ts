@@ -93,6 +93,7 @@ export class Neighbour {
       context: this.#context,
       shard: 1,
       epoch: 0,
+      configuration: 0,
       view: height,
       height,
       parentHash: ZERO_HASH,

@@ -129,6 +129,7 @@ function headerWith(
     context: contextHashOf(NETWORK, SOURCE, 0, committeeHashOf(committee)),
     shard: SOURCE,
     epoch: 0,
+    configuration: 0,
     view: 12,
     height: 9,
     parentHash: ZERO_HASH,

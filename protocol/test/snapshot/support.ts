@@ -43,7 +43,7 @@ export function snapshotLinkOf(ledger: Ledger, epoch: number): EpochLink {
   const committee = committeeHashOf(
     committeeAt(must(trust.committees[shard], 'a committee'), epoch - 1),
   )
-  const mark = { kind: 'end', previous: ZERO_HASH, committee } as const
+  const mark = { kind: 'end', previous: ZERO_HASH } as const
   const header = {
     ...headerOf(ledger, ledger.height),
     context: contextHashOf(NETWORK, shard, epoch - 1, committee),

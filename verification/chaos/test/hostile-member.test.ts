@@ -56,6 +56,7 @@ function proposalOf(view: number): Proposal {
       context: ZERO_HASH,
       shard: 0,
       epoch: 0,
+      configuration: 0,
       view,
       height: view,
       parentHash: ZERO_HASH,

@@ -1,7 +1,14 @@
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
-import { type ImportBundle, encodePeerMessage, type Seat } from '@shardnet/protocol/wire'
+import {
+  blockHashOf,
+  type EpochLink,
+  proofOfLink,
+  type ImportBundle,
+  encodePeerMessage,
+  type Seat,
+} from '@shardnet/protocol/wire'
 import type { Execution } from './block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */
@@ -81,6 +88,25 @@ export class RelayPusher {
     const pairs = this.#ledger.pairsAt(header.executed.height)
     const nowMs = this.#ports.nowMs()
     this.#push(this.#relay.onCommitted({ header, hash, certificate, pairs, nowMs }))
+  }
+
+  /**
+   * The ledger has executed the epoch that this link ends. A new committee may be unable to commit
+   * before another shard has had its messages, and then the link is the only proof of them.
+   */
+  onLink(link: EpochLink): void {
+    const { header, certificate } = proofOfLink(link)
+    // Closing blocks change nothing, and a restored ledger knows only the last of them.
+    const pairs = this.#ledger.pairsAt(link.header.height)
+    const commit = {
+      header,
+      hash: blockHashOf(header),
+      certificate,
+      pairs,
+      exposedHeight: link.header.height,
+    }
+    // mutant: relay-needs-block
+    this.#push(this.#relay.onCommitted({ ...commit, nowMs: this.#ports.nowMs() }))
   }
 
   /**

@@ -52,6 +52,7 @@ const blockHeader: Arbitrary<BlockHeader> = fc.record({
   context: hash,
   shard: u16,
   epoch: u64,
+  configuration: u32,
   view: u64,
   height: u64,
   parentHash: hash,
@@ -60,7 +61,17 @@ const blockHeader: Arbitrary<BlockHeader> = fc.record({
   timeMs: u64,
   executed: fc.record({
     height: u64,
-    roots: withDrain(fc.record({ state: hash, outbox: hash, result: hash })),
+    roots: withDrain(
+      fc.record(
+        {
+          state: hash,
+          outbox: hash,
+          result: hash,
+          next: fc.record({ number: u32, randomness: hash }),
+        },
+        { requiredKeys: ['state', 'outbox', 'result'] },
+      ),
+    ),
   }),
   lastCommitted: fc.record({ view: u64, hash }),
   bodyRoot: hash,
@@ -72,7 +83,7 @@ const importReference: Arbitrary<ImportReference> = fc.record({
   acknowledged: u64,
   digest: hash,
 })
-const endMark = fc.record({ kind: fc.constant('end'), previous: hash, committee: hash })
+const endMark = fc.record({ kind: fc.constant('end'), previous: hash })
 const blockBody: Arbitrary<BlockBody> = fc.record(
   {
     imports: fc.array(importReference, { maxLength: 4 }),

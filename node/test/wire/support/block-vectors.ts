@@ -76,6 +76,7 @@ export const firstHeader: BlockHeader = {
   context,
   shard: 0,
   epoch: 0,
+  configuration: 0,
   view: 1,
   height: 1,
   parentHash: genesisBlockHash,

@@ -1,17 +1,14 @@
-import { must } from '@shardnet/protocol/primitives'
 import {
   type BlockBody,
   blockHashOf,
   type BlockHeader,
   bodyRootOf,
-  committeeAt,
-  committeeHashOf,
   EMPTY_BODY,
   type EpochLink,
 } from '@shardnet/protocol/wire'
 import { secondProposal } from './block-vectors.ts'
 import { codecs } from './codecs.ts'
-import { certificateBy, committees, genesisBlockHash } from './fixed-testnet.ts'
+import { certificateBy, genesisBlockHash } from './fixed-testnet.ts'
 import {
   digestOf,
   domainOf,
@@ -37,8 +34,7 @@ function childOf(parent: BlockHeader, body: BlockBody): BlockHeader {
 const commitOf = (header: BlockHeader) =>
   certificateBy([0, 1, 2], { kind: 'commit', view: header.view, value: blockHashOf(header) })
 
-const committee = committeeHashOf(committeeAt(must(committees[0], 'a committee'), 1))
-const mark = { kind: 'end', previous: genesisBlockHash, committee } as const
+const mark = { kind: 'end', previous: genesisBlockHash } as const
 const endBody: BlockBody = { ...EMPTY_BODY, mark }
 const header = childOf(secondProposal.header, endBody)
 const fillerBody: BlockBody = { ...EMPTY_BODY, mark: { kind: 'filler', end: blockHashOf(header) } }
@@ -46,6 +42,12 @@ const filler = childOf(header, fillerBody)
 
 /** The end of the first epoch of shard 0, with its own certificate. */
 export const fixedLink: EpochLink = { header, mark, filler: null, certificate: commitOf(header) }
+
+const next = { number: 1, randomness: genesisBlockHash }
+const drawn = {
+  ...header,
+  executed: { ...header.executed, roots: { ...header.executed.roots, next } },
+}
 
 /** docs/reference/vectors/epoch.json */
 export function epochVectors(): VectorFile {
@@ -62,6 +64,11 @@ export function epochVectors(): VectorFile {
       }),
       ...bodies.map(([name, body]) => vectorOf(`body of ${name}`, 'blockBody', body)),
       vectorOf('link by its own certificate', 'epochLink', fixedLink),
+      vectorOf('link that proves configuration 1', 'epochLink', {
+        ...fixedLink,
+        header: drawn,
+        certificate: commitOf(drawn),
+      }),
       vectorOf('link by a filler', 'epochLink', {
         header,
         mark,
@@ -79,7 +86,11 @@ export function epochVectors(): VectorFile {
     refused: [
       refusedOf('mark 4', 'blockBody', Uint8Array.of(0, 0, 0, 0, 4)),
       refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
-      refusedOf('a presence byte of 2', 'epochLink', withByte(bytes, 349, 2)),
+      refusedOf(
+        'a presence byte of 2',
+        'epochLink',
+        withByte(bytes, codecs.blockHeader.encode(header).length + 32, 2),
+      ),
       refusedOf('a byte short', 'epochLink', bytes.subarray(0, -1)),
     ],
   }

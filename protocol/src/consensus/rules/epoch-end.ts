@@ -1,7 +1,7 @@
 /**
  * The handover from one epoch to the next. The last block of an epoch certifies the whole state,
- * like a state block of OmniLedger (Kokoris-Kogias et al., S&P 2018). Unlike there, the committee
- * stays the same. See docs/explanation/epochs.md.
+ * like a state block of OmniLedger (Kokoris-Kogias et al., S&P 2018). The committee changes only
+ * with the configuration. See docs/explanation/epochs.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { batchDigestOf } from '../../wire/batch.ts'
@@ -21,16 +21,20 @@ import { signBatch, unorderedOwnBatches } from './batches.ts'
 import { acceptCertificate } from './certificate.ts'
 import { enterView } from './enter-view.ts'
 import { adoptLink } from './finalize.ts'
+import { beginLogCheck } from './log-check.ts'
+import { isReconfiguring, seatAfter } from './reconfigure.ts'
 import { votingEpochOf } from './rejoin.ts'
 import { findParcels } from './send-parcel.ts'
 
 /** A link from a peer counts as the commit certificate of the epoch end. */
 export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | NothingNew | null {
-  const { epoch, base, shard } = replica.parameters
+  const { epoch, base, shard, configuration } = replica.parameters
   const ended = link.header.epoch
   const held = replica.handover.link
   const known = ended === epoch ? held && blockHashOf(held.header) : replica.ends.get(ended)
   if (known === undefined || known === blockHashOf(link.header)) return NOTHING_NEW
+  // The committee of another configuration has no say in this epoch.
+  if (ended === epoch && link.header.configuration !== configuration) return 'wrongContext'
   const violation = checkEpochLink(link, shard, trustOf(replica.parameters))
   // mutant: unchecked-link
   if (violation !== null) return violation
@@ -57,7 +61,16 @@ export function askForLink(replica: Replica, member: number): void {
 /** One of f + 1 members that pruned our epoch is honest, and has a snapshot of a later one. */
 export function onEpochGone(replica: Replica, from: number): void {
   const { handover, parameters } = replica
-  if (handover.gone.has(from)) return
+  const { link } = handover
+  // After a reconfiguration as few as f honest members hear us, but the link itself proves that
+  // the next epoch exists, and one who stays has its state.
+  const isBehind = link !== null && replica.final.deliveredHeight < link.header.height
+  if (isBehind && isReconfiguring(link)) {
+    if (seatAfter(replica, link) === 'ours' && handover.leave()) replica.emit({ kind: 'needState' })
+    return
+  }
+  // A join would continue this log in a later epoch. The members say it again.
+  if (replica.logCheck.isPending || handover.gone.has(from)) return
   handover.onGone(from)
   if (handover.gone.size === parameters.faultyMax + 1) replica.emit({ kind: 'needState' })
 }
@@ -68,8 +81,10 @@ export function onEpochGone(replica: Replica, from: number): void {
  */
 export function tryHandOver(replica: Replica): void {
   const { link } = replica.handover
+  const { isPending } = replica.logCheck
+  if (link === null || !mayHandOver(replica, link)) return
   // mutant: early-handover
-  if (link === null || replica.final.deliveredHeight < link.header.height) return
+  if (replica.final.deliveredHeight < link.header.height) return
   if (replica.tip.hash !== blockHashOf(link.header))
     return replica.halt(`epoch ${link.header.epoch} ends on a second chain`, [link.certificate])
   const { inNext, acknowledged } = replica.finalOrdering
@@ -91,6 +106,22 @@ export function tryHandOver(replica: Replica): void {
   }
   shareLink(replica, link)
   enterView(replica, link.header.view + 1, 'commit')
+  if (isPending) beginLogCheck(replica)
+}
+
+/**
+ * A member whose seat is taken leaves without waiting for blocks: those who stay no longer hear it.
+ * The check of a log holds back every handover but that to another committee, in which it begins
+ * anew, because too few of the old one may be left to answer.
+ */
+function mayHandOver(replica: Replica, link: EpochLink): boolean {
+  const seat = seatAfter(replica, link)
+  if (seat === 'taken' && replica.handover.leave()) {
+    shareLink(replica, link)
+    replica.emit({ kind: 'leave', link })
+  }
+  // mutant: check-in-old-committee
+  return seat === 'ours' && (!replica.logCheck.isPending || isReconfiguring(link))
 }
 
 /**
@@ -102,7 +133,9 @@ export function startRecordsOf(replica: Replica, start: EpochStart): readonly Lo
   const epoch = start.link.header.epoch + 1
   const first = { kind: 'epochStart', ...start } as const
   if (votingEpochOf(replica) === null) return [first]
-  const batches = unorderedOwnBatches(replica).map(({ signed, body }, at): LogRecord => {
+  // A log that may be an old copy signs nothing.
+  const unordered = replica.logCheck.isPending ? [] : unorderedOwnBatches(replica)
+  const batches = unordered.map(({ signed, body }, at): LogRecord => {
     const header = { ...signed.header, epoch, sequence: at + 1 }
     return { kind: 'batch', signed: signBatch(replica, header), body }
   })

@@ -20,6 +20,7 @@ import {
 } from '../violation.ts'
 import { announceImport, onRelayedAgain, PUSHED_MESSAGES_MAX } from './announce.ts'
 import { excludeHolder, serveHeld } from './fetch.ts'
+import { offerConfiguration, requestConfiguration } from './reconfigure.ts'
 import { trustOf } from '../parameters.ts'
 
 /**
@@ -48,6 +49,7 @@ export function onForeignImport(
   const violation = checkAdmission(replica, range, payer) ?? checkBudget(replica, range, payer)
   if (violation !== null) return violation === 'old' ? null : violation
   if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
+  if (!isCheckable(replica, bundle)) return null
   const alike = replica.imports.alikeOf(range, bundle.header)
   if (alike !== null) {
     onRelayedAgain(replica, alike, payer)
@@ -72,6 +74,7 @@ export function onImport(
   const reference = { ...referenceOf(bundle), kind: 'import' } as const
   const { digest } = reference
   if (replica.imports.get(digest) !== undefined) return NOTHING_NEW
+  if (!isCheckable(replica, bundle)) return NOTHING_NEW
   if (replica.fetches.isWanted(reference))
     return excludingSender(replica, bundle, from, takeChecked(replica, bundle, null))
   const payer: Payer = `member ${from}`
@@ -92,6 +95,20 @@ export function onImport(
   if (!isOffered && !replica.parameters.testing?.isLean)
     replica.imports.get(digest)?.onCharged(payer)
   return excludingSender(replica, bundle, from, code)
+}
+
+/**
+ * Under configuration c only the committees of c − 1 to c + 1 count: no honest shard is further
+ * away, and older keys must be worth nothing. Another bundle is not held against its sender, since
+ * either side may be behind.
+ */
+function isCheckable(replica: Replica, { header }: ImportBundle): boolean {
+  const { configuration, configurations } = replica.parameters
+  if (configurations === undefined) return true
+  const isKnown = header.configuration <= configurations.newest
+  if (!isKnown) requestConfiguration(replica)
+  // mutant: bundle-of-any-configuration
+  return isKnown && Math.abs(header.configuration - configuration) <= 1
 }
 
 /**
@@ -141,8 +158,8 @@ function placeOf({ first, count }: ImportRange): number {
 }
 
 /**
- * Validity follows from the bytes and the genesis alone. A valid bundle waits in memory for a block
- * that names it, and we announce it to our shard.
+ * Validity follows from the bytes and the committees alone. A valid bundle waits in memory for a
+ * block that names it, and we announce it to our shard.
  */
 function takeChecked(
   replica: Replica,
@@ -150,11 +167,12 @@ function takeChecked(
   payer: Payer | null,
 ): BundleRejection | null {
   const { shard, self } = replica.parameters
-  const { networkId, committees, verifyAggregate } = trustOf(replica.parameters)
-  const context = { ourShard: shard, networkId, committees, verifyAggregate }
+  const { networkId, committees, configurations, verifyAggregate } = trustOf(replica.parameters)
+  const context = { ourShard: shard, networkId, committees, configurations, verifyAggregate }
   const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
+  offerConfiguration(replica, bundle)
   // The budgets for bundles, or the allowance of a proposer, bound these checks.
   replica.budgets.waive()
   const range = referenceOf(bundle)

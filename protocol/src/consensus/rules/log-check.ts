@@ -109,6 +109,9 @@ export function onLastSigned(
     hasLaterBatch(replica, answer)
   // mutant: trusted-old-log
   if (isOld) return stopSigning(replica)
+  // A later epoch may have a committee that we cannot check yet. Such an answer confirms nothing.
+  const epoch = Math.max(answer.vote?.epoch ?? 0, answer.proposal?.header.epoch ?? 0)
+  if (parameters.configurations !== undefined && epoch > parameters.epoch) return
   logCheck.onAnswer(from)
   if (answered.size + 1 === parameters.size) logCheck.finish()
   else if (answered.size + 1 === parameters.quorum)
@@ -149,7 +152,7 @@ function hasLaterBatch(replica: Replica, { batch }: LastSigned): boolean {
   )
 }
 
-/** No epoch begins during the check, so the current one is that in which the log ended. */
+/** A check never outlasts its epoch, so the current one is that in which the log ends. */
 function isLater({ parameters }: Replica, epoch: number, aheadBy: number): boolean {
   return (epoch - parameters.epoch || aheadBy) > 0
 }

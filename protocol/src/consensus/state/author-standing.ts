@@ -17,6 +17,11 @@ export class AuthorStanding {
     this.#idleShares.set(author, known + (share - known) * NEWEST)
   }
 
+  /** Another validator has this seat now. */
+  forget(author: number): void {
+    this.#idleShares.delete(author)
+  }
+
   isWasteful(author: number): boolean {
     return (this.#idleShares.get(author) ?? 0) > 0.5
   }

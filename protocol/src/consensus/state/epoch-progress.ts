@@ -1,5 +1,11 @@
 import type { Hash } from '../../primitives/hash.ts'
-import { bodyRootOf, configurationAfter, EMPTY_BODY, type BlockBody, type BlockHeader } from '../../wire/block.ts'
+import {
+  bodyRootOf,
+  configurationAfter,
+  EMPTY_BODY,
+  type BlockBody,
+  type BlockHeader,
+} from '../../wire/block.ts'
 import { isLastRound, type Drain } from '../../wire/drain.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'

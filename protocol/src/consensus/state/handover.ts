@@ -7,6 +7,10 @@ export class Handover {
   readonly requests = new RateLimit()
   /** Questions of a replica without an activation record. */
   readonly questions = new RateLimit()
+  /** Requests to the host: to fetch the next configuration, and to store its proof. */
+  readonly configurations = new RateLimit()
+  readonly proofs = new RateLimit()
+  #hasLeft = false
   readonly #gone = new Set<number>()
   readonly #open = new Set<number>()
   #link: EpochLink | null = null
@@ -28,6 +32,13 @@ export class Handover {
 
   onLink(link: EpochLink): void {
     this.#link ??= link
+  }
+
+  /** True the first time. */
+  leave(): boolean {
+    const isFirst = !this.#hasLeft
+    this.#hasLeft = true
+    return isFirst
   }
 
   onGone(member: number): void {

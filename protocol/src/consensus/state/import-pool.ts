@@ -269,6 +269,13 @@ export class ImportPool {
       if (entry.status !== 'held' || !isPaid(entry)) this.#remove(entry)
   }
 
+  /** Drops the bundles in memory that were certified under an earlier configuration. */
+  dropBelow(configuration: number): void {
+    for (const entry of this.#byDigest.values())
+      if (entry.bundle !== null && entry.bundle.header.configuration < configuration)
+        this.#remove(entry)
+  }
+
   #remove(entry: ImportEntry): void {
     const { source, digest } = entry.range
     this.#byDigest.delete(digest)

@@ -46,6 +46,7 @@ export class LogCheck {
 
   begin(end: LogEnd): void {
     this.#end = end
+    this.#answered.clear()
   }
 
   onAnswer(member: number): void {
@@ -59,6 +60,11 @@ export class LogCheck {
   /** The newest vote of a member that came here, or is in a certificate of our log. */
   seenOf(member: number): SeenVote | undefined {
     return this.#seen[member]
+  }
+
+  /** Another validator has this seat now. */
+  forget(member: number): void {
+    this.#seen[member] = undefined
   }
 
   onVote(signers: readonly number[], epoch: number, vote: Vote | Certificate): void {

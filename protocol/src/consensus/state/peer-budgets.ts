@@ -123,6 +123,11 @@ export class PeerBudgets {
     this.add(member, message.kind, checks + Math.max(0, cost - expected), nowMs)
   }
 
+  /** Another validator has this seat now, and owes nothing. */
+  forget(member: number, nowMs: number): void {
+    this.#buckets.add(member, -Infinity, nowMs)
+  }
+
   add(member: number, cause: Cause, cost: number, nowMs: number): void {
     if (cost <= 0) return
     const isEmpty = this.#buckets.levelOf(member, nowMs) === 0

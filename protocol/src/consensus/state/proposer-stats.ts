@@ -65,6 +65,12 @@ export class ProposerStats {
     turns.consecutiveTimeouts = isSkipped ? turns.consecutiveTimeouts + 1 : 0
   }
 
+  /** Another validator has this seat now. */
+  forget(seat: number): void {
+    if ((this.#members.get(seat)?.consecutiveTimeouts ?? 0) > 0) this.#absent--
+    this.#members.delete(seat)
+  }
+
   /** Whether the last turn of some member was skipped. */
   get hasAbsent(): boolean {
     return this.#absent > 0

@@ -194,6 +194,7 @@ export function headerOf(ledger: Ledger, height: number, roots = ledger.roots): 
     context: ZERO_HASH,
     shard: ledger.parameters.shard,
     epoch: 0,
+    configuration: 0,
     view: height + 2,
     height: height + 2,
     parentHash: ZERO_HASH,

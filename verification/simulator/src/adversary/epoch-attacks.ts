@@ -40,7 +40,7 @@ function wrongBodiesOf({ header, body }: Proposal): readonly (BlockBody | null)[
   if (mark.kind === 'closing') return [EMPTY_BODY, null]
   if (mark.kind === 'filler') return [null]
   return [
-    { ...EMPTY_BODY, mark: { ...mark, committee: ZERO_HASH } },
+    { ...EMPTY_BODY, mark: { ...mark, previous: header.parentHash } },
     { ...EMPTY_BODY, mark: { ...mark, previous: ZERO_HASH } },
     { ...EMPTY_BODY, mark: { kind: 'filler', end: header.parentHash } },
     EMPTY_BODY,

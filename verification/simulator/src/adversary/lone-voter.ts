@@ -109,6 +109,7 @@ export class LoneVoter {
       context: this.#facts.at(0).context,
       shard: 0,
       epoch: 0,
+      configuration: 0,
       view,
       height,
       parentHash: parent.hash,

@@ -100,8 +100,7 @@ export class EpochOrder {
     if (mark?.kind !== 'end') return 'does not end its epoch'
     if (mark.previous !== (this.#ends.at(-1)?.hash ?? this.#facts.genesisHash))
       return 'names another end before it'
-    const { committeeHash } = this.#facts.at(this.epoch + 1)
-    return mark.committee === committeeHash ? null : 'names another committee'
+    return null
   }
 }
 

@@ -39,11 +39,11 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     edits: { 'vote-of-any-epoch': "if (message.kind !== 'vote') $&" },
   },
   {
-    name: 'epochs: the next committee taken from the proposer',
+    name: 'epochs: the previous end taken from the proposer',
     focus: { faults: [], byzantine: 'forgers' },
     edits: {
-      'any-committee':
-        '$&; if (closing?.mark && body.mark?.committee) closing.mark.committee = body.mark.committee',
+      'any-previous-end':
+        '$&; if (closing?.mark && body.mark?.previous) closing.mark.previous = body.mark.previous',
     },
   },
   {
