@@ -26,6 +26,10 @@ export function withTestnetFlags(command: Command): Command {
     )
     .option('--shards <N>', 'number of shards')
     .option('--validators <N>', 'validators of each shard')
+    .option(
+      '--reconfigure-every <TIME>',
+      'move a few validators of each committee this often, such as 20s, or off (the default)',
+    )
 }
 
 /** Declares how the validators of a testnet on this machine run. */

@@ -25,6 +25,7 @@ export interface DocumentFlags {
   readonly shards?: string
   readonly validators?: string
   readonly reshard?: string
+  readonly reconfigureEvery?: string
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
@@ -44,6 +45,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.shards': '--shards',
   'spec.validatorsPerShard': '--validators',
   'spec.reshard': '--reshard',
+  'spec.protocol.reconfiguration.every': '--reconfigure-every',
   'spec.arrivals.schedule[0].for': '--duration',
   'spec.arrivals.schedule[0].rate': '--rate',
   'spec.workload.crossShard': '--cross-shard',
@@ -131,11 +133,18 @@ function withTestnetFlags(base: Testnet, flags: DocumentFlags, problems: string[
         shards: numberOr(flags.shards, base.spec.shards),
         validatorsPerShard: numberOr(flags.validators, base.spec.validatorsPerShard),
         reshard: flags.reshard ?? base.spec.reshard,
+        protocol: protocolWith(base.spec.protocol, flags.reconfigureEvery),
       },
     },
     problems,
   )
   return checked?.kind === 'Testnet' ? checked : null
+}
+
+function protocolWith(protocol: Testnet['spec']['protocol'], every: string | undefined): object {
+  if (every === undefined) return protocol
+  const { reconfiguration: _, ...others } = protocol
+  return every === 'off' ? others : { ...others, reconfiguration: { every } }
 }
 
 function withLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {

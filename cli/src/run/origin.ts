@@ -1,3 +1,4 @@
+import { durationText } from '@shardnet/load-generator/schema'
 import type { Genesis } from '@shardnet/client/genesis'
 import { checkOrigin, readOrigin } from '@shardnet/node/origin'
 import { describeExport } from '@shardnet/node/snapshots'
@@ -78,7 +79,9 @@ function documentOf(manifest: string | undefined, flags: OriginFlags, source: Ge
   const { seed, accounts, shards, validatorsPerShard } = source
   const genesis = { seed, accountsPerShard: accounts.perShard, balance: accounts.balance }
   // `epochBytes` is chosen anew, to fit the disks.
-  const { epochBytes: _, ...protocol } = source.protocol
+  const { epochBytes: _, reconfigureEveryMs, ...kept } = source.protocol
+  const reconfiguration = { every: durationText(reconfigureEveryMs) }
+  const protocol = reconfigureEveryMs === 0 ? kept : { ...kept, reconfiguration }
   const base = defaultTestnet()
   const like = { ...base, spec: { ...base.spec, shards, validatorsPerShard, protocol, genesis } }
   const problems: string[] = []

@@ -77,11 +77,46 @@ export function changeRules(before: Testnet['spec'], after: Testnet['spec']): re
   return after.reshard === 'Recreate' || hasEpochs ? genesisRules : [...genesisRules, ...epochRules]
 }
 
+const RECONFIGURED = { reconfiguration: { every: '20s' } }
+
+const reconfigurationRules: readonly Rule[] = [
+  {
+    at: ['spec', 'protocol', 'reconfiguration', 'every'],
+    cel: "duration(self) >= duration('1s') && duration(self) <= duration('24h')",
+    message: 'a length of time from 1s to 24h',
+    broken: { spec: { protocol: { reconfiguration: { every: '500ms' } } } },
+  },
+  {
+    at: ['spec', 'protocol'],
+    cel: '!has(self.reconfiguration) || self.epochBlocks > 0',
+    message: 'above 0 with reconfiguration: a committee changes at the end of an epoch',
+    field: '.epochBlocks',
+    broken: { spec: { protocol: { ...RECONFIGURED, epochBlocks: 0 } } },
+  },
+  {
+    at: ['spec', 'protocol'],
+    cel: "!has(self.reconfiguration) || !has(self.routing) || self.routing == 'direct'",
+    message: 'direct with reconfiguration: routing tables do not follow validators that move',
+    field: '.routing',
+    broken: { spec: { protocol: { ...RECONFIGURED, routing: 'xor' } } },
+  },
+  {
+    at: ['spec'],
+    cel: '!has(self.protocol.reconfiguration) || size(self.placement.clusters) <= 1',
+    message: 'at most one cluster with reconfiguration: all validators share one disruption budget',
+    field: '.placement.clusters',
+    broken: {
+      spec: { protocol: RECONFIGURED, placement: { clusters: [{ name: 'a' }, { name: 'b' }] } },
+    },
+  },
+]
+
 /** What a Testnet may say. */
 export const testnetRules: readonly Rule[] = [
   ...genesisRules,
   ...neverRules,
   ...epochRules,
+  ...reconfigurationRules,
   {
     at: ['spec', 'storage', 'size'],
     cel: 'quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0',

@@ -109,9 +109,16 @@ const Network = z.strictObject({
   links: oneOf(['none']).optional().describe('Deprecated: without effect.'),
 })
 
-const { shape: protocolFields } = ProtocolParameters.unwrap()
+const Reconfiguration = z.strictObject({
+  every: duration().describe('Time from one draw to the next, from 1s to 24h; also without load.'),
+})
 
-/** As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts. */
+const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap().shape
+
+/**
+ * As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts, and that
+ * `reconfiguration` stands for `reconfigureEveryMs`.
+ */
 const TestnetProtocol = z
   .strictObject({
     ...protocolFields,
@@ -121,6 +128,9 @@ const TestnetProtocol = z
       .describe(
         'An epoch closes earlier when its blocks have ordered this many bytes. By default it is chosen at genesis: 512 MiB, or less to fit storage.size.',
       ),
+    reconfiguration: Reconfiguration.optional().describe(
+      'Moves a few validators of each committee to other shards, drawn by distributed randomness. Off by default.',
+    ),
   })
   .readonly()
 

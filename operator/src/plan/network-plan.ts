@@ -1,3 +1,4 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../api/testnet.ts'
@@ -94,14 +95,19 @@ export function networkPlanFor(testnet: Testnet, found: NetworkPlan): NetworkPla
 }
 
 function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: number): NetworkPlan {
-  const { genesis, protocol, shards, validatorsPerShard } = testnet.spec
+  const { genesis, shards, validatorsPerShard } = testnet.spec
+  const { reconfiguration, ...protocol } = testnet.spec.protocol
   return {
     testnet: testnet.metadata.name,
     generation,
     seed: genesis.seed,
     shards,
     validatorsPerShard,
-    protocol: { ...protocol, epochBytes: protocol.epochBytes ?? chosenEpochBytes },
+    protocol: {
+      ...protocol,
+      epochBytes: protocol.epochBytes ?? chosenEpochBytes,
+      reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
+    },
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
   }
 }
