@@ -130,6 +130,8 @@ export class PartReading {
       case 'activation':
         this.#takeActivation(record)
         return undefined
+      case 'share':
+        return undefined
       case 'deactivation':
         this.#isDeactivated = true
         return undefined

@@ -1,3 +1,4 @@
+import type { DrawProgress } from '../membership/draw.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { EpochLink } from '../wire/epoch-link.ts'
@@ -123,6 +124,8 @@ export type Input =
       readonly roots: Roots
       /** Escrows are open, whose deadlines count blocks. */
       readonly hasDeadlines?: boolean
+      /** In shard 0 of a network that reconfigures. */
+      readonly drawProgress?: DrawProgress | null
       /** What came of each batch; only honest proposers' choices depend on it. */
       readonly batches?: readonly ExecutedBatch[]
     }

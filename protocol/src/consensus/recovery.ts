@@ -125,6 +125,8 @@ export class Recovery {
         return this.#proposal(record.proposal)
       case 'certificate':
         return this.#certificate(record.certificate)
+      case 'share':
+        return replica.shares.hold(record)
       case 'vote':
         return this.#vote(record.vote)
       case 'evidence':

@@ -22,6 +22,7 @@ import { CertificateStore } from './state/certificate-store.ts'
 import { ChunkAssembler } from './state/chunk-assembler.ts'
 import { DirectPath } from './state/direct-path.ts'
 import { DiskShares } from './state/disk-shares.ts'
+import { DrawShares } from './state/draw-shares.ts'
 import { ImportCosts } from './state/import-costs.ts'
 import { PeerBudgets } from './state/peer-budgets.ts'
 import { EvidencePool } from './state/evidence-pool.ts'
@@ -67,6 +68,7 @@ export class Replica {
   readonly load = new UplinkLoad()
   readonly logCheck = new LogCheck()
   readonly pacemaker = new Pacemaker()
+  readonly shares = new DrawShares()
   readonly sleep = new Sleep()
   readonly proposerStats: ProposerStats
   /** All signatures are checked here: `parameters.crypto`. */

@@ -9,6 +9,7 @@ import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from '.
 import { acceptCertificate } from './rules/certificate.ts'
 import { onChunk } from './rules/chunks.ts'
 import { tryCommitVotes } from './rules/commit.ts'
+import { followDraw, isDrawNear, onShares, sendProposal } from './rules/draw.ts'
 import { onRoundOverdue } from './rules/early-repair.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
 import { askForMissing, onCertificates, serveCertificates, serveHeld } from './rules/fetch.ts'
@@ -117,7 +118,8 @@ function handle(replica: Replica, input: Input): void {
       return onParcelChecked(replica, input, input.verdict)
     case 'executed':
       replica.execution.add(input.height, input.roots)
-      if (input.hasDeadlines === true) onAwaited(replica)
+      followDraw(replica, input)
+      if (input.hasDeadlines === true || isDrawNear(replica, input)) onAwaited(replica)
       for (const batch of chosenByAuthors(replica, input)) replica.standing.note(batch)
       return
   }
@@ -199,6 +201,9 @@ function onMessage(
     case 'epochOpen':
       onEpochOpen(replica, from, message.nonce)
       return null
+    case 'share':
+    case 'revealedShares':
+      return onShares(replica, from, message)
     case 'awake':
       return onAwake(replica, from, message.view)
     case 'askLastSigned':
@@ -331,9 +336,7 @@ function onDurable(replica: Replica, after: AfterPersist): void {
       if (!entry?.proposal) return
       entry.onDurable()
       const isOwn = entry.proposal.header.proposer === replica.parameters.self
-      if (isOwn && entry.view > replica.committedView) {
-        replica.send('all', 'consensus', { kind: 'proposal', proposal: entry.proposal })
-      }
+      if (isOwn && entry.view > replica.committedView) sendProposal(replica, 'all', entry.proposal)
     }
   }
 }

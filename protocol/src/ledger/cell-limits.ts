@@ -1,4 +1,5 @@
 import { SHARDS_MAX } from '../wire/committee.ts'
+import { THRESHOLD_MAX } from '../wire/draw-step.ts'
 
 /**
  * The least fee of a transaction that creates a cell, because cells are never removed. Writing to
@@ -12,5 +13,13 @@ export const CELL_CREATION_FEE = 100
  */
 export const CELLS_MAX = 65_536
 
+/** The numbers of the system cells of reconfiguration; those below are a drain's, by shard. */
+export const systemCell = {
+  configuration: SHARDS_MAX,
+  schedule: SHARDS_MAX + 1,
+  reports: SHARDS_MAX + 2,
+  firstDealing: SHARDS_MAX + 3,
+} as const
+
 /** System cells have places of their own, so that a full shard can be resharded. */
-export const CELL_ROWS_MAX = CELLS_MAX + SHARDS_MAX
+export const CELL_ROWS_MAX = CELLS_MAX + systemCell.firstDealing + THRESHOLD_MAX

@@ -2,7 +2,7 @@ import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
 import { ZERO_HASH } from '../primitives/hash.ts'
-import { isSystemKey, systemKeyOf } from '../wire/cell-form.ts'
+import { isSystemKey } from '../wire/cell-form.ts'
 import { overlapOf, ownerOfSlot, slotRangeOf } from '../wire/committee.ts'
 import {
   drainRound,
@@ -20,6 +20,7 @@ import { CELLS_MAX } from './cell-limits.ts'
 import type { ExecutedState } from './executed-state.ts'
 import { NO_ROW } from './key-table.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
+import { SystemCells } from './system-cells.ts'
 
 const NO_SHARES = { first: { accounts: 0, cells: 0 }, last: { accounts: 0, cells: 0 } } as const
 
@@ -48,13 +49,15 @@ export function checkReshardRequest(drain: Drain | undefined, request: ReshardRe
 export class DrainExecutor {
   readonly #parameters: LedgerParameters
   readonly #state: ExecutedState
+  readonly #cells: SystemCells
   #drain: Drain | undefined
   #isStopped = false
 
   constructor(parameters: LedgerParameters, state: ExecutedState) {
     this.#parameters = parameters
     this.#state = state
-    const stored = this.#read(parameters.shard)
+    this.#cells = new SystemCells(parameters, state.cells)
+    const stored = this.#cells.read(parameters.shard)
     this.#drain = stored === null ? undefined : readDrain(new ByteReader(stored)).drain
     this.#isStopped = isStopped(this.#drain)
   }
@@ -76,11 +79,16 @@ export class DrainExecutor {
     return this.#others().filter((other) => !this.#hasReached(other, drain))
   }
 
-  /** The owner's request, which only shard 0 can order. */
-  onRequest(request: ReshardRequest): ResultCode {
+  /**
+   * The owner's request, which only shard 0 can order. A successor needs all shards under one
+   * configuration, so no attempt begins while they are changing to the next.
+   */
+  onRequest(request: ReshardRequest, isReconfiguring: boolean): ResultCode {
     const result = checkReshardRequest(this.#drain, request)
     if (result !== resultCode.ok) return result
     const { attempt, successor } = request
+    // mutant: never-busy
+    if (successor !== null && isReconfiguring) return resultCode.busy
     const begun = { attempt, escrows: 0, overfullShard: null }
     // mutant: cancel-keeps-attempt
     if (successor !== null) {
@@ -95,7 +103,7 @@ export class DrainExecutor {
   onMarker(bytes: Uint8Array): void {
     const { round, source, attempt, successor, shards } = decodeMarker(bytes)
     // mutant: marker-in-memory-1
-    this.#write(source, bytes)
+    this.#cells.write(source, bytes)
     if (source !== 0) return
     const drain = { attempt, round, successor, shards, escrows: 0, overfullShard: null }
     if (round === drainRound.stopped) this.#enter(drain)
@@ -203,7 +211,7 @@ export class DrainExecutor {
   #set(drain: Drain): void {
     const writer = new ByteWriter()
     writeDrain(writer, drain)
-    this.#write(this.#parameters.shard, writer.finish())
+    this.#cells.write(this.#parameters.shard, writer.finish())
     this.#drain = drain
     this.#isStopped = isStopped(drain)
   }
@@ -215,23 +223,7 @@ export class DrainExecutor {
 
   #markerOf(source: number): Marker | null {
     // mutant: marker-in-memory-2
-    const stored = this.#read(source)
+    const stored = this.#cells.read(source)
     return stored === null ? null : decodeMarker(stored)
-  }
-
-  #read(about: number): Uint8Array | null {
-    const { cells } = this.#state
-    const row = cells.find(this.#keyOf(about), 0)
-    return row === NO_ROW ? null : cells.valueAt(row)
-  }
-
-  #write(about: number, value: Uint8Array): void {
-    const { cells } = this.#state
-    cells.setValue(cells.findOrAdd(this.#keyOf(about), 0), value, 0, value.length)
-  }
-
-  #keyOf(about: number): DataView {
-    const { shard, shards } = this.#parameters
-    return arenaOf(systemKeyOf(shard, shards, about)).view
   }
 }

@@ -4,6 +4,7 @@ import type { CreditOutcome } from '../wire/commit-event.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 import {
   isForEscrow,
+  isOfReconfiguration,
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
   readOutboxMessage,
@@ -56,6 +57,12 @@ export function executeImport(
     if (kind === outboxMessageKind.marker) {
       // mutant: credited-marker
       executor.drain.onMarker(arena.bytes.subarray(at, at + OUTBOX_MESSAGE_BYTES))
+      continue
+    }
+    if (isOfReconfiguration(kind)) {
+      executor.reconfiguration.onMessage(
+        readOutboxMessage(new ByteReader(arena.bytes.subarray(at))),
+      )
       continue
     }
     // mutant: redeemed-twice

@@ -1,6 +1,8 @@
+import type { DrawProgress } from '../membership/draw.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { CommitEvent } from '../wire/commit-event.ts'
+import type { DrawStep } from '../wire/draw-step.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 
 /** A committed batch with its body, as the log has it. */
@@ -26,6 +28,8 @@ export interface CommittedBlock {
   readonly isClosing: boolean
   readonly imports: readonly ImportBundle[]
   readonly batches: readonly CommittedBatch[]
+  /** Its step of a draw, with the seat of its proposer. */
+  readonly draw?: { readonly step: DrawStep; readonly proposer: number }
 }
 
 /** The result of executing a block: the new roots, and the event for clients. */
@@ -39,4 +43,6 @@ export interface ExecutedBlock {
   readonly resultCounts: readonly number[]
   /** Escrows that are open after the block. */
   readonly escrowCount: number
+  /** Null but in shard 0 of a network that reconfigures. */
+  readonly drawProgress: DrawProgress | null
 }

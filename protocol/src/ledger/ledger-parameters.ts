@@ -10,6 +10,13 @@ import type { HashRows } from './row-hasher.ts'
  */
 export const ACCOUNTS_MAX = 2 ** 21
 
+/** What the ledger needs of the genesis to draw configurations. */
+export interface ReconfigurationRules {
+  /** Block time from the beginning of one draw to that of the next, at least; 0 for no draws. */
+  readonly everyMs: number
+  readonly committeeSize: number
+}
+
 /**
  * What the rules of execution depend on beside the blocks: the same for all validators of a
  * network.
@@ -22,6 +29,8 @@ export interface LedgerParameters {
   readonly outboxWindow: number
   /** Most accounts of the shard; the last place is the fee account's. */
   readonly accountsMax: number
+  /** Absent: committees never change. */
+  readonly reconfiguration?: ReconfigurationRules
   /** Places for escrows, `ESCROWS_MAX` by default. For tests, which cannot fill so many. */
   readonly escrowsMax?: number
   /** No rule, and so each validator's own: it changes how long a block takes, never a byte. */

@@ -1,3 +1,4 @@
+import type { DrawProgress } from '../membership/draw.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import { arenaOf, ADDRESS_BYTES } from '../wire/transaction.ts'
 import type { Hash } from '../primitives/hash.ts'
@@ -18,6 +19,7 @@ import { executeImport } from './execute-import.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
 import { freezeAccounts, freezeCells, freezePairs, type FrozenState } from './frozen-state.ts'
 import { genesisPartsOf, genesisTableOf } from './genesis-table.ts'
+import type { BundleRange, SupplyParts } from './ledger-answers.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
@@ -32,24 +34,6 @@ import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
 import type { LedgerParts } from './executed-state.ts'
 import { TransactionExecutor } from './transaction-executor.ts'
-
-/** Messages of a pair with what proves them under the outbox root of one executed height. */
-export interface BundleRange {
-  readonly pair: PairState
-  readonly pairPath: readonly Hash[]
-  readonly first: number
-  readonly count: number
-  readonly messages: Uint8Array
-  readonly proof: readonly Hash[]
-}
-
-/** Where the shard's money is, for the supply equation. */
-export interface SupplyParts {
-  readonly balances: bigint
-  readonly escrows: bigint
-  readonly totalOut: readonly bigint[]
-  readonly totalIn: readonly bigint[]
-}
 
 /**
  * A shard's executed state: accounts, cells, escrows and outboxes, with the Merkle roots that
@@ -176,7 +160,7 @@ export class Ledger {
       return outcome
     })
     // mutant: deadline-in-closing, drain-in-closing
-    if (!block.isClosing) this.#endBlock(block.height)
+    if (!block.isClosing) this.#endBlock(block)
     this.#height = block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
     this.#checkpoint.noteTouched()
@@ -200,6 +184,7 @@ export class Ledger {
       resultLeaves,
       resultCounts,
       escrowCount: this.#escrows.count,
+      drawProgress: this.drawProgress(),
     }
   }
 
@@ -224,6 +209,11 @@ export class Ledger {
   /** The shards that the next round of a drain waits for; `roots.drain` has the round. */
   drainWaitsFor(): number[] {
     return this.#executor.drain.waitsFor()
+  }
+
+  /** The way to the next configuration; null but in shard 0 of a network that reconfigures. */
+  drawProgress(): DrawProgress | null {
+    return this.#executor.reconfiguration.progress()
   }
 
   accountOf(address: Uint8Array): Account | null {
@@ -367,11 +357,13 @@ export class Ledger {
   }
 
   /** In a stopped shard every escrow is overdue. */
-  #endBlock(height: number): void {
-    const { deals, drain } = this.#executor
+  #endBlock(block: CommittedBlock): void {
+    const { height } = block
+    const { deals, drain, reconfiguration } = this.#executor
     // mutant: escrows-keep-deadline
     deals.timeOut(drain.isStopped ? Infinity : height)
     drain.advance()
+    reconfiguration.advance(block, drain.isStopped)
   }
 
   #seal(result: Hash): Roots {
@@ -379,7 +371,8 @@ export class Ledger {
     this.#cellTree.update()
     const state = stateRootOf(this.#tree.root(), this.#cellTree.root())
     const outbox = this.#pairs.seal(this.#height, this.#escrows.seal())
-    return { state, outbox, result, ...this.#drainField() }
+    const { next } = this.#executor.reconfiguration
+    return { state, outbox, result, ...this.#drainField(), ...(next && { next }) }
   }
 
   #drainField(): Pick<Roots, 'drain'> {

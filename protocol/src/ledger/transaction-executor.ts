@@ -30,6 +30,7 @@ import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, checkNonce } from './nonce-window.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
+import { ReconfigurationExecutor } from './reconfiguration-executor.ts'
 
 const AMOUNT_OFFSET = ADDRESS_BYTES
 
@@ -59,6 +60,7 @@ interface PaidLock {
 export class TransactionExecutor {
   readonly deals: DealExecutor
   readonly drain: DrainExecutor
+  readonly reconfiguration: ReconfigurationExecutor
   readonly #networkId: Uint8Array
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
@@ -85,6 +87,7 @@ export class TransactionExecutor {
       this.credit(arenaOf(address).view, 0, amount)
     this.deals = new DealExecutor(parameters, { escrows, pairs, credit })
     this.drain = new DrainExecutor(parameters, state)
+    this.reconfiguration = new ReconfigurationExecutor(parameters, state)
     this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
     this.#slotEnd = slots.end
@@ -134,7 +137,7 @@ export class TransactionExecutor {
     const kind = view.getUint8(offset + offsetOf.kind)
     // mutant: stopped-cancel
     if (kind === transactionKind.reshard)
-      return this.drain.onRequest(reshardRequestAt(arena, offset))
+      return this.drain.onRequest(reshardRequestAt(arena, offset), this.reconfiguration.isApplying)
     // mutant: early-expiry
     if (height > view.getUint32(offset + offsetOf.validUntil)) return resultCode.expired
     // mutant: executes-while-stopped

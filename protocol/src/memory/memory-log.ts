@@ -34,6 +34,7 @@ export class MemoryLog {
       case 'link':
       case 'activation':
       case 'deactivation':
+      case 'share':
       case 'vote':
       case 'evidence':
         return

@@ -4,6 +4,7 @@ import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 import { readConfiguration, writeConfiguration, type Configuration } from './configuration.ts'
 import { isSameDrain, readDrain, writeDrain, type Drain } from './drain.ts'
+import { readDrawStep, writeDrawStep, type DrawStep } from './draw-step.ts'
 
 /** Most batches that one block may name. */
 export const BATCHES_PER_BLOCK_MAX = 256
@@ -134,6 +135,8 @@ export interface BlockBody {
   readonly batches: readonly BatchReference[]
   /** Only on blocks that order nothing. */
   readonly mark?: ClosingMark | EpochEndMark | FillerMark
+  /** Only in shard 0, and never beside a mark. */
+  readonly draw?: DrawStep
 }
 
 /** The body of a block that orders nothing. */
@@ -192,8 +195,9 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   writer.list(body.batches, (to, item) =>
     to.u16(item.author).u64(item.sequence).u32(item.length).hash(item.digest),
   )
-  const { mark } = body
-  if (mark === undefined) writer.u8(0)
+  const { mark, draw } = body
+  if (mark === undefined && draw !== undefined) writeDrawStep(writer.u8(4), draw)
+  else if (mark === undefined) writer.u8(0)
   else if (mark.kind === 'end') writer.u8(1).hash(mark.previous)
   else if (mark.kind === 'filler') writer.u8(2).hash(mark.end)
   else writer.u8(3)
@@ -214,6 +218,7 @@ export function readBlockBody(reader: ByteReader): BlockBody {
   if (mark === 1) return { ...body, mark: { kind: 'end', previous: reader.hash() } }
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
   if (mark === 3) return { ...body, mark: { kind: 'closing' } }
+  if (mark === 4) return { ...body, draw: readDrawStep(reader) }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)
   return body.imports.length + body.batches.length === 0 ? EMPTY_BODY : body
 }

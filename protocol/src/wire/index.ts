@@ -83,6 +83,7 @@ export {
   isLastRound,
   isStopped,
 } from './drain.ts'
+export { drawBytesOf, type DrawStep, type MemberShare, type RootedShare } from './draw-step.ts'
 export { encodeReshardRequest, type ReshardRequest, reshardRequestAt } from './reshard-request.ts'
 export type { FormRejection, FormRules } from './form-rules.ts'
 export {
@@ -103,6 +104,7 @@ export {
   readOutboxMessage,
   writeOutboxMessage,
   isWellFormed,
+  isOfReconfiguration,
   outboxMessageKind,
 } from './outbox-message.ts'
 export {

@@ -13,6 +13,7 @@ import {
   type Certificate,
   type VoteKind,
 } from './certificate.ts'
+import { readRootedShare, writeRootedShare, type RootedShare } from './draw-step.ts'
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
 import { BATCH_BYTES_MAX, readVote, writeVote, type Vote } from './peer-message.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
@@ -41,6 +42,8 @@ export type LogRecord =
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
+  /** Our share of the dealing in a block of that height, in front of our vote for it. */
+  | { readonly kind: 'share'; readonly height: number; readonly share: RootedShare }
   /** A vote of our own. */
   | { readonly kind: 'vote'; readonly vote: Vote }
   /** Two signatures by one validator that no honest one makes. */
@@ -75,6 +78,7 @@ const TAGS = {
   epochStart: 8,
   link: 9,
   deactivation: 10,
+  share: 12,
 } as const satisfies Record<LogRecord['kind'], number>
 const EVIDENCE_KINDS: readonly VoteEvidence['kind'][] = [
   'prepare',
@@ -122,6 +126,9 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
       break
     case 'certificate':
       writeCertificate(writer, record.certificate)
+      break
+    case 'share':
+      writeRootedShare(writer.u64(record.height), record.share)
       break
     case 'vote':
       writeVote(writer, record.vote)
@@ -191,6 +198,8 @@ export function readLogRecord(reader: ByteReader): LogRecord {
       return { kind: 'proposal', proposal: readProposal(reader) }
     case TAGS.certificate:
       return { kind: 'certificate', certificate: readCertificate(reader) }
+    case TAGS.share:
+      return { kind: 'share', height: reader.u64(), share: readRootedShare(reader) }
     case TAGS.vote:
       return { kind: 'vote', vote: readVote(reader) }
     case TAGS.evidence:

@@ -18,6 +18,12 @@ import {
   type VoteKind,
 } from './certificate.ts'
 import { type Chunk, readChunk, writeChunk } from './chunk.ts'
+import {
+  readRootedShare,
+  readRootedShares,
+  type RootedShare,
+  writeRootedShare,
+} from './draw-step.ts'
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
 import { type LastSigned, readLastSigned, writeLastSigned } from './last-signed.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
@@ -114,6 +120,10 @@ type MessageBody =
   | ({ readonly kind: 'lastSigned'; readonly nonce: number } & LastSigned)
   /** The sender does not sleep in this view, and waits for its block. */
   | { readonly kind: 'awake'; readonly view: number }
+  /** From a dealer, in front of its proposal: the receiver's share, which is secret. */
+  | { readonly kind: 'share'; readonly share: RootedShare }
+  /** To the next proposers: the sender's shares of dealings that a final block has fixed. */
+  | { readonly kind: 'revealedShares'; readonly shares: readonly RootedShare[] }
   /** A request for a part of a snapshot, and its answer. Consensus does not read them. */
   | { readonly kind: 'fetchState'; readonly bytes: Uint8Array }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
@@ -169,6 +179,8 @@ const TAGS = {
   epochOpen: 19,
   fetchState: 20,
   state: 21,
+  share: 24,
+  revealedShares: 26,
   partial: 28,
   chunk: 29,
   acks: 36,
@@ -232,6 +244,10 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return void writer.u64(message.first).u64(message.last)
     case 'certificates':
       return void writer.list(message.certificates, writeCertificate)
+    case 'share':
+      return writeRootedShare(writer, message.share)
+    case 'revealedShares':
+      return void writer.list(message.shares, writeRootedShare)
     case 'awake':
       return void writer.u64(message.view)
     case 'fetchBlocks':
@@ -341,6 +357,8 @@ const READERS = new Map<number, MessageReader>([
       certificate: readCertificate(from),
     }),
   ],
+  [TAGS.share, (from) => ({ kind: 'share', share: readRootedShare(from) })],
+  [TAGS.revealedShares, (from) => ({ kind: 'revealedShares', shares: readRootedShares(from) })],
   [TAGS.awake, (from) => ({ kind: 'awake', view: from.u64() })],
   [TAGS.fetchLink, () => ({ kind: 'fetchLink' })],
   [TAGS.link, (from) => ({ kind: 'link', link: readEpochLink(from) })],

@@ -15,7 +15,7 @@ export const resultCode = {
   unknown: 4,
   insufficient: 5,
   casMismatch: 6,
-  /** An outbox that the transaction needs is full; that passes. */
+  /** An outbox that it needs is full, or a resharding request met a reconfiguration; both pass. */
   busy: 7,
   /**
    * The shard has no capacity for an account or a cell that the transaction would create, and

@@ -66,7 +66,16 @@ export function* gatherBlock(
     bodies.drop(digest)
   }
   const { height, view, timeMs } = header
-  return { height, view, hash, timeMs, isClosing: body.mark !== undefined, imports, batches }
+  return {
+    height,
+    view,
+    hash,
+    timeMs,
+    isClosing: body.mark !== undefined,
+    imports,
+    batches,
+    ...(body.draw && { draw: { step: body.draw, proposer: header.proposer } }),
+  }
 }
 
 /** Executes the next final block; the notice is what clients compare between validators. */
@@ -92,6 +101,7 @@ export function executedInputOf({
   roots,
   event,
   escrowCount,
+  drawProgress,
 }: ExecutedBlock): Extract<Input, { kind: 'executed' }> {
   const isIdle = (code: number) => code !== resultCode.stopped && isWithoutTrace(code)
   const batches = event.batches.map(({ author, results }) => ({
@@ -99,5 +109,5 @@ export function executedInputOf({
     count: results.length,
     idleCount: isStopped(roots.drain) ? 0 : results.filter(isIdle).length,
   }))
-  return { kind: 'executed', height, roots, batches, hasDeadlines: escrowCount > 0 }
+  return { kind: 'executed', height, roots, batches, hasDeadlines: escrowCount > 0, drawProgress }
 }

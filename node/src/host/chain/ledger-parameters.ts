@@ -10,6 +10,10 @@ export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): L
     shards: genesis.shards,
     outboxWindow: genesis.protocol.outboxWindow,
     accountsMax: ACCOUNTS_MAX,
+    reconfiguration: {
+      everyMs: genesis.protocol.reconfigureEveryMs,
+      committeeSize: genesis.validatorsPerShard,
+    },
     hashRows: rowHashing.hashRows,
   }
 }

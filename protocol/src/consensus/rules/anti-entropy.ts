@@ -7,6 +7,7 @@ import type { Replica } from '../replica.ts'
 import { announceAgain } from './announce.ts'
 import { wantAnnounced } from './batches.ts'
 import { abandonStalled } from './chunks.ts'
+import { sendProposal } from './draw.ts'
 import { tickDelayOf } from './enter-view.ts'
 import { askForMissing } from './fetch.ts'
 
@@ -33,9 +34,7 @@ export function resend(replica: Replica): void {
     replica.send('all', 'consensus', { kind: 'vote', vote })
   }
   const proposed = own?.proposed ? replica.blocks.get(own.proposed) : undefined
-  if (proposed?.proposal && proposed.isDurable) {
-    replica.send('all', 'consensus', { kind: 'proposal', proposal: proposed.proposal })
-  }
+  if (proposed?.proposal && proposed.isDurable) sendProposal(replica, 'all', proposed.proposal)
   for (const certificate of replica.certificates.highest()) {
     replica.send('all', 'consensus', { kind: 'certificate', certificate })
   }

@@ -6,6 +6,7 @@
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
+import { sendProposal } from './draw.ts'
 import { isShardLive } from './enter-view.ts'
 
 /** A round is overdue after this many usual ones: its proposer's is twice that of the others. */
@@ -58,7 +59,7 @@ export function onRoundOverdue(replica: Replica): void {
   const silent = seats.filter((member) => !heard.has(member))
   const isOwnBlock = kind === 'prepare' && replica.own.of(view)?.proposed === vote.value
   const proposal = isOwnBlock ? replica.blocks.get(vote.value)?.proposal : null
-  if (proposal) replica.send(silent, 'consensus', { kind: 'proposal', proposal })
+  if (proposal) sendProposal(replica, silent, proposal)
   replica.send('all', 'consensus', { kind: 'vote', vote })
   replica.send(silent, 'sync', { kind: 'fetchCertificates', first: view, last: view })
   replica.pacemaker.rounds.countRepeat()

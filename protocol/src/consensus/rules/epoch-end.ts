@@ -126,20 +126,28 @@ function mayHandOver(replica: Replica, link: EpochLink): boolean {
 
 /**
  * The group that begins a part of the log. Nothing behind it refers to anything in front of it: it
- * repeats the activation record, and our batches that no block ordered, signed for the new epoch.
+ * repeats the activation record, our batches that no block ordered, signed for the new epoch, and
+ * our shares of a running draw.
  */
 export function startRecordsOf(replica: Replica, start: EpochStart): readonly LogRecord[] {
   const { networkId, shard, self } = replica.parameters
   const epoch = start.link.header.epoch + 1
   const first = { kind: 'epochStart', ...start } as const
-  if (votingEpochOf(replica) === null) return [first]
+  // mutant: pruned-share
+  const shares = [...replica.shares.held.values()]
+  if (votingEpochOf(replica) === null) return [first, ...shares]
   // A log that may be an old copy signs nothing.
   const unordered = replica.logCheck.isPending ? [] : unorderedOwnBatches(replica)
   const batches = unordered.map(({ signed, body }, at): LogRecord => {
     const header = { ...signed.header, epoch, sequence: at + 1 }
     return { kind: 'batch', signed: signBatch(replica, header), body }
   })
-  return [first, { kind: 'activation', networkId, shard, validator: self, epoch }, ...batches]
+  return [
+    first,
+    { kind: 'activation', networkId, shard, validator: self, epoch },
+    ...batches,
+    ...shares,
+  ]
 }
 
 /** On the stream of the votes, so that it is there before the first proposal of the new epoch. */

@@ -19,6 +19,7 @@ import type { BlockEntry } from '../state/block-tree.ts'
 import type { BlockViolation } from '../violation.ts'
 import { isInWindow } from './batch-quota.ts'
 import { checkSpace, isUnderWay, missingOf, orderingOf } from './block-body.ts'
+import { keepShare } from './draw.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { castVote } from './sign.ts'
 import type { BatchHeader } from '../../wire/batch.ts'
@@ -41,6 +42,8 @@ export function tryPrepare(replica: Replica): void {
   const verdict = checkBlock(replica, entry, entry.proposal)
   if (verdict === 'wait') return
   if (verdict !== 'valid') return refuseOnce(replica, entry, verdict)
+  // mutant: vote-without-share
+  if (!keepShare(replica, entry.proposal)) return
   // mutant: unlogged-block
   replica.logBlock(entry)
   // mutant: unprepared-commit

@@ -29,6 +29,7 @@ import { bundleBytesOf } from '../state/import-shares.ts'
 import { ImportOrder, type Ordering } from '../state/ordering.ts'
 import { orderingOf } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
+import { chooseDrawStep } from './draw.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { hasParcels, packParcels } from './receive-parcel.ts'
 import { closingBodyOf } from '../state/epoch-progress.ts'
@@ -104,7 +105,11 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   const { drain } = executed.roots
   // mutant: idle-drain
   const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
-  return { parent, body, executed, hasWork: showsResults || orders || drains }
+  // So does a draw, and the report of a configuration waits in an outbox for a header.
+  const { next, outbox } = executed.roots
+  const reports = next !== undefined && outbox !== parent.executed.roots.outbox
+  const draws = replica.shares.draw !== null
+  return { parent, body, executed, hasWork: showsResults || orders || drains || reports || draws }
 }
 
 /**
@@ -275,7 +280,10 @@ function withParcels(replica: Replica, { parent, body, executed }: Draft): Block
 function propose(replica: Replica, draft: Draft): void {
   const { parameters, view } = replica
   const { parent, executed } = draft
-  const body = withParcels(replica, draft)
+  const ordered = withParcels(replica, draft)
+  const isOpen = ordered.mark === undefined && mayOrder(replica, parent, executed.height)
+  const draw = isOpen ? chooseDrawStep(replica) : null
+  const body = draw === null ? ordered : { ...ordered, draw }
   const header: BlockHeader = {
     context: parameters.context,
     shard: parameters.shard,

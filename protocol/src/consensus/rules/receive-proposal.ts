@@ -14,6 +14,7 @@ import { answerBehind } from './anti-entropy.ts'
 import { checkCarriedCertificates, withSettledCertificates } from './carried-certificates.ts'
 import { acceptCertificate } from './certificate.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
+import { isStepAllowed } from './draw.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
 import { noticeOwnProposal } from './sign.ts'
@@ -35,6 +36,7 @@ export function onProposal(
   if (header.proposer !== proposerOf(header.view, size)) return 'wrongProposer'
   if (header.parentView >= header.view || header.lastCommitted.view > header.parentView)
     return 'badViews'
+  if (!isStepAllowed(replica, proposal.body.draw)) return 'wrongBody'
   if (bodyRootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
   const hash = blockHashOf(header)
   const isWanted = replica.fetches.isWanted({ kind: 'proposal', digest: hash })

@@ -7,6 +7,7 @@ import {
   type BlockHeader,
 } from '../../wire/block.ts'
 import { isLastRound, type Drain } from '../../wire/drain.ts'
+import { drawBytesOf } from '../../wire/draw-step.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'
 
@@ -62,7 +63,7 @@ export function applyProgress(
   const { epochBlocks, epochBytes } = parameters.epochLimits
   if (epochBlocks === 0) return parent
   if (configurationAfter({ executed }) > parameters.configuration) return { kind: 'closed', height }
-  let { bytes } = parent
+  let bytes = parent.bytes + drawBytesOf(body.draw)
   for (const item of [...body.batches, ...body.imports]) bytes += loggedBytesOf(item)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
   // mutant: no-early-close

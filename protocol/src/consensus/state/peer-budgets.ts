@@ -1,4 +1,5 @@
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'
+import { drawBytesOf } from '../../wire/draw-step.ts'
 import { MESSAGES_PER_BUNDLE_MAX } from '../../wire/import-bundle.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import {
@@ -20,6 +21,8 @@ const BURST = 200
 export const BYTES_PER_COST = 8_192
 /** Batches and imports of a block that are read and hashed in the time of one such check. */
 const REFERENCES_PER_COST = 128
+/** The path of a share, which a block that waits for it has checked at once. */
+const SHARE_COST = 0.1
 /** The answers to as many requests as leave at once, all for full bundles. */
 const EXPECTED_MAX = 64 * bundleCostOf(MESSAGES_PER_BUNDLE_MAX)
 /** Bytes that one member gets from our memory: each of pages, repeated blocks, repeated bundles. */
@@ -36,11 +39,13 @@ function bundleCostOf(count: number): number {
 /** What it takes to read and hash a message, where that is much more than it takes to send it. */
 function readingCostOf(message: PeerMessage): number {
   if (message.kind === 'partial') return 1
+  if (message.kind === 'share') return SHARE_COST
   if (message.kind === 'blocks') return message.proposals.length
   if (message.kind === 'import') return bundleCostOf(message.bundle.count)
   if (message.kind !== 'proposal' && message.kind !== 'acks') return 0
   const { batches, imports } = message.kind === 'acks' ? message : message.proposal.body
-  return (batches.length + imports.length) / REFERENCES_PER_COST
+  const drawBytes = message.kind === 'acks' ? 0 : drawBytesOf(message.proposal.body.draw)
+  return (batches.length + imports.length) / REFERENCES_PER_COST + drawBytes / BYTES_PER_COST
 }
 
 function answerCostOf(request: Reference | { readonly kind: 'blocks' }): number {

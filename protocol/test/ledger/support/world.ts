@@ -5,7 +5,10 @@ import type {
   CommittedBlock,
   ExecutedBlock,
 } from '../../../src/ledger/executed-block.ts'
-import type { LedgerParameters } from '../../../src/ledger/ledger-parameters.ts'
+import type {
+  LedgerParameters,
+  ReconfigurationRules,
+} from '../../../src/ledger/ledger-parameters.ts'
 import { ESCROWS_MAX } from '../../../src/ledger/escrow.ts'
 import { hexOf, joinBytes } from '../../../src/primitives/bytes.ts'
 import { hashOfBytes, ZERO_HASH, type Hash } from '../../../src/primitives/hash.ts'
@@ -125,10 +128,7 @@ export function batchOf(
 }
 
 /** The next block of a ledger. */
-export function blockOf(
-  ledger: Ledger,
-  parts: Partial<Pick<CommittedBlock, 'imports' | 'batches' | 'isClosing'>>,
-): CommittedBlock {
+export function blockOf(ledger: Ledger, parts: Partial<CommittedBlock>): CommittedBlock {
   const height = ledger.height + 1
   const hash = hashOfBytes(seeded(`block ${ledger.parameters.shard} ${height}`))
   const empty = { isClosing: false, imports: [], batches: [] }
@@ -161,9 +161,22 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
 export function parametersOf(
   shard: number,
   shards: number,
-  { window = 64, accountsMax = 10_000, escrowsMax = ESCROWS_MAX }: GenesisOptions = {},
+  {
+    window = 64,
+    accountsMax = 10_000,
+    escrowsMax = ESCROWS_MAX,
+    reconfiguration,
+  }: GenesisOptions = {},
 ): LedgerParameters {
-  return { networkId: NETWORK, shard, shards, outboxWindow: window, accountsMax, escrowsMax }
+  return {
+    networkId: NETWORK,
+    shard,
+    shards,
+    outboxWindow: window,
+    accountsMax,
+    escrowsMax,
+    ...(reconfiguration && { reconfiguration }),
+  }
 }
 
 /** A shard's ledger with `count` accounts. */
@@ -184,6 +197,7 @@ export interface GenesisOptions {
   readonly hash?: KeyedHash
   readonly accountsMax?: number
   readonly escrowsMax?: number
+  readonly reconfiguration?: ReconfigurationRules
 }
 
 /**

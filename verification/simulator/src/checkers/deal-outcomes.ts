@@ -6,6 +6,7 @@ import {
   isStopped,
   isWithoutTrace,
   OUTBOX_MESSAGE_BYTES,
+  isOfReconfiguration,
   outboxMessageKind,
   readOutboxMessage,
   resultNameOf,
@@ -111,7 +112,7 @@ export class DealOutcomes {
   }
 
   #onMessage({ kind, index, tag, from, to, amount }: OutboxMessage): void {
-    if (kind === outboxMessageKind.marker) return
+    if (kind === outboxMessageKind.marker || isOfReconfiguration(kind)) return
     const isReturn = kind === outboxMessageKind.return
     if (!isReturn && kind !== outboxMessageKind.credit) {
       const name = kind === outboxMessageKind.deposit ? 'deposit' : 'refusal'

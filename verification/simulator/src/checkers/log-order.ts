@@ -151,6 +151,8 @@ export class LogOrder {
         return this.#takeCertificate(machine, logged, record.certificate)
       case 'vote':
         return this.#mustHoldBody(machine, logged, record.vote)
+      case 'share':
+        return
       case 'evidence':
         return this.#accused(machine, record.validator)
       case 'epochStart':

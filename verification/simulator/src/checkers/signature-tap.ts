@@ -103,6 +103,8 @@ export class SignatureTap {
       case 'link':
         return this.#show({ ...seat, epoch: message.link.header.epoch }, message.link.certificate)
       case 'awake':
+      case 'share':
+      case 'revealedShares':
       case 'fetchLink':
       case 'gone':
       case 'askEpochOpen':

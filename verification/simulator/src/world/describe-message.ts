@@ -81,6 +81,8 @@ function describeFields(message: PeerMessage): string {
       return `parcel of ${message.count} for view ${message.view}`
     case 'awake':
       return `awake in view ${message.view}`
+    case 'share':
+    case 'revealedShares':
     case 'fetchLink':
     case 'gone':
     case 'askEpochOpen':

@@ -1,0 +1,170 @@
+/**
+ * The members' part in a draw (membership/draw.ts). A proposer deals in its own block, and a
+ * PREPARE vote for that block says that the voter has its share on disk. So f + 1 honest members
+ * can reveal each final dealing without its dealer. It only withholds votes, so Coq has no rule.
+ */
+import { type Dealing, type Draw, isFixed } from '../../membership/draw.ts'
+import { deal, isShareOf, recover, thresholdOf } from '../../membership/sharing.ts'
+import { asciiBytes, joinBytes } from '../../primitives/bytes.ts'
+import { must } from '../../primitives/errors.ts'
+import { bytesOfHash, domainHash, type Hash } from '../../primitives/hash.ts'
+import { proposerOf } from '../../wire/committee.ts'
+import { isStopped } from '../../wire/drain.ts'
+import {
+  type DrawStep,
+  type MemberShare,
+  type RevealedSeed,
+  REVEALS_PER_BLOCK_MAX,
+  type RootedShare,
+} from '../../wire/draw-step.ts'
+import type { PeerMessage } from '../../wire/peer-message.ts'
+import type { Proposal } from '../../wire/proposal.ts'
+import type { Input } from '../input.ts'
+import type { Replica } from '../replica.ts'
+
+type Executed = Extract<Input, { kind: 'executed' }>
+
+/** Revealed shares go to the proposers of these views after the current one, after each block. */
+const TURNS = [0, 1, 2]
+
+/** Follows the ledger's draw, and reveals our shares once a final block has fixed it. */
+export function followDraw(replica: Replica, executed: Executed): void {
+  const { shares, view, parameters } = replica
+  const { height, roots, drawProgress } = executed
+  const running = drawProgress?.kind === 'drawing' ? drawProgress.draw : null
+  shares.onExecuted(height, running, isStopped(roots.drain))
+  // mutant: early-reveal
+  if (shares.draw === null || !isFixed(shares.draw)) return
+  const own = nextToReveal(shares.draw).flatMap(({ dealer, root }) => {
+    // The others may have certified the block before we could vote.
+    const share = shares.held.get(root)?.share ?? shares.offered.get(dealer)
+    const sharing = { ...must(shares.draw, 'a draw runs'), dealer }
+    return share && isShareOf(sharing, root, { ...share, member: parameters.self }) ? [share] : []
+  })
+  if (own.length === 0) return
+  shares.revealed.set(parameters.self, own)
+  const proposers = TURNS.map((turn) => proposerOf(view + turn, parameters.size))
+  const others = proposers.filter((member) => member !== parameters.self)
+  replica.send(others, 'consensus', { kind: 'revealedShares', shares: own })
+}
+
+/** Whether a draw runs, or would be late if the shard slept before its next block. */
+export function isDrawNear(
+  { parameters, blocks, tip }: Replica,
+  { drawProgress }: Executed,
+): boolean {
+  if (drawProgress?.kind !== 'waiting') return drawProgress?.kind === 'drawing'
+  const { sleepMs = 0, idleBlockIntervalMs } = parameters.timing
+  return (blocks.get(tip.hash)?.timeMs ?? 0) + sleepMs + idleBlockIntervalMs > drawProgress.dueAtMs
+}
+
+/** Each member has one place for either kind, and nothing is checked before it is needed. */
+export function onShares(
+  { shares }: Replica,
+  from: number,
+  message: Extract<PeerMessage, { kind: 'share' | 'revealedShares' }>,
+): null {
+  if (message.kind === 'share') shares.offered.set(from, message.share)
+  else shares.revealed.set(from, message.shares)
+  return null
+}
+
+function nextToReveal({ dealings }: Draw): Dealing[] {
+  return dealings.filter(({ seed }) => seed === null).slice(0, REVEALS_PER_BLOCK_MAX)
+}
+
+/** Whether a block of our shard may carry this step, whatever the ledger makes of it. */
+export function isStepAllowed({ parameters }: Replica, step: DrawStep | undefined): boolean {
+  if (step === undefined) return true
+  if (step.kind === 'void' && step.shares.length !== thresholdOf(parameters.size)) return false
+  return parameters.shard === 0
+}
+
+/** What our block can add to the running draw. */
+export function chooseDrawStep(replica: Replica): DrawStep | null {
+  const { draw } = replica.shares
+  const { self } = replica.parameters
+  if (draw === null) return null
+  if (isFixed(draw)) return chooseReveals(replica, draw)
+  if (draw.dealings.some(({ dealer }) => dealer === self)) return null
+  const { root } = must(ownDealingOf(replica, draw.context)[self], 'each member has a share')
+  return { context: draw.context, kind: 'dealing', root }
+}
+
+function chooseReveals(replica: Replica, draw: Draw): DrawStep | null {
+  const { context, size } = draw
+  const seeds: RevealedSeed[] = []
+  for (const dealing of nextToReveal(draw)) {
+    const { dealer, root } = dealing
+    if (dealer === replica.parameters.self) {
+      seeds.push({ dealer, seed: ownSeedOf(replica, context) })
+      continue
+    }
+    const shares = revealedSharesOf(replica, draw, dealing)
+    if (shares.length < thresholdOf(size)) continue
+    const seed = recover({ context, dealer, size }, root, shares)
+    if (seed === 'void') return { context, kind: 'void', dealer, shares }
+    seeds.push({ dealer, seed })
+  }
+  return seeds.length === 0 ? null : { context, kind: 'seeds', seeds }
+}
+
+/** Up to f + 1 valid ones, by ascending seat. */
+function revealedSharesOf(replica: Replica, draw: Draw, { dealer, root }: Dealing): MemberShare[] {
+  const valid: MemberShare[] = []
+  for (let member = 0; member < draw.size && valid.length < thresholdOf(draw.size); member++) {
+    const sent = replica.shares.revealed.get(member)?.find((share) => share.root === root)
+    const share = sent && { member, value: sent.value, path: sent.path }
+    if (share && isShareOf({ ...draw, dealer }, root, share)) valid.push(share)
+  }
+  return valid
+}
+
+/** From a signature that never leaves: secret, and the same after a restart or a lost disk. */
+function ownSeedOf({ parameters }: Replica, context: Hash): Hash {
+  const domain = 'shardnet/dealer-seed/v1'
+  const secret = parameters.crypto.signPeer(joinBytes([asciiBytes(domain), bytesOfHash(context)]))
+  return domainHash(domain, secret)
+}
+
+function ownDealingOf(replica: Replica, context: Hash): readonly RootedShare[] {
+  const { self: dealer, size } = replica.parameters
+  if (replica.shares.dealt?.context !== context) {
+    const shares = deal({ context, dealer, size }, ownSeedOf(replica, context))
+    replica.shares.dealt = { context, shares }
+  }
+  return replica.shares.dealt.shares
+}
+
+/** Sends a block of our own, and in front of it each receiver's share of its dealing. */
+export function sendProposal(replica: Replica, to: 'all' | number[], proposal: Proposal): void {
+  const { draw } = proposal.body
+  if (draw?.kind === 'dealing')
+    for (const [member, share] of ownDealingOf(replica, draw.context).entries())
+      if (member !== replica.parameters.self && (to === 'all' || to.includes(member)))
+        replica.send([member], 'consensus', { kind: 'share', share })
+  replica.send(to, 'consensus', { kind: 'proposal', proposal })
+}
+
+/**
+ * Logs our share of a block's dealing, in one group with the vote that has to follow.
+ * @returns false if the block has a dealing and we have no valid share of it.
+ */
+export function keepShare(replica: Replica, { header, body: { draw } }: Proposal): boolean {
+  if (draw?.kind !== 'dealing') return true
+  const { self: member, size } = replica.parameters
+  const { proposer: dealer, height } = header
+  const { context, root } = draw
+  const { offered } = replica.shares
+  const share = dealer === member ? ownDealingOf(replica, context)[member] : offered.get(dealer)
+  if (share?.root !== root) return false
+  if (!isShareOf({ context, dealer, size }, root, { ...share, member })) {
+    offered.delete(dealer)
+    return false
+  }
+  const record = { kind: 'share', height, share } as const
+  replica.shares.hold(record)
+  // mutant: unlogged-share
+  replica.log(record)
+  return true
+}

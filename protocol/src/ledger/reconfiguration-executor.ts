@@ -1,0 +1,208 @@
+import {
+  applyDrawStep,
+  type Draw,
+  drawContextOf,
+  type DrawProgress,
+  isFixed,
+  randomnessOf,
+  REVEAL_BLOCKS_MAX,
+} from '../membership/draw.ts'
+import { ByteReader } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { must } from '../primitives/errors.ts'
+import { hashOfBytes } from '../primitives/hash.ts'
+import { slotRangeOf } from '../wire/committee.ts'
+import type { Configuration } from '../wire/configuration.ts'
+import { type OutboxMessage, outboxMessageKind } from '../wire/outbox-message.ts'
+import { systemCell } from './cell-limits.ts'
+import type { CommittedBlock } from './executed-block.ts'
+import type { ExecutedState } from './executed-state.ts'
+import type { LedgerParameters, ReconfigurationRules } from './ledger-parameters.ts'
+import type { PairTable } from './pair-table.ts'
+import { SystemCells } from './system-cells.ts'
+
+const PHASES = ['waiting', 'drawing', 'applying'] as const
+
+/** The cell `schedule` of shard 0. */
+interface Schedule {
+  readonly phase: DrawProgress['kind']
+  /** Block time before which no further draw begins. */
+  readonly dueAtMs: number
+  /** Draws of the next configuration that were given up. */
+  readonly attempt: number
+  readonly dealings: number
+  /** Since the draw was fixed. */
+  readonly blocks: number
+}
+
+const NO_DRAW = { attempt: 0, dealings: 0, blocks: 0 } as const
+
+/**
+ * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it
+ * and announces it, and draws no other until every shard has reported that it runs under this one.
+ * All its state lies in system cells, so checkpoints and snapshots carry it.
+ */
+export class ReconfigurationExecutor {
+  readonly #parameters: LedgerParameters
+  readonly #rules: ReconfigurationRules
+  readonly #cells: SystemCells
+  readonly #pairs: PairTable
+  #newest: Configuration
+  /** The configuration that the shard has reported. */
+  #applied = 0
+
+  constructor(parameters: LedgerParameters, state: ExecutedState) {
+    this.#parameters = parameters
+    this.#rules = parameters.reconfiguration ?? { everyMs: 0, committeeSize: 0 }
+    this.#cells = new SystemCells(parameters, state.cells)
+    this.#pairs = state.pairs
+    this.#newest = { number: 0, randomness: parameters.networkId }
+    const stored = this.#readerOf(systemCell.configuration)
+    if (stored === null) return
+    this.#newest = { number: stored.u32(), randomness: stored.hash() }
+    this.#applied = stored.u32()
+  }
+
+  /** The newest configuration that the shard knows, unless it is that of the genesis. */
+  get next(): Configuration | undefined {
+    return this.#newest.number === 0 ? undefined : this.#newest
+  }
+
+  /** Whether this is shard 0, and two configurations may be in force. */
+  get isApplying(): boolean {
+    return this.#schedule()?.phase === 'applying'
+  }
+
+  /** Null outside of shard 0, and before its first block. */
+  progress(): DrawProgress | null {
+    const schedule = this.#schedule()
+    if (schedule === null) return null
+    const { phase: kind, dueAtMs } = schedule
+    if (kind === 'waiting') return { kind, dueAtMs }
+    if (kind === 'drawing') return { kind, draw: this.#drawOf(schedule) }
+    return { kind, waitsFor: this.#unreported() }
+  }
+
+  /** An announcement or a report. One out of turn, which only a captured shard sends, is ignored. */
+  onMessage({ kind, source, deadline: number, from }: OutboxMessage): void {
+    if (this.#rules.everyMs === 0) return
+    if (kind === outboxMessageKind.report) return this.#onReport(source, number)
+    if (source === 0 && number === this.#applied + 1 && number === this.#newest.number + 1)
+      this.#setConfiguration({ number, randomness: hashOfBytes(from) }, this.#applied)
+  }
+
+  /** Ends a block that is no closing block. A stop pauses a draw, so a cancel cannot replace it. */
+  advance(block: CommittedBlock, isStopped: boolean): void {
+    if (this.#rules.everyMs === 0) return
+    const { shard } = this.#parameters
+    if (block.configuration > this.#applied) {
+      this.#setConfiguration(this.#newest, block.configuration)
+      if (shard === 0) this.#onReport(shard, block.configuration)
+      else this.#send(outboxMessageKind.report, 0)
+    }
+    // mutant: draws-while-stopped
+    if (shard !== 0 || isStopped) return
+    const before = this.#schedule()
+    const after = this.#scheduleAfter(before, block)
+    if (after === before) return
+    const writer = new ByteWriter().u8(PHASES.indexOf(after.phase)).u64(after.dueAtMs)
+    writer.u32(after.attempt).u16(after.dealings).u16(after.blocks)
+    this.#cells.write(systemCell.schedule, writer.finish())
+  }
+
+  #scheduleAfter(schedule: Schedule | null, block: CommittedBlock): Schedule {
+    const { everyMs } = this.#rules
+    const dueAtMs = block.timeMs + everyMs
+    if (schedule === null) return { ...NO_DRAW, phase: 'waiting', dueAtMs }
+    if (schedule.phase === 'drawing') return this.#continueDraw(schedule, block)
+    if (schedule.phase === 'waiting')
+      return block.timeMs < schedule.dueAtMs ? schedule : { ...NO_DRAW, phase: 'drawing', dueAtMs }
+    // mutant: no-reports
+    if (this.#unreported().length > 0) return schedule
+    // However long it took, newcomers get time to fetch their state, and a resharding to begin.
+    const restedAtMs = block.timeMs + Math.floor(everyMs / 2)
+    return { ...NO_DRAW, phase: 'waiting', dueAtMs: Math.max(schedule.dueAtMs, restedAtMs) }
+  }
+
+  #continueDraw(schedule: Schedule, { draw: proposed }: CommittedBlock): Schedule {
+    const before = this.#drawOf(schedule)
+    const draw = proposed ? applyDrawStep(before, proposed.step, proposed.proposer) : before
+    for (const [at, { dealer, root, seed }] of draw.dealings.entries()) {
+      if (seed === before.dealings[at]?.seed) continue
+      const writer = new ByteWriter().u16(dealer).hash(root)
+      writer.optional(seed, (to, revealed) => to.hash(revealed))
+      this.#cells.write(systemCell.firstDealing + at, writer.finish())
+    }
+    const randomness = randomnessOf(draw)
+    if (randomness !== null) {
+      this.#announce({ number: this.#newest.number + 1, randomness })
+      return { ...schedule, ...NO_DRAW, phase: 'applying' }
+    }
+    const blocks = isFixed(draw) ? schedule.blocks + 1 : 0
+    if (blocks < REVEAL_BLOCKS_MAX) return { ...schedule, dealings: draw.dealings.length, blocks }
+    return { ...schedule, ...NO_DRAW, attempt: schedule.attempt + 1 }
+  }
+
+  #announce(configuration: Configuration): void {
+    const { shards } = this.#parameters
+    this.#setConfiguration(configuration, this.#applied)
+    this.#cells.write(systemCell.reports, new Uint8Array(Math.ceil(shards / 8)))
+    for (let other = 1; other < shards; other++) this.#send(outboxMessageKind.announcement, other)
+  }
+
+  #onReport(source: number, configuration: number): void {
+    if (!this.isApplying || configuration !== this.#newest.number) return
+    const reports = this.#reports().slice()
+    reports[source >> 3] = (reports[source >> 3] ?? 0) | (1 << (source & 7))
+    this.#cells.write(systemCell.reports, reports)
+  }
+
+  #unreported(): number[] {
+    const reports = this.#reports()
+    const shards = Array.from({ length: this.#parameters.shards }, (_, shard) => shard)
+    return shards.filter((shard) => ((reports[shard >> 3] ?? 0) & (1 << (shard & 7))) === 0)
+  }
+
+  #reports(): Uint8Array {
+    return must(this.#cells.read(systemCell.reports), 'an announcement begins the reports')
+  }
+
+  /** It ignores the window, as a marker does: each is answered before the next one is sent. */
+  #send(kind: number, destination: number): void {
+    const { shard, shards } = this.#parameters
+    const { number, randomness } = this.#newest
+    const writer = new ByteWriter().u8(kind).u8(0).u16(shard).u32(number).raw(new Uint8Array(16))
+    writer.hash(randomness).u16(slotRangeOf(destination, shards).first).raw(new Uint8Array(38))
+    const outbox = this.#pairs.outboxOf(destination)
+    const at = outbox.extend()
+    outbox.bytes.set(writer.finish(), at)
+  }
+
+  #setConfiguration(newest: Configuration, applied: number): void {
+    const writer = new ByteWriter().u32(newest.number).hash(newest.randomness).u32(applied)
+    this.#cells.write(systemCell.configuration, writer.finish())
+    this.#newest = newest
+    this.#applied = applied
+  }
+
+  #schedule(): Schedule | null {
+    const stored = this.#rules.everyMs === 0 ? null : this.#readerOf(systemCell.schedule)
+    if (stored === null) return null
+    const [phase, dueAtMs] = [must(PHASES[stored.u8()], 'a phase'), stored.u64()]
+    return { phase, dueAtMs, attempt: stored.u32(), dealings: stored.u16(), blocks: stored.u16() }
+  }
+
+  #drawOf(schedule: Schedule): Draw {
+    const dealings = Array.from({ length: schedule.dealings }, (_, at) => {
+      const stored = must(this.#readerOf(systemCell.firstDealing + at), 'a dealing has a cell')
+      return { dealer: stored.u16(), root: stored.hash(), seed: stored.optional((it) => it.hash()) }
+    })
+    const context = drawContextOf(this.#newest.randomness, schedule.attempt)
+    return { context, size: this.#rules.committeeSize, dealings }
+  }
+
+  #readerOf(about: number): ByteReader | null {
+    const stored = this.#cells.read(about)
+    return stored === null ? null : new ByteReader(stored)
+  }
+}

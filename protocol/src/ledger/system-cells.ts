@@ -1,0 +1,31 @@
+import { systemKeyOf } from '../wire/cell-form.ts'
+import { arenaOf } from '../wire/transaction.ts'
+import type { CellTable } from './cell-table.ts'
+import { NO_ROW } from './key-table.ts'
+import type { LedgerParameters } from './ledger-parameters.ts'
+
+/** The cells that only the ledger writes, by the number in their key. */
+export class SystemCells {
+  readonly #parameters: LedgerParameters
+  readonly #cells: CellTable
+
+  constructor(parameters: LedgerParameters, cells: CellTable) {
+    this.#parameters = parameters
+    this.#cells = cells
+  }
+
+  /** A view that the next write makes stale; null for a cell that was never written. */
+  read(about: number): Uint8Array | null {
+    const row = this.#cells.find(this.#keyOf(about), 0)
+    return row === NO_ROW ? null : this.#cells.valueAt(row)
+  }
+
+  write(about: number, value: Uint8Array): void {
+    this.#cells.setValue(this.#cells.findOrAdd(this.#keyOf(about), 0), value, 0, value.length)
+  }
+
+  #keyOf(about: number): DataView {
+    const { shard, shards } = this.#parameters
+    return arenaOf(systemKeyOf(shard, shards, about)).view
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Distributed randomness generation in the reference committee, after RapidChain (Zamani, Movahedi
+ * and Raykova, CCS 2018), as the chain sees it: the first f + 1 dealings of different members are
+ * fixed, and only then revealed. See docs/explanation/reconfiguration.md.
+ */
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { domainHash, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import type { DrawStep } from '../wire/draw-step.ts'
+import { isSeedOf, isVoidProof, thresholdOf } from './sharing.ts'
+
+/**
+ * Blocks after which dealings that cannot be revealed are given up, which takes more than f members
+ * that lost or withhold their shares. With few blocks, whoever can delay the shares could choose
+ * between two draws.
+ */
+export const REVEAL_BLOCKS_MAX = 3_600
+
+/** A dealing that a final block has added to a draw. */
+export interface Dealing {
+  readonly dealer: number
+  readonly root: Hash
+  /** Null until it is revealed; zero for a void dealing. */
+  readonly seed: Hash | null
+}
+
+/** One attempt to draw the randomness of the next configuration. */
+export interface Draw {
+  readonly context: Hash
+  /** Of the committee. */
+  readonly size: number
+  /** In the order of the chain. */
+  readonly dealings: readonly Dealing[]
+}
+
+/** Names an attempt (0, 1, …) to draw the configuration after the one with this randomness. */
+export function drawContextOf(previous: Hash, attempt: number): Hash {
+  // mutant: one-context
+  return domainHash(
+    'shardnet/draw-context/v1',
+    new ByteWriter().hash(previous).u32(attempt).finish(),
+  )
+}
+
+/** Whether the draw has all its dealings. From then on its result is fixed, and shares may leave. */
+export function isFixed({ dealings, size }: Draw): boolean {
+  // mutant: few-dealers
+  return dealings.length >= thresholdOf(size)
+}
+
+/** The draw after a step in a final block of `proposer`. */
+export function applyDrawStep(draw: Draw, step: DrawStep, proposer: number): Draw {
+  // mutant: dealing-of-any-draw
+  if (step.context !== draw.context) return draw
+  if (isFixed(draw)) {
+    const dealings = draw.dealings.map((it) => ({ ...it, seed: it.seed ?? seedIn(step, draw, it) }))
+    return { ...draw, dealings }
+  }
+  if (step.kind !== 'dealing') return draw
+  if (draw.dealings.some(({ dealer }) => dealer === proposer)) return draw
+  return {
+    ...draw,
+    dealings: [...draw.dealings, { dealer: proposer, root: step.root, seed: null }],
+  }
+}
+
+/** What a step proves of a dealing; null for nothing. */
+function seedIn(step: DrawStep, { context, size }: Draw, { dealer, root }: Dealing): Hash | null {
+  const sharing = { context, dealer, size }
+  if (step.kind === 'dealing') return null
+  if (step.kind === 'void')
+    return step.dealer === dealer && isVoidProof(sharing, root, step.shares) ? ZERO_HASH : null
+  const seed = step.seeds.find((it) => it.dealer === dealer)?.seed
+  return seed !== undefined && isSeedOf(sharing, root, seed) ? seed : null
+}
+
+/** The result of a draw; null until all its dealings are revealed. */
+export function randomnessOf(draw: Draw): Hash | null {
+  if (!isFixed(draw)) return null
+  const writer = new ByteWriter().hash(draw.context)
+  for (const { dealer, seed } of draw.dealings) {
+    if (seed === null) return null
+    writer.u16(dealer).hash(seed)
+  }
+  return domainHash('shardnet/randomness/v1', writer.finish())
+}
+
+/** Where shard 0 stands on the way to the next configuration. */
+export type DrawProgress =
+  /** The next draw begins with the first block at or after this time, in milliseconds since 1970. */
+  | { readonly kind: 'waiting'; readonly dueAtMs: number }
+  | { readonly kind: 'drawing'; readonly draw: Draw }
+  /** These shards have yet to report that they run under the newest configuration. */
+  | { readonly kind: 'applying'; readonly waitsFor: readonly number[] }

@@ -1,0 +1,94 @@
+import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
+import type { ByteWriter } from '../primitives/byte-writer.ts'
+import type { Hash } from '../primitives/hash.ts'
+
+/** Most dealings that one block reveals: for each, every validator computes all shares again. */
+export const REVEALS_PER_BLOCK_MAX = 4
+/** f + 1 of a committee of 512: the dealings of a draw, and the shares that reveal one of them. */
+export const THRESHOLD_MAX = 171
+const PATH_LENGTH_MAX = 9
+
+/** One member's part of a dealer's seed, with its Merkle path to the root of the dealing. */
+export interface DealtShare {
+  /** 16 elements of GF(2^16). */
+  readonly value: Hash
+  readonly path: readonly Hash[]
+}
+
+/** A share with the root of its dealing. */
+export interface RootedShare extends DealtShare {
+  readonly root: Hash
+}
+
+/** A share with the seat of its holder. */
+export interface MemberShare extends DealtShare {
+  readonly member: number
+}
+
+/** The secret of the dealer in that seat. */
+export interface RevealedSeed {
+  readonly dealer: number
+  readonly seed: Hash
+}
+
+/**
+ * What a block of shard 0 adds to the draw that `context` names
+ * (docs/explanation/reconfiguration.md). A step that does not fit the ledger's state has no effect.
+ */
+export type DrawStep = { readonly context: Hash } & (
+  | /** The proposer deals. A member votes for the block only with its share on disk. */
+    { readonly kind: 'dealing'; readonly root: Hash }
+  | { readonly kind: 'seeds'; readonly seeds: readonly RevealedSeed[] }
+  /** f + 1 shares, by ascending seat, which prove that no seed gives the root of a dealing. */
+  | { readonly kind: 'void'; readonly dealer: number; readonly shares: readonly MemberShare[] }
+)
+
+function writeShare(writer: ByteWriter, { value, path }: DealtShare): void {
+  writer.hash(value).list(path, (to, node) => to.hash(node))
+}
+
+function readShare(reader: ByteReader): DealtShare {
+  return { value: reader.hash(), path: reader.list(PATH_LENGTH_MAX, (from) => from.hash()) }
+}
+
+export function writeRootedShare(writer: ByteWriter, share: RootedShare): void {
+  writeShare(writer.hash(share.root), share)
+}
+
+export function readRootedShare(reader: ByteReader): RootedShare {
+  return { root: reader.hash(), ...readShare(reader) }
+}
+
+export function readRootedShares(reader: ByteReader): RootedShare[] {
+  return reader.list(REVEALS_PER_BLOCK_MAX, readRootedShare)
+}
+
+export function writeDrawStep(writer: ByteWriter, step: DrawStep): void {
+  writer.hash(step.context)
+  if (step.kind === 'dealing') writer.u8(1).hash(step.root)
+  else if (step.kind === 'seeds')
+    writer.u8(2).list(step.seeds, (to, { dealer, seed }) => to.u16(dealer).hash(seed))
+  else {
+    writer.u8(3).u16(step.dealer)
+    writer.list(step.shares, (to, share) => writeShare(to.u16(share.member), share))
+  }
+}
+
+export function readDrawStep(reader: ByteReader): DrawStep {
+  const [context, tag] = [reader.hash(), reader.u8()]
+  if (tag === 1) return { context, kind: 'dealing', root: reader.hash() }
+  if (tag === 2) {
+    const readSeed = () => ({ dealer: reader.u16(), seed: reader.hash() })
+    return { context, kind: 'seeds', seeds: reader.list(REVEALS_PER_BLOCK_MAX, readSeed) }
+  }
+  if (tag !== 3) throw new FormatError(`draw step ${tag}`)
+  const dealer = reader.u16()
+  const shares = reader.list(THRESHOLD_MAX, (from) => ({ member: from.u16(), ...readShare(from) }))
+  return { context, kind: 'void', dealer, shares }
+}
+
+/** The most that a step takes in a log, with the share that a member keeps of a dealing. */
+export function drawBytesOf(step: DrawStep | undefined): number {
+  if (step === undefined) return 0
+  return 512 * (step.kind === 'void' ? step.shares.length : 1)
+}
