@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
+import { Recovery } from '../../src/consensus/recovery.ts'
+import { commitShares, deal, recover } from '../../src/membership/sharing.ts'
+import { must } from '../../src/primitives/errors.ts'
+import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
+import type { RootedShare } from '../../src/wire/draw-step.ts'
+import { NETWORK } from '../ledger/support/world.ts'
+import { ByzantineMember } from './byzantine-member.ts'
+import { DrawingCluster } from './drawing-cluster.ts'
+
+const DEALER = 3
+const SEED = NETWORK
+
+/** A draw of four members without a dealing, in the turn of one that the test plays. */
+function inTurnOfDealer(epochBlocks = 0) {
+  const cluster = new DrawingCluster(4, 1, { epochBlocks })
+  const member = new ByzantineMember(cluster, DEALER)
+  // The others learn of the draw only now, or they would have fixed it before this turn.
+  cluster.isDrawHidden = true
+  cluster.until(() => cluster.draw !== null)
+  member.awaitTurn()
+  cluster.isDrawHidden = false
+  const { context } = must(cluster.draw, 'a draw')
+  const offer = (
+    shares: readonly RootedShare[],
+    to = member.honest,
+    block = member.honest,
+  ): Hash => {
+    const { root } = must(shares[0], 'a share')
+    for (const seat of to)
+      member.send([seat], { kind: 'share', share: must(shares[seat], 'a share') })
+    member.propose(block, { draw: { context, kind: 'dealing', root } })
+    return root
+  }
+  return { cluster, member, offer, sharing: { context, dealer: DEALER, size: 4 } }
+}
+
+/** Ends the draw, and says what became of the test's dealing. */
+function outcomeOf(cluster: DrawingCluster): string {
+  cluster.until(() => cluster.drawn === 1)
+  cluster.checkAgreement()
+  for (const { step } of cluster.steps) {
+    if (step.kind === 'void' && step.dealer === DEALER) return 'void'
+    const revealed = step.kind === 'seeds' && step.seeds.find(({ dealer }) => dealer === DEALER)
+    if (revealed) return revealed.seed
+  }
+  return 'left out'
+}
+
+for (const size of [4, 7, 19])
+  test(`${size} members draw within a second, and reveal no share before the draw is fixed`, () => {
+    const cluster = new DrawingCluster(size, size)
+    cluster.tamper = (_, __, message) => {
+      if (message.kind === 'revealedShares' && cluster.draw !== null)
+        assert.equal(cluster.draw.dealings.length, Math.floor((size - 1) / 3) + 1)
+      return [message]
+    }
+    cluster.until(() => cluster.draw !== null)
+    assert(cluster.until(() => cluster.drawn === 1) < 1_000)
+    cluster.run(500)
+    assert(cluster.machines.every(({ replica }) => replica.shares.held.size === 0))
+  })
+
+test('draws go on with f members silent, lost messages and epochs of three blocks', () => {
+  const cluster = new DrawingCluster(7, 2, { epochBlocks: 3 })
+  cluster.faults = { ...cluster.faults, dropRate: 0.05, duplicateRate: 0.1 }
+  for (const seat of [2, 3]) cluster.kill(seat)
+  for (const count of [1, 2, 3]) cluster.until(() => cluster.drawn === count)
+  cluster.checkAgreement()
+})
+
+test('a shard that sleeps draws on time', () => {
+  class Sleeping extends DrawingCluster {
+    override optionsOf(self: number): ReplicaOptions {
+      const options = super.optionsOf(self)
+      return { ...options, timing: { ...options.timing, sleepMs: 8_000 } }
+    }
+  }
+  const cluster = new Sleeping(4, 3, { everyMs: 25_000 })
+  for (const count of [1, 2])
+    assert(Math.abs(cluster.until(() => cluster.drawn === count) - 25_000) < 1_500)
+  assert(cluster.machine(0).notes.includes('sleep'))
+})
+
+test('the others reveal the seed of a dealer that falls silent', () => {
+  const { cluster, offer, sharing } = inTurnOfDealer()
+  offer(deal(sharing, SEED))
+  assert.equal(outcomeOf(cluster), SEED)
+})
+
+test('a dealer that gives shares to few is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfDealer()
+  offer(deal(sharing, SEED), [0])
+  assert.equal(outcomeOf(cluster), 'left out')
+})
+
+test('a dealer whose shares are not under its root is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfDealer()
+  offer(deal(sharing, SEED).map((share) => ({ ...share, value: ZERO_HASH })))
+  assert.equal(outcomeOf(cluster), 'left out')
+})
+
+test('a dealer that shows two roots is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfDealer()
+  offer(deal(sharing, SEED), [0, 1], [0, 1])
+  offer(deal(sharing, ZERO_HASH), [2], [2])
+  assert.equal(outcomeOf(cluster), 'left out')
+})
+
+test('a dealing with a false share under its root is void, whoever holds that share', () => {
+  for (const victim of [0, 2, DEALER]) {
+    const { cluster, offer, sharing } = inTurnOfDealer()
+    const values = deal(sharing, SEED).map(({ value }) => value)
+    offer(commitShares(sharing, values.with(victim, ZERO_HASH)))
+    assert.equal(outcomeOf(cluster), 'void')
+  }
+})
+
+test('a member that reveals noise or nothing does not change the randomness', () => {
+  const results = ['truth', 'noise', 'nothing'].map((habit) => {
+    const { cluster, offer, sharing } = inTurnOfDealer()
+    cluster.tamper = (from, _, message) => {
+      if (from !== 0 || message.kind !== 'revealedShares' || habit === 'truth') return [message]
+      const shares = message.shares.map((share) => ({ ...share, value: ZERO_HASH }))
+      return habit === 'noise' ? [{ ...message, shares }] : []
+    }
+    offer(deal(sharing, SEED))
+    assert.equal(outcomeOf(cluster), SEED)
+    return cluster.ledger.roots.next?.randomness
+  })
+  assert.equal(new Set(results).size, 1)
+})
+
+test('a final dealing is revealed although all members crash after every block', () => {
+  const { cluster, member, offer, sharing } = inTurnOfDealer()
+  offer(deal(sharing, SEED))
+  for (let crashes = 0; crashes < 6 && cluster.drawn === 0; crashes++) {
+    const { height } = cluster.ledger
+    cluster.until(() => cluster.ledger.height > height)
+    for (const seat of member.honest) cluster.boot(seat)
+  }
+  assert.equal(outcomeOf(cluster), SEED)
+})
+
+test('a share outlasts the part of the log in which it came', () => {
+  const { cluster, offer, sharing } = inTurnOfDealer(30)
+  cluster.tamper = (_, __, message) => (message.kind === 'revealedShares' ? [] : [message])
+  const root = offer(deal(sharing, SEED))
+  const { disk } = cluster.machine(0)
+  const partAt = () => disk.findLastIndex(({ kind }) => kind === 'epochStart')
+  cluster.until(() => partAt() > 0)
+  const recovery = new Recovery(cluster.optionsOf(0), [])
+  for (const record of disk.slice(partAt())) recovery.take(record)
+  assert(recovery.finish().shares.held.has(root))
+})
+
+test('more than f members know a seed as soon as it is dealt', () => {
+  const cluster = new DrawingCluster(4, 5)
+  cluster.until(() => cluster.draw?.dealings.length === 1)
+  const draw = must(cluster.draw, 'a draw')
+  const { dealer, root } = must(draw.dealings[0], 'a dealing')
+  const shares = cluster.machines.flatMap(({ replica }, member) => {
+    const held = replica.shares.held.get(root)
+    return held && member !== dealer ? [{ ...held.share, member }] : []
+  })
+  assert.notEqual(recover({ ...draw, dealer }, root, shares.slice(0, 2)), 'void')
+})
