@@ -95,9 +95,10 @@ export class ReconfigurationExecutor {
   advance(block: CommittedBlock, isStopped: boolean): void {
     if (this.#rules.everyMs === 0) return
     const { shard } = this.#parameters
-    if (block.configuration > this.#applied) {
-      this.#setConfiguration(this.#newest, block.configuration)
-      if (shard === 0) this.#onReport(shard, block.configuration)
+    const { configuration = 0 } = block
+    if (configuration > this.#applied) {
+      this.#setConfiguration(this.#newest, configuration)
+      if (shard === 0) this.#onReport(shard, configuration)
       else this.#send(outboxMessageKind.report, 0)
     }
     // mutant: draws-while-stopped

@@ -65,12 +65,13 @@ export function* gatherBlock(
     batches.push({ author, sequence, digest, body: must(bytes, 'a final batch is in the log') })
     bodies.drop(digest)
   }
-  const { height, view, timeMs } = header
+  const { height, view, timeMs, configuration } = header
   return {
     height,
     view,
     hash,
     timeMs,
+    configuration,
     isClosing: body.mark !== undefined,
     imports,
     batches,

@@ -71,6 +71,8 @@ const consensus = {
         'askLastSigned',
         'lastSigned',
         'awake',
+        'share',
+        'revealedShares',
         'fetchState',
         'state',
         'partial',

@@ -105,11 +105,20 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   const { drain } = executed.roots
   // mutant: idle-drain
   const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
-  // So does a draw, and the report of a configuration waits in an outbox for a header.
-  const { next, outbox } = executed.roots
-  const reports = next !== undefined && outbox !== parent.executed.roots.outbox
-  const draws = replica.shares.draw !== null
-  return { parent, body, executed, hasWork: showsResults || orders || drains || reports || draws }
+  const hasWork = showsResults || orders || drains || reconfigures(replica, parent, executed.roots)
+  return { parent, body, executed, hasWork }
+}
+
+/**
+ * A reconfiguration moves on by empty blocks too: they draw it and show it, the first one of an
+ * epoch reports it, and another one shows that report to the relay.
+ */
+function reconfigures(replica: Replica, parent: BlockEntry, { next, outbox }: Roots): boolean {
+  if (replica.shares.draw !== null) return true
+  if (next === undefined) return false
+  const shown = parent.executed.roots
+  const isFirst = parent.height === replica.parameters.base.height
+  return isFirst || next.number !== shown.next?.number || outbox !== shown.outbox
 }
 
 /**
