@@ -2,5 +2,5 @@
 export { type Capture, captureOf, type Population, smallestCommitteeOf } from './capture.ts'
 export { Configurations } from './configurations.ts'
 export { drawMoves, Draws, moversOf } from './cuckoo.ts'
-export { type Draw, type DrawProgress, REVEAL_BLOCKS_MAX } from './draw.ts'
+export { type Draw, drawContextOf, type DrawProgress, REVEAL_BLOCKS_MAX } from './draw.ts'
 export { commitShares, deal } from './sharing.ts'

@@ -48,6 +48,7 @@ const SEEDS_MAX = 300
 /** Everything that a validator or a client reads from bytes that somebody else may have written. */
 export function createFormats(random: Random): readonly Format[] {
   const { messages, events } = heard()
+  messages.push(...drawMessages(random, messages))
   const records = [...ownRecords(random), ...messages.flatMap(recordsOf)]
   const transactions = drawTransactions(random, PER_KIND)
   const [some = new Uint8Array(0), more = new Uint8Array(0)] = transactions
@@ -176,7 +177,25 @@ function ownRecords(random: Random): LogRecord[] {
   return [{ kind: 'activation', ...activation }, { kind: 'deactivation' }, ...evidence]
 }
 
+/** Shares, and a block with each step of a draw: the worlds above do not reconfigure. */
+function drawMessages(random: Random, others: readonly PeerMessage[]): PeerMessage[] {
+  const hash = () => hashOfBytes(random.bytes(32))
+  const [context, share] = [hash(), { root: hash(), value: hash(), path: [hash(), hash()] }]
+  const proposal = others.find((message) => message.kind === 'proposal')?.proposal
+  assert.ok(proposal)
+  const steps = [
+    { context, kind: 'dealing', root: share.root },
+    { context, kind: 'seeds', seeds: [{ dealer: 1, seed: hash() }] },
+    { context, kind: 'void', dealer: 1, shares: [0, 2].map((member) => ({ ...share, member })) },
+  ] as const
+  const blocks = steps.map((draw): PeerMessage => {
+    return { kind: 'proposal', proposal: { ...proposal, body: { imports: [], batches: [], draw } } }
+  })
+  return [{ kind: 'share', share }, { kind: 'revealedShares', shares: [share, share] }, ...blocks]
+}
+
 function recordsOf(message: PeerMessage): LogRecord[] {
+  if (message.kind === 'share') return [{ ...message, height: 7 }]
   if (message.kind === 'link')
     return [message, { ...message, kind: 'epochStart', inNext: [0, 7], acknowledged: [0, 3] }]
   const isLogged =

@@ -1,6 +1,7 @@
 import { batchVectors, blockVectors, certificateVectors } from './block-vectors.ts'
 import { cellVectors } from './cell-vectors.ts'
 import { dealVectors } from './deal-vectors.ts'
+import { drawVectors } from './draw-vectors.ts'
 import { epochVectors } from './epoch-vectors.ts'
 import { jsonOf, jsonText } from './json-form.ts'
 import { clientStreamVectors, logRecordVectors, peerMessageVectors } from './message-vectors.ts'
@@ -24,6 +25,7 @@ export function allVectors(): Readonly<Record<string, VectorFile>> {
     'genesis.json': genesisVectors(),
     'log-record.json': logRecordVectors(),
     'peer-message.json': peerMessageVectors(),
+    'draw.json': drawVectors(),
     'reshard.json': reshardVectors(),
     'state.json': stateVectors(),
     'transaction.json': transactionVectors(),

@@ -84,7 +84,7 @@ export function epochVectors(): VectorFile {
     ),
     signatures: [],
     refused: [
-      refusedOf('mark 4', 'blockBody', Uint8Array.of(0, 0, 0, 0, 4)),
+      refusedOf('mark 5', 'blockBody', Uint8Array.of(0, 0, 0, 0, 5)),
       refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
       refusedOf(
         'a presence byte of 2',

@@ -12,6 +12,7 @@ import {
   signedBatch,
 } from './block-vectors.ts'
 import { codecs } from './codecs.ts'
+import { fixedShare } from './draw-vectors.ts'
 import { fixedLink } from './epoch-vectors.ts'
 import { fixedBytes, fixedHash, networkId, voteSignature } from './fixed-testnet.ts'
 import { fixedBundle, fixedEvent } from './shard-vectors.ts'
@@ -48,6 +49,8 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
   { kind: 'parcel', view: 9, count: 1, body: Uint8Array.of(1, 2, 3) },
   { kind: 'awake', view: 9 },
+  { kind: 'share', share: fixedShare },
+  { kind: 'revealedShares', shares: [fixedShare] },
   { kind: 'askLastSigned', nonce: 2 ** 40 + 5 },
   {
     kind: 'lastSigned',
@@ -129,6 +132,7 @@ const fixedLogRecords: readonly LogRecord[] = [
   { kind: 'epochStart', link: fixedLink, inNext: [0, 2], acknowledged: [0, 7] },
   { kind: 'link', link: fixedLink },
   { kind: 'deactivation' },
+  { kind: 'share', height: 2, share: fixedShare },
 ]
 
 /** docs/reference/vectors/log-record.json */
