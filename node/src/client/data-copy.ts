@@ -6,11 +6,15 @@ import { dirname, join } from 'node:path'
 /** Where a validator's HTTP port serves its log and snapshots (docs/reference/log-format.md). */
 export const DATA_PATH = '/v1/data'
 /** The headers of that answer. */
-export const DATA_HEADERS = { height: 'shardnet-height', files: 'shardnet-files' } as const
+export const DATA_HEADERS = {
+  shard: 'shardnet-shard',
+  height: 'shardnet-height',
+  files: 'shardnet-files',
+} as const
 
 /** Names of thousands of segments. */
 const HEADER_BYTES_MAX = 131_072
-const FILE = /^(log\/\d{8}\.log|snapshot\/\d{8}\.state|inherited\.json)=(\d{1,12})$/
+const FILE = /^(log\/\d{8}\.log|snapshot\/\d{8}\.state|inherited\.json|configurations)=(\d{1,12})$/
 
 /**
  * The token that may read a validator's data. It follows from the admin token and does not reveal
@@ -23,7 +27,9 @@ export function dataTokenOf(adminToken: string | Uint8Array): string {
 
 /** A validator's answer, of which only the headers are read yet. Nothing in it is proved. */
 export interface DataOffer {
-  /** What it has executed. */
+  /** Where it sits. */
+  readonly shard: number
+  /** What it has executed there. */
   readonly height: number
   /** Of all files; `saveTo` writes no more. */
   readonly bytes: number
@@ -54,8 +60,11 @@ export async function requestData(asked: DataRequest): Promise<DataOffer> {
     if (response.statusCode !== 200) throw new Error(`HTTP status ${response.statusCode}`)
     const height = String(response.headers[DATA_HEADERS.height])
     if (!/^\d{1,15}$/.test(height)) throw new Error('an answer without a height')
+    const shard = String(response.headers[DATA_HEADERS.shard])
     const files = filesOf(String(response.headers[DATA_HEADERS.files]))
+    if (!/^\d{1,4}$/.test(shard)) throw new Error('an answer without a shard')
     return {
+      shard: Number(shard),
       height: Number(height),
       bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
       saveTo: (folder) => save(response, files, folder),

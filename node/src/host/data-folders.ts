@@ -5,6 +5,8 @@ export function dataFoldersOf(dataDirectory: string): {
   readonly log: string
   readonly state: string
   readonly snapshot: string
+  /** The chain of configurations, in a network that reconfigures. */
+  readonly configurations: string
   /** The pieces of a state that is being fetched. */
   readonly join: string
   /** What a successor's validator fetched from the predecessor, until it has its own snapshot. */
@@ -22,6 +24,7 @@ export function dataFoldersOf(dataDirectory: string): {
     log: join(dataDirectory, 'log'),
     state: join(dataDirectory, 'state'),
     snapshot: join(dataDirectory, 'snapshot'),
+    configurations: join(dataDirectory, 'configurations'),
     join: join(dataDirectory, 'join'),
     inheritance: join(dataDirectory, 'inheritance'),
     inherited: join(dataDirectory, 'inherited.json'),

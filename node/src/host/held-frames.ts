@@ -13,9 +13,9 @@ interface HeldFrame {
 }
 
 /**
- * The newest frames of each peer, while this validator has no state to judge them by. The
- * validators of a successor get their state at different moments, and what the first of them sent
- * would come again only after a timeout. Each peer has an equal share.
+ * The newest frames of each peer, by its id, while this validator has no state or configuration to
+ * judge them by. Validators get these at different moments, and what the first of them sent would
+ * come again only after a timeout. Each peer has a fixed share.
  */
 export class HeldFrames {
   readonly #shard: number

@@ -1,8 +1,10 @@
 import { isNextBlockAwaited, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import { refusalCode } from '@shardnet/client/rpc'
+import type { Moved } from '@shardnet/protocol/wire'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import type { LiveStats } from './live/live-stats.ts'
+import { configurationStatusOf } from './membership/configuration-lookups.ts'
 import type { Transport } from './network/transport.ts'
 import { drainView } from './resharding/drain-status.ts'
 import { CachedValue } from './shares/cached-value.ts'
@@ -25,14 +27,16 @@ import { DISK_SENTENCES } from './snapshot/disk-host.ts'
 import type { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** The parts that the API reads from. */
-export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
+export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 'configurations'> {
   readonly replica: Replica
   readonly network: Transport
   readonly live: LiveStats
   readonly transactions: AdmissionQueue
-  readonly chain: Pick<OpenedChain, 'hasState' | 'inherited' | 'snapshots'>
+  readonly chain: OpenedChain
   readonly snapshots: SnapshotHost
   readonly disk: DiskGuard
+  /** Where the validator is about to go; null while it keeps its seat. */
+  move(): Moved | null
   /** Tells the replica that a client waits for the next block. */
   awaitBlock(): void
 }
@@ -59,7 +63,8 @@ export class LocalApi implements ValidatorApi {
         }),
     )
     const peers = () => this.#peers.get()
-    this.lookups = lookupsOf({ ...parts, peers, status: () => this.status() })
+    const { configurations } = parts.replica.parameters
+    this.lookups = lookupsOf({ ...parts, peers, configurations, status: () => this.status() })
   }
 
   get identity(): ValidatorIdentity {
@@ -78,12 +83,11 @@ export class LocalApi implements ValidatorApi {
       lowestEventHeight:
         ring.from(0)?.height ?? Math.max(ledger.height + 1, reader.index.lowestHeight),
       epoch: replica.parameters.epoch,
-      votesFromEpoch: votingEpochOf(replica),
+      votesFromEpoch: chain.index.moved === null ? votingEpochOf(replica) : null,
       disk: this.#parts.disk.state,
       notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
       accounts: chain.hasState ? ledger.accountCount : null,
-      configuration: 0,
-      reconfiguration: null,
+      ...configurationStatusOf(chain),
       drain: this.#drain(),
       standby: this.#standby(),
       inherited: inherited && {
@@ -101,6 +105,11 @@ export class LocalApi implements ValidatorApi {
   }
 
   joining(): string | null {
+    const move = this.#parts.move() ?? this.#parts.chain.index.moved
+    if (move !== null) {
+      const progress = this.#parts.snapshots.joining ?? 'joining: 0 % of the state'
+      return `${progress} of shard ${move.shard}, its seat in configuration ${move.configuration}`
+    }
     const standby = this.#standby()
     return standby === null ? this.#parts.snapshots.joining : `standby: ${standby.waitsFor}`
   }
@@ -114,9 +123,9 @@ export class LocalApi implements ValidatorApi {
   }
 
   submit(submission: Submission): SubmitAnswer {
-    const { replica, snapshots, transactions, disk } = this.#parts
+    const { replica, transactions, disk } = this.#parts
     this.keepAwake()
-    const isVoting = replica.canVote && snapshots.joining === null
+    const isVoting = replica.canVote && this.joining() === null
     if (isVoting && disk.state === 'ample') return transactions.submit(submission)
     // Not `busy`, after which a client comes back: this may last for an epoch.
     const { count, firstReference, listener } = submission
@@ -207,10 +216,10 @@ export class LocalApi implements ValidatorApi {
   }
 
   #unconnected(): string | null {
-    const { identity, replica } = this.#parts
+    const { network, replica } = this.#parts
     const peers = this.#peers
       .get()
-      .filter(({ shard, isConnected }) => shard === identity.shard && isConnected).length
+      .filter((peer) => peer.isConnected && network.committee.has(peer)).length
     const needed = replica.parameters.quorum - 1
     return peers < needed
       ? `connected to ${peers} of the ${needed} peers that a quorum needs`

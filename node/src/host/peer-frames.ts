@@ -10,6 +10,7 @@ import {
 import { committeesOf } from '@shardnet/client/genesis'
 import type { NodeSetup } from '../config/node-setup.ts'
 import { HeldFrames } from './held-frames.ts'
+import type { Membership } from './membership/membership.ts'
 import { FinderHost } from './network/finder-host.ts'
 import type { LinkShaper } from './network/link-shaper.ts'
 import { parseHostPort } from './network/peer-address.ts'
@@ -20,8 +21,10 @@ import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */
 export interface FramePorts {
-  /** In a standby, other frames than those of state sync are held. */
-  isStandby(): boolean
+  /** Ours. */
+  readonly shard: number
+  /** In a standby and after a move, other frames than those of state sync are held. */
+  isArriving(): boolean
   /** False when this frame is not even read. */
   isHeard(from: Seat, frame: Uint8Array): boolean
   /** From our shard. */
@@ -66,14 +69,13 @@ export function createNetwork(
  * replaces the ports, and gives the new ones what was held.
  */
 export function routeFrames(
-  { network, finder }: Peers,
-  { config: { shard }, genesis }: Pick<NodeSetup, 'config' | 'genesis'>,
+  { network, finder, membership = null }: Peers & { readonly membership?: Membership | null },
+  { config, genesis }: Pick<NodeSetup, 'config' | 'genesis'>,
   ports: FramePorts,
 ): (next: FramePorts) => void {
-  const held = new HeldFrames(shard, genesis)
+  const held = new HeldFrames(config.shard, genesis)
   const onMessage = (from: Seat, purpose: Purpose, frame: Uint8Array): void => {
-    if (purpose !== 'sync' && ports.isStandby()) return held.add(from, purpose, frame)
-    const isOurShard = from.shard === shard
+    const isOurShard = from.shard === ports.shard
     // Members of other shards have no reason to send us anything else, and long messages cost time
     // to read.
     if (!isOurShard && (purpose !== 'crossshard' || kindOfFrame(frame) !== 'import'))
@@ -86,19 +88,33 @@ export function routeFrames(
       return ports.malformed(from, frame.length)
     ports.bundle(from.validator, message.bundle)
   }
-  network.onFrame((from, purpose, frame) => {
-    if (!ports.isStandby() && !ports.isHeard(from, frame)) return
-    if (purpose === 'crossshard' && isFinderFrame(frame)) {
-      if (!finder.onFrame(from, frame)) ports.malformed(from, frame.length)
-    } else if (purpose === 'crossshard' && isForwardFrame(frame)) {
-      const forwarded = ports.envelope(from, frame)
-      if (forwarded.kind === 'arrived') onMessage(forwarded.origin, purpose, forwarded.frame)
-      if (forwarded.kind === 'refused') ports.refused(forwarded.code)
-    } else onMessage(from, purpose, frame)
+  const route = (id: Seat, purpose: Purpose, frame: Uint8Array): void => {
+    const routed = membership?.route(id, frame) ?? { kind: 'taken', from: id, frame }
+    if (routed.kind === 'dropped') return
+    const isArriving = ports.isArriving()
+    if (routed.kind === 'early' || (isArriving && purpose !== 'sync')) held.add(id, purpose, frame)
+    else if (isArriving || ports.isHeard(routed.from, routed.frame))
+      onMessage(routed.from, purpose, routed.frame)
+  }
+  network.onFrame((id, purpose, frame) => {
+    if (purpose !== 'crossshard' || !(isFinderFrame(frame) || isForwardFrame(frame)))
+      return route(id, purpose, frame)
+    const from = membership?.seatOf(id) ?? id
+    if (!ports.isArriving() && !ports.isHeard(from, frame)) return
+    if (isFinderFrame(frame)) {
+      if (!finder.onFrame(id, frame)) ports.malformed(from, frame.length)
+      return
+    }
+    const forwarded = ports.envelope(from, frame)
+    if (forwarded.kind === 'arrived') route(forwarded.origin, purpose, forwarded.frame)
+    if (forwarded.kind === 'refused') ports.refused(forwarded.code)
   })
+  const release = (): void => {
+    for (const { from, purpose, frame } of held.takeAll()) route(from, purpose, frame)
+  }
+  if (membership !== null) membership.onChanged = release
   return (next) => {
     ports = next
-    for (const { from, purpose, frame } of held.takeAll())
-      if (ports.isHeard(from, frame)) onMessage(from, purpose, frame)
+    release()
   }
 }

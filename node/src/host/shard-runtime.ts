@@ -1,5 +1,4 @@
 import { randomInt } from 'node:crypto'
-import type { Logger } from 'pino'
 import { type NodeSetup, formRulesOf } from '../config/node-setup.ts'
 import {
   batchDigestOf,
@@ -7,7 +6,8 @@ import {
   type ImportBundle,
   type LogRecord,
   encodePeerMessage,
-  type Seat,
+  encodeLogRecord,
+  type Moved,
 } from '@shardnet/protocol/wire'
 import { BatchChecker } from './batches/batch-checker.ts'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
@@ -28,35 +28,19 @@ import { createProcessorBudget } from './consensus/processor-budget.ts'
 import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
 import { LocalApi } from './local-api.ts'
-import type { FinderHost } from './network/finder-host.ts'
+import type { SeatedShard } from './membership/mover.ts'
 import type { Purpose } from './network/purpose.ts'
-import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
-import type { Transport } from './network/transport.ts'
-import type { SharedWork } from './process-resources.ts'
+import type { ProcessServices } from './process-services.ts'
 import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
-import type { ValidatorIdentity } from './rpc/validator-api.ts'
-import type { SignatureChecks } from './signatures/signature-pool.ts'
-import type { ValidatorMetrics, WatchedShard } from './validator-metrics.ts'
+import { createFramePorts } from './shard-frames.ts'
+import type { WatchedShard } from './validator-metrics.ts'
 import type { FramePorts } from './peer-frames.ts'
 import { DiskHost } from './snapshot/disk-host.ts'
 import { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
-
-/** What the process lends to a {@link ShardRuntime}, which neither starts nor stops any of it. */
-export interface ProcessServices {
-  readonly identity: ValidatorIdentity
-  readonly network: Transport
-  readonly finder: FinderHost
-  readonly shaper: RuleLinkShaper
-  readonly signatures: SignatureChecks
-  readonly resources: SharedWork
-  readonly metrics: ValidatorMetrics
-  readonly logger: Logger
-  readonly onFatal: (error: unknown) => void
-}
 
 /**
  * A validator's part in one shard: log, ledger, replica and relay, with their caches and timers.
@@ -69,7 +53,6 @@ export class ShardRuntime {
   readonly api: LocalApi
   /** Where the frames of peers go. */
   readonly frames: FramePorts
-  readonly #setup: NodeSetup
   readonly #services: ProcessServices
   readonly #chain: OpenedChain
   readonly #bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
@@ -89,13 +72,14 @@ export class ShardRuntime {
   readonly #snapshots: SnapshotHost
   readonly #disk: DiskHost
   readonly #logDrain: () => void
+  readonly #left = Promise.withResolvers<void>()
+  #move: Moved | null = null
   #isRunning = false
 
-  private constructor(setup: NodeSetup, services: ProcessServices, chain: OpenedChain) {
-    const { networkId, genesis } = setup
-    const { ledger, replica } = chain
+  private constructor(services: ProcessServices, chain: OpenedChain) {
+    const { ledger, replica, seated: setup } = chain
+    const { networkId, genesis, config } = setup
     const reader = new ChainReader(chain.log, chain.index)
-    this.#setup = setup
     this.#services = services
     this.#chain = chain
     this.#checker = new BatchChecker(services.signatures, networkId, formRulesOf(setup))
@@ -117,12 +101,15 @@ export class ShardRuntime {
       join: () => this.#join(),
     })
     this.#logDrain = logDrain(ledger, services.logger)
-    this.#relay = new RelayHost(ledger, services.finder, setup)
+    this.#relay = new RelayHost(chain, services, setup)
     this.#driver = new ReplicaDriver(replica, this.#driverPorts(), createProcessorBudget(setup))
     this.#transactions = createAdmissionQueue(setup, services, chain, this.#driver)
-    this.frames = this.#framePorts()
+    const parts = { driver: this.#driver, relay: this.#relay, answers: this.#answers }
+    const storage = { snapshots: this.#snapshots, disk: this.#disk.guard }
+    const isRunning = () => this.#isRunning
+    this.frames = createFramePorts({ ...parts, ...storage, isRunning }, services)
     this.api = new LocalApi({
-      identity: services.identity,
+      identity: { ...services.identity, shard: config.shard, validator: config.validator },
       network: services.network,
       genesis,
       replica,
@@ -134,8 +121,8 @@ export class ShardRuntime {
       ring: this.#ring,
       live: this.#live,
       chain,
-      snapshots: this.#snapshots,
-      disk: this.#disk.guard,
+      ...storage,
+      move: () => this.#move,
       transactions: this.#transactions,
       awaitBlock: () => this.#driver.feed({ kind: 'awaited' }),
     })
@@ -145,21 +132,44 @@ export class ShardRuntime {
    * Opens the data folder, and restores replica and ledger from it.
    * @throws LogError or StateFolderError, with one sentence for the operator.
    */
-  static async open(setup: NodeSetup, services: ProcessServices): Promise<ShardRuntime> {
-    const { metrics, logger, resources } = services
+  static async open(setup: NodeSetup, services: ProcessServices, hasMoved = false) {
+    const { metrics, logger, resources, membership } = services
     const warn = (sentence: string) => logger.warn(sentence)
-    const chain = await openChain(setup, (group) => metrics.onSync(group), warn, resources)
-    return new ShardRuntime(setup, services, chain)
+    const options = { ...resources, configurations: membership?.configurations, hasMoved }
+    const chain = await openChain(setup, (group) => metrics.onSync(group), warn, options)
+    return new ShardRuntime(services, chain)
   }
 
-  /** Resolves when a fetched state is durable. Only a new runtime can continue from it. */
-  get joined(): Promise<void> {
-    return this.#snapshots.joined
+  /** Resolves when a fetched state is durable, or at a move. Only a new runtime can continue. */
+  get ended(): Promise<void> {
+    return Promise.race([this.#snapshots.joined, this.#left.promise])
   }
 
   /** Whether it is of a successor and began without a state. */
   get isStandby(): boolean {
     return this.#snapshots.isStandby
+  }
+
+  /** Whether it leaves its seat, or has come to it without a state. */
+  get isMoving(): boolean {
+    return (this.#move ?? this.#chain.index.moved) !== null
+  }
+
+  /** What the rules of a move read and call. */
+  get seated(): SeatedShard {
+    return {
+      replica: this.#chain.replica,
+      index: this.#chain.index,
+      isJoining: () => this.#snapshots.joining !== null,
+      feed: (input) => this.#driver.feed(input),
+      move: (record) => {
+        const { kind: _, ...to } = record
+        this.#services.logger.info({ to }, 'moving')
+        this.#move = record
+        this.stopConsensus()
+        this.#left.resolve()
+      },
+    }
   }
 
   /** What the metrics read at every scrape. */
@@ -216,12 +226,20 @@ export class ShardRuntime {
     this.#chain.log.abandon()
   }
 
-  /** Finishes the block that is being executed, saves a checkpoint and closes the data folder. */
+  /** Finishes the block in execution, saves a checkpoint, logs a move, and closes the folder. */
   async close(): Promise<void> {
+    const { store, log } = this.#chain
     await this.#executor.stop()
     await this.#snapshots.stop()
-    await this.#chain.store.close()
-    await this.#chain.log.close()
+    await store.close()
+    try {
+      if (this.#move === null) return
+      await log.append([encodeLogRecord(this.#move)], true)
+      // Now, so that the next runtime need not read it.
+      while (log.earlier.length > 0) await log.prune()
+    } finally {
+      await log.close()
+    }
   }
 
   /** Steps 2 to 5: the replica logs the batch, sends it, and orders it. These are its effects. */
@@ -241,6 +259,7 @@ export class ShardRuntime {
       serve: ({ to, request }) => void this.#answers.answer(to, request),
       batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
       needState: () => this.#join(),
+      reconfigure: (effect) => this.#services.membership?.mover.onEffect(effect),
       note: (note) => {
         metrics.onNote(note, logger)
         if (note.kind === 'logConfirmed') this.#transactions.tryPack()
@@ -255,7 +274,11 @@ export class ShardRuntime {
    */
   #onLogged(record: LogRecord, position: number): void {
     this.#chain.index.add(record, position)
-    if (record.kind === 'epochStart') this.#snapshots.onEpochStart(record)
+    if (record.kind === 'epochStart') {
+      this.#snapshots.onEpochStart(record)
+      this.#relay.onEpochStart()
+      this.#services.membership?.mover.onEpochStart(record.link)
+    }
     if (record.kind === 'batch') {
       this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
       this.#buffers.onBatch(record.body.length)
@@ -306,35 +329,6 @@ export class ShardRuntime {
     }
   }
 
-  #framePorts(): FramePorts {
-    const { metrics, logger } = this.#services
-    const isMember = ({ shard }: Seat) => shard === this.#setup.config.shard
-    return {
-      isStandby: () => this.isStandby,
-      isHeard: (from, frame) =>
-        this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator, frame)),
-      message: (from, message) => {
-        if (message.kind === 'state') return this.#snapshots.onState(from, message.bytes)
-        if (!this.#disk.guard.admits(from, message)) return
-        if (message.kind !== 'fetchState')
-          return this.#driver.feed({ kind: 'message', from, message })
-        void this.#answers.answerWith(from, 'state', () => this.#snapshots.answer(message.bytes))
-      },
-      bundle: (from, bundle) => {
-        metrics.onBundle()
-        this.#relay.onBundle(bundle)
-        if (this.#disk.guard.state !== 'exhausted')
-          this.#driver.feed({ kind: 'foreignImport', from, bundle })
-      },
-      envelope: (from, frame) => this.#relay.onEnvelope(from, frame),
-      refused: (code) => metrics.onEnvelopeRefused(code, logger),
-      malformed: (from, bytes) => {
-        if (isMember(from)) this.#driver.feed({ kind: 'undecodable', from: from.validator, bytes })
-        metrics.onMalformed()
-      },
-    }
-  }
-
   #createPeerAnswers(reader: ChainReader): PeerAnswers {
     const { logger, onFatal } = this.#services
     return new PeerAnswers(reader, {
@@ -359,12 +353,12 @@ export class ShardRuntime {
   }
 
   #send(to: 'all' | readonly number[], purpose: Purpose, frame: Uint8Array): void {
-    const { shard, validator } = this.#setup.config
-    const { size } = this.#chain.replica.parameters
+    const { network, membership } = this.#services
+    const { shard, self, size } = this.#chain.replica.parameters
     const seats = to === 'all' ? Array.from({ length: size }, (_, index) => index) : to
-    for (const index of seats)
-      if (index !== validator)
-        this.#services.network.send({ shard, validator: index }, purpose, frame)
+    const others = seats.filter((index) => index !== self)
+    if (membership !== null) return membership.send(shard, others, purpose, frame)
+    for (const validator of others) network.send({ shard, validator }, purpose, frame)
   }
 
   /** Leaves consensus, and fetches a snapshot from the peers. */
@@ -372,6 +366,7 @@ export class ShardRuntime {
     this.stopConsensus()
     this.#transactions.close()
     this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
+    this.#services.membership?.mover.advance()
     // Now, and not when the successor's first transactions wait for it.
     if (this.isStandby) this.#services.signatures.warmUp()
   }

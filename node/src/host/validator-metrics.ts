@@ -9,6 +9,7 @@ import {
   DECISION_NAMES,
   decisionNameOf,
   resultNameOf,
+  seatName,
 } from '@shardnet/protocol/wire'
 import type { AdmissionObserver } from './batches/admission-ports.ts'
 import type { CheckAnswer } from './batches/batch-checker.ts'
@@ -18,6 +19,7 @@ import type { OpenedChain } from './chain/opened-chain.ts'
 import { OutboxAges } from './chain/outbox-ages.ts'
 import { secondsSinceArrival } from './consensus/arrival.ts'
 import type { GroupSynced } from './log/write-ahead-log.ts'
+import { assignmentOf } from './membership/mover.ts'
 import { catalogue, type NodeCatalogue } from './metrics/catalogue.ts'
 import { createMetrics, type Metrics } from './metrics/create-metrics.ts'
 import { MedianWindow } from './metrics/median-window.ts'
@@ -63,12 +65,15 @@ const HEADER_AGES = 33
 export class ValidatorMetrics {
   readonly metrics: Metrics<NodeCatalogue>
   readonly #switchProbe: (isOn: boolean) => void
-  readonly #self: number
+  readonly #id: string
+  #self: number
+  #movedAtMs: number | null = null
   readonly #headerAges = new MedianWindow(HEADER_AGES)
-  readonly #outboxAges: OutboxAges
+  #outboxAges: OutboxAges
   #watched: WatchedShard | null = null
 
   constructor({ config, genesis }: NodeSetup, use: ProcessUse) {
+    this.#id = seatName(config)
     this.#self = config.validator
     this.#outboxAges = new OutboxAges(genesis.shards)
     this.metrics = createMetrics(catalogue, {
@@ -87,6 +92,24 @@ export class ValidatorMetrics {
   /** The runtime that scrapes read from now on. */
   watchShard(watched: WatchedShard): void {
     this.#watched = watched
+    if (watched.chain.replica.parameters.configurations !== undefined) this.#onSeat(watched.chain)
+  }
+
+  /** Labels follow the seat, and nothing of the former shard's state stays under them. */
+  #onSeat({ seated: { config, genesis }, index }: OpenedChain): void {
+    const { handles, relabel } = this.metrics
+    relabel({ shard: String(config.shard), validator: String(config.validator), id: this.#id })
+    this.#self = config.validator
+    this.#outboxAges = new OutboxAges(genesis.shards)
+    const { comparedHeight, comparedFingerprint, supply, escrowAmount } = handles
+    for (const gauge of [comparedHeight, comparedFingerprint, supply, escrowAmount]) gauge.set(0)
+    for (const counter of [handles.sentAmount, handles.receivedAmount]) counter.reset()
+    if (index.moved !== null) this.#movedAtMs ??= performance.now()
+    else if (this.#movedAtMs !== null) {
+      handles.moves.inc()
+      handles.moveSeconds.set((performance.now() - this.#movedAtMs) / 1000)
+      this.#movedAtMs = null
+    }
   }
 
   watch({ network, shaper, signatures }: WatchedProcess): void {
@@ -111,7 +134,9 @@ export class ValidatorMetrics {
       handles.batchesWaiting.set(transactions.batchesWaiting)
       handles.epoch.set(replica.parameters.epoch)
       handles.epochStartHeight.set(replica.parameters.base.height)
-      handles.voting.set(replica.canVote ? 1 : 0)
+      handles.voting.set(replica.canVote && chain.index.moved === null ? 1 : 0)
+      handles.configuration.set(assignmentOf(chain).configuration)
+      handles.newestConfiguration.set(replica.parameters.configurations?.newest ?? 0)
       handles.drainRound.set(ledger.roots.drain?.round ?? 0)
       handles.drainAttempt.set(ledger.roots.drain?.attempt ?? 0)
       handles.standby.set(watched.isStandby() ? 1 : 0)

@@ -5,13 +5,14 @@ import type { AddressBook } from '../config/node-config.ts'
 import { createPeerSigner } from './crypto/peer-signatures.ts'
 import { CommitteeCalls } from './rpc/committee-calls.ts'
 import { FaultApi } from './admin/fault-api.ts'
+import { Membership } from './membership/membership.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import { createNetwork, routeFrames, type FramePorts } from './peer-frames.ts'
 import type { ProcessResources } from './process-resources.ts'
+import type { ProcessServices } from './process-services.ts'
 import { DataExport } from './rpc/data-export.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
-import type { ValidatorIdentity } from './rpc/validator-api.ts'
-import { ShardRuntime, type ProcessServices } from './shard-runtime.ts'
+import { ShardRuntime } from './shard-runtime.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 
@@ -27,8 +28,8 @@ export interface ValidatorContext {
  * A validator's process. It owns what does not depend on a chain: identity, peer network, RPC
  * server, fault injection, signature workers and metrics. Log, ledger, replica and relay belong to
  * its {@link ShardRuntime}. This class only connects, starts and stops the two; no transaction or
- * message passes through it. It is started once and stopped once. At the end of a standby a new
- * runtime takes the place of the first, while the connections stay: a whole network waits for it.
+ * message passes through it. It is started once and stopped once. At the end of a standby, and at
+ * both ends of a move, a new runtime takes over while the connections stay: others wait for it.
  */
 export class Validator {
   readonly #setup: NodeSetup
@@ -42,6 +43,7 @@ export class Validator {
   /** Settles when no runtime is being replaced. */
   #replacing = Promise.resolve()
   #isRunning = false
+  #isAbandoned = false
 
   private constructor(
     setup: NodeSetup,
@@ -82,10 +84,13 @@ export class Validator {
   static async open(setup: NodeSetup, context: ValidatorContext): Promise<Validator> {
     const { resources } = context
     const faults = await FaultApi.open(setup, context.logger, resources.pause)
+    const peers = createNetwork(setup, faults.shaper, resources.createTransport)
+    const membership = await Membership.load(setup, { ...peers, onFatal: context.onFatal })
     const metrics = new ValidatorMetrics(setup, resources.use)
     const services: ProcessServices = {
       ...context,
-      ...createNetwork(setup, faults.shaper, resources.createTransport),
+      ...peers,
+      membership,
       identity: identityOf(setup),
       shaper: faults.shaper,
       metrics,
@@ -130,6 +135,7 @@ export class Validator {
 
   /** Leaves the data folder as `kill -9` would now: `stop` then only frees ports and files. */
   abandonFiles(): void {
+    this.#isAbandoned = true
     this.#shard.abandonFiles()
   }
 
@@ -138,6 +144,7 @@ export class Validator {
     const { network, finder, signatures, metrics } = this.#services
     this.#isRunning = false
     await this.#replacing
+    await this.#services.membership?.leave()
     this.#shard.stopIntake()
     finder.stop()
     await this.#rpc.stop()
@@ -156,6 +163,7 @@ export class Validator {
    */
   async start(awaitPeers: () => Promise<unknown>): Promise<void> {
     const { network, finder } = this.#services
+    await this.#services.membership?.open()
     await this.#shard.catchUp()
     await network.start(awaitPeers)
     finder.start(this.#setup.peers)
@@ -166,33 +174,36 @@ export class Validator {
   }
 
   #startShard(): void {
+    const { membership } = this.#services
+    membership?.seat(this.#shard.seated)
     this.#shard.start()
-    void this.#shard.joined.then(() => this.#onFetched())
+    void this.#shard.ended.then(() => this.#onEnded())
+    this.#useFrames(this.#shard.frames)
+    membership?.start()
   }
 
-  #onFetched(): void {
+  #onEnded(): void {
     // Its ledger may be large, and must be gone before the next one is read.
-    if (!this.#shard.isStandby) this.#joined.resolve()
+    if (!this.#shard.isStandby && !this.#shard.isMoving) this.#joined.resolve()
     else if (this.#isRunning) this.#replacing = this.#replaceShard().catch(this.#services.onFatal)
   }
 
-  /** What was fetched is on disk, and a new runtime goes on from there as after a crash. */
+  /** A new runtime goes on from what is on disk, as after a crash. */
   async #replaceShard(): Promise<void> {
     this.#shard.stopIntake()
+    await this.#services.membership?.leave()
     await this.#shard.close()
-    this.#shard = await ShardRuntime.open(this.#setup, this.#services)
+    this.#shard = await ShardRuntime.open(this.#setup, this.#services, this.#shard.isMoving)
+    if (this.#isAbandoned) return this.#shard.abandonFiles()
     this.#services.metrics.watchShard(this.#shard.watched)
     await this.#shard.catchUp()
     this.#startShard()
-    this.#useFrames(this.#shard.frames)
     this.#rpc.use(this.#shard.api)
   }
 }
 
-function identityOf({ config, genesis, networkId }: NodeSetup): ValidatorIdentity {
-  const { shard, validator } = config
+function identityOf({ config, genesis, networkId }: NodeSetup): ProcessServices['identity'] {
   const { shards, validatorsPerShard } = genesis
-  const softwareVersion = manifest.version
-  const id = { shard, validator }
-  return { networkId, id, shard, validator, shards, validatorsPerShard, softwareVersion }
+  const id = { shard: config.shard, validator: config.validator }
+  return { networkId, id, shards, validatorsPerShard, softwareVersion: manifest.version }
 }

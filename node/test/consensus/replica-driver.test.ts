@@ -45,6 +45,7 @@ test('batches that are packed during a step stay within the window of their auth
       prepared: ignore,
       serve: ignore,
       batchLogged: ignore,
+      reconfigure: () => {},
       needState: ignore,
       note: () => {
         for (; waiting > 0 && driver.capacity > 0; waiting--) driver.feed(batch)

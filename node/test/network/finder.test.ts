@@ -69,7 +69,8 @@ async function start(seat: Seat) {
     (options) => new PeerNetwork(options),
   )
   routeFrames({ network, finder }, setupOf(seat), {
-    isStandby: () => false,
+    shard: seat.shard,
+    isArriving: () => false,
     isHeard: () => true,
     message: () => assert.fail('nobody votes'),
     bundle: (from, bundle) => events.emit('bundle', `${bundle.header.shard}/${from}`),

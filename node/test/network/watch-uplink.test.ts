@@ -18,7 +18,7 @@ test('a validator learns of a slow uplink from the frames that wait for it', asy
   for (const peer of peers) await peer.network.start()
   shareAddresses(seats, peers)
   const { network } = must(peers[0], 'the author')
-  const readUplink = watchUplink(network, shaper, { shard: 0, size: SIZE })
+  const readUplink = watchUplink(network, shaper, { size: SIZE })
   const sendToAll = (bytes: number) => {
     for (const seat of seats.slice(1)) network.send(seat, 'data', new Uint8Array(bytes))
   }

@@ -1,5 +1,6 @@
 import { batchDigestOf } from '../wire/batch.ts'
-import { blockHashOf, type Roots } from '../wire/block.ts'
+import { blockHashOf, configurationAfter, type Roots } from '../wire/block.ts'
+import type { Seat, ValidatorId } from '../wire/committee.ts'
 import type { LogRecord } from '../wire/log-record.ts'
 import type { Effect } from './effect.ts'
 import type { ReplicaOptions } from './parameters.ts'
@@ -33,12 +34,26 @@ export interface ExecutedRoots {
  * const replica = recovery.finish()
  */
 export class Recovery {
-  readonly replica: Replica
+  readonly #options: ReplicaOptions
+  readonly #id: ValidatorId | null
+  #replica: Replica
 
-  constructor(options: ReplicaOptions, executed: readonly ExecutedRoots[]) {
-    this.replica = new Replica(options)
-    this.replica.output.beginReplay()
+  /** @param id with it the seat comes from the log, and that of `options` is only the first. */
+  constructor(
+    options: ReplicaOptions,
+    executed: readonly ExecutedRoots[],
+    id: ValidatorId | null = null,
+  ) {
+    this.#options = options
+    this.#id = id
+    this.#replica = new Replica(options)
+    this.#replica.output.beginReplay()
     for (const { height, roots } of executed) this.replica.execution.add(height, roots)
+  }
+
+  /** Another one after each change of seat. If the log ends with `moved`, it must not be stepped. */
+  get replica(): Replica {
+    return this.#replica
   }
 
   /**
@@ -46,6 +61,8 @@ export class Recovery {
    * checkpoint has executed.
    */
   take(record: LogRecord): readonly Effect[] {
+    const reason = this.#followSeat(record)
+    if (reason !== null) return [{ kind: 'halt', reason, certificates: [] }]
     const { replica } = this
     this.#apply(record)
     connectCommitted(replica)
@@ -86,6 +103,28 @@ export class Recovery {
     return replica
   }
 
+  /** A log whose `moved` is pruned begins with an epoch start. Returns what is wrong, or null. */
+  #followSeat(record: LogRecord): string | null {
+    if (record.kind !== 'moved' && record.kind !== 'epochStart') return null
+    const { configurations, shard, self } = this.replica.parameters
+    const number =
+      record.kind === 'moved' ? record.configuration : configurationAfter(record.link.header)
+    if (number > (configurations?.newest ?? 0))
+      return `the log is of configuration ${number}, which the file "configurations" beside it lacks; copy that file from another validator`
+    if (record.kind === 'moved') this.#reseat(record)
+    else if (this.#id !== null && configurations !== undefined) {
+      const seat = configurations.seatOf(this.#id, number)
+      if (seat.shard !== record.link.header.shard) return "the log is another validator's"
+      if (seat.shard !== shard || seat.validator !== self) this.#reseat(seat)
+    }
+    return null
+  }
+
+  #reseat({ shard, validator }: Seat): void {
+    this.#replica = new Replica({ ...this.#options, shard, self: validator })
+    this.#replica.output.beginReplay()
+  }
+
   #apply(record: LogRecord): void {
     const { replica } = this
     const { parameters } = replica
@@ -101,6 +140,8 @@ export class Recovery {
             record.validator === parameters.self &&
             record.epoch === parameters.epoch,
         )
+      case 'moved':
+        return replica.own.onActivation(record.mayVote)
       case 'deactivation':
         return replica.own.stop()
       case 'batch': {

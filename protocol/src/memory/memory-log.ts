@@ -34,6 +34,7 @@ export class MemoryLog {
       case 'link':
       case 'activation':
       case 'deactivation':
+      case 'moved':
       case 'share':
       case 'vote':
       case 'evidence':

@@ -5,6 +5,7 @@ export class Budget<Payer> {
   /** When each payer's bucket is full again. */
   readonly #fullAtMs = new Map<Payer, number>()
 
+  /** Both are in the unit of the costs. */
   constructor(perSecond: number, burst: number) {
     this.#perMs = perSecond / 1_000
     this.#burst = burst

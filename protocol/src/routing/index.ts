@@ -1,3 +1,4 @@
+export { Budget } from './budget.ts'
 export { type Forwarded, Forwarder, type RoutingOptions } from './forwarder.ts'
 export {
   encodeFinderMessage,

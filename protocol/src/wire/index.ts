@@ -97,7 +97,13 @@ export {
   writeImportBundle,
   writePairState,
 } from './import-bundle.ts'
-export { type LogRecord, type VoteEvidence, encodeLogRecord, readLogRecord } from './log-record.ts'
+export {
+  type LogRecord,
+  type Moved,
+  type VoteEvidence,
+  encodeLogRecord,
+  readLogRecord,
+} from './log-record.ts'
 export {
   type OutboxMessage,
   OUTBOX_MESSAGE_BYTES,

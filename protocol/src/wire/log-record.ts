@@ -20,6 +20,19 @@ import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink, type EpochStart } from './epoch-link.ts'
 
 /**
+ * The validator has this seat under this configuration, and no state. It begins a segment, nothing
+ * in front of it counts any more, and an epoch start of that configuration follows it.
+ */
+export interface Moved {
+  readonly kind: 'moved'
+  readonly configuration: number
+  readonly shard: number
+  readonly validator: number
+  /** Whether its log proved that it has signed nothing there; else it has to ask a quorum. */
+  readonly mayVote: boolean
+}
+
+/**
  * A record of a validator's write-ahead log. There is one log, so the order of records is the order
  * of events.
  */
@@ -38,6 +51,7 @@ export type LogRecord =
     }
   /** The key signed something that this log lacks: the validator signs no more in this epoch. */
   | { readonly kind: 'deactivation' }
+  | Moved
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
@@ -78,6 +92,7 @@ const TAGS = {
   epochStart: 8,
   link: 9,
   deactivation: 10,
+  moved: 11,
   share: 12,
 } as const satisfies Record<LogRecord['kind'], number>
 const EVIDENCE_KINDS: readonly VoteEvidence['kind'][] = [
@@ -111,6 +126,10 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
       break
     case 'activation':
       writer.hash(record.networkId).u16(record.shard).u16(record.validator).u64(record.epoch)
+      break
+    case 'moved':
+      writer.u32(record.configuration).u16(record.shard).u16(record.validator)
+      writer.u8(record.mayVote ? 1 : 0)
       break
     case 'deactivation':
       break
@@ -161,6 +180,13 @@ function readEvidence(reader: ByteReader): VoteEvidence {
   }
 }
 
+function readMoved(reader: ByteReader): Moved {
+  const seat = { configuration: reader.u32(), shard: reader.u16(), validator: reader.u16() }
+  const flag = reader.u8()
+  if (flag > 1) throw new FormatError(`flag ${flag}`)
+  return { kind: 'moved', ...seat, mayVote: flag === 1 }
+}
+
 /** Reads one log record; use with `decodeWith`. */
 export function readLogRecord(reader: ByteReader): LogRecord {
   const tag = reader.u8()
@@ -184,6 +210,8 @@ export function readLogRecord(reader: ByteReader): LogRecord {
         validator: reader.u16(),
         epoch: reader.u64(),
       }
+    case TAGS.moved:
+      return readMoved(reader)
     case TAGS.deactivation:
       return { kind: 'deactivation' }
     case TAGS.batch:

@@ -5,6 +5,7 @@ import {
   importDigestOf,
   type LogRecord,
   type EpochLink,
+  type Moved,
 } from '@shardnet/protocol/wire'
 import { PositionTable } from './position-table.ts'
 
@@ -37,6 +38,7 @@ export class ChainIndex {
   /** Hash of the final block i + 1 heights above the first part's. */
   readonly #final: Hash[] = []
   readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0, link: null }]
+  #moved: Moved | null = null
 
   /** Notes a record that is on disk at a position. */
   add(record: LogRecord, position: number): void {
@@ -54,7 +56,13 @@ export class ChainIndex {
         if (record.certificate.kind === 'commit')
           this.#commitCertificates.set(record.certificate.value, position)
         return
+      case 'moved':
+        this.#moved = record
+        this.#final.length = 0
+        this.#parts.splice(0, Infinity, { epoch: 0, height: 0, position, link: null })
+        return this.dropBefore(0)
       case 'epochStart': {
+        this.#moved = null
         const { epoch, height } = record.link.header
         const isBehindGap = height > this.height
         this.#parts.push({ epoch: epoch + 1, height, position, link: record.link })
@@ -78,6 +86,11 @@ export class ChainIndex {
   /** Ascending and without a gap; the last one's epoch start is durable. */
   get parts(): readonly LogPart[] {
     return this.#parts
+  }
+
+  /** The last record, if the log ends with a move: it has no block then, and fits no checkpoint. */
+  get moved(): Moved | null {
+    return this.#moved
   }
 
   get first(): LogPart {

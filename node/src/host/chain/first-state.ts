@@ -22,6 +22,9 @@ export interface FirstState {
 /** Of a validator that has not inherited, and so has no block of epoch 0 in its log. */
 const UNKNOWN_ROOTS: Roots = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
 
+/** Of a validator that has moved: it never returns to height 0. */
+export const NO_FIRST_STATE: FirstState = firstStateOf(null, null, async () => null)
+
 /** Of a first generation. @throws ConfigError when the table of accounts is missing or wrong. */
 export async function loadFundedState(
   setup: NodeSetup,

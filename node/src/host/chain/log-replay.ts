@@ -25,7 +25,8 @@ export class LogReplay {
     const decoded = decodeWith(bytes, readLogRecord)
     if (decoded.kind === 'malformed') return `record ${this.#records}: ${decoded.reason}`
     const isBehindPruned = this.#records === 0 && placeOf(position).segment > 1
-    if (isBehindPruned && decoded.value.kind !== 'epochStart') return null
+    const { kind } = decoded.value
+    if (isBehindPruned && kind !== 'epochStart' && kind !== 'moved') return null
     this.#index.add(decoded.value, position)
     for (const effect of this.#recovery.take(decoded.value)) {
       if (effect.kind === 'halt') return effect.reason

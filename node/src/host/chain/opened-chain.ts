@@ -3,6 +3,7 @@ import { crc32 } from 'node:zlib'
 import { sleepMsOf } from '@shardnet/client/genesis'
 import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { LogError, REMEDY } from '@shardnet/protocol/log'
+import type { Configurations } from '@shardnet/protocol/membership'
 import { type CryptoPort, must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { committeesOf, GENESIS_EPOCH } from '@shardnet/client/genesis'
@@ -19,6 +20,7 @@ import {
   type LogOptions,
   type OpenedLog,
 } from '../log/write-ahead-log.ts'
+import { assignmentOf } from '../membership/mover.ts'
 import type { SharedWork } from '../process-resources.ts'
 import type { Inherited } from '../resharding/inheritance-files.ts'
 import { rowHashing } from '../row-hashing.ts'
@@ -26,13 +28,15 @@ import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-manager.ts'
 import { ChainIndex } from './chain-index.ts'
-import { loadFundedState, loadInheritedState } from './first-state.ts'
+import { loadFundedState, loadInheritedState, NO_FIRST_STATE } from './first-state.ts'
 import { ledgerParametersOf } from './ledger-parameters.ts'
 import { LogReplay } from './log-replay.ts'
 import { openState, type OpenedState } from './opened-state.ts'
 
 /** A validator's data folder, read to its end. The blocks above the ledger's height come first. */
 export interface OpenedChain extends OpenedState {
+  /** The validator's setup, with the seat that the log gives in place of its id. */
+  readonly seated: NodeSetup
   readonly log: WriteAheadLog
   readonly index: ChainIndex
   readonly snapshots: Snapshots
@@ -50,6 +54,12 @@ export interface OpenedChain extends OpenedState {
   }
 }
 
+interface OpenOptions extends SharedWork {
+  readonly configurations?: Configurations | undefined
+  /** The log is known to begin with `moved`, which saves building the ledger of the genesis. */
+  readonly hasMoved?: boolean
+}
+
 /**
  * Opens the folder, restores the replica from the log, and the ledger from a state that fits it.
  * @throws LogError, StateFolderError with one sentence for the person who runs the validator.
@@ -58,25 +68,30 @@ export async function openChain(
   setup: NodeSetup,
   onSync: (group: GroupSynced) => void,
   warn: (sentence: string) => void,
-  { shareChecks = (crypto) => crypto, loadFirstLedger }: SharedWork = {},
+  { shareChecks = (crypto) => crypto, loadFirstLedger, configurations, hasMoved }: OpenOptions = {},
 ): Promise<OpenedChain> {
   const { config, networkId } = setup
-  const { diskBytesMax, shard } = config
+  const { diskBytesMax } = config
   const folders = dataFoldersOf(config.dataDirectory)
   const folder = new SnapshotFolder(folders.snapshot)
   const isSuccessor = setup.genesis.predecessor !== undefined
   // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
-  const funded = isSuccessor ? null : await loadFundedState(setup, loadFirstLedger)
+  const loadFunded = async () =>
+    hasMoved ? NO_FIRST_STATE : loadFundedState(setup, loadFirstLedger)
+  const funded = isSuccessor ? null : await loadFunded()
   const opened = await openLog({ directory: folders.log, networkId, onSync }, folder)
   // In the dense mode the process outlives a failure, and the next start needs the locks.
   await using onFailure = new AsyncDisposableStack()
   onFailure.defer(() => opened.log.close().catch(() => {}))
   const first = funded ?? (await loadInheritedState(setup, warn))
-  const options = replicaOptionsOf(setup, first.roots, shareChecks(createCrypto(setup.keys)))
-  const recovery = new Recovery(options, [])
+  const crypto = shareChecks(createCrypto(setup.keys))
+  const options = { ...replicaOptionsOf(setup, first.roots, crypto), configurations }
+  const recovery = new Recovery(options, [], config)
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)
+  const { shard, validator, configuration } = assignmentOf({ replica: recovery.replica, index })
+  const seated = { ...setup, config: { ...config, shard, validator } }
   const context = {
-    parameters: ledgerParametersOf(setup),
+    parameters: ledgerParametersOf(seated),
     trust: trustOf(options),
     checksum: crc32,
   }
@@ -86,7 +101,8 @@ export async function openChain(
     .catch((error: unknown) => Promise.reject(asLogError(error, folder.path)))
   if (files.length > 0) first.drop()
   const genesis = () => first.take()
-  const state = await openState({ index, store, folder, context, genesis, isSuccessor, join, warn })
+  const sources = { index, store, folder, context, genesis, isSuccessor, configuration }
+  const state = await openState({ ...sources, join, warn })
   onFailure.defer(() => state.store.close())
   // The functions made here live on.
   first.drop()
@@ -102,7 +118,18 @@ export async function openChain(
   const snapshots = { context, folder, retention, log }
   const [replica, { inherited }] = [recovery.finish(), first]
   onFailure.move()
-  return { ...state, log, index, snapshots, reserve, replica, inherited, noteExecuted, summary }
+  return {
+    ...state,
+    seated,
+    log,
+    index,
+    snapshots,
+    reserve,
+    replica,
+    inherited,
+    noteExecuted,
+    summary,
+  }
 }
 
 /**

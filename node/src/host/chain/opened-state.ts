@@ -2,7 +2,7 @@ import { Ledger, StateStoreError } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
 import { must } from '@shardnet/protocol/primitives'
 import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
-import type { EpochStart } from '@shardnet/protocol/wire'
+import { configurationAfter, type EpochStart } from '@shardnet/protocol/wire'
 import { asLogError } from '../log/disk-error.ts'
 import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { SnapshotFile } from '../snapshot/retention.ts'
@@ -37,6 +37,8 @@ export interface StateOptions {
   genesis(): Promise<Ledger | null>
   /** An inherited ledger counts as stored, like that of a snapshot. */
   readonly isSuccessor?: boolean
+  /** The one that the log ends in; a snapshot ahead of it must be of the same. */
+  readonly configuration?: number
   /** Continues the log in the epoch of a snapshot that is ahead of it. */
   join(start: EpochStart): Promise<void>
   warn(sentence: string): void
@@ -49,6 +51,7 @@ export interface StateOptions {
  */
 export async function openState(options: StateOptions): Promise<OpenedState> {
   const files = await options.folder.open()
+  if (options.index.moved !== null) await StateStore.discard(options.store.directory)
   const store = await StateStore.open(options.store).catch(nullIfDamaged)
   try {
     return await restoreState(store, files, options)
@@ -101,6 +104,12 @@ async function restoreState(
     )
     const restored = await loadSnapshot(file, options)
     if (restored === null) continue
+    // In another configuration this validator may have voted from a log that it no longer has.
+    const isOther = configurationAfter(restored.start.link.header) !== (options.configuration ?? 0)
+    if (source.isAhead && isOther) {
+      await options.folder.run({ kind: 'removeSnapshot', epoch: file.epoch })
+      continue
+    }
     if (source.isAhead) await options.join(restored.start)
     return filled(restored.ledger)
   }
@@ -147,9 +156,10 @@ async function loadSnapshot({ epoch, bytes }: SnapshotFile, options: StateOption
   } catch (error) {
     if (!(error instanceof SnapshotError)) throw error
     const sentence = `${folder.pathOf(epoch)}: ${error.message}`
-    if (error.code !== 'damaged' && error.code !== 'unproved')
+    const isOfFormerSeat = error.code === 'otherShard' && options.index.moved !== null
+    if (!isOfFormerSeat && error.code !== 'damaged' && error.code !== 'unproved')
       throw new LogError(error.code === 'newerFormat' ? error.code : 'otherNetwork', sentence)
-    options.warn(`thrown away: ${sentence}`)
+    if (!isOfFormerSeat) options.warn(`thrown away: ${sentence}`)
     await folder.run({ kind: 'removeSnapshot', epoch })
     return null
   }

@@ -1,11 +1,11 @@
 import { performance } from 'node:perf_hooks'
-import type { Ledger } from '@shardnet/protocol/ledger'
 import type { Forwarded } from '@shardnet/protocol/routing'
-import type { ImportBundle, Seat } from '@shardnet/protocol/wire'
+import type { EpochLink, ImportBundle, Seat } from '@shardnet/protocol/wire'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import type { FinderHost } from '../network/finder-host.ts'
+import type { ProcessServices } from '../process-services.ts'
 import { routingOptionsOf } from '../routing-options.ts'
 import type { Execution } from './block-executor.ts'
+import type { OpenedChain } from './opened-chain.ts'
 import { RelayPusher, type RelayPorts } from './relay-pusher.ts'
 
 const TICK_MS = 250
@@ -14,16 +14,26 @@ const TICK_MS = 250
 export class RelayHost {
   readonly #pusher: RelayPusher
   readonly #hasOtherShards: boolean
+  /** Of the current epoch, in a network that reconfigures. */
+  readonly #link: () => EpochLink | null | undefined
   #timer: NodeJS.Timeout | null = null
 
-  constructor(ledger: Ledger, finder: FinderHost, setup: NodeSetup) {
+  constructor(
+    { ledger, index }: Pick<OpenedChain, 'ledger' | 'index'>,
+    { finder, membership }: Pick<ProcessServices, 'finder' | 'membership'>,
+    setup: NodeSetup,
+  ) {
     const { committees, protocol } = setup.genesis
     const committeeSizes = committees.map(({ members }) => members.length)
     this.#hasOtherShards = committees.length > 1
+    this.#link = () => membership && index.parts.at(-1)?.link
     const seat = { validator: setup.config.validator, committeeSizes }
     const ports: RelayPorts = {
       nowMs: () => performance.now(),
-      push: (shard, validator, frame) => finder.push({ shard, validator }, frame),
+      push: (shard, validator, frame) =>
+        membership === null
+          ? finder.push({ shard, validator }, frame)
+          : membership.send(shard, [validator], 'crossshard', frame),
     }
     const xor = protocol.routing === 'xor' ? routingOptionsOf(setup) : null
     this.#pusher = new RelayPusher(ledger, seat, ports, xor)
@@ -31,6 +41,7 @@ export class RelayHost {
 
   start(): void {
     this.#pusher.start()
+    this.onEpochStart()
     if (this.#hasOtherShards) this.#timer = setInterval(() => this.#pusher.tick(), TICK_MS)
   }
 
@@ -40,6 +51,13 @@ export class RelayHost {
 
   onExecuted(execution: Execution): void {
     this.#pusher.onExecuted(execution)
+    if (execution.proposal.body.mark?.kind === 'end') this.onEpochStart()
+  }
+
+  /** Relays from the link once it is both logged and executed, whichever comes last. */
+  onEpochStart(): void {
+    const link = this.#link()
+    if (link) this.#pusher.onLink(link)
   }
 
   onBundle(bundle: ImportBundle): void {

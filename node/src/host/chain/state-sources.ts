@@ -23,6 +23,7 @@ export function stateSourcesOf(
     .map(({ epoch }) => ({ kind: 'snapshot', epoch, isAhead: !index.partOf(epoch) }) as const)
     .toReversed()
   const sources: StateSource[] = newestFirst.filter(({ isAhead }) => isAhead)
+  if (index.moved !== null) return sources
   const height = checkpointHeight ?? -1
   if (height >= index.first.height && height <= index.height) sources.push({ kind: 'checkpoint' })
   sources.push(...newestFirst.filter(({ isAhead }) => !isAhead))

@@ -28,11 +28,12 @@ const seatsHere = new Set<string>()
 export function createProcessorBudget({
   config,
   genesis,
-}: Pick<NodeSetup, 'config' | 'genesis'>): ProcessorBudget {
+  keys,
+}: Pick<NodeSetup, 'config' | 'genesis' | 'keys'>): ProcessorBudget {
   const isLocal = /^(127\.|localhost:|\[::1\])/.test(config.listen.p2p)
   const onMachine = isLocal ? genesis.shards * genesis.validatorsPerShard : 1
   const coresEach = (MACHINE_SHARE * availableParallelism()) / onMachine
-  seatsHere.add(`${config.shard}/${config.validator}`)
+  seatsHere.add(`${keys.shard}/${keys.validator}`)
   let beforeMs = usedMs()
   return {
     isCrowded: onMachine > CROWDED_PER_CORE * availableParallelism(),

@@ -37,6 +37,7 @@ export interface DriverPorts {
   serve(effect: EffectOf<'serve'>): void
   batchLogged(effect: EffectOf<'batchLogged'>): void
   needState(): void
+  reconfigure(effect: EffectOf<'needConfiguration' | 'leave'>): void
   note(note: Note): void
   stepped(seconds: number): void
   /** The process must stop: the log failed, or the replica found an invariant violated. */
@@ -150,6 +151,9 @@ export class ReplicaDriver {
         return ports.batchLogged(effect)
       case 'needState':
         return ports.needState()
+      case 'needConfiguration':
+      case 'leave':
+        return ports.reconfigure(effect)
       case 'note':
         return ports.note(effect.note)
       case 'halt':

@@ -3,6 +3,7 @@ import { must, mustHold } from '@shardnet/protocol/primitives'
 import { FRAME_BYTES_MAX, type Seat, seatName } from '@shardnet/protocol/wire'
 import { KnownAddresses } from '../network/known-addresses.ts'
 import { type LinkShaper, nullLinkShaper } from '../network/link-shaper.ts'
+import { OwnCommittee } from '../network/own-committee.ts'
 import type { HostPort, PeerAddress } from '../network/peer-address.ts'
 import type { FrameHandler, PeerNetworkOptions, PeerStatus } from '../network/peer-network.ts'
 import { type Purpose, purposeRules } from '../network/purpose.ts'
@@ -34,6 +35,7 @@ export type Switchboard = Map<string, MemoryNetwork>
  */
 export class MemoryNetwork implements Transport {
   readonly addresses: KnownAddresses
+  readonly committee: OwnCommittee
   readonly traffic = newTraffic()
   readonly refusedConnections = 0
   readonly #options: PeerNetworkOptions
@@ -56,6 +58,7 @@ export class MemoryNetwork implements Transport {
     this.#switchboard = switchboard
     this.#name = this.#nameOf(options.self)
     this.#shaper = options.shaper ?? nullLinkShaper
+    this.committee = new OwnCommittee(options.self)
     this.addresses = new KnownAddresses(options.addressBook)
   }
 
@@ -108,6 +111,10 @@ export class MemoryNetwork implements Transport {
 
   updateAddressBook(addressBook: readonly PeerAddress[]): void {
     this.addresses.setBook(addressBook)
+  }
+
+  setCommittee(ids: readonly Seat[]): void {
+    this.committee.replace(ids)
   }
 
   learnAddress(seat: Seat, address: string): void {

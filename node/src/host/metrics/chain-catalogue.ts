@@ -146,6 +146,30 @@ const epochs = {
   },
 } as const satisfies MetricCatalogue
 
+const membership = {
+  configuration: {
+    kind: 'gauge',
+    name: 'shardnet_membership_configuration',
+    isLean: true,
+    help: 'The configuration under which this validator has its seat; 0 is the genesis.',
+  },
+  newestConfiguration: {
+    kind: 'gauge',
+    name: 'shardnet_membership_newest_configuration',
+    help: 'The highest configuration whose proof this validator has.',
+  },
+  moves: {
+    kind: 'counter',
+    name: 'shardnet_membership_moves_total',
+    help: 'Moves after which this validator has fetched the state of its new seat.',
+  },
+  moveSeconds: {
+    kind: 'gauge',
+    name: 'shardnet_membership_move_seconds',
+    help: 'How long this validator had no state in its last move; 0 before the first.',
+  },
+} as const satisfies MetricCatalogue
+
 const resharding = {
   drainRound: {
     kind: 'gauge',
@@ -336,6 +360,7 @@ export const chainCatalogue = {
   ...consensus,
   ...epochs,
   ...resharding,
+  ...membership,
   ...batches,
   ...ledger,
   ...deals,

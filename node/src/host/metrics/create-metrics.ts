@@ -20,6 +20,8 @@ export interface CounterHandle<L extends readonly unknown[]> {
   inc(...labels: L): void
   add(amount: number, ...labels: L): void
   total(value: number, ...labels: L): void
+  /** Back to zero, as at a restart. */
+  reset(): void
 }
 
 /** Sets a gauge. */
@@ -63,6 +65,8 @@ export interface Metrics<C extends MetricCatalogue> {
   readonly handles: MetricHandles<C>
   /** Runs before every scrape: for values that are read instead of counted. */
   readonly onScrape: (collect: () => void) => void
+  /** Replaces the constant labels. */
+  readonly relabel: (labels: Labels) => void
   /** Text exposition format 0.0.4. */
   readonly render: () => Promise<string>
 }
@@ -107,6 +111,7 @@ export function createMetrics<C extends MetricCatalogue>(
     // entries.
     handles: handles as unknown as MetricHandles<C>,
     onScrape: (collect) => void collectors.push(collect),
+    relabel: (labels) => registry.setDefaultLabels({ ...labels }),
     render() {
       for (const collect of collectors) collect()
       return registry.metrics()
@@ -180,6 +185,13 @@ function counterHandle(counter: Counter, labels: LabelSets): CounterHandle<[Labe
   return {
     inc: (at) => add(1, at),
     add,
+    reset: () => {
+      counter.reset()
+      for (const series of children.values()) {
+        series.sum = 0
+        series.child.inc(0)
+      }
+    },
     total: (value, at) => {
       const { sum } = childAt(children, labels, at)
       if (value > sum) add(value - sum, at)

@@ -52,11 +52,11 @@ export class CommitteeDirectory {
     return this.#committeeOf(shard)?.members.length ?? 0
   }
 
-  /** The seats of the committees that `isWanted` takes, in order. */
-  seats(isWanted: (shard: number) => boolean): Seat[] {
-    return this.#committees
-      .filter(({ shard }) => isWanted(shard))
-      .flatMap(({ shard, members }) => members.map((_, validator) => ({ shard, validator })))
+  /** The seats that `isWanted` takes, in order. */
+  seats(isWanted: (seat: Seat) => boolean): Seat[] {
+    return this.#committees.flatMap(({ shard, members }) =>
+      members.map((_, validator) => ({ shard, validator })).filter(isWanted),
+    )
   }
 
   #committeeOf(shard: number): Committee | undefined {

@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { type FinderEffect, type RoutingOptions, SeatFinder } from '@shardnet/protocol/routing'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { PeerAddress } from './peer-address.ts'
+import type { Purpose } from './purpose.ts'
 import type { Transport } from './transport.ts'
 
 const TICK_MS = 250
@@ -44,9 +45,9 @@ export class FinderHost {
   }
 
   /** Queues a frame for a seat, which is searched for while the frame waits. */
-  push(to: Seat, frame: Uint8Array): void {
+  push(to: Seat, frame: Uint8Array, purpose: Purpose = 'crossshard'): void {
     this.#finder.onNeeded(to, performance.now())
-    this.#network.send(to, 'crossshard', frame)
+    this.#network.send(to, purpose, frame)
   }
 
   /** Takes a question or an answer; false when it is malformed or has a forged record. */

@@ -49,6 +49,12 @@ export class ForeignLinkSlots {
     place.timer.refresh()
   }
 
+  /** Frees a peer's place, if it has one; its link stays. */
+  release(name: string): void {
+    clearTimeout(this.#places.get(name)?.timer)
+    this.#places.delete(name)
+  }
+
   /** Forgets all places; `close` hears nothing. */
   clear(): void {
     for (const { timer } of this.#places.values()) clearTimeout(timer)
@@ -56,8 +62,7 @@ export class ForeignLinkSlots {
   }
 
   #evict(name: string): void {
-    clearTimeout(this.#places.get(name)?.timer)
-    this.#places.delete(name)
+    this.release(name)
     this.#close(name)
   }
 

@@ -31,9 +31,9 @@ export interface PeerLinkContext {
   readonly member: Member
   readonly traffic: Traffic
   /** Connect without being asked, and keep the stream of votes open. */
-  readonly isEager: boolean
+  readonly isEager: () => boolean
   /** This side dials first. */
-  readonly dialsFirst: boolean
+  readonly dialsFirst: () => boolean
   /** Whether somebody who has not authenticated yet is connecting to us. */
   readonly isCalled: () => boolean
   /** Null while no address is known. */
@@ -94,8 +94,8 @@ export class PeerLink {
 
   start(): void {
     this.#isRunning = true
-    if (!this.#context.isEager) return
-    if (this.#context.dialsFirst) this.#advance()
+    if (!this.#context.isEager()) return
+    if (this.#context.dialsFirst()) this.#advance()
     else this.#planAdvance(YIELD_MS)
   }
 
@@ -199,7 +199,7 @@ export class PeerLink {
   }
 
   #connect(): Promise<void> | null {
-    if (!this.#context.dialsFirst && this.#yieldsLeft-- > 0 && this.#context.isCalled()) {
+    if (!this.#context.dialsFirst() && this.#yieldsLeft-- > 0 && this.#context.isCalled()) {
       this.#planAdvance(YIELD_MS)
       return null
     }
@@ -222,7 +222,7 @@ export class PeerLink {
 
   #wantedChannel(): OutboundChannel | null {
     for (const channel of this.#channels.values()) {
-      const isKept = this.#context.isEager && channel.purpose === 'consensus'
+      const isKept = this.#context.isEager() && channel.purpose === 'consensus'
       const isWanted = isKept || channel.queuedBytes > 0
       if (isWanted && !channel.hasStream && !this.#failed.has(channel.purpose)) return channel
     }
@@ -231,7 +231,7 @@ export class PeerLink {
 
   #planAdvance(extraMs = 0): void {
     if (!this.#isRunning || this.#timer !== null) return
-    const yieldMs = this.#context.dialsFirst ? 0 : YIELD_MS
+    const yieldMs = this.#context.dialsFirst() ? 0 : YIELD_MS
     const delayMs =
       extraMs > 0 ? extraMs : yieldMs + this.#backoff.nextDelayMs(Date.now(), Math.random())
     this.#timer = setTimeout(() => {

@@ -5,6 +5,7 @@ import { createLibp2p, type Libp2p } from 'libp2p'
 import type { Connection, PeerId, Stream } from '@libp2p/interface'
 import { peerKeyOfSeed } from '../../config/validator-keys.ts'
 import { must, mustHold, joinBytes, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
+import { isSameSeat } from '@shardnet/protocol/routing'
 import { type Committee, FRAME_BYTES_MAX, type Seat, seatName } from '@shardnet/protocol/wire'
 import { boundedYamux } from './bounded-yamux.ts'
 import { CommitteeDirectory } from './committee-directory.ts'
@@ -17,6 +18,7 @@ import { describeError, NetworkError } from './network-error.ts'
 import { withHandshakeLimit } from './handshake-limit.ts'
 import { lean } from './lean-noise.ts'
 import { fastNoiseCrypto } from './noise-crypto.ts'
+import { OwnCommittee } from './own-committee.ts'
 import { multiaddrOf, parseHostPort, type HostPort, type PeerAddress } from './peer-address.ts'
 import { PeerLink, type LinkStatus } from './peer-link.ts'
 import { PURPOSES, protocolOf, purposeRules, type Purpose } from './purpose.ts'
@@ -62,10 +64,11 @@ const NO_RECORD = { addresses: [], protocols: [], metadata: new Map(), tags: new
  * One validator's connections to the others, over libp2p (TCP, Noise, yamux): authenticated,
  * encrypted, with bounded queues, and reconnecting for ever. A validator of another shard is
  * dialled at the first frame to it. Where there are more of them than `ForeignLimits` allows, links
- * are opened on use and evicted.
+ * are opened on use and evicted. It names each validator by its id, its seat in the genesis.
  */
 export class PeerNetwork {
   readonly addresses: KnownAddresses
+  readonly committee: OwnCommittee
   readonly #options: PeerNetworkOptions
   readonly #shaper: LinkShaper
   readonly #directory: CommitteeDirectory
@@ -88,6 +91,7 @@ export class PeerNetwork {
     this.#directory = new CommitteeDirectory(options.committees)
     this.#gater = createConnectionGater(this.#directory, () => this.#refusedConnections++)
     this.addresses = new KnownAddresses(options.addressBook)
+    this.committee = new OwnCommittee(options.self)
     const limits = options.foreignLimits ?? FOREIGN_LIMITS
     const { size } = this.#directory
     this.#peersMax = Math.min(size, this.#directory.sizeOf(options.self.shard) + limits.linksMax)
@@ -147,8 +151,8 @@ export class PeerNetwork {
     await this.#listen(libp2p)
     await awaitPeers?.()
     this.#isRunning = true
-    for (const seat of this.#directory.seats((shard) => !this.#isOnDemand(shard))) {
-      if (!isSame(seat, this.#options.self)) this.#addLink(seat)
+    for (const seat of this.#directory.seats((one) => !this.#isOnDemand(one))) {
+      if (!isSameSeat(seat, this.#options.self)) this.#addLink(seat)
     }
     this.#gater.open()
   }
@@ -193,6 +197,19 @@ export class PeerNetwork {
   updateAddressBook(addressBook: readonly PeerAddress[]): void {
     const isMoved = this.addresses.setBook(addressBook)
     for (const link of this.#links.values()) if (isMoved(link.member.seat)) link.retryNow()
+  }
+
+  /** The links to these validators are kept open from now on; only while started. */
+  setCommittee(ids: readonly Seat[]): void {
+    const before = this.peers().filter((peer) => this.committee.has(peer))
+    const arrivals = ids.filter((id) => !this.committee.has(id))
+    this.committee.replace(ids)
+    for (const id of arrivals) {
+      this.#places?.release(seatName(id))
+      const link = this.#links.get(seatName(id)) ?? this.#addLink(id)
+      link.retryNow()
+    }
+    for (const id of before) if (!this.committee.has(id)) this.#places?.take(seatName(id))
   }
 
   /** A seat has signed this `host:port`: frames that wait for it are sent there. */
@@ -274,12 +291,12 @@ export class PeerNetwork {
     }
   }
 
-  #isOnDemand(shard: number): boolean {
-    return this.#places !== null && shard !== this.#options.self.shard
+  #isOnDemand(seat: Seat): boolean {
+    return this.#places !== null && !this.committee.has(seat)
   }
 
   #mayLink(seat: Seat): boolean {
-    return this.#isRunning && this.#isOnDemand(seat.shard) && this.#directory.has(seat)
+    return this.#isRunning && this.#isOnDemand(seat) && this.#directory.has(seat)
   }
 
   #ensureLink(seat: Seat): PeerLink | null {
@@ -292,7 +309,7 @@ export class PeerNetwork {
 
   #queue(to: Seat, purpose: Purpose, frame: Uint8Array): boolean {
     const link = this.#ensureLink(to)
-    if (this.#isOnDemand(to.shard)) this.#places?.touch(seatName(to))
+    if (this.#isOnDemand(to)) this.#places?.touch(seatName(to))
     return link?.send(purpose, frame) ?? false
   }
 
@@ -304,8 +321,9 @@ export class PeerNetwork {
       this.addresses.dial(seat, signal, (address) =>
         libp2p.dial(multiaddrOf(parseHostPort(address), member.peerId.toString()), { signal }),
       )
-    const isEager = seat.shard === self.shard
-    const dialsFirst = !isEager || self.validator < seat.validator
+    const isEager = () => this.committee.has(seat)
+    const isLower = (self.shard - seat.shard || self.validator - seat.validator) < 0
+    const dialsFirst = () => isLower || !isEager()
     const [traffic, isCalled] = [this.#traffic, this.#gater.hasHandshakes]
     const link = new PeerLink({ member, traffic, isEager, dialsFirst, isCalled, dial, stallMs })
     this.#links.set(seatName(seat), link)
@@ -317,7 +335,7 @@ export class PeerNetwork {
   #removeLink(name: string): void {
     const link = must(this.#links.get(name), 'a place has a link')
     this.#links.delete(name)
-    this.#inbound.delete(`${name} crossshard`)
+    for (const purpose of PURPOSES) this.#inbound.delete(`${name} ${purpose}`)
     link.stop()
   }
 
@@ -340,7 +358,7 @@ export class PeerNetwork {
 
   /** Each stream may hold a frame in part, and other shards only send bundles and lookups. */
   #takesStream(seat: Seat, purpose: Purpose): boolean {
-    if (!this.#isOnDemand(seat.shard)) return true
+    if (!this.#isOnDemand(seat)) return true
     return purpose === 'crossshard' && this.#links.has(seatName(seat))
   }
 
@@ -356,7 +374,7 @@ export class PeerNetwork {
    */
   #receive(peer: Seat, purpose: Purpose, frame: Uint8Array): void | Promise<void> {
     const handler = must(this.#handler, 'onFrame is set before start')
-    if (this.#isOnDemand(peer.shard)) this.#places?.touch(seatName(peer))
+    if (this.#isOnDemand(peer)) this.#places?.touch(seatName(peer))
     let release: (() => void) | null = null
     const deliver = (): void => release?.()
     const bytes = frame.length
@@ -373,8 +391,4 @@ export class PeerNetwork {
         return undefined
     }
   }
-}
-
-function isSame(a: Seat, b: Seat): boolean {
-  return a.shard === b.shard && a.validator === b.validator
 }

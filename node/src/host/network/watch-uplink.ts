@@ -16,7 +16,7 @@ const SAMPLES_AFTER_BATCH = 20
 export function watchUplink(
   network: Transport,
   shaper: RuleLinkShaper,
-  { shard, size }: { readonly shard: number; readonly size: number },
+  { size }: { readonly size: number },
 ): () => Uplink | null {
   if (size < CODED_SIZE_MIN) return () => null
   const meter = new UplinkMeter()
@@ -27,7 +27,7 @@ export function watchUplink(
       sentBytes: PURPOSES.reduce((sum, purpose) => sum + network.traffic[purpose].bytesSent, 0),
       waitingBytes: network
         .peers()
-        .filter((peer) => peer.shard === shard && peer.isConnected)
+        .filter((peer) => network.committee.has(peer) && peer.isConnected)
         .map((peer) => peer.queuedBytes + shaper.backlogBytesTo(peer)),
     })
   const sampleAgain = (): void => {

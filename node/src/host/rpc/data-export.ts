@@ -37,7 +37,7 @@ export class DataExport {
   }
 
   /** Answers a `GET` or `HEAD` that is allowed. */
-  async serve(response: ServerResponse, height: number): Promise<void> {
+  async serve(response: ServerResponse, shard: number, height: number): Promise<void> {
     this.#current?.destroy()
     this.#current = response
     const files: OpenedFile[] = []
@@ -47,6 +47,7 @@ export class DataExport {
         'content-type': 'application/octet-stream',
         'content-length': files.reduce((sum, { bytes }) => sum + bytes, 0),
         'cache-control': 'no-store',
+        [DATA_HEADERS.shard]: shard,
         [DATA_HEADERS.height]: height,
         [DATA_HEADERS.files]: files.map(({ name, bytes }) => `${name}=${bytes}`).join(','),
       })
@@ -66,7 +67,7 @@ export class DataExport {
    * first, because one is written only after the log has its epoch.
    */
   async #openInto(files: OpenedFile[]): Promise<void> {
-    const { log, snapshot, inherited } = dataFoldersOf(this.#dataDirectory)
+    const { log, snapshot, inherited, configurations } = dataFoldersOf(this.#dataDirectory)
     const add = async (path: string): Promise<boolean> => {
       const handle = await unlessMissing(open(path), null)
       if (handle === null) return false
@@ -79,6 +80,8 @@ export class DataExport {
     for (const path of await newestFirst(snapshot, /^\d{8}\.state$/)) await add(path)
     // Segments are pruned from the oldest on, so those behind a missing one would leave a hole.
     for (const path of await newestFirst(log, /^\d{8}\.log$/)) if (!(await add(path))) break
+    // Last, so that it has every configuration that the log names.
+    await add(configurations)
   }
 }
 

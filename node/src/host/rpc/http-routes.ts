@@ -101,7 +101,8 @@ async function serveData(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  if (data?.isAllowed(request) === true) await data.serve(response, api.status().executedHeight)
+  if (data?.isAllowed(request) === true)
+    await data.serve(response, api.identity.shard, api.status().executedHeight)
   else sendText(response, 401, 'expected Authorization: Bearer TOKEN\n')
 }
 

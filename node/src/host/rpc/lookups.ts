@@ -21,12 +21,15 @@ import { PrunedError } from './pruned-error.ts'
 import { tagLookups } from './tag-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
+import type { Configurations } from '@shardnet/protocol/membership'
+import { configurationPageOf } from '../membership/configuration-lookups.ts'
 import { LogError } from '@shardnet/protocol/log'
 
 /** What a validator's answers are read from. */
 export interface LookupSources {
   readonly identity: ValidatorIdentity
   readonly genesis: Genesis
+  readonly configurations?: Configurations | undefined
   readonly status: () => ValidatorStatus
   readonly peers: () => readonly PeerAnswer[]
   readonly ledger: Ledger
@@ -52,7 +55,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
     shardnet_status: () => ({ ...identity, ...status() }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
     shardnet_getPeers: peers,
-    shardnet_getConfigurations: () => ({ newest: 0, configurations: [] }),
+    shardnet_getConfigurations: ({ from }) => configurationPageOf(sources.configurations, from),
     ...stateLookups(ledger),
     ...proofLookups(genesis, ledger, sources.headers),
     ...transactionLookups(sources),

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
 import { LogError } from '@shardnet/protocol/log'
+import { isLastLinkOf } from '@shardnet/protocol/membership'
 import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
 import {
   encodePeerMessage,
@@ -13,6 +14,7 @@ import { Checkpointer } from '../chain/checkpointer.ts'
 import type { OpenedChain } from '../chain/opened-chain.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { asLogError } from '../log/disk-error.ts'
+import { assignmentOf } from '../membership/mover.ts'
 import { InheritanceFiles } from '../resharding/inheritance-files.ts'
 import { Standby, type StandbyStatus } from '../resharding/standby.ts'
 import { SuccessorOffers } from '../resharding/successor-offers.ts'
@@ -25,6 +27,8 @@ const TIMEOUT_DELAYS = 20
 const TIMEOUT_MIN_MS = 2_000
 /** A restart reads the file of a join at once. This is about twice the largest state. */
 const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
+/** A newcomer's pause between two requests: its committee is writing the snapshot just now. */
+const ARRIVAL_POLL_MS = 50
 /** The pause before another try at a snapshot that a resharding waits for. */
 const RETRY_MS = 1_000
 
@@ -60,10 +64,15 @@ export class SnapshotHost {
     this.#reports = reports
     const { retention } = chain.snapshots
     const dueEpoch = () => (retention.files.at(-1)?.epoch ?? 0) + 1
+    const hasNewcomers = (): boolean => {
+      const link = chain.index.parts.at(-1)?.link
+      return link ? isLastLinkOf(link, link.header) : false
+    }
     const pace = new SnapshotPace(
       () =>
         this.#join !== null ||
         retention.isOwing ||
+        hasNewcomers() ||
         retention.isShort ||
         isHalfOver(dueEpoch(), chain.replica),
     )
@@ -87,6 +96,11 @@ export class SnapshotHost {
 
   get isStandby(): boolean {
     return this.#standby !== null
+  }
+
+  /** Whether it fetches the first state of its seat: in a standby, or after a move. */
+  get isArriving(): boolean {
+    return this.isStandby || this.#chain.index.moved !== null
   }
 
   /** Null unless this is a successor's validator without a state. */
@@ -164,11 +178,13 @@ export class SnapshotHost {
       : 'the peers have pruned'
     const why = hasState ? `${lacking} epoch ${epoch}` : 'no state here fits the log'
     const isResharded = genesis.predecessor !== undefined && genesis.snapshots === undefined
-    const isStandby = isResharded && epochMin === 0
+    const isStandby = isResharded && epochMin === 0 && index.moved === null
     if (isStandby) this.#standBy()
-    else this.#reports.logger.warn(`joining from a snapshot: ${why}`)
+    else if (index.moved === null) this.#reports.logger.warn(`joining from a snapshot: ${why}`)
     // A committee may stand by for long, and all that time no member has a snapshot.
-    const options = { self, size, epochMin, timeoutMs, ...(isStandby ? { pollMs: timeoutMs } : {}) }
+    const poll = this.isArriving ? { pollMs: isStandby ? timeoutMs : ARRIVAL_POLL_MS } : {}
+    const { configuration } = assignmentOf(this.#chain)
+    const options = { self, size, epochMin, configuration, timeoutMs, ...poll }
     this.#join = new JoinHost(new Join({ ...snapshots.context, ...options }), {
       file: dataFoldersOf(config.dataDirectory).join,
       fileBytesMax: Math.min(config.diskBytesMax / 3, JOIN_FILE_BYTES_MAX),

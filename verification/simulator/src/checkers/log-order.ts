@@ -161,6 +161,7 @@ export class LogOrder {
       case 'link':
         return this.#mustBeOfEpoch(machine, logged, record.link.header)
       case 'deactivation':
+      case 'moved':
         logged.isActivated = false
         logged.ownBatches.length = 0
         return

@@ -1,0 +1,52 @@
+import { open, readFile } from 'node:fs/promises'
+import { basename } from 'node:path'
+import { crc32 } from 'node:zlib'
+import {
+  decodeMembershipFile,
+  encodeMembershipFile,
+  type MembershipFile,
+} from '@shardnet/protocol/membership'
+import { dataFoldersOf } from '../data-folders.ts'
+import { asLogError } from '../log/disk-error.ts'
+import { realFiles } from '../log/real-files.ts'
+import { replaceFile } from '../log/replace-file.ts'
+
+/** The file `configurations` of a data folder. Methods throw a LogError when the disk fails. */
+export class ConfigurationFile {
+  readonly #folder: string
+  readonly #path: string
+
+  constructor(dataDirectory: string) {
+    this.#folder = dataDirectory
+    this.#path = dataFoldersOf(dataDirectory).configurations
+  }
+
+  /** Only reads, so the validator may run. A missing file is an empty one. */
+  async load(): Promise<MembershipFile> {
+    const bytes = await readFile(this.#path).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return new Uint8Array(0)
+      throw asLogError(error, this.#path)
+    })
+    return decodeMembershipFile(bytes, crc32)
+  }
+
+  /** Under the log's lock and before the first `append`: what was read may be torn or unsynced. */
+  replace(content: MembershipFile): Promise<void> {
+    const name = basename(this.#path)
+    const names = { name, temporaryName: `${name}.new` }
+    return replaceFile(realFiles, this.#folder, names, encodeMembershipFile(content, crc32)).catch(
+      (error: unknown) => Promise.reject(asLogError(error, this.#path)),
+    )
+  }
+
+  /** Resolves when the entries are durable. One call at a time. */
+  async append(entries: MembershipFile): Promise<void> {
+    try {
+      await using file = await open(this.#path, 'a')
+      await file.appendFile(encodeMembershipFile(entries, crc32))
+      await file.datasync()
+    } catch (error) {
+      throw asLogError(error, this.#path)
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import { CONFIGURATIONS_PER_PAGE_MAX, type WrittenResult } from '@shardnet/client/rpc'
+import type { Configurations } from '@shardnet/protocol/membership'
+import { configurationHashOf, writeConfigurationProof } from '@shardnet/protocol/wire'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { canonicalText } from '../rpc/proof-lookups.ts'
+import type { ValidatorStatus } from '../rpc/validator-api.ts'
+import { assignmentOf } from './mover.ts'
+
+/** The answer to `shardnet_getConfigurations`; `chain` is absent without reconfiguration. */
+export function configurationPageOf(
+  chain: Configurations | undefined,
+  from: number,
+): WrittenResult<'shardnet_getConfigurations'> {
+  const numbers = Array.from({ length: CONFIGURATIONS_PER_PAGE_MAX }, (_, at) => from + at)
+  const configurations = numbers.flatMap((number) => {
+    const configuration = chain?.at(number)
+    const proof = canonicalText(chain?.proofOf(number) ?? null, writeConfigurationProof)
+    if (!configuration || proof === null) return []
+    return [{ ...configuration, hash: configurationHashOf(configuration), proof }]
+  })
+  return { newest: chain?.newest ?? 0, configurations }
+}
+
+/** The fields of `shardnet_status` about configurations. */
+export function configurationStatusOf(
+  chain: Pick<OpenedChain, 'replica' | 'index' | 'ledger'>,
+): Pick<ValidatorStatus, 'configuration' | 'reconfiguration'> {
+  const { configurations } = chain.replica.parameters
+  if (configurations === undefined) return { configuration: 0, reconfiguration: null }
+  const progress = chain.ledger.drawProgress()
+  return {
+    configuration: assignmentOf(chain).configuration,
+    reconfiguration: {
+      newest: configurations.newest,
+      isDrawing: progress?.kind === 'drawing',
+      waitsFor: progress?.kind === 'applying' ? progress.waitsFor : [],
+    },
+  }
+}

@@ -1,0 +1,292 @@
+import { type Effect, type Input, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
+import {
+  type Assignment,
+  type ConfigurationMessage,
+  type Configurations,
+  encodeConfigurationMessage,
+  isLastLinkOf,
+  type MembershipFile,
+  planMove,
+  PROOFS_PER_REPLY_MAX,
+  readConfigurationMessage,
+} from '@shardnet/protocol/membership'
+import { decodeWith } from '@shardnet/protocol/primitives'
+import { Budget, isSameSeat } from '@shardnet/protocol/routing'
+import {
+  checkEpochLink,
+  type EpochLink,
+  type Moved,
+  seatName,
+  type Trust,
+  type ValidatorId,
+} from '@shardnet/protocol/wire'
+import type { ChainIndex } from '../chain/chain-index.ts'
+
+/** How often a host calls {@link Mover.tick}. */
+export const MOVER_TICK_MS = 500
+/** Frames of one validator that are read, each second and at once. */
+const FRAMES_PER_SECOND = 20
+/** Questions each second to a validator that claims to be ahead. */
+const QUESTIONS_PER_SECOND = 4
+/** Who sent a wrong proof is not heard for so long: each costs a pairing. */
+const SILENCE_MS = 10_000
+
+/** A validator's part in the shard where it sits. */
+export interface SeatedShard {
+  readonly replica: Replica
+  readonly index: ChainIndex
+  /** Whether the replica rests while a state is fetched. */
+  isJoining(): boolean
+  feed(input: Input): void
+  /** Stops the replica at once, logs the record in a new segment, and starts again from the log. */
+  move(record: Moved): void
+}
+
+/** The clock, the transport and the disk of a {@link Mover}. */
+export interface MoverPorts {
+  /** The monotonic milliseconds of the replica's clock. */
+  nowMs(): number
+  /** Without the trailer of `SeatRouter`. */
+  send(to: ValidatorId, frame: Uint8Array): void
+  /** Appends to the membership file, and calls back later, when that is durable. */
+  save(entries: MembershipFile, done: () => void): void
+  /** A configuration was added, or the own one changed: early frames can be routed again. */
+  changed(): void
+}
+
+/** Who a {@link Mover} is, and what its membership file held. */
+export interface MoverOptions {
+  readonly id: ValidatorId
+  readonly trust: Trust & { readonly configurations: Configurations }
+  readonly link: EpochLink | null
+}
+
+type Reply = Extract<ConfigurationMessage, { kind: 'configurations' }>
+
+/** The seat and the configuration that a log gives its validator. */
+export function assignmentOf({
+  replica,
+  index,
+}: Pick<SeatedShard, 'replica' | 'index'>): Assignment {
+  const { shard, self, configuration } = replica.parameters
+  return { shard, validator: self, configuration: index.moved?.configuration ?? configuration }
+}
+
+/**
+ * Fetches, stores and serves configurations and last links, and carries out `planMove`. Each is
+ * durable before its first use. It has no timer and no file, so the simulator runs it too.
+ */
+export class Mover {
+  readonly #options: MoverOptions
+  readonly #configurations: Configurations
+  readonly #ports: MoverPorts
+  readonly #frames = new Budget<string>(FRAMES_PER_SECOND, FRAMES_PER_SECOND)
+  readonly #questions = new Budget<string>(QUESTIONS_PER_SECOND, 1)
+  readonly #silentUntilMs = new Map<string, number>()
+  /** The latest reply of each validator, until what is being saved is durable. */
+  readonly #replies = new Map<string, { readonly from: ValidatorId; readonly reply: Reply }>()
+  #shard: SeatedShard | null = null
+  /** Outlives the log that had it: a leaver may be the only one with the certificate. */
+  #link: EpochLink | null
+  #isSaving = false
+  /** While further proofs are expected, a move would only be followed by another. */
+  #pagingUntilMs = -Infinity
+  #tip = { height: -1, sinceMs: 0 }
+  #turn = 0
+
+  constructor(options: MoverOptions, ports: MoverPorts) {
+    this.#options = options
+    this.#configurations = options.trust.configurations
+    this.#ports = ports
+    this.#link = options.link
+  }
+
+  /** After the start of a replica or of its join; null while the validator has neither. */
+  seat(shard: SeatedShard | null): void {
+    this.#shard = shard
+    this.#askInTurn()
+    this.advance()
+  }
+
+  /** A validator whose shard seems to stand may have been left behind, and nobody hears it then. */
+  tick(): void {
+    this.advance()
+    if (this.#shard === null) return
+    const { tip, pacemaker, parameters } = this.#shard.replica
+    const nowMs = this.#ports.nowMs()
+    const isAsleep = pacemaker.enteredAtMs > nowMs
+    if (tip.height !== this.#tip.height || isAsleep)
+      this.#tip = { height: tip.height, sinceMs: nowMs }
+    const isStanding = nowMs - this.#tip.sinceMs > parameters.timing.idleBlockIntervalMs
+    if (isStanding || this.#shard.isJoining()) this.#askInTurn()
+  }
+
+  /** Takes a frame for which `isConfigurationFrame` holds; false if it is malformed. */
+  onFrame(from: ValidatorId, frame: Uint8Array): boolean {
+    const [name, nowMs] = [seatName(from), this.#ports.nowMs()]
+    if (nowMs < (this.#silentUntilMs.get(name) ?? nowMs)) return true
+    if (!this.#frames.take(name, 1, nowMs)) return true
+    const decoded = decodeWith(frame, readConfigurationMessage)
+    if (decoded.kind === 'malformed') return false
+    const message = decoded.value
+    if (message.kind === 'configurations') {
+      this.#replies.set(name, { from, reply: message })
+      this.advance()
+    } else {
+      this.#answer(from, message)
+      if (message.newest > this.#configurations.newest) this.onAhead(from)
+    }
+    return true
+  }
+
+  /** A validator claims a later configuration than ours. */
+  onAhead(from: ValidatorId): void {
+    if (this.#questions.take(seatName(from), 1, this.#ports.nowMs())) this.#ask(from)
+  }
+
+  onEffect(effect: Extract<Effect, { kind: 'needConfiguration' | 'leave' }>): void {
+    if (effect.kind === 'needConfiguration') {
+      if (effect.proof === null) return this.#askInTurn()
+      const from = this.#options.id
+      const reply = { kind: 'configurations', proofs: [effect.proof], link: null } as const
+      this.#replies.set(seatName(from), { from, reply })
+    }
+    this.advance()
+  }
+
+  /** An epoch start is durable, and in the index. */
+  onEpochStart(link: EpochLink): void {
+    if (!isLastLinkOf(link, link.header)) return
+    this.#ports.changed()
+    this.advance()
+  }
+
+  /** Does what is due. Call it also when a join begins. */
+  advance(): void {
+    const shard = this.#shard
+    if (shard === null || this.#isSaving) return
+    const own = assignmentOf(shard)
+    if (this.#saveOwnLink(shard) || this.#saveFromReplies(own)) return
+    if (this.#ports.nowMs() < this.#pagingUntilMs) return
+    const [{ replica }, link] = [shard, this.#link]
+    const epoch = shard.isJoining() ? null : replica.parameters.epoch
+    const mayVote = votingEpochOf(replica) !== null
+    const move = planMove(
+      { ...own, id: this.#options.id, epoch, mayVote },
+      link,
+      this.#configurations,
+    )
+    if (move !== null) {
+      this.#shard = null
+      shard.move(move)
+    } else if (link !== null && isLastLinkOf(link, own) && replica.handover.link === null)
+      shard.feed({ kind: 'configured', link })
+  }
+
+  /** True if the replica or its log has a last link that is newer than the saved one. */
+  #saveOwnLink({ replica, index }: SeatedShard): boolean {
+    const link = [...index.parts.map((part) => part.link), replica.handover.link].findLast(
+      (one) => one !== null && isLastLinkOf(one, one.header),
+    )
+    if (!link || !this.#isNew(link)) return false
+    this.#save({ configurations: [], link })
+    return true
+  }
+
+  #isNew({ header }: EpochLink): boolean {
+    return header.configuration > (this.#link?.header.configuration ?? -1)
+  }
+
+  /** True if a reply has something new. Proofs go one by one: each is checked by the one before. */
+  #saveFromReplies(own: Assignment): boolean {
+    const { trust } = this.#options
+    for (const [name, { from, reply }] of this.#replies) {
+      const proof = reply.proofs.find((one) => this.#configurations.isNext(one))
+      const { link } = reply
+      if (proof !== undefined) {
+        if (this.#configurations.check(proof, trust.verifyAggregate) === null) {
+          const isPageEnd = proof === reply.proofs[PROOFS_PER_REPLY_MAX - 1]
+          this.#save({ configurations: [proof], link: null }, isPageEnd ? from : null)
+          return true
+        }
+        this.#silence(name)
+      } else if (link !== null && isLastLinkOf(link, own) && this.#isNew(link)) {
+        if (checkEpochLink(link, own.shard, trust) === null) {
+          this.#save({ configurations: [], link })
+          return true
+        }
+        this.#silence(name)
+      }
+      this.#replies.delete(name)
+    }
+    return false
+  }
+
+  #silence(name: string): void {
+    this.#silentUntilMs.set(name, this.#ports.nowMs() + SILENCE_MS)
+  }
+
+  #save(entries: MembershipFile, askNext: ValidatorId | null = null): void {
+    this.#isSaving = true
+    this.#ports.save(entries, () => {
+      this.#isSaving = false
+      this.#link = entries.link ?? this.#link
+      for (const proof of entries.configurations) this.#configurations.add(proof)
+      if (askNext !== null) {
+        this.#pagingUntilMs = this.#ports.nowMs() + MOVER_TICK_MS
+        this.#ask(askNext)
+      }
+      this.#tellLeavers()
+      this.#shard?.feed({ kind: 'configured' })
+      this.#ports.changed()
+      this.advance()
+    })
+  }
+
+  /** The new committee no longer speaks to them, and another shard waits for them. */
+  #tellLeavers(): void {
+    const configurations = this.#configurations
+    if (this.#link?.header.configuration !== configurations.newest - 1) return
+    const { shard, configuration } = this.#link.header
+    for (const validator of this.#options.trust.committees[shard]?.members.keys() ?? []) {
+      const id = configurations.idAt({ shard, validator }, configuration)
+      if (configurations.seatOf(id, configuration + 1).shard !== shard)
+        this.#answer(id, { newest: configuration, shard, configuration })
+    }
+  }
+
+  #answer(
+    to: ValidatorId,
+    asked: Omit<Assignment, 'validator'> & { readonly newest: number },
+  ): void {
+    const proofs = Array.from({ length: PROOFS_PER_REPLY_MAX }, (_, at) =>
+      this.#configurations.proofOf(asked.newest + 1 + at),
+    ).filter((proof) => proof !== null)
+    const link = this.#link !== null && isLastLinkOf(this.#link, asked) ? this.#link : null
+    if (proofs.length > 0 || link !== null) this.#send(to, { kind: 'configurations', proofs, link })
+  }
+
+  /** Two members of the own committee, which has the link, and one of the reference committee. */
+  #askInTurn(): void {
+    if (this.#shard === null) return
+    const { shard, validator, configuration } = assignmentOf(this.#shard)
+    const { size } = this.#shard.replica.parameters
+    const configurations = this.#configurations
+    const turn = ++this.#turn
+    for (const step of [2 * turn - 1, 2 * turn])
+      this.#ask(configurations.idAt({ shard, validator: (validator + step) % size }, configuration))
+    const reference = { shard: 0, validator: (validator + turn) % size }
+    this.#ask(configurations.idAt(reference, configurations.newest))
+  }
+
+  #ask(to: ValidatorId): void {
+    if (this.#shard === null) return
+    const { shard, configuration } = assignmentOf(this.#shard)
+    const { newest } = this.#configurations
+    this.#send(to, { kind: 'fetchConfiguration', newest, shard, configuration })
+  }
+
+  #send(to: ValidatorId, message: ConfigurationMessage): void {
+    if (!isSameSeat(to, this.#options.id)) this.#ports.send(to, encodeConfigurationMessage(message))
+  }
+}

@@ -1,0 +1,56 @@
+/** The file `configurations` of a data folder; see docs/reference/log-format.md. */
+import type { Checksum } from '../log/format.ts'
+import { type ByteReader, decodeWith, FormatError } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import {
+  type ConfigurationProof,
+  readConfigurationProof,
+  writeConfigurationProof,
+} from '../wire/configuration-proof.ts'
+import { type EpochLink, readEpochLink, writeEpochLink } from '../wire/epoch-link.ts'
+
+/** What a validator keeps of its network's membership, outside of the pruned log. */
+export interface MembershipFile {
+  /** In order, from configuration 1 on. */
+  readonly configurations: readonly ConfigurationProof[]
+  /** The last link of the committee that the validator was in before. */
+  readonly link: EpochLink | null
+}
+
+const TAGS = { configuration: 1, link: 2 } as const
+
+/** Entries for a new file, or to append to one: each is a sized payload and its checksum. */
+export function encodeMembershipFile(
+  { configurations, link }: MembershipFile,
+  checksum: Checksum,
+): Uint8Array {
+  const file = new ByteWriter()
+  const add = (tag: number, write: (writer: ByteWriter) => void): void => {
+    const writer = new ByteWriter().u8(tag)
+    write(writer)
+    const payload = writer.finish()
+    file.sized(payload).u32(checksum(payload))
+  }
+  for (const proof of configurations)
+    add(TAGS.configuration, (writer) => writeConfigurationProof(writer, proof))
+  if (link !== null) add(TAGS.link, (writer) => writeEpochLink(writer, link))
+  return file.finish()
+}
+
+/** What stands before the first torn or damaged entry. No signature is verified. */
+export function decodeMembershipFile(bytes: Uint8Array, checksum: Checksum): MembershipFile {
+  const configurations: ConfigurationProof[] = []
+  let link: EpochLink | null = null
+  const readEntry = (reader: ByteReader): void => {
+    if (reader.u8() === TAGS.link) link = readEpochLink(reader)
+    else configurations.push(readConfigurationProof(reader))
+  }
+  decodeWith(bytes, (reader) => {
+    while (reader.left > 0) {
+      const payload = reader.sized(reader.left)
+      if (reader.u32() !== checksum(payload) || decodeWith(payload, readEntry).kind === 'malformed')
+        throw new FormatError('a damaged entry')
+    }
+  })
+  return { configurations, link }
+}

@@ -1,0 +1,63 @@
+/**
+ * When a validator gives up its seat and its state. It has one seat and one log at a time, so that
+ * it never votes in an epoch whose votes it has forgotten. See docs/explanation/moves.md.
+ */
+import { isSameSeat } from '../routing/table.ts'
+import { configurationAfter } from '../wire/block.ts'
+import type { Seat, ValidatorId } from '../wire/committee.ts'
+import type { EpochLink } from '../wire/epoch-link.ts'
+import type { Moved } from '../wire/log-record.ts'
+import type { Configurations } from './configurations.ts'
+
+/** A seat, and the configuration under which a validator has it. */
+export interface Assignment extends Seat {
+  readonly configuration: number
+}
+
+/** What the rules of a move need to know of a validator. */
+export interface SeatedValidator extends Assignment {
+  readonly id: ValidatorId
+  /** The epoch that its replica follows; null while it fetches a state. */
+  readonly epoch: number | null
+  /** Whether it has provably signed nothing in any later epoch of its shard (`votingEpochOf`). */
+  readonly mayVote: boolean
+}
+
+/** Whether a link claims to end the last epoch of a shard under a configuration. */
+export function isLastLinkOf(
+  { header }: EpochLink,
+  { shard, configuration }: Omit<Assignment, 'validator'>,
+): boolean {
+  return (
+    header.shard === shard &&
+    header.configuration === configuration &&
+    configurationAfter(header) > configuration
+  )
+}
+
+/**
+ * The record by which a validator moves now, or null. It needs proof that its committee has done
+ * its work: that committee's last link, or a configuration that was drawn after every shard had
+ * left the validator's. This holds for an empty disk too, which begins in its seat of the genesis.
+ * @param link a verified one, or null.
+ */
+export function planMove(
+  validator: SeatedValidator,
+  link: EpochLink | null,
+  configurations: Configurations,
+): Moved | null {
+  const { id, configuration, epoch } = validator
+  const { newest } = configurations
+  const { mayVote } = validator
+  const moveTo = (next: number): Moved => {
+    return { kind: 'moved', configuration: next, ...configurations.seatOf(id, next), mayVote }
+  }
+  // Not to the newest: its shard of the one before may still be open, and would confirm that to a
+  // later incarnation with an empty disk.
+  if (newest >= configuration + 2) return moveTo(newest - 1)
+  if (newest === configuration) return null
+  const move = moveTo(newest)
+  if (link === null || !isLastLinkOf(link, validator)) return null
+  // The replica of a member that stays hands over by itself, and may hold the only last blocks.
+  return isSameSeat(move, validator) && epoch === link.header.epoch ? null : move
+}

@@ -1,0 +1,65 @@
+import { ByteReader } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { isSameSeat } from '../routing/table.ts'
+import type { Seat, ValidatorId } from '../wire/committee.ts'
+import type { Configurations } from './configurations.ts'
+import type { Assignment } from './move.ts'
+
+/** The sender's configuration (u32), and the shard that the frame is meant for (u16). */
+const TRAILER_BYTES = 6
+
+/** What to do with a frame from another validator. */
+export type RoutedFrame =
+  | { readonly kind: 'taken'; readonly from: Seat; readonly frame: Uint8Array }
+  /** Its sender claims a later configuration: ask it for that, and route the frame again then. */
+  | { readonly kind: 'early' }
+  /** It is meant for a seat that one of the two no longer has. */
+  | { readonly kind: 'dropped' }
+
+/**
+ * Connections are between validator ids, and the protocol speaks of seats. In a network that
+ * reconfigures, each peer message ends with a trailer by which the receiver finds both seats.
+ * Without it, two validators could each take the other for a member of a different shard.
+ */
+export class SeatRouter {
+  readonly #configurations: Configurations
+  /** By shard: the highest configuration under which one of its members has spoken. */
+  readonly #heard = new Map<number, number>()
+
+  constructor(configurations: Configurations) {
+    this.#configurations = configurations
+  }
+
+  /** A copy of an encoded peer message, with the trailer for members of `shard`. */
+  wrap(own: Assignment, shard: number, frame: Uint8Array): Uint8Array {
+    const writer = new ByteWriter(frame.length + TRAILER_BYTES)
+    return writer.raw(frame).u32(own.configuration).u16(shard).finish()
+  }
+
+  /** Who has a seat. For another shard these are two until it has shown that it reconfigured. */
+  holdersOf(own: Assignment, seat: Seat): readonly ValidatorId[] {
+    const configurations = this.#configurations
+    if (seat.shard === own.shard) return [configurations.idAt(seat, own.configuration)]
+    const { newest } = configurations
+    const holder = configurations.idAt(seat, newest)
+    if ((this.#heard.get(seat.shard) ?? 0) === newest) return [holder]
+    const former = configurations.idAt(seat, newest - 1)
+    return isSameSeat(former, holder) ? [holder] : [holder, former]
+  }
+
+  /** Finds the seat of a frame's sender, and takes the trailer off. */
+  route(own: Assignment, sender: ValidatorId, wrapped: Uint8Array): RoutedFrame {
+    const configurations = this.#configurations
+    if (wrapped.length <= TRAILER_BYTES) return { kind: 'dropped' }
+    const trailer = new ByteReader(wrapped.subarray(-TRAILER_BYTES))
+    const [configuration, shard] = [trailer.u32(), trailer.u16()]
+    const refused = { kind: configuration > own.configuration ? 'early' : 'dropped' } as const
+    const isNear = Math.abs(configuration - own.configuration) <= 1
+    if (shard !== own.shard || !isNear || configuration > configurations.newest) return refused
+    const from = configurations.seatOf(sender, configuration)
+    if (from.shard !== own.shard)
+      this.#heard.set(from.shard, Math.max(configuration, this.#heard.get(from.shard) ?? 0))
+    else if (!isSameSeat(configurations.idAt(from, own.configuration), sender)) return refused
+    return { kind: 'taken', from, frame: wrapped.subarray(0, -TRAILER_BYTES) }
+  }
+}
