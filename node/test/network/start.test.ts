@@ -17,7 +17,7 @@ function higherLink(isCalled: () => boolean): { readonly dials: number } {
   assert.ok(member)
   const counts = { dials: 0 }
   const dial = () => (counts.dials++, new Promise<never>(() => {}))
-  const rules = { isEager: true, dialsFirst: false, stallMs: 2_000 }
+  const rules = { isEager: () => true, dialsFirst: () => false, stallMs: 2_000 }
   stopAfterTest(new PeerLink({ member, traffic: newTraffic(), isCalled, dial, ...rules })).start()
   return counts
 }
