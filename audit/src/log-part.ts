@@ -132,6 +132,7 @@ export class PartReading {
         return undefined
       case 'share':
         return undefined
+      case 'moved':
       case 'deactivation':
         this.#isDeactivated = true
         return undefined

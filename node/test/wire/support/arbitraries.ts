@@ -255,6 +255,13 @@ const recordKinds: { readonly [K in LogRecord['kind']]: Arbitrary<LogRecord & { 
   }),
   link: fc.record({ kind: fc.constant('link'), link }),
   deactivation: fc.constant({ kind: 'deactivation' }),
+  moved: fc.record({
+    kind: fc.constant('moved'),
+    configuration: fc.nat(),
+    shard: u16,
+    validator: u16,
+    mayVote: fc.boolean(),
+  }),
   activation: fc.record({
     kind: fc.constant('activation'),
     networkId: hash,

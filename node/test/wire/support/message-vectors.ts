@@ -132,6 +132,7 @@ const fixedLogRecords: readonly LogRecord[] = [
   { kind: 'epochStart', link: fixedLink, inNext: [0, 2], acknowledged: [0, 7] },
   { kind: 'link', link: fixedLink },
   { kind: 'deactivation' },
+  { kind: 'moved', configuration: 7, shard: 1, validator: 2, mayVote: true },
   { kind: 'share', height: 2, share: fixedShare },
 ]
 
