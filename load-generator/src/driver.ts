@@ -1,5 +1,6 @@
 import type { Tally } from './counting/tally.ts'
 import type { NetworkFacts, Target } from './network.ts'
+import type { Reconfiguration } from './result/reconfiguration-shape.ts'
 import type { ScenarioResult } from './result/scenario-shape.ts'
 import type { Unseen } from './result/unseen-shape.ts'
 import type { Arrivals } from './workload/arrivals.ts'
@@ -135,6 +136,8 @@ export interface DriverEnd {
   readonly contradictions: number
   /** The times in which a shard could not be seen; none if left out. */
   readonly unseen?: readonly Unseen[]
+  /** The changes of the committees; none if left out. */
+  readonly reconfigurations?: Reconfiguration[]
   /** Transactions whose payer was replaced because it had too many in flight. */
   readonly substitutions: number
   /** Null unless the workload is a scenario. */

@@ -127,8 +127,29 @@ function digestOf(event: CommitEvent): string {
   return hash('sha256', bytesOf(event))
 }
 
+const fixed = (length: number) => () => Array.from({ length }, (_, validator) => validator)
+
+test('only the committee that an event names confirms it, and never an earlier one', () => {
+  const committees = [
+    [0, 1, 2, 3],
+    [0, 1, 2, 7],
+  ]
+  const tracker = new ConfirmationTracker((number) => committees[number] ?? null, 0)
+  const confirms = (height: number, configuration: number, reporters: number[]) => {
+    for (const each of reporters)
+      tracker.reportEvent(each, 0, bytesOf({ ...eventOf({ height }), configuration }))
+    return tracker.takeConfirmed() !== null
+  }
+  assert.equal(confirms(1, 1, [3, 7]), false, 'a leaver and a newcomer')
+  assert.equal(confirms(1, 1, [0]), true)
+  assert.equal(confirms(2, 0, [3, 2]), false, 'the former committee')
+  assert.equal(confirms(2, 2, [0, 1]), false, 'a configuration without a proof')
+  committees.push([0, 1, 5, 7])
+  assert.equal(tracker.takeConfirmed()?.configuration, 2)
+})
+
 test('one validator of four says that a block committed: that confirms nothing', () => {
-  const tracker = new ConfirmationTracker(4, 0)
+  const tracker = new ConfirmationTracker(fixed(4), 0)
   const event = eventOf({ orders: { a: 0 } })
   tracker.reportEvent(2, 0, bytesOf(event))
   tracker.reportDigest(2, 1, digestOf(event))
@@ -139,7 +160,7 @@ test('one validator of four says that a block committed: that confirms nothing',
 })
 
 test('f + 1 agree against a Byzantine validator that sent its whole event first', () => {
-  const tracker = new ConfirmationTracker(4, 0)
+  const tracker = new ConfirmationTracker(fixed(4), 0)
   const lie = eventOf({ orders: { a: resultCode.ok } })
   const truth = eventOf({ orders: { a: resultCode.insufficient } })
   tracker.reportEvent(0, 0, bytesOf(lie))
@@ -152,7 +173,7 @@ test('f + 1 agree against a Byzantine validator that sent its whole event first'
 })
 
 test('seven validators need three reports, and a contradiction by one of them counts once', () => {
-  const tracker = new ConfirmationTracker(7, 0)
+  const tracker = new ConfirmationTracker(fixed(7), 0)
   const event = eventOf({})
   tracker.reportEvent(0, 0, bytesOf(event))
   tracker.reportDigest(1, 1, 'ff')
@@ -166,7 +187,7 @@ test('seven validators need three reports, and a contradiction by one of them co
 })
 
 test('a gap in the heights holds up what is above it', () => {
-  const tracker = new ConfirmationTracker(4, 4)
+  const tracker = new ConfirmationTracker(fixed(4), 4)
   for (const height of [6, 7]) {
     const event = eventOf({ height })
     tracker.reportEvent(0, 0, bytesOf(event))
@@ -186,12 +207,12 @@ test('a gap in the heights holds up what is above it', () => {
 })
 
 test('a validator that claims heights far away makes nobody hold them', () => {
-  const tracker = new ConfirmationTracker(4, 0)
+  const tracker = new ConfirmationTracker(fixed(4), 0)
   for (let height = 1_000; height < 3_000; height++) tracker.reportDigest(0, height, 'ff')
   assert.equal(tracker.highestAgreed, 0)
   assert.deepEqual(tracker.missing(), { height: 1, agreeing: [] })
-  assert.equal(tracker.reportEvent(0, 1, bytesOf(eventOf({}))), false, 'an event of another shard')
-  assert.equal(tracker.reportEvent(0, 0, new Uint8Array(5)), false, 'no event at all')
+  assert.equal(tracker.reportEvent(0, 1, bytesOf(eventOf({}))), null, 'an event of another shard')
+  assert.equal(tracker.reportEvent(0, 0, new Uint8Array(5)), null, 'no event at all')
 })
 
 test('a transfer inside a shard is committed with its debit', () => {

@@ -1,11 +1,12 @@
 import { VALIDATORS_PER_SHARD_MAX, VALIDATORS_PER_SHARD_MIN } from '@shardnet/client/genesis'
+import { probabilityText } from '@shardnet/load-generator/schema'
 import { captureOf, type Population, smallestCommitteeOf } from '@shardnet/protocol/membership'
 import { faultyMaxOf, SHARDS_MAX } from '@shardnet/protocol/wire'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
 import { parseWhole } from '../typed-number.ts'
-import { countText, probabilityText, shardsText, tableText } from '../view/format.ts'
+import { countText, shardsText, tableText } from '../view/format.ts'
 
 /** The flags of `shardnet committees`, as typed. */
 export interface CommitteeFlags {

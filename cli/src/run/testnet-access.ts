@@ -63,6 +63,7 @@ export async function accessOfUrls(
 
 /**
  * The other validators of each shard of which fewer than f + 1 were given, as one of these says.
+ * With reconfiguration all of them, since any may be needed later.
  */
 async function missingAddresses(given: readonly string[], signal: AbortSignal): Promise<string[]> {
   const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
@@ -77,8 +78,11 @@ async function missingAddresses(given: readonly string[], signal: AbortSignal): 
   if (client === undefined || !first) return []
   const missing: string[] = []
   for (let shard = 0; shard < first.shards; shard++) {
-    const seats = statuses.flatMap((status) => (status?.shard === shard ? status.validator : []))
-    if (seats.length > faultyMaxOf(first.validatorsPerShard)) continue
+    const seats = statuses.flatMap((status) =>
+      status?.id.shard === shard ? status.id.validator : [],
+    )
+    if (first.reconfiguration === null && seats.length > faultyMaxOf(first.validatorsPerShard))
+      continue
     const reply = await client.call('shardnet_getEndpoints', { shard }, { signal }).catch(orNull)
     const others = reply?.addresses.filter((_, validator) => !seats.includes(validator)) ?? []
     missing.push(...others.flatMap((address) => addressOf(address ?? '') ?? []))

@@ -32,15 +32,6 @@ export function countText(count: number): string {
   return Math.round(count).toLocaleString('en-US')
 }
 
-/** A probability from its logarithm to base 10, with three digits: `0.245`, `6.61e-10`. */
-export function probabilityText(log10: number): string {
-  if (log10 === -Infinity) return '0'
-  if (log10 >= -3) return String(Number((10 ** log10).toPrecision(3)))
-  const exponent = Math.floor(log10)
-  const [digits, carry] = (10 ** (log10 - exponent)).toExponential(2).split('e')
-  return `${digits}e${exponent + Number(carry)}`
-}
-
 /** Columns aligned by their widest cell, two spaces apart. */
 export function tableText(rows: readonly (readonly string[])[]): string {
   const widths: number[] = []

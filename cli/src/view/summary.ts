@@ -6,6 +6,7 @@ import {
   layoutText,
   modeSentences,
   pauseText,
+  reconfigurationsText,
   SAFETY_NOTE,
   scenarioText,
 } from '@shardnet/load-generator/schema'
@@ -57,6 +58,9 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ['Transactions', transactionsText(counts)],
     ...dealRows(counts),
     ...plannedRows(result),
+    ...(result.reconfigurations
+      ? [['Reconfigured', reconfigurationsText(result.reconfigurations)]]
+      : []),
     [
       'Heights',
       result.shards.map(({ heightFirst, heightLast }) => `${heightFirst}–${heightLast}`).join('  '),

@@ -4,6 +4,7 @@ import { generatorReasons } from '../analysis/generator-limit.ts'
 import type { Tally } from '../counting/tally.ts'
 import type { Driver, DriverEnd, InFlight } from '../driver.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
+import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
 import type { Unseen } from '../result/unseen-shape.ts'
 import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
@@ -84,6 +85,7 @@ export interface LoadRunEnd {
   readonly connectionsLost: number
   readonly contradictions: number
   readonly unseen?: readonly Unseen[]
+  readonly reconfigurations?: Reconfiguration[] | undefined
   readonly clockJumps: readonly ClockJump[]
 }
 

@@ -36,11 +36,13 @@ export type PartReport = z.infer<typeof PartReport>
 
 /** The report of a part. */
 export function reportOf({ tally, end, substitutions }: Measurement): PartReport {
+  // All generators see the same ones, and the first reports them.
+  const { reconfigurations: _, ...own } = end
   return {
     tally: tally.record(),
     substitutions,
     end: {
-      ...end,
+      ...own,
       startedAt: end.startedAt.toISOString(),
       heightsFirst: [...end.heightsFirst],
       heightsLast: [...end.heightsLast],
@@ -98,6 +100,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     connectionsLost: one.connectionsLost + other.connectionsLost,
     contradictions: Math.max(one.contradictions, other.contradictions),
     unseen: [...(one.unseen ?? []), ...other.unseen],
+    reconfigurations: one.reconfigurations,
     clockJumps: [...one.clockJumps, ...other.clockJumps],
   }
 }

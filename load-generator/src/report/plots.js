@@ -47,6 +47,7 @@
     epoch: 'good',
     clock: 'open',
     pause: 'open',
+    reconfiguration: 'orange',
   }
   const MARK_NAMES = {
     fault: 'Fault',
@@ -54,6 +55,7 @@
     epoch: 'Epoch',
     clock: 'Clock',
     pause: 'Pause',
+    reconfiguration: 'Seats',
   }
 
   /** Shades what the figures leave out, and draws what happened: a band while it lasted, else a line. */

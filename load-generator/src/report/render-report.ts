@@ -15,6 +15,7 @@ import {
 import { jsonForScript, markup, trusted, type Markup } from './markup.ts'
 import { assetOf, pageOf } from './page.ts'
 import { plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
+import { reconfigurationSection } from './reconfiguration-section.ts'
 import { mainStageText, reshardingSection } from './resharding-section.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
@@ -46,6 +47,7 @@ function sectionsOf(result: LoadResult): readonly Markup[] {
     scenarioSection(result),
     searchSection(result),
     plotsSection(result),
+    reconfigurationSection(result),
     marksSection(result),
     ofStage(steadySection(result)),
     ofStage(countingSection(result)),

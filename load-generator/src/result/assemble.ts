@@ -12,6 +12,7 @@ import { modeOf } from './mode.ts'
 import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
 import type { ResultFact } from './shapes.ts'
 import type { Resharding, Stage } from './resharding-shape.ts'
+import { reconfigurationMarkOf } from './reconfiguration-text.ts'
 import { pauseText } from './resharding-text.ts'
 import type { ResultMark } from './series-shape.ts'
 import { analyseStage, epochMarksOfStages, pausesOf } from './stages.ts'
@@ -77,6 +78,7 @@ export function assembleResult(
   const pauses = pausesOf(run)
   const earlyEnd = end.earlyEnd ?? null
   const resharding = pauses.length === 0 ? null : { stages, pauses, mainStage, earlyEnd }
+  const { reconfigurations = [] } = end
   const series = mutableColumns(tally)
   const result: LoadResult = {
     format: RESULT_FORMAT,
@@ -89,6 +91,7 @@ export function assembleResult(
     safety: SAFETY_NOT_CHECKED,
     scenario,
     resharding,
+    ...(reconfigurations.length > 0 && { reconfigurations }),
     window,
     offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,
@@ -116,7 +119,11 @@ export function assembleResult(
     marks: epochMarksOfStages(stages, readings, series),
     configuration: { ...configurationOf(request, stage), ...modeOf(readings) },
   }
-  return withMarks(result, [...pauseMarksOf(resharding), ...unseenMarksOf(result)])
+  return withMarks(result, [
+    ...pauseMarksOf(resharding),
+    ...unseenMarksOf(result),
+    ...reconfigurations.map(reconfigurationMarkOf),
+  ])
 }
 
 function unseenMarksOf({ unseen, elapsedMs }: LoadResult): ResultMark[] {

@@ -3,6 +3,7 @@ import { OVERDUE_STRETCHES, overdueResults } from '../counting/overdue-log.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
+import { Reconfigurations } from './reconfiguration-shape.ts'
 import { Resharding } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
@@ -126,6 +127,7 @@ export const LoadResult = z.strictObject({
   safety: Safety,
   scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
   resharding: Resharding.nullable().describe('Null for a run that met no resharding.'),
+  reconfigurations: Reconfigurations,
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
   committedPerSecond: z

@@ -28,6 +28,7 @@ const markKinds = [
   'restart',
   'pause',
   'epoch',
+  'reconfiguration',
   'connection',
   'phase',
   'clock',

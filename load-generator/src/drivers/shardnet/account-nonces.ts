@@ -34,14 +34,16 @@ export async function readNonces(
       requests.push({ shard, accounts })
     }
   }
-  const current = await currentOf(network, targets)
+  const { seated, current, mayMove } = await survey(network, targets)
   let next = 0
   const work = async (): Promise<void> => {
     for (let request = requests[next++]; request !== undefined; request = requests[next++]) {
-      const all = targets.filter((target) => target.shard === request?.shard)
+      const all = seated.filter((target) => target.shard === request?.shard)
       const best = all.filter((target) => current.has(target))
       const turned = best.flatMap((_, i) => best[(i + next) % best.length] ?? [])
       const validators = [...turned, ...all.filter((target) => !current.has(target))]
+      // Reading many accounts can outlast a whole committee.
+      if (mayMove) validators.push(...seated.filter((target) => !all.includes(target)))
       await readSome(network, validators, { ...request, nonces, signal, current })
     }
   }
@@ -49,27 +51,32 @@ export async function readNonces(
 }
 
 /**
- * The validators that are asked first: ready, and among the f + 1 furthest of their shard. One that
- * joins or is cut off from its peers answers from an old state.
+ * The validators by the shard in which they sit, and those that are asked first: ready, and among
+ * the f + 1 furthest of their shard. One that joins or is cut off answers from an old state.
  */
-async function currentOf(network: LoadNetwork, targets: readonly Target[]): Promise<Set<Target>> {
+async function survey(network: LoadNetwork, targets: readonly Target[]) {
   const answers = await Promise.allSettled(
     targets.map((each) => new RpcClient(each.httpAddress).status({ timeoutMs: STATUS_TIMEOUT_MS })),
   )
-  const ready = targets.flatMap((target, index) => {
-    const answer = answers[index]
-    const isReady = answer?.status === 'fulfilled' && answer.value.notReady === null
-    return isReady ? [{ target, height: answer.value.executedHeight }] : []
+  const statuses = answers.map((answer) => (answer.status === 'fulfilled' ? answer.value : null))
+  const seated = targets.map((each, index) => ({
+    ...each,
+    shard: statuses[index]?.shard ?? each.shard,
+  }))
+  const ready = seated.flatMap((target, index) => {
+    const status = statuses[index]
+    return status?.notReady === null ? [{ target, height: status.executedHeight }] : []
   })
   const needed = faultyMaxOf(network.validatorsPerShard) + 1
   const shards = Map.groupBy(ready, ({ target }) => target.shard).values()
-  return new Set(
+  const current = new Set(
     shards.flatMap((shard) => {
       const heights = shard.map(({ height }) => height).sort((a, b) => b - a)
       const least = heights[Math.min(needed, heights.length - 1) - 1] ?? 0
       return shard.filter(({ height }) => height >= least).map(({ target }) => target)
     }),
   )
+  return { seated, current, mayMove: statuses.some((status) => Boolean(status?.reconfiguration)) }
 }
 
 interface NonceRequest {
@@ -92,7 +99,9 @@ async function readSome(
     try {
       const answers = await ask(validator, network.accountTable, request.accounts)
       for (const { id, result } of answers) {
-        if (result !== null && request.accounts.includes(id)) {
+        // No account is ever removed.
+        if (result === null) throw new Error(`${validator.httpAddress} sits in another shard`)
+        if (request.accounts.includes(id)) {
           request.nonces.begin(id, result.nonceBase, result.nonceBitmap)
         }
       }

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { decodeWith } from '@shardnet/protocol/primitives'
+import { decodeWith, must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, readCommitEvent, type CommitEvent } from '@shardnet/protocol/wire'
 
 /**
@@ -13,10 +13,13 @@ interface HeightReports {
    * The first digest that each validator reported; a second, different one of the same validator
    * changes nothing.
    */
-  readonly digestOf: (string | undefined)[]
-  /** Event bytes by digest. */
-  readonly events: Map<string, Uint8Array>
+  readonly digestOf: Map<number, string>
+  /** Events by digest. */
+  readonly events: Map<string, CommitEvent>
 }
+
+/** The validators of a shard's committee; null while the configuration is not known. */
+export type MembersOf = (configuration: number) => readonly number[] | null
 
 /** A height that is held up, and the validators that could help. */
 export interface MissingHeight {
@@ -29,26 +32,29 @@ export interface MissingHeight {
 }
 
 /**
- * Confirms the blocks of one shard. A commit event is confirmed when f + 1 validators have reported
- * its digest, because then an honest one has. Heights are confirmed without a gap, which proves
- * that a transaction is in none of them.
+ * Confirms the blocks of one shard. A commit event is confirmed when f + 1 members of the committee
+ * that it names have reported its digest, because then an honest one has. Members of two committees
+ * do not add up, since each may have f faulty ones. Heights are confirmed without a gap, which
+ * proves that a transaction is in none of them.
  */
 export class ConfirmationTracker {
-  readonly #validators: number
+  readonly #membersOf: MembersOf
   readonly #reportsNeeded: number
   #nextHeight: number
+  /** Of the last confirmed event: earlier committees have no say any more. */
+  #configuration = 0
   #highestAgreed = 0
   #highestClaimed = 0
   /** By validator: the highest height that it has named on its present connection. */
-  readonly claimed: number[] = []
+  readonly claimed = new Map<number, number>()
   readonly #reports = new Map<number, HeightReports>()
   /** Validators caught saying two things about one height. */
   readonly contradictions = new Set<number>()
 
   /** `height`: the last height whose contents do not matter, because nothing was sent before it. */
-  constructor(validators: number, height: number) {
-    this.#validators = validators
-    this.#reportsNeeded = faultyMaxOf(validators) + 1
+  constructor(membersOf: MembersOf, height: number) {
+    this.#membersOf = membersOf
+    this.#reportsNeeded = faultyMaxOf(must(membersOf(0), 'the genesis is known').length) + 1
     this.#nextHeight = height + 1
   }
 
@@ -65,32 +71,32 @@ export class ConfirmationTracker {
   /** One validator reported the digest (hexadecimal) of the event at a height. */
   reportDigest(validator: number, height: number, digest: string): void {
     const reports = this.#reportsAt(validator, height)
-    if (reports === null || validator >= this.#validators) return
-    const earlier = reports.digestOf[validator]
+    if (reports === null) return
+    const earlier = reports.digestOf.get(validator)
     if (earlier !== undefined) {
       if (earlier !== digest) this.contradictions.add(validator)
       return
     }
-    reports.digestOf[validator] = digest
-    if (this.#agreeing(reports) !== null)
-      this.#highestAgreed = Math.max(this.#highestAgreed, height)
+    reports.digestOf.set(validator, digest)
+    if (height > this.#highestAgreed && reportersOf(reports, digest).length >= this.#reportsNeeded)
+      this.#highestAgreed = height
   }
 
   /**
-   * One validator sent the whole event. False when its bytes are none of a height that is still
-   * open.
+   * One validator sent the whole event. Returns the configuration that it names; null when its
+   * bytes are none of a height that is still open.
    */
-  reportEvent(validator: number, shard: number, bytes: Uint8Array): boolean {
+  reportEvent(validator: number, shard: number, bytes: Uint8Array): number | null {
     const decoded = decodeWith(bytes, readCommitEvent)
-    if (decoded.kind === 'malformed' || decoded.value.shard !== shard) return false
+    if (decoded.kind === 'malformed' || decoded.value.shard !== shard) return null
     const { height } = decoded.value
     const reports = this.#reportsAt(validator, height)
-    if (reports === null) return false
+    if (reports === null) return null
     const digest = hash('sha256', bytes)
     this.reportDigest(validator, height, digest)
-    if (reports.digestOf[validator] === digest && !reports.events.has(digest))
-      reports.events.set(digest, bytes)
-    return true
+    if (reports.digestOf.get(validator) === digest && !reports.events.has(digest))
+      reports.events.set(digest, decoded.value)
+    return decoded.value.configuration
   }
 
   /**
@@ -99,25 +105,27 @@ export class ConfirmationTracker {
    */
   takeConfirmed(): CommitEvent | null {
     const reports = this.#reports.get(this.#nextHeight)
-    const agreed = reports === undefined ? null : this.#agreeing(reports)
-    const bytes = agreed === null ? undefined : reports?.events.get(agreed)
-    if (bytes === undefined) return null
-    const decoded = decodeWith(bytes, readCommitEvent)
-    if (decoded.kind === 'malformed') return null
-    this.#reports.delete(this.#nextHeight)
-    this.#nextHeight += 1
-    return decoded.value
+    if (reports === undefined) return null
+    for (const [digest, event] of reports.events) {
+      if (event.configuration < this.#configuration) continue
+      const members = this.#membersOf(event.configuration) ?? []
+      const agreeing = members.filter((member) => reports.digestOf.get(member) === digest)
+      if (agreeing.length < this.#reportsNeeded) continue
+      this.#reports.delete(this.#nextHeight)
+      this.#nextHeight += 1
+      this.#configuration = event.configuration
+      return event
+    }
+    return null
   }
 
   /** What holds up the next height; null while nothing above it is known. */
   missing(): MissingHeight | null {
     const reports = this.#reports.get(this.#nextHeight)
-    const agreed = reports === undefined ? null : this.#agreeing(reports)
-    if (reports !== undefined && agreed !== null) {
-      const agreeing = reports.digestOf.flatMap((digest, validator) =>
-        digest === agreed ? [validator] : [],
-      )
-      return { height: this.#nextHeight, agreeing }
+    for (const digest of new Set(reports?.digestOf.values())) {
+      if (reports === undefined || reports.events.has(digest)) continue
+      const agreeing = reportersOf(reports, digest)
+      if (agreeing.length >= this.#reportsNeeded) return { height: this.#nextHeight, agreeing }
     }
     return this.#highestClaimed >= this.#nextHeight
       ? { height: this.#nextHeight, agreeing: [] }
@@ -125,32 +133,19 @@ export class ConfirmationTracker {
   }
 
   #reportsAt(validator: number, height: number): HeightReports | null {
-    this.claimed[validator] = Math.max(this.claimed[validator] ?? 0, height)
+    this.claimed.set(validator, Math.max(this.claimed.get(validator) ?? 0, height))
     this.#highestClaimed = Math.max(this.#highestClaimed, height)
     if (height < this.#nextHeight || height >= this.#nextHeight + HEIGHTS_AHEAD_MAX) return null
     let reports = this.#reports.get(height)
     if (reports === undefined) {
-      reports = {
-        digestOf: Array.from<string | undefined>({ length: this.#validators }),
-        events: new Map(),
-      }
+      reports = { digestOf: new Map(), events: new Map() }
       this.#reports.set(height, reports)
     }
     return reports
   }
+}
 
-  /**
-   * The digest that enough validators agree on; at most one can have an honest reporter, the first
-   * found stands.
-   */
-  #agreeing(reports: HeightReports): string | null {
-    const counts = new Map<string, number>()
-    for (const digest of reports.digestOf) {
-      if (digest === undefined) continue
-      const count = (counts.get(digest) ?? 0) + 1
-      if (count >= this.#reportsNeeded) return digest
-      counts.set(digest, count)
-    }
-    return null
-  }
+/** Of whichever committee: without its bytes, the configuration of an event is not known. */
+function reportersOf({ digestOf }: HeightReports, digest: string): number[] {
+  return [...digestOf.keys()].filter((validator) => digestOf.get(validator) === digest)
 }

@@ -1,8 +1,9 @@
 import type { ServerFrame } from '@shardnet/node/client'
 import { must } from '@shardnet/protocol/primitives'
-import { faultyMaxOf, type CommitEvent } from '@shardnet/protocol/wire'
+import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
 import { LoadError, type LoadNetwork, type Target } from '../../network.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
+import { Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
 import type { OpenStream } from './stream.ts'
 import { ValidatorLink } from './validator-link.ts'
@@ -25,15 +26,17 @@ export type ValidatorAnswer = Extract<ServerFrame, { kind: 'refused' | 'acknowle
 
 /** The connections to all validators of a testnet, and the confirmed chain of each shard. */
 export class ConnectionPool {
+  readonly seating: Seating
   readonly #network: LoadNetwork
   readonly #listener: PoolListener
-  /** By shard, then by validator. */
-  readonly #links: readonly (readonly ValidatorLink[])[]
+  /** By the number of the validator id. */
+  readonly #links: readonly ValidatorLink[]
+  /** By shard and seat, under the newest configuration. */
+  #committees: readonly (readonly ValidatorLink[])[] = []
   readonly #openStream: OpenStream
   /** To addresses whose validators have not said yet who they are. */
   readonly #unplaced: ValidatorLink[] = []
   #feeds: readonly ShardFeed[] = []
-  readonly #welcomeHeights: (number | undefined)[][]
   #onWelcome: () => void = () => undefined
   #wrongNetwork: string | null = null
   connectionsLost = 0
@@ -62,8 +65,9 @@ export class ConnectionPool {
           handlers,
         )
       }),
-    )
-    this.#welcomeHeights = this.#links.map((links) => links.map(() => undefined))
+    ).flat()
+    this.seating = new Seating(network, () => this.#onLearned())
+    this.#seat()
   }
 
   /** Confirmed height of each shard. */
@@ -85,18 +89,18 @@ export class ConnectionPool {
     return this.#feeds[shard]?.sight.wasWatched(fromMs, nowMs) ?? false
   }
 
-  /** Keeps trying an address, and uses it once a validator there names a seat that has none. */
+  /** Keeps trying an address, and uses it once a validator there names an id that has none. */
   place(httpAddress: string): void {
     const scout = new ValidatorLink({ shard: 0, validator: 0, httpAddress }, this.#openStream, {
       onLost: () => undefined,
       onFrame: (_, frame) => {
         scout.close()
         if (frame.kind !== 'welcome' || frame.networkId !== this.#network.networkId) return
-        const link = this.#links[frame.shard]?.[frame.validator]
+        const link = this.#links[this.seating.numberOf(frame.id)]
         if (link === undefined || hasAddress(link)) return
         link.target = { ...link.target, httpAddress }
         link.connect()
-        must(this.#feeds[frame.shard], 'addresses are placed after connecting').sight.given += 1
+        this.#seat()
       },
     })
     this.#unplaced.push(scout)
@@ -110,26 +114,35 @@ export class ConnectionPool {
    * another network.
    */
   async connect(timeoutMs: number, signal: AbortSignal): Promise<void> {
-    for (const link of this.#links.flat().filter(hasAddress)) link.connect()
-    await this.#waitFor(hasEnough, timeoutMs, signal)
-    signal.throwIfAborted()
-    if (this.#shardsWithout(hasEnough).length > 0) throw this.#unreachable(timeoutMs)
+    for (const link of this.#links.filter(hasAddress)) link.connect()
+    await this.#awaitEnough(timeoutMs, signal)
     await this.#waitFor(
       (welcomes, links) => welcomes.length === links.filter(hasAddress).length,
       GRACE_MS,
       signal,
     )
+    // Meanwhile one may have left, or a newer configuration may have become known.
+    if (this.#shardsWithout(hasEnough).length > 0) await this.#awaitEnough(timeoutMs, signal)
     this.#follow()
+  }
+
+  async #awaitEnough(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    const untilMs = performance.now() + timeoutMs
+    do {
+      if (performance.now() >= untilMs) throw this.#unreachable(timeoutMs)
+      await this.#waitFor(hasEnough, untilMs - performance.now(), signal)
+      signal.throwIfAborted()
+    } while (this.#shardsWithout(hasEnough).length > 0)
   }
 
   /** Connects to a network that may not have started yet, and keeps trying; see `unstarted`. */
   open(): void {
-    for (const link of this.#links.flat().filter(hasAddress)) link.connect(true)
+    for (const link of this.#links.filter(hasAddress)) link.connect(true)
   }
 
   /** After `open`, called until it is empty: the shards that have no confirmed block yet. */
   unstarted(nowMs: number): number[] {
-    const unreached = this.#shardsWithout(hasEnough)
+    const unreached = this.#feeds.length === 0 ? this.#shardsWithout(hasEnough) : []
     if (unreached.length > 0) return unreached
     if (this.#feeds.length === 0) this.#follow()
     this.tick(nowMs)
@@ -137,10 +150,30 @@ export class ConnectionPool {
   }
 
   #follow(): void {
-    this.#feeds = this.#links.map(
-      (links, shard) =>
-        new ShardFeed(shard, links, this.#startHeightOf(shard), links.filter(hasAddress).length),
+    this.#feeds = this.#committees.map((_, shard) => {
+      const membersOf = (configuration: number) => this.seating.membersOf(shard, configuration)
+      return new ShardFeed(shard, membersOf, this.#startHeightOf(shard))
+    })
+    this.#seat()
+    for (const link of this.#links) if (link.isReady) this.#subscribe(link)
+  }
+
+  #membersOf(shard: number): readonly number[] {
+    return must(this.seating.membersOf(shard, this.seating.newest), 'the newest one is known')
+  }
+
+  #seat(): void {
+    this.#committees = Array.from({ length: this.#network.shards }, (_, shard) =>
+      this.#membersOf(shard).map((member) => must(this.#links[member], 'a member has a link')),
     )
+    for (const { shard, sight } of this.#feeds)
+      sight.given = this.#committees[shard]?.filter(hasAddress).length ?? 0
+  }
+
+  #onLearned(): void {
+    this.#seat()
+    for (const link of this.#links) if (!link.isReady) this.#judgeWelcome(link)
+    for (const feed of this.#feeds) this.#drain(feed)
   }
 
   /**
@@ -148,12 +181,13 @@ export class ConnectionPool {
    * and are tried all the same when none answers: they may be waiting for each other.
    */
   linkFor(shard: number, preferred: number): ValidatorLink | null {
-    const links = must(this.#links[shard], 'a shard of the network')
+    const links = must(this.#committees[shard], 'a shard of the network')
     let silent: ValidatorLink | null = null
     for (let step = 0; step < links.length; step++) {
       const link = links[(preferred + step) % links.length]
-      if (link?.isTalking === true) return link
-      if (link?.isTaking !== true) continue
+      if (link?.seat.shard !== shard) continue
+      if (link.isTalking) return link
+      if (!link.isTaking) continue
       if (silent === null || (link.isAnswering && !silent.isAnswering)) silent = link
     }
     return silent
@@ -161,25 +195,27 @@ export class ConnectionPool {
 
   /** Sends what was queued for each validator. */
   flush(): void {
-    for (const links of this.#links) for (const link of links) link.flush()
+    for (const link of this.#links) link.flush()
   }
 
   tick(nowMs: number): void {
-    for (const feed of this.#feeds) feed.tick(nowMs)
+    for (const feed of this.#feeds) feed.tick(nowMs, this.#membersOf(feed.shard))
   }
 
   close(): void {
-    for (const link of [...this.#links.flat(), ...this.#unplaced]) link.close()
+    this.seating.close()
+    for (const link of [...this.#links, ...this.#unplaced]) link.close()
   }
 
   #onFrame(link: ValidatorLink, frame: ServerFrame): void {
-    const { shard, validator } = link.target
-    const feed = this.#feeds[shard]
+    if (!link.isReady) return this.#judgeWelcome(link)
+    const validator = this.seating.numberOf(link.target)
+    const feed = this.#feeds[link.seat.shard]
     switch (frame.kind) {
       case 'welcome':
-        return this.#onWelcomed(link, frame)
+        return link.reject()
       case 'event':
-        feed?.onEvent(validator, frame.event)
+        this.seating.onClaim(link.target.httpAddress, feed?.onEvent(validator, frame.event) ?? 0)
         return this.#drain(feed)
       case 'eventDigest':
         feed?.onDigest(validator, frame.height, frame.digest)
@@ -199,27 +235,32 @@ export class ConnectionPool {
     for (const event of feed.confirmed()) this.#listener.onConfirmed(event)
   }
 
-  #onWelcomed(link: ValidatorLink, welcome: Extract<ServerFrame, { kind: 'welcome' }>): void {
-    const { shard, validator } = link.target
-    if (
-      welcome.networkId !== this.#network.networkId ||
-      welcome.shard !== shard ||
-      welcome.validator !== validator
-    ) {
-      this.#wrongNetwork = `${link.target.httpAddress} is not validator ${validator} of shard ${shard} of this testnet`
+  /** A welcome under an unknown configuration waits for the proof of it. */
+  #judgeWelcome(link: ValidatorLink): void {
+    const { welcome, target } = link
+    if (welcome === null) return
+    const { networkId, id, shard, validator, configuration } = welcome
+    if (networkId !== this.#network.networkId || seatName(id) !== seatName(target)) {
+      this.#wrongNetwork = `${target.httpAddress} is not validator ${target.validator} of shard ${target.shard} of this testnet`
       link.reject()
       return this.#onWelcome()
     }
-    link.accept()
-    const heights = must(this.#welcomeHeights[shard], 'a shard of the network')
-    heights[validator] = welcome.height
-    this.#feeds[shard]?.onWelcome(validator, welcome.height)
+    const members = shard < this.#network.shards ? this.seating.membersOf(shard, configuration) : []
+    if (members === null) return this.seating.onClaim(target.httpAddress, configuration)
+    if (members[validator] !== this.seating.numberOf(id)) return link.reject()
+    link.accept({ shard, validator })
+    this.#subscribe(link)
     this.#onWelcome()
+  }
+
+  #subscribe(link: ValidatorLink): void {
+    const { shard, height } = must(link.welcome, 'a link that is ready has a welcome')
+    this.#feeds[shard]?.onWelcome(this.seating.numberOf(link.target), link, height)
   }
 
   #onLost(link: ValidatorLink): void {
     this.connectionsLost += 1
-    this.#feeds[link.target.shard]?.onLost(link.target.validator)
+    this.#feeds[link.seat.shard]?.onLost(this.seating.numberOf(link.target))
     this.#listener.onLost(link)
   }
 
@@ -236,15 +277,15 @@ export class ConnectionPool {
   }
 
   #welcomesOf(shard: number): number[] {
-    return must(this.#welcomeHeights[shard], 'a shard of the network').filter(
-      (height) => height !== undefined,
+    return must(this.#committees[shard], 'a shard of the network').flatMap(({ isReady, welcome }) =>
+      isReady && welcome?.shard === shard ? welcome.height : [],
     )
   }
 
   #shardsWithout(
     holds: (welcomes: number[], links: readonly ValidatorLink[]) => boolean,
   ): number[] {
-    return this.#links.flatMap((links, shard) =>
+    return this.#committees.flatMap((links, shard) =>
       holds(this.#welcomesOf(shard), links) ? [] : [shard],
     )
   }
@@ -279,7 +320,7 @@ export class ConnectionPool {
   #unreachable(timeoutMs: number): LoadError {
     const needed = faultyMaxOf(this.#network.validatorsPerShard) + 1
     const lines = this.#shardsWithout(hasEnough).map((shard) => {
-      const given = this.#links[shard]?.filter(hasAddress).length ?? 0
+      const given = this.#committees[shard]?.filter(hasAddress).length ?? 0
       return `shard ${shard}: ${this.#welcomesOf(shard).length} of ${given} validators answered within ${timeoutMs / 1_000} s, and a load needs ${needed} (f + 1)`
     })
     return new LoadError('unreachable', lines.join('\n'))

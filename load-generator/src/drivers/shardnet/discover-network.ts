@@ -1,15 +1,16 @@
 import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import type { AccountPlan, ProtocolParameters } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
-import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { faultyMaxOf, type Seat } from '@shardnet/protocol/wire'
 import { LoadError, type LoadNetwork, type Target } from '../../network.ts'
 
 type Network = RpcReply<'shardnet_getNetwork'>
 
 interface Answer {
   readonly address: string
+  readonly id: Seat
+  /** Where it sits now. */
   readonly shard: number
-  readonly validator: number
   readonly network: Network
 }
 
@@ -85,9 +86,7 @@ async function networkOf(
     genesisSeed: seed,
     accountTable: table,
   }
-  const targets = answers.map(({ address, shard, validator }) => {
-    return { shard, validator, httpAddress: address }
-  })
+  const targets = answers.map(({ address, id }) => ({ ...id, httpAddress: address }))
   return { kind: 'network', network, targets, unplaced, protocol }
 }
 
@@ -97,9 +96,9 @@ async function ask(
 ): Promise<Answer | { readonly failure: string }> {
   const client = new RpcClient(address)
   try {
-    const { shard, validator } = await client.status({ signal })
+    const { id, shard } = await client.status({ signal })
     const network = await client.call('shardnet_getNetwork', {}, { signal })
-    return { address, shard, validator, network }
+    return { address, id, shard, network }
   } catch (error) {
     if (!(error instanceof RpcCallError)) throw error
     if (error.failure.kind === 'badAnswer')
@@ -111,10 +110,10 @@ async function ask(
 function problemsAmong(answers: readonly Answer[], first: Answer): readonly string[] {
   const seats = new Map<string, string>()
   const genesis = JSON.stringify(first.network)
-  return answers.flatMap(({ address, shard, validator, network }) => {
+  return answers.flatMap(({ address, id, network }) => {
     if (JSON.stringify(network) !== genesis)
       return [`${address} belongs to another testnet than ${first.address}`]
-    const seat = `validator ${validator} of shard ${shard}`
+    const seat = `validator ${id.validator} of shard ${id.shard}`
     const other = seats.get(seat)
     seats.set(seat, address)
     return other === undefined ? [] : [`${address} and ${other} are both ${seat}`]

@@ -79,7 +79,7 @@ export class Dispatcher {
       flight.retryMs[row] = nowMs() + pauses.lostMs
       return
     }
-    flight.validator[row] = link.target.validator
+    flight.validator[row] = link.seat.validator
     flight.sends[row] = (flight.sends[row] ?? 0) + 1
     flight.turn[row] = (turn + 1) % validatorsPerShard
     flight.retryMs[row] = nowMs() + pauses.unansweredMs
@@ -118,8 +118,8 @@ export class Dispatcher {
     for (let row = 0; row < flight.rowsUsed; row++) {
       const isThere =
         flight.state[row] === flightState.pending &&
-        flight.payerShard[row] === link.target.shard &&
-        flight.validator[row] === link.target.validator
+        flight.payerShard[row] === link.seat.shard &&
+        flight.validator[row] === link.seat.validator
       if (isThere) flight.retryMs[row] = Math.min(flight.retryMs[row] ?? 0, soon)
     }
   }
@@ -167,7 +167,7 @@ export class Dispatcher {
     const { flight, statuses, tally, pauses, validatorsPerShard, nowMs } = this.#parts
     if (LASTING.has(name)) {
       const refusers = this.#lastingRefusals.get(row) ?? new Set<number>()
-      refusers.add(link.target.validator)
+      refusers.add(link.seat.validator)
       this.#lastingRefusals.set(row, refusers)
       if (refusers.size > faultyMaxOf(validatorsPerShard)) return statuses.refuse(row, name)
       flight.retryMs[row] = nowMs()

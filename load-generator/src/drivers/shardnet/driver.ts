@@ -25,6 +25,7 @@ import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, FlightTable, NO_ROW } from './flight-table.ts'
 import { NonceTracker } from './nonces.ts'
+import { ReconfigurationLog } from './reconfiguration-log.ts'
 import { payingAccountsOf, windowsOf } from './signing-plan.ts'
 import type { OpenStream } from './stream.ts'
 import { type Connected, SuccessorSearch } from './successor-search.ts'
@@ -97,6 +98,8 @@ class ShardnetDriver implements Driver {
   readonly #leaving = new Int32Array(SENDS_PER_TICK_MAX)
   /** Of the networks that have ended. */
   readonly #earlier = { connectionsLost: 0, contradictions: 0, unseen: [] as Unseen[] }
+  /** One for each network so far. */
+  readonly #logs: ReconfigurationLog[] = []
   #current: Current
   #drains: DrainWatch
   #phase: Phase = 'sending'
@@ -224,6 +227,7 @@ class ShardnetDriver implements Driver {
       connectionsLost: this.#earlier.connectionsLost + connectionsLost,
       contradictions: this.#earlier.contradictions + contradictions,
       unseen: this.#phase === 'drained' ? this.#earlier.unseen : this.#unseen(null),
+      reconfigurations: this.#logs.flatMap(({ all }) => all),
       substitutions,
       scenario: scenario?.result() ?? null,
     }
@@ -263,6 +267,7 @@ class ShardnetDriver implements Driver {
       pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
       nowMs: () => clock.nowMs(),
     })
+    this.#logs.push(new ReconfigurationLog(network.shards, connections.seating))
     return { ...connected, dispatcher }
   }
 
@@ -332,6 +337,7 @@ class ShardnetDriver implements Driver {
     // First, because the block that stops a shard also times out its deals.
     if (event.drain !== undefined) this.#pauseIfStopped()
     this.#statuses.onEvent(event)
+    if (clock.isStarted) this.#logs.at(-1)?.onEvent(event, clock.nowMs())
     const entries =
       event.batches.reduce((sum, batch) => sum + batch.count, 0) +
       event.credits.reduce((sum, credit) => sum + credit.count, 0)

@@ -1,11 +1,10 @@
 import type { EventDetail } from '@shardnet/node/client'
 import type { CommitEvent } from '@shardnet/protocol/wire'
-import { ConfirmationTracker } from './confirmation-tracker.ts'
+import { ConfirmationTracker, type MembersOf } from './confirmation-tracker.ts'
 import { ShardSight } from './shard-sight.ts'
 
 /** What a feed needs of a validator's link; a plain object in tests. */
 export interface FeedLink {
-  readonly isReady: boolean
   readonly isAnswering: boolean
   probe(height: number): void
   subscribe(detail: EventDetail, fromHeight: number): void
@@ -28,25 +27,20 @@ const PROBE_EVERY_MS = 1_000
 export class ShardFeed {
   readonly shard: number
   readonly sight: ShardSight
-  readonly #links: readonly FeedLink[]
+  /** By number, the validators that are connected and sit in this shard. */
+  readonly #links = new Map<number, FeedLink>()
   readonly #tracker: ConfirmationTracker
-  #full = 0
+  #full: number | undefined
   #stalledHeight = -1
   #askedMs = 0
   #timeouts = 0
   #probedMs = 0
 
-  /** `height`: nothing of ours lies at or below it. `given`: links that have an address. */
-  constructor(shard: number, links: readonly FeedLink[], height: number, given: number) {
+  /** `height`: nothing of ours lies at or below it. */
+  constructor(shard: number, membersOf: MembersOf, height: number) {
     this.shard = shard
-    this.sight = new ShardSight(shard, given)
-    this.#links = links
-    this.#tracker = new ConfirmationTracker(links.length, height)
-    this.#full = Math.max(
-      0,
-      links.findIndex((link) => link.isReady),
-    )
-    links.forEach((_, validator) => this.subscribe(validator))
+    this.sight = new ShardSight(shard)
+    this.#tracker = new ConfirmationTracker(membersOf, height)
   }
 
   get height(): number {
@@ -58,23 +52,20 @@ export class ShardFeed {
   }
 
   /** A validator connected (again): its feed continues at the next unconfirmed height. */
-  subscribe(validator: number): void {
-    const link = this.#links[validator]
-    if (link?.isReady !== true) return
-    link.subscribe(validator === this.#full ? 'full' : 'digests', this.#tracker.height + 1)
-  }
-
-  onWelcome(validator: number, height: number): void {
-    this.#tracker.claimed[validator] = height
-    this.subscribe(validator)
+  onWelcome(validator: number, link: FeedLink, height: number): void {
+    this.#links.set(validator, link)
+    this.#tracker.claimed.set(validator, height)
+    this.#full ??= validator
+    this.#subscribe(validator)
   }
 
   onDigest(validator: number, height: number, digest: string): void {
     this.#tracker.reportDigest(validator, height, digest)
   }
 
-  onEvent(validator: number, bytes: Uint8Array): void {
-    this.#tracker.reportEvent(validator, this.shard, bytes)
+  /** Returns the configuration that the event names, if it is of use. */
+  onEvent(validator: number, bytes: Uint8Array): number | null {
+    return this.#tracker.reportEvent(validator, this.shard, bytes)
   }
 
   /** Confirmed events that were not taken yet, in order. */
@@ -89,12 +80,13 @@ export class ShardFeed {
 
   /** A validator's connection closed. */
   onLost(validator: number): void {
+    this.#links.delete(validator)
     if (validator === this.#full) this.#replaceFull()
   }
 
   /** Requests what is missing for the next height. Called a few times a second. */
-  tick(nowMs: number): void {
-    this.#watch(nowMs)
+  tick(nowMs: number, members: readonly number[]): void {
+    this.#watch(nowMs, members)
     const missing = this.#tracker.missing()
     if (missing === null || missing.height !== this.#stalledHeight) {
       this.#stalledHeight = missing?.height ?? -1
@@ -114,14 +106,15 @@ export class ShardFeed {
       for (let height = missing.height; height <= last; height++) link.requestEvent(height)
   }
 
-  #watch(nowMs: number): void {
+  #watch(nowMs: number, members: readonly number[]): void {
     const { height, claimed } = this.#tracker
     if (nowMs - this.#probedMs >= PROBE_EVERY_MS) {
       this.#probedMs = nowMs
-      for (const link of this.#links) link.probe(height + 1)
+      for (const link of this.#links.values()) link.probe(height + 1)
     }
-    const witnesses = this.#links.map(({ isAnswering }, validator) => {
-      return { isAnswering, height: claimed[validator] ?? 0 }
+    const witnesses = members.map((validator) => {
+      const isAnswering = this.#links.get(validator)?.isAnswering ?? false
+      return { isAnswering, height: claimed.get(validator) ?? 0 }
     })
     this.sight.look(nowMs, height, witnesses)
   }
@@ -131,23 +124,23 @@ export class ShardFeed {
    * as digests are missing too.
    */
   #helpers(agreeing: readonly number[]): FeedLink[] {
-    const ready = (validators: readonly number[]): FeedLink[] =>
-      validators.flatMap((validator) => this.#links[validator] ?? []).filter((link) => link.isReady)
-    const able = ready(agreeing)
-    if (able.length === 0) return ready(this.#links.map((_, validator) => validator))
+    const able = agreeing.flatMap((validator) => this.#links.get(validator) ?? [])
+    if (able.length === 0) return [...this.#links.values()]
     const chosen = able[this.#timeouts % able.length]
     return chosen === undefined ? [] : [chosen]
   }
 
   #replaceFull(): void {
     const former = this.#full
-    for (let step = 1; step < this.#links.length; step++) {
-      const candidate = (former + step) % this.#links.length
-      if (this.#links[candidate]?.isReady !== true) continue
-      this.#full = candidate
-      this.subscribe(former)
-      this.subscribe(candidate)
-      return
-    }
+    const all = [...this.#links.keys()].sort((a, b) => a - b)
+    this.#full = all.find((validator) => validator > (former ?? -1)) ?? all[0]
+    if (this.#full === former) return
+    this.#subscribe(former)
+    this.#subscribe(this.#full)
+  }
+
+  #subscribe(validator: number | undefined): void {
+    const detail = validator === this.#full ? 'full' : 'digests'
+    this.#links.get(validator ?? -1)?.subscribe(detail, this.#tracker.height + 1)
   }
 }

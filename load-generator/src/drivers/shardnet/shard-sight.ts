@@ -24,7 +24,7 @@ export interface Witness {
 export class ShardSight {
   readonly #shard: number
   /** Validators whose addresses are known. */
-  given: number
+  given = 0
   readonly #ended: (Unseen & { untilMs: number })[] = []
   #open: Unseen | null = null
   #looks = 0
@@ -32,9 +32,8 @@ export class ShardSight {
   /** By validator: a height that it has reported and that is not confirmed, and since when. */
   readonly #ahead = new Map<number, { readonly height: number; readonly look: number }>()
 
-  constructor(shard: number, given: number) {
+  constructor(shard: number) {
     this.#shard = shard
-    this.given = given
   }
 
   get unseen(): readonly Unseen[] {

@@ -1,4 +1,5 @@
-import type { EventDetail, ServerFrame } from '@shardnet/node/client'
+import type { EventDetail, ServerFrame, StreamWelcome } from '@shardnet/node/client'
+import type { Seat } from '@shardnet/protocol/wire'
 import { NO_ROW } from './flight-table.ts'
 import type { Target } from '../../network.ts'
 import type { OpenStream, ValidatorStream } from './stream.ts'
@@ -37,6 +38,10 @@ export interface LinkListener {
 export class ValidatorLink {
   /** Its address may become known after the link was made. */
   target: Target
+  /** As its last accepted welcome had it. */
+  seat: Seat
+  /** The first frame of the present connection, accepted or not. */
+  welcome: StreamWelcome | null = null
   readonly #openStream: OpenStream
   readonly #listener: LinkListener
   #stream: ValidatorStream | null = null
@@ -58,6 +63,7 @@ export class ValidatorLink {
 
   constructor(target: Target, openStream: OpenStream, listener: LinkListener) {
     this.target = target
+    this.seat = target
     this.#openStream = openStream
     this.#listener = listener
   }
@@ -101,6 +107,7 @@ export class ValidatorLink {
     this.#stream = this.#openStream(this.target, {
       onFrame: (frame) => {
         this.#silentProbes = 0
+        if (frame.kind === 'welcome') this.welcome ??= frame
         if (frame.kind !== 'eventMissing') this.#heardMs = performance.now()
         if (!this.#isClosed) this.#listener.onFrame(this, frame)
       },
@@ -109,7 +116,8 @@ export class ValidatorLink {
   }
 
   /** The welcome came from the expected validator. */
-  accept(): void {
+  accept(seat: Seat = this.target): void {
+    this.seat = seat
     this.#isReady = true
     this.#pauseMs = RECONNECT_MS_MIN
   }
@@ -169,6 +177,7 @@ export class ValidatorLink {
     const wasReady = this.#isReady
     this.#isReady = false
     this.#stream = null
+    this.welcome = null
     this.#queueBytes = 0
     if (this.#isClosed) return
     this.#timer = setTimeout(() => this.connect(), this.#pauseMs)

@@ -1,0 +1,107 @@
+import { fetchGenesis, followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
+import { nativeTrustOf } from '@shardnet/node/client'
+import { must } from '@shardnet/protocol/primitives'
+import type { Seat } from '@shardnet/protocol/wire'
+import type { NetworkFacts } from '../../network.ts'
+
+/** Until another validator is asked beside one that has not answered. */
+const STAGGER_MS = 250
+/** Until one that did not prove its claim is asked again: a false proof costs a pairing. */
+const ASK_AGAIN_MS = 1_000
+
+/**
+ * Who has which seat, by the configurations that are proved from the network id. It asks nobody
+ * until a validator names a configuration that is not known.
+ */
+export class Seating {
+  readonly #network: NetworkFacts
+  readonly #onLearned: () => void
+  readonly #stop = new AbortController()
+  /** By address, the configuration that it has named; the one that was asked last comes last. */
+  readonly #claims = new Map<string, number>()
+  /** By address; infinite while it is being asked. */
+  readonly #notBeforeMs = new Map<string, number>()
+  #trust: GenesisTrust | null = null
+  #newest = 0
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(network: NetworkFacts, onLearned: () => void) {
+    this.#network = network
+    this.#onLearned = onLearned
+  }
+
+  /** The highest configuration that the listener has heard of. */
+  get newest(): number {
+    return this.#newest
+  }
+
+  /** The place of a validator id among all of the network, from 0. */
+  numberOf({ shard, validator }: Seat): number {
+    return shard * this.#network.validatorsPerShard + validator
+  }
+
+  /** The numbers of a committee's members, by seat; null while the configuration is not known. */
+  membersOf(shard: number, configuration: number): readonly number[] | null {
+    if (configuration > this.newest) return null
+    return Array.from({ length: this.#network.validatorsPerShard }, (_, validator) => {
+      const seat = { shard, validator }
+      return this.numberOf(this.#trust?.configurations.idAt(seat, configuration) ?? seat)
+    })
+  }
+
+  /** Of a known configuration from 1 on: its randomness, and how many changed their shard. */
+  drawOf(configuration: number): { readonly randomness: string; readonly moved: number } {
+    const { randomness } = must(this.#trust?.configurations.at(configuration), 'it is known')
+    let moved = 0
+    for (let shard = 0; shard < this.#network.shards; shard++) {
+      const before = new Set(this.membersOf(shard, configuration - 1))
+      moved += new Set(this.membersOf(shard, configuration)).difference(before).size
+    }
+    return { randomness, moved }
+  }
+
+  /** The validator at this address has named a configuration, so it should have the proof. */
+  onClaim(address: string, configuration: number): void {
+    if (configuration <= this.newest) return
+    this.#claims.set(address, configuration)
+    if (this.#timer === undefined) this.#askNext()
+  }
+
+  close(): void {
+    this.#stop.abort()
+    clearTimeout(this.#timer)
+  }
+
+  #askNext(): void {
+    for (const [address, claim] of this.#claims)
+      if (claim <= this.newest) this.#claims.delete(address)
+    this.#timer = undefined
+    if (this.#claims.size === 0 || this.#stop.signal.aborted) return
+    this.#timer = setTimeout(() => this.#askNext(), STAGGER_MS)
+    for (const [address, claim] of this.#claims) {
+      if ((this.#notBeforeMs.get(address) ?? 0) > performance.now()) continue
+      this.#claims.delete(address)
+      this.#claims.set(address, claim)
+      return void this.#ask(address, claim)
+    }
+  }
+
+  async #ask(address: string, claim: number): Promise<void> {
+    const { signal } = this.#stop
+    const source = { client: new RpcClient(address), signal }
+    this.#notBeforeMs.set(address, Infinity)
+    try {
+      const found =
+        this.#trust === null ? await fetchGenesis(this.#network.networkId, source) : null
+      if (found?.kind === 'trusted') this.#trust ??= nativeTrustOf(found.genesis)
+      if (this.#trust !== null) await followConfigurations(this.#trust, source, claim)
+    } catch (error) {
+      if (!signal.aborted && !(error instanceof RpcCallError)) throw error
+    }
+    const before = this.#newest
+    this.#newest = this.#trust?.configurations.newest ?? 0
+    this.#notBeforeMs.set(address, this.newest < claim ? performance.now() + ASK_AGAIN_MS : 0)
+    if (this.newest > before && !signal.aborted) this.#onLearned()
+  }
+}

@@ -1,0 +1,51 @@
+import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
+import {
+  captureText,
+  longestPauseMsOf,
+  reconfigurationsText,
+} from '../result/reconfiguration-text.ts'
+import type { LoadResult } from '../result/result.ts'
+import { countText, timeText } from './figures.ts'
+import { markup, type Markup } from './markup.ts'
+import { figureTable, section } from './tables.ts'
+
+/** Each change of the committees with its cost; empty if the run met none. */
+export function reconfigurationSection(result: LoadResult): Markup {
+  const { reconfigurations: all = [], configuration, series } = result
+  if (all.length === 0) return markup``
+  const heads = ['Configuration', 'At', { words: 'Randomness' }, 'Moved', 'Longest pause']
+  const rows = all.map((one) => [
+    countText(one.configuration),
+    timeText(one.atMs),
+    `${one.randomness.slice(0, 16)}…`,
+    countText(one.moved),
+    timeText(longestPauseMsOf(one)),
+    `${one.pausesMs.filter((each) => each !== null).length} of ${one.pausesMs.length}`,
+    timeText(latencyAround(one, series)),
+  ])
+  const table = figureTable(
+    'Reconfigurations',
+    [...heads, 'Shards measured', '99th percentile'],
+    rows,
+  )
+  return section(
+    'reconfigurations',
+    'Reconfigurations',
+    markup`<p class="quiet">
+      The testnet reconfigured ${reconfigurationsText(all)}. A shard's pause lasts from its last block
+      with transactions before the change to its first one after it, so at a low rate it is mostly the
+      wait for an arrival. The percentile is the highest of the latency plot around that time.
+    </p>
+    <div class="tall">${table}</div>
+    <p>${captureText(configuration.shards, configuration.validatorsPerShard)}.
+      <code>shardnet committees</code> computes this for other sizes and shares.</p>`,
+  )
+}
+
+function latencyAround(one: Reconfiguration, series: LoadResult['series']): number | null {
+  const reachMs = (longestPauseMsOf(one) ?? 0) + series.intervalMs
+  const near = series.timeMs.flatMap((atMs, i) =>
+    Math.abs(atMs - one.atMs) <= reachMs ? (series.p99Ms[i] ?? []) : [],
+  )
+  return near.length === 0 ? null : Math.max(...near)
+}

@@ -1,0 +1,25 @@
+import { z } from 'zod'
+import { count, ms } from './shapes.ts'
+
+/** The most reconfigurations of one network that a result lists. */
+export const RECONFIGURATIONS_MAX = 1_000
+
+/** A change of the committees, as a load saw it. */
+export const Reconfiguration = z.strictObject({
+  configuration: count.describe('Its number; a successor network counts anew.'),
+  randomness: z.string().describe('That drew its seats; its proof was verified.'),
+  moved: count.describe('Validators that it seats in another shard.'),
+  atMs: ms.describe('When the first block under it was confirmed.'),
+  pausesMs: z
+    .array(ms.nullable())
+    .describe(
+      'By shard: from its last block with transactions before the change to its first one after it, which includes the wait for an arrival. Null if the run saw no such block on one side.',
+    ),
+})
+export type Reconfiguration = z.infer<typeof Reconfiguration>
+
+/** Those of a run. */
+export const Reconfigurations = z
+  .array(Reconfiguration)
+  .optional()
+  .describe(`The first ${RECONFIGURATIONS_MAX} of each network; absent if the run met none.`)

@@ -1,0 +1,52 @@
+import { captureOf } from '@shardnet/protocol/membership'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { countText, timeText } from '../report/figures.ts'
+import type { Reconfiguration } from './reconfiguration-shape.ts'
+import type { ResultMark } from './series-shape.ts'
+
+/** The longest pause that was measured in any shard; null if none was. */
+export function longestPauseMsOf({ pausesMs }: Reconfiguration): number | null {
+  const measured = pausesMs.filter((each) => each !== null)
+  return measured.length === 0 ? null : Math.max(...measured)
+}
+
+/** A reconfiguration on the time line. */
+export function reconfigurationMarkOf(one: Reconfiguration): ResultMark {
+  const text = `Configuration ${one.configuration}: ${costText([one])}`
+  return { atMs: one.atMs, kind: 'reconfiguration', text }
+}
+
+/** Such as `3 times: 4 moves, ordering paused for up to 640 ms`. */
+export function reconfigurationsText(all: readonly Reconfiguration[]): string {
+  return `${all.length === 1 ? 'once' : `${countText(all.length)} times`}: ${costText(all)}`
+}
+
+function costText(all: readonly Reconfiguration[]): string {
+  const moves = `${countText(all.reduce((sum, { moved }) => sum + moved, 0))} moves`
+  const longest = all.flatMap((one) => longestPauseMsOf(one) ?? [])
+  if (longest.length === 0) return `${moves}, pause unknown`
+  const pauses = all.flatMap(({ pausesMs }) => pausesMs)
+  const unknown = pauses.filter((each) => each === null).length
+  const doubt = unknown === 0 ? '' : ` (${unknown} of ${pauses.length} pauses unknown)`
+  return `${moves}, ordering paused for up to ${timeText(Math.max(...longest))}${doubt}`
+}
+
+/**
+ * The probability of a captured committee at these sizes if a fifth of all validators, rounded up,
+ * are faulty. One sentence without its full stop.
+ */
+export function captureText(shards: number, size: number): string {
+  const faulty = Math.ceil((shards * size) / 5)
+  const { anyLog10 } = captureOf({ shards, size, faulty })
+  const bound = `${anyLog10 === -Infinity ? '' : 'at most '}${probabilityText(anyLog10)}`
+  return `With ${countText(faulty)} of ${countText(shards * size)} validators faulty, random seats put more than ${faultyMaxOf(size)} into some committee with probability ${bound}`
+}
+
+/** A probability from its logarithm to base 10, with three digits: `0.245`, `6.61e-10`. */
+export function probabilityText(log10: number): string {
+  if (log10 === -Infinity) return '0'
+  if (log10 >= -3) return String(Number((10 ** log10).toPrecision(3)))
+  const exponent = Math.floor(log10)
+  const [digits, carry] = (10 ** (log10 - exponent)).toExponential(2).split('e')
+  return `${digits}e${exponent + Number(carry)}`
+}
