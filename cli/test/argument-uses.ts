@@ -95,6 +95,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'verify account --name': ['verify account 0/0 --name %', STOPPED],
     'verify cell --name': [`verify cell ${ID} --name %`, STOPPED],
     'verify transaction --name': [`verify transaction ${ID} --name %`, STOPPED],
+    'verify randomness --name': ['verify randomness --name %', STOPPED],
     'snapshot export --name': [`${EXPORT} --name %`, SNAPSHOT],
     'snapshot verify --name': [`${CHECK} --name %`, SNAPSHOT],
     'snapshot import --name': ['snapshot import state 0/2 --name %', HAS_LOG],
@@ -132,6 +133,10 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'verify account --target': ['verify account 0/9 --genesis $HASH --target %', /^0 .* 5000\n/],
     'verify cell --target': [`verify cell ${ID} --genesis $HASH --target %`, /^0 Cell /],
     'verify transaction --target': ['verify transaction $ID --genesis $HASH --target %', /^0 /],
+    'verify randomness --target': [
+      'verify randomness --genesis $HASH --target %',
+      /^1 .*without reconfiguration/,
+    ],
     'load --target': [
       'load --out out --profile blob --target %',
       /^2 .*blobBytesMax: expected at most 100/s,

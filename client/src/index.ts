@@ -9,6 +9,7 @@ export type { WholeDeal } from './testnet/dealing.ts'
 export { type Account, accountOf, type AddressLike, cellOf, type Party } from './testnet/inputs.ts'
 export type { CallOptions } from './testnet/operation.ts'
 export type { CellOrder, TransferOrder } from './testnet/orders.ts'
+export type { RandomnessFact } from './testnet/randomness.ts'
 export type { AccountState } from './testnet/reading.ts'
 export type {
   Credit,

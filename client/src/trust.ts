@@ -1,9 +1,9 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
-import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES, type Trust } from '@shardnet/protocol/wire'
+import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { Genesis } from './genesis/genesis-document.ts'
-import { createTrust } from './proofs/commit-proof.ts'
+import { createTrust, type GenesisTrust } from './proofs/commit-proof.ts'
 import { signedAnswerDigest } from './rpc/committee-methods.ts'
 
 const CIPHERSUITE = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_'
@@ -41,7 +41,7 @@ class PortableBls {
 }
 
 /** The trust anchor of a genesis: it verifies commit certificates of all shards and epochs. */
-export function trustOf(genesis: Genesis): Trust {
+export function trustOf(genesis: Genesis): GenesisTrust {
   return createTrust(genesis, new PortableBls())
 }
 

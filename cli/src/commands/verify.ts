@@ -35,6 +35,13 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
     .action(async (id: string, flags: VerifyFlags) =>
       end(await (await load()).runTransaction(id, flags)),
     )
+  verify
+    .command('randomness')
+    .description('prove the distributed randomness of a configuration, and the seats that it drew')
+    .argument('[CONFIGURATION]', 'its number, from 1 (default: the newest)')
+    .action(async (number: string | undefined, flags: VerifyFlags) =>
+      end(await (await load()).runRandomness(number, flags)),
+    )
   for (const command of verify.commands)
     withTargetFlags(command, { genesis: 'required with --target' }).addOption(
       jsonOption('also write the verdict to FILE'),

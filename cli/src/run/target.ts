@@ -1,4 +1,5 @@
 import { connect, type Testnet } from '@shardnet/client'
+import { BlsVerifier } from '@shardnet/node/client'
 import { commandsFor, statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { placeProblemsOf } from '../output.ts'
@@ -41,15 +42,16 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   if (target !== undefined && name !== undefined)
     problems.push(flagProblem('--name', 'no name together with --target', name))
   refuse(problems)
+  const bls = new BlsVerifier()
   if (target !== undefined) {
     const pinned = networkId === undefined ? [] : ['--genesis', networkId]
     const words = ['--target', urls.join(','), ...pinned]
-    return { testnet: await connect(urls, { networkId, timeoutMs }), timeoutMs, words }
+    return { testnet: await connect(urls, { networkId, timeoutMs, bls }), timeoutMs, words }
   }
   const status = await statusOf(localPlace(), testnetName(localPlace(), name))
   await mustServe(status)
   mustNotBePredecessor(status, networkId)
-  const options = { networkId: networkId ?? upNetworkOf(status).networkId, timeoutMs }
+  const options = { networkId: networkId ?? upNetworkOf(status).networkId, timeoutMs, bls }
   const testnet = await connect(addressesOf(status), options)
   return { testnet, timeoutMs, words: ['--name', status.name] }
 }

@@ -6,7 +6,7 @@ import { refuse } from '../input-error.ts'
 import { textStream, writeJson } from '../output.ts'
 import { AccountBook, cellKeyOf, parseAccount } from '../typed-account.ts'
 import { parseHash } from '../typed-hash.ts'
-import { parseDuration } from '../typed-number.ts'
+import { parseDuration, parseWhole } from '../typed-number.ts'
 import { valueText } from '../view/outcome-text.ts'
 import { openTarget, type Target, type TargetFlags } from './target.ts'
 
@@ -78,6 +78,20 @@ export function runTransaction(typed: string, flags: VerifyFlags): Promise<ExitC
     const doubt = isConclusive ? '' : ' for one copy of it; another copy may have had an effect'
     const text = `Transaction ${id}: ${result}${value}${doubt}`
     return { ...proved, text, fact: { id, result, read, isConclusive } }
+  })
+}
+
+/** `shardnet verify randomness`. */
+export function runRandomness(typed: string | undefined, flags: VerifyFlags): Promise<ExitCode> {
+  const problems: string[] = []
+  const wanted = parseWhole('CONFIGURATION', typed, [1, 2 ** 32 - 1], problems)
+  return verify(flags, problems, async ({ testnet, timeoutMs }) => {
+    const proved = await testnet.proveRandomness(wanted, { timeoutMs })
+    if (proved.kind === 'invalid') return proved
+    const { configuration, randomness, committees } = proved
+    const seats = committees.map((ids, shard) => `\nShard ${shard}: ${ids.join(' ')}`).join('')
+    const text = `Randomness of configuration ${configuration}: ${randomness}${seats}`
+    return { ...proved, text, fact: { configuration, randomness, committees } }
   })
 }
 

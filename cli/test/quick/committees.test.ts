@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { probabilityText } from '../../src/view/format.ts'
+import { probabilityText } from '@shardnet/load-generator/schema'
 import { runHere } from '../run-here.ts'
 
 const ask = (context: TestContext, flags: string) =>

@@ -1,3 +1,4 @@
+import { Configurations } from '@shardnet/protocol/membership'
 import type { ByteReader, ByteWriter } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
@@ -42,14 +43,21 @@ export function invalid(code: ProofProblem['code'], reason: string): ProofProble
   return { kind: 'invalid', code, reason }
 }
 
+/** A trust anchor with the configurations that have been proved from it so far. */
+export interface GenesisTrust extends Trust {
+  readonly configurations: Configurations
+}
+
 /**
- * The trust anchor of a genesis: it verifies commit certificates of all shards and epochs.
+ * The trust anchor of a genesis: it verifies commit certificates of all shards and epochs, under
+ * the configurations that `followConfigurations` has added.
  * @param bls an implementation of BLS; `trustOf` brings one that runs everywhere.
  */
-export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'>): Trust {
+export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'>): GenesisTrust {
+  const anchor = { networkId: networkIdOf(genesis), committees: committeesOf(genesis) }
   return {
-    networkId: networkIdOf(genesis),
-    committees: committeesOf(genesis),
+    ...anchor,
+    configurations: new Configurations(anchor),
     verifyAggregate: (keys, preimage, signature) => bls.verifyAggregate(keys, preimage, signature),
   }
 }
@@ -58,6 +66,7 @@ const PROBLEMS = {
   wrongShard: invalid('wrongCommittee', 'a block of another shard'),
   unknownCommittee: invalid('wrongCommittee', 'a block of a shard that the network does not have'),
   unknownConfiguration: invalid('wrongCommittee', 'a block of a configuration that is not proved'),
+  notNext: invalid('wrongCommittee', 'no block of shard 0 that names the next configuration'),
   wrongContext: invalid('wrongCommittee', 'a block of another committee'),
   wrongCertificate: invalid('badCertificate', 'no commit certificate of this block'),
   wrongSigners: invalid('badCertificate', 'signers outside the committee'),
@@ -74,6 +83,14 @@ export function commitProblemOf(
 ): ProofProblem | null {
   const rejection = checkCommitCertificate(header, certificate, shard, trust)
   return rejection === null ? null : PROBLEMS[rejection]
+}
+
+/** Verifies the configuration after the newest and adds it; null if it was proved. */
+export function addConfiguration(proof: CertifiedHeader, trust: GenesisTrust): ProofProblem | null {
+  const rejection = trust.configurations.check(proof, trust.verifyAggregate)
+  if (rejection !== null) return PROBLEMS[rejection]
+  trust.configurations.add(proof)
+  return null
 }
 
 /** Whether a link proves that the network of `trust` gave its ledger to `successor`, for good. */

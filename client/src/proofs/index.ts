@@ -4,12 +4,14 @@ export {
   type CertifiedHeader,
   commitProblemOf,
   createTrust,
+  type GenesisTrust,
   isSuccession,
   type ProofProblem,
   writeCertifiedHeader,
 } from './commit-proof.ts'
 export {
   fetchGenesis,
+  followConfigurations,
   type ProofSource,
   type Proved,
   verifyAccount,

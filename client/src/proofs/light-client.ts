@@ -15,12 +15,19 @@ import {
   shardOfKey,
   type ResultName,
   resultNameOf,
-  type Trust,
+  readConfigurationProof,
 } from '@shardnet/protocol/wire'
 import { networkIdOf } from '../genesis/network-id.ts'
 import type { Genesis } from '../genesis/genesis-document.ts'
 import { pause, within } from '../waiting.ts'
-import { commitProblemOf, invalid, type ProofProblem, readCertifiedHeader } from './commit-proof.ts'
+import {
+  addConfiguration,
+  commitProblemOf,
+  type GenesisTrust,
+  invalid,
+  type ProofProblem,
+  readCertifiedHeader,
+} from './commit-proof.ts'
 import { decodeTransactionProof, verifyTransactionProof } from './proof.ts'
 import { EARLIER_ROOTS_MAX } from '../rpc/proof-methods.ts'
 import { lowestHeightOf } from '../rpc/pruned.ts'
@@ -35,6 +42,7 @@ const SEATS_MAX = 65_536
 /** The largest answer is a receipt, which holds a whole batch. */
 const ANSWER_BYTES_MAX = 8 * 1_048_576
 const PAGE_BYTES_MAX = 131_072
+const PAGED: ReadonlySet<RpcMethod> = new Set(['shardnet_getGenesis', 'shardnet_getConfigurations'])
 
 /** One untrusted validator, with the limits for its answers. */
 export interface ProofSource {
@@ -84,6 +92,47 @@ export function fetchGenesis(
 }
 
 /**
+ * Fetches the configurations that `trust` lacks from an untrusted validator of any shard, and adds
+ * each that is proved, at one pairing each. They stay when a later one fails or the time is up.
+ * @param wanted the configuration that is needed; without it, all that the validator has.
+ * @returns null once `trust` has that.
+ * @throws RpcCallError if the validator is unreachable.
+ */
+export function followConfigurations(
+  trust: GenesisTrust,
+  source: ProofSource,
+  wanted?: number,
+): Promise<ProofProblem | null> {
+  return withDeadline(source, (call) => follow(call, trust, wanted))
+}
+
+/** Each page has to bring a proof that is new, so a validator cannot keep us asking. */
+async function follow(
+  call: Call,
+  trust: GenesisTrust,
+  wanted?: number,
+): Promise<ProofProblem | null> {
+  const { configurations: known } = trust
+  for (let last = wanted ?? Infinity; known.newest < last;) {
+    const from = known.newest + 1
+    const page = await call('shardnet_getConfigurations', { from })
+    for (const [index, { proof }] of page.configurations.entries()) {
+      // A page of pairings in JavaScript would hold up everything else for seconds.
+      if (index > 0) await pause(0)
+      if (from + index <= known.newest) continue
+      const decoded = decodeWith(bytesOfHex(proof), readConfigurationProof)
+      const problem =
+        decoded.kind === 'malformed' ? MALFORMED : addConfiguration(decoded.value, trust)
+      if (problem !== null) return problem
+    }
+    last = wanted ?? page.newest
+    if (known.newest < from && from <= last)
+      return invalid('noProof', `the validator has no proof of configuration ${from}`)
+  }
+  return null
+}
+
+/**
  * Fetches an account from an untrusted validator of its shard, and verifies its Merkle proof
  * against a header with a commit certificate.
  * @param address 32 bytes.
@@ -96,7 +145,7 @@ export function fetchGenesis(
  */
 export async function verifyAccount(
   address: Uint8Array,
-  trust: Trust,
+  trust: GenesisTrust,
   source: ProofSource,
 ): Promise<Proved<{ readonly account: Account | null }> | ProofProblem> {
   const found = await fetchLiveState('account', address, trust, source)
@@ -116,7 +165,7 @@ export async function verifyAccount(
  */
 export async function verifyCell(
   key: Uint8Array,
-  trust: Trust,
+  trust: GenesisTrust,
   source: ProofSource,
 ): Promise<Proved<{ readonly value: Uint8Array }> | ProofProblem> {
   const found = await fetchLiveState('cell', key, trust, source)
@@ -136,7 +185,7 @@ export async function verifyCell(
  */
 export async function verifyDrain(
   shard: number,
-  trust: Trust,
+  trust: GenesisTrust,
   source: ProofSource,
 ): Promise<Proved<{ readonly drain: Drain | null }> | ProofProblem> {
   const key = systemKeyOf(shard, trust.committees.length, shard)
@@ -164,7 +213,7 @@ export interface TransactionFact {
  */
 export function verifyTransaction(
   id: Hash,
-  trust: Trust,
+  trust: GenesisTrust,
   source: ProofSource,
 ): Promise<Proved<TransactionFact> | ProofProblem> {
   return withDeadline<Proved<TransactionFact>>(source, async (call) => {
@@ -180,7 +229,9 @@ export function verifyTransaction(
       if (reply.receipt === null) continue
       const proof = decodeTransactionProof(bytesOfHex(reply.receipt))
       if (proof.kind === 'malformed') return MALFORMED
-      const verdict = verifyTransactionProof(proof.value, id, trust)
+      const verdict =
+        (await follow(call, trust, proof.value.header.configuration)) ??
+        verifyTransactionProof(proof.value, id, trust)
       if (verdict.kind === 'invalid') return verdict
       const { result, read, transaction } = verdict
       const fact = { result: resultNameOf(result), read, isConclusive: !isWithoutTrace(result) }
@@ -213,7 +264,7 @@ async function fetchLiveState(
 function fetchState(
   kind: 'account' | 'cell',
   key: Uint8Array,
-  trust: Trust,
+  trust: GenesisTrust,
   source: ProofSource,
 ): Promise<StateAnswer | ProofProblem> {
   const shard = shardOfKey(key, trust.committees.length)
@@ -233,7 +284,9 @@ function fetchState(
       const { header, certificate } = commit.value
       // Under the root of any other shard the key is provably absent.
       const problem =
-        commitProblemOf(header, certificate, shard, trust) ?? ageProblemOf(header, source)
+        (await follow(call, trust, header.configuration)) ??
+        commitProblemOf(header, certificate, shard, trust) ??
+        ageProblemOf(header, trust, source)
       const proof = proofs.get(header.executed.roots.state)
       if (problem !== null || proof === undefined) return problem ?? WRONG_ROOT
       return { kind: 'proved', header, bytes: bytesOfHex(proof) }
@@ -243,8 +296,15 @@ function fetchState(
 
 function ageProblemOf(
   header: BlockHeader,
+  { configurations }: GenesisTrust,
   { ageMsMax = AGE_MS_MAX }: ProofSource,
 ): ProofProblem | null {
+  // At most two are in force, and a former committee could sign any time that it likes.
+  if (header.configuration + 1 < configurations.newest)
+    return invalid(
+      'tooOld',
+      `the block is of configuration ${header.configuration}, which has ended`,
+    )
   const ageMs = Date.now() - header.timeMs
   if (ageMs <= ageMsMax) return null
   return invalid('tooOld', `the block is ${ageMs / 1000} s old, more than ${ageMsMax / 1000} s`)
@@ -264,7 +324,7 @@ async function withDeadline<T>(
         client.call(method, params, {
           signal,
           timeoutMs,
-          answerBytesMax: method === 'shardnet_getGenesis' ? PAGE_BYTES_MAX : ANSWER_BYTES_MAX,
+          answerBytesMax: PAGED.has(method) ? PAGE_BYTES_MAX : ANSWER_BYTES_MAX,
         }),
       ),
     )

@@ -27,7 +27,9 @@ export const configurationMethods = {
               randomness: hash,
               proof: hex
                 .max(PROOF_DIGITS_MAX)
-                .describe('the configuration, and the certified header of shard 0 that names it'),
+                .describe(
+                  'header and commit certificate of a block of shard 0 that shows it as `next`',
+                ),
             }),
           )
           .max(CONFIGURATIONS_PER_PAGE_MAX)

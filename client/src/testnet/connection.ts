@@ -1,10 +1,11 @@
 import { bytesOfHex, decodeWith, type Hash } from '@shardnet/protocol/primitives'
-import { readEpochLink } from '@shardnet/protocol/wire'
+import { readEpochLink, type Trust } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
-import { isSuccession } from '../proofs/commit-proof.ts'
-import { fetchGenesis } from '../proofs/light-client.ts'
+import { createTrust, isSuccession } from '../proofs/commit-proof.ts'
+import { fetchGenesis, followConfigurations } from '../proofs/light-client.ts'
 import { RpcCallError, RpcClient } from '../rpc/rpc-client.ts'
 import type { RpcReply } from '../rpc/rpc-methods.ts'
+import { trustOf } from '../trust.ts'
 import { firstOf, lingering } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import { type AddressMap, Directory } from './directory.ts'
@@ -22,6 +23,7 @@ export interface ConnectionOptions {
   readonly networkId: Hash | null
   readonly mapAddress: AddressMap | undefined
   readonly fetch: typeof fetch | undefined
+  readonly bls: Pick<Trust, 'verifyAggregate'> | undefined
 }
 
 /** The network of a testnet that serves. Another takes its place only on the proof of its own. */
@@ -68,16 +70,26 @@ export class Connection {
   }
 
   /**
-   * Asks some validators where those of a shard are, and whether there is a successor.
+   * Asks some validators for the addresses of the ids of a shard, and whether there is a newer
+   * configuration or a successor.
    * @returns for each of them, whether it had news.
    */
   look(network: Network, shard: number, signal: AbortSignal): Promise<boolean>[] {
     network.lookedAtMs.set(shard, performance.now())
     return network.directory.informants().map(async (url) => {
       try {
-        const reply = await endpointsAt(new RpcClient(url, this.#options), shard, signal)
-        if (reply.networkId === network.id) network.directory.note(url, shard, reply)
-        else if (!(await this.#succeed(network, url, reply, signal))) return false
+        const client = new RpcClient(url, this.#options)
+        const reply = await endpointsAt(client, shard, signal)
+        if (reply.networkId !== network.id) return await this.#succeed(network, url, reply, signal)
+        network.directory.note(url, shard, reply)
+        if (network.genesis.protocol.reconfigureEveryMs === 0) return true
+        const problem = await followConfigurations(
+          network.trust,
+          { client, signal },
+          reply.newestConfiguration,
+        )
+        if (problem !== null) return false
+        network.followedAtMs = performance.now()
         return true
       } catch (error) {
         if (signal.aborted) return false
@@ -110,8 +122,8 @@ export class Connection {
   }
 
   #networkOf(genesis: Genesis, entryPoints: readonly string[] = []): Network {
-    const { urls, mapAddress } = this.#options
-    return new Network(genesis, {
+    const { urls, mapAddress, bls } = this.#options
+    return new Network(genesis, bls ? createTrust(genesis, bls) : trustOf(genesis), {
       directory: new Directory([...new Set([...entryPoints, ...urls])], mapAddress),
       clientOf: (url) => new RpcClient(url, this.#options),
     })

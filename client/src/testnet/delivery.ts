@@ -76,15 +76,22 @@ async function submit(
     await patience
   }
   for (; ; await pause(ROUND_PAUSE_MS, signal)) {
-    for (const validator of survey.validators) {
+    const members = new Set(survey.network.committee(survey.shard))
+    const agreed = (said: Map<Validator, string>) =>
+      agreeing(
+        [...members].flatMap((each) => said.get(each) ?? []),
+        needed,
+      )?.[0]
+    for (const validator of new Set([...survey.validators, ...members])) {
+      if (!members.has(validator)) continue
       signal.throwIfAborted()
       // A shard that is well commits before a view times out.
       const patience = pause(genesis.protocol.viewTimeoutMs, signal)
       await Promise.race([offer(validator, patience), patience])
       signal.throwIfAborted()
       validator.passedOverAtMs = performance.now()
-      progress.refusal = agreeing(unable.values(), needed)?.[0]
-      const [reason] = agreeing(refusals.values(), needed) ?? []
+      progress.refusal = agreed(unable)
+      const reason = agreed(refusals)
       if (reason !== undefined) return { kind: 'refused', reason }
     }
   }

@@ -24,7 +24,8 @@ const LOOPBACK =
 
 /**
  * Where the validators of one network may be. Nothing in it is believed: a wrong URL costs a
- * request, because an answer counts only with the signature of its seat.
+ * request, because an answer counts only with the signature of its validator. Validators go by
+ * their ids here, wherever they sit.
  */
 export class Directory {
   readonly #given: readonly string[]
@@ -64,7 +65,7 @@ export class Directory {
     if (this.#claims.has(url)) this.#silent.add(url)
   }
 
-  /** The URLs that are said to be a seat's own, then some that could forward to it. */
+  /** The URLs that are said to be a validator's own, then some that could forward to it. */
   routesTo({ shard, validator }: Seat): string[] {
     const claims = [...this.#claims]
     const own = claims.filter(

@@ -1,27 +1,29 @@
 import { type Hash, must } from '@shardnet/protocol/primitives'
-import { faultyMaxOf, shardOfKey, type Trust } from '@shardnet/protocol/wire'
+import { faultyMaxOf, seatName, shardOfKey } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
-import { trustOf } from '../trust.ts'
+import type { GenesisTrust } from '../proofs/commit-proof.ts'
 import type { Directory } from './directory.ts'
 import { type Access, Validator } from './validator.ts'
 
-/** One generation of a testnet, as its genesis says. */
+/** One generation of a testnet, as its genesis and its proved configurations say. */
 export class Network {
   readonly id: Hash
   readonly genesis: Genesis
-  readonly trust: Trust
+  readonly trust: GenesisTrust
   readonly directory: Directory
   /** The attempt in which it gave its ledger to a successor; set once that is proved. */
   decidedAttempt: number | null = null
   /** By shard, when somebody last asked where its validators are. */
   readonly lookedAtMs = new Map<number, number>()
+  /** When a validator last said which configuration is the newest. */
+  followedAtMs = -Infinity
   readonly #access: Access
-  readonly #committees = new Map<number, readonly Validator[]>()
+  readonly #committees = new Map<number, { configuration: number; members: readonly Validator[] }>()
   readonly #floors = new Map<number, number>()
 
-  constructor(genesis: Genesis, access: Omit<Access, 'networkId'>) {
+  constructor(genesis: Genesis, trust: GenesisTrust, access: Omit<Access, 'networkId'>) {
     this.genesis = genesis
-    this.trust = trustOf(genesis)
+    this.trust = trust
     this.id = this.trust.networkId
     this.directory = access.directory
     this.#access = { ...access, networkId: this.id }
@@ -36,14 +38,43 @@ export class Network {
     return shardOfKey(key, this.genesis.shards)
   }
 
+  /** The newest one that is proved. */
+  get configuration(): number {
+    return this.trust.configurations.newest
+  }
+
+  /** Whether seats may have changed since a validator was last asked. */
+  get mayBeOutdated(): boolean {
+    const { reconfigureEveryMs } = this.genesis.protocol
+    return reconfigureEveryMs > 0 && performance.now() - this.followedAtMs > reconfigureEveryMs / 2
+  }
+
+  /**
+   * Under the newest configuration. If the shard has yet to apply it, at most f of these are not
+   * there, so f + 1 honest ones are. A member that stays is the same object as before.
+   */
   committee(shard: number): readonly Validator[] {
-    const committee =
-      this.#committees.get(shard) ??
-      must(this.genesis.committees[shard], 'a shard has a committee').members.map(
-        ({ peerKey }, validator) => new Validator({ shard, validator }, peerKey, this.#access),
-      )
-    this.#committees.set(shard, committee)
-    return committee
+    const { configuration, trust } = this
+    const before = this.#committees.get(shard)
+    if (before?.configuration === configuration) return before.members
+    const committee = must(
+      trust.configurations.committeeOf(shard, configuration),
+      'a shard has a committee',
+    )
+    const members = committee.members.map(({ peerKey }, validator) => {
+      const id = trust.configurations.idAt({ shard, validator }, configuration)
+      const former = before?.members[validator]
+      return former !== undefined && seatName(former.id) === seatName(id)
+        ? former
+        : new Validator(id, shard, peerKey, this.#access)
+    })
+    this.#committees.set(shard, { configuration, members })
+    return members
+  }
+
+  /** The shards in the ids of a committee's members, by which their addresses are listed. */
+  originsOf(shard: number): number[] {
+    return [...new Set(this.committee(shard).map(({ id }) => id.shard))]
   }
 
   /** The highest height that this client has seen confirmed: no read goes back behind it. */

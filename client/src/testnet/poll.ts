@@ -1,6 +1,6 @@
 import { lowestHeightOf } from '../rpc/pruned.ts'
 import { RpcCallError } from '../rpc/rpc-client.ts'
-import { pause, within } from '../waiting.ts'
+import { pause, shuffled, within } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Connection } from './connection.ts'
 import type { Network } from './network.ts'
@@ -12,6 +12,8 @@ const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
 const LOOK_EVERY_MS = 1_000
 /** How long a question that wants many answers waits for the slow ones. */
 const SETTLE_MS = 1_000
+/** A poll begins anew with another committee: the answers of two do not add up to f + 1. */
+const RESEATED = Symbol('reseated')
 
 /** What every step of a call works with. */
 export interface Context {
@@ -71,20 +73,32 @@ export function agreeing<Answer>(
  * @returns null if the network has a successor by then, which may be asked instead.
  * @throws ClientError when too few can answer; the reason of the signal.
  */
-export function poll<Answer, Result>(
+export async function poll<Answer, Result>(
   context: Context,
   question: Question<Answer, Result>,
 ): Promise<Result | null> {
-  return within(context, (signal) => new Poll({ ...context, signal }, question).run())
+  for (;;) {
+    context.progress.waitsFor = question.subject
+    await locate(context, question.network, question.shard)
+    const result = await within(context, (signal) =>
+      new Poll({ ...context, signal }, question).run(),
+    )
+    if (result !== RESEATED) return result
+  }
 }
 
-/** Resolves when somebody has said where a shard's validators are, or nobody will. */
-export async function locate(
+/** Resolves when somebody has said who a shard's validators are and where, or nobody will. */
+export async function locate(context: Context, network: Network, shard: number): Promise<void> {
+  if (network.mayBeOutdated) await awaitNews(context, network, shard)
+  const unknown = network.originsOf(shard).filter((origin) => !network.directory.knows(origin))
+  await Promise.all(unknown.map((origin) => awaitNews(context, network, origin)))
+}
+
+async function awaitNews(
   { connection, signal }: Context,
   network: Network,
   shard: number,
 ): Promise<void> {
-  if (network.directory.knows(shard)) return
   const looks = connection.look(network, shard, signal)
   const all = Promise.all(looks)
   await Promise.race([all, ...looks.map(async (look) => (await look) || all)])
@@ -107,10 +121,7 @@ class Poll<Answer, Result> {
     this.#committee = question.network.committee(question.shard)
   }
 
-  async run(): Promise<Result | null> {
-    const { network, shard, subject } = this.#question
-    this.#context.progress.waitsFor = subject
-    await locate(this.#context, network, shard)
+  run(): Promise<Result | null | typeof RESEATED> {
     return Promise.race([this.#watch(), ...this.#committee.map((each) => this.#keepAsking(each))])
   }
 
@@ -120,13 +131,15 @@ class Poll<Answer, Result> {
     const { network, shard } = this.#question
     for (; ; await pause(LOOK_EVERY_MS, signal)) {
       signal.throwIfAborted()
-      const ageMs = performance.now() - (network.lookedAtMs.get(shard) ?? -Infinity)
+      const [origin = shard] = shuffled(network.originsOf(shard))
+      const ageMs = performance.now() - (network.lookedAtMs.get(origin) ?? -Infinity)
       // Not awaited, or one that hangs would slow down the search for all.
-      if (ageMs >= LOOK_EVERY_MS) void Promise.allSettled(connection.look(network, shard, signal))
+      if (ageMs >= LOOK_EVERY_MS) void Promise.allSettled(connection.look(network, origin, signal))
     }
   }
 
-  async #keepAsking(validator: Validator): Promise<Result | null> {
+  async #keepAsking(validator: Validator): Promise<Result | null | typeof RESEATED> {
+    const { network, shard } = this.#question
     const { signal } = this.#context
     const leastMs = PAUSE_MS.perSeat * this.#committee.length
     for (let ms = PAUSE_MS.first; ; ms = Math.min(PAUSE_MS.last, ms * PAUSE_MS.growth)) {
@@ -134,6 +147,7 @@ class Poll<Answer, Result> {
       signal.throwIfAborted()
       const result = this.#result()
       if (result !== undefined) return result
+      if (network.committee(shard) !== this.#committee) return RESEATED
       await this.#giveUpIfHopeless()
       await pause(Math.max(ms, leastMs), signal)
       signal.throwIfAborted()

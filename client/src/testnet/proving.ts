@@ -1,7 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { Trust } from '@shardnet/protocol/wire'
 import { sleepMsOf } from '../genesis/protocol-parameters.ts'
-import { invalid, type ProofProblem } from '../proofs/commit-proof.ts'
+import { type GenesisTrust, invalid, type ProofProblem } from '../proofs/commit-proof.ts'
 import {
   type ProofSource,
   type Proved,
@@ -33,7 +32,11 @@ export interface StateProver<Fact, Value> {
   readonly key: Uint8Array
   readonly ageMsMax: number | undefined
   read(context: Context, key: Uint8Array): Promise<Agreed<Value>>
-  verify(key: Uint8Array, trust: Trust, source: ProofSource): Promise<Proved<Fact> | ProofProblem>
+  verify(
+    key: Uint8Array,
+    trust: GenesisTrust,
+    source: ProofSource,
+  ): Promise<Proved<Fact> | ProofProblem>
   valueOf(fact: Fact): Value
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../proofs/light-client.ts'
 import { rpcUrlOf } from '../rpc/rpc-client.ts'
 import { type Problem, problemOf, refuseProblems } from './client-error.ts'
-import { Connection } from './connection.ts'
+import { Connection, type ConnectionOptions } from './connection.ts'
 import type { DealOrder, DealProposal } from './deal-terms.ts'
 import { awaitDecision, parseLock, propose, settle, type WholeDeal } from './dealing.ts'
 import type { AddressMap } from './directory.ts'
@@ -29,6 +29,7 @@ import { type CallOptions, operate } from './operation.ts'
 import { type CellOrder, parseCellOrder, parseTransfer, type TransferOrder } from './orders.ts'
 import type { Context } from './poll.ts'
 import { proveState, proveTransaction } from './proving.ts'
+import { proveRandomness, type RandomnessFact } from './randomness.ts'
 import { type AccountState, readAccount, readCell } from './reading.ts'
 import { type Order, send, signedState } from './sending.ts'
 import type { DealDecision, DealState, TransactionState } from './states.ts'
@@ -47,6 +48,8 @@ export interface ConnectOptions extends CallOptions {
   readonly mapAddress?: AddressMap | undefined
   /** In place of the global `fetch`, for instance to add a header for a proxy. */
   readonly fetch?: typeof fetch | undefined
+  /** In place of BLS in JavaScript, which is slow for a long chain of configurations. */
+  readonly bls?: ConnectionOptions['bls']
 }
 
 /** Options of a call that sends. */
@@ -97,11 +100,11 @@ export function connect(
         )
       return parsed ?? []
     })
-    const { networkId: pinned, mapAddress, fetch } = options
+    const { networkId: pinned, mapAddress, fetch, bls } = options
     const networkId =
       pinned === undefined ? null : hashOfBytes(parseKey('networkId', pinned, problems))
     refuseProblems(problems)
-    return new Testnet(await Connection.open({ urls, networkId, mapAddress, fetch }, signal))
+    return new Testnet(await Connection.open({ urls, networkId, mapAddress, fetch, bls }, signal))
   })
 }
 
@@ -245,6 +248,19 @@ export class Testnet {
       const isKey = typeof transaction === 'string' || transaction instanceof Uint8Array
       const id = hashOfBytes(keyOf('id', isKey ? transaction : transaction.id))
       return proveTransaction(context, id, isKey ? undefined : transaction.shard)
+    })
+  }
+
+  /** Proves the distributed randomness of a configuration, from 1 on; by default of the newest. */
+  proveRandomness(
+    configuration?: number,
+    options: CallOptions = {},
+  ): Promise<Proved<RandomnessFact> | ProofProblem> {
+    return this.#run(options, (context) => {
+      const problems: Problem[] = []
+      parseWhole('configuration', configuration ?? 1, [1, 2 ** 32 - 1], problems)
+      refuseProblems(problems)
+      return proveRandomness(context, configuration)
     })
   }
 

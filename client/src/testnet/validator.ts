@@ -1,5 +1,5 @@
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
-import type { Seat } from '@shardnet/protocol/wire'
+import type { ValidatorId } from '@shardnet/protocol/wire'
 import {
   jsonOf,
   resultOf,
@@ -29,19 +29,22 @@ export interface Access {
 }
 
 /**
- * One seat of a committee, at whichever URL it can be reached. Every answer has that seat's
- * signature over a fresh request, so it counts once, and no proxy or other validator can change it.
+ * One member of a shard's committee, at whichever URL it can be reached. Every answer has its
+ * signature over that shard and a fresh request, so it counts once, and no proxy or other validator
+ * can change it. While it sits in another shard, it is unreachable.
  */
 export class Validator {
-  readonly seat: Seat
+  readonly id: ValidatorId
   /** When it last held a transaction for too long; others are then asked first. */
   passedOverAtMs = 0
+  readonly #shard: number
   readonly #peerKey: string
   readonly #access: Access
   #route: string | null = null
 
-  constructor(seat: Seat, peerKey: string, access: Access) {
-    this.seat = seat
+  constructor(id: ValidatorId, shard: number, peerKey: string, access: Access) {
+    this.id = id
+    this.#shard = shard
     this.#peerKey = peerKey
     this.#access = access
   }
@@ -92,18 +95,18 @@ export class Validator {
   async #deliver(request: string, answerBytesMax: number, parent: AbortSignal): Promise<string> {
     const { networkId, directory, clientOf } = this.#access
     const known = this.#route === null ? [] : [this.#route]
-    const routes = [...new Set([...known, ...directory.routesTo(this.seat)])]
+    const routes = [...new Set([...known, ...directory.routesTo(this.id)])]
     const staggerMs = STAGGER_MS[this.#route === null ? 'new' : 'known']
     try {
       return await firstOf(routes, { signal: parent, staggerMs }, async (url, signal) => {
-        const params = { ...this.seat, request }
+        const params = { ...this.id, request }
         const answer = await lingering(signal, (late) =>
           clientOf(url).call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
         )
         if (
           !isSignedAnswer(answer, {
             networkId,
-            shard: this.seat.shard,
+            shard: this.#shard,
             peerKey: this.#peerKey,
             request,
           })
@@ -120,6 +123,6 @@ export class Validator {
   }
 
   get #name(): string {
-    return `validator ${this.seat.shard}/${this.seat.validator}`
+    return `validator ${this.id.shard}/${this.id.validator}`
   }
 }

@@ -17,7 +17,8 @@ export function epochMarksOf(
   const known = seen.filter(({ epoch, epochStartHeight }) => epoch === 0 || epochStartHeight > 0)
   const previous = new Map<number, number>()
   const marks: ResultMark[] = []
-  for (const { shard, epoch, epochStartHeight } of known.toSorted((a, b) => a.epoch - b.epoch)) {
+  for (const reading of known.toSorted((a, b) => a.epoch - b.epoch)) {
+    const { seatShard: shard = reading.shard, epoch, epochStartHeight } = reading
     const first = previous.get(shard) ?? epoch - 1
     previous.set(shard, epoch)
     if (first === epoch || epochStartHeight <= (heightsFirst[shard] ?? 0)) continue

@@ -122,6 +122,7 @@ const MARK_WORDS: Readonly<Record<LoadResult['marks'][number]['kind'], string>> 
   restart: 'Restart',
   pause: 'Pause',
   epoch: 'Epoch',
+  reconfiguration: 'Reconfiguration',
   connection: 'Connection',
   phase: 'Phase',
   clock: 'Clock',

@@ -12,6 +12,8 @@ const signatureKernels = catalogue.signatureKernel.labels.kernel
 export interface ValidatorReading {
   readonly shard: number
   readonly validator: number
+  /** The shard whose epoch it reports; that of its id, `shard`, if not said. */
+  readonly seatShard?: number
   /** Distinguishes a validator from the process that was started in its place. */
   readonly startTimeSeconds: number
   /** Validators in its process: more than 1 in the dense mode, and 0 if it does not say. */
@@ -66,6 +68,7 @@ export function readingOf(
   return {
     shard: seat.shard,
     validator: seat.validator,
+    seatShard: Number(scrape.samples(catalogue.epoch.name)[0]?.labels.get('shard') ?? seat.shard),
     startTimeSeconds: total(catalogue.startTimeSeconds),
     processValidators: total(catalogue.processValidators),
     cpuSeconds: total(catalogue.cpuSeconds),

@@ -1,8 +1,8 @@
 import blst from '@chainsafe/blst'
 import type { Genesis } from '@shardnet/client/genesis'
-import { createTrust } from '@shardnet/client/proofs'
+import { createTrust, type GenesisTrust } from '@shardnet/client/proofs'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
-import { BLS_SIGNATURE_BYTES, type Trust } from '@shardnet/protocol/wire'
+import { BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 
 /**
  * Most decoded keys that a verifier holds. Each takes about 330 bytes, half of them native memory:
@@ -49,7 +49,7 @@ export class BlsVerifier {
 }
 
 /** The trust anchor of a genesis over blst, which is many times as fast as the client's BLS. */
-export function nativeTrustOf(genesis: Genesis): Trust {
+export function nativeTrustOf(genesis: Genesis): GenesisTrust {
   return createTrust(genesis, new BlsVerifier())
 }
 

@@ -1,6 +1,7 @@
+import type { GenesisTrust } from '@shardnet/client/proofs'
 import { parseGenesis } from '@shardnet/node/config'
 import { bytesOfHex, must } from '@shardnet/protocol/primitives'
-import { DRAIN_ROUND_NAMES, type Trust } from '@shardnet/protocol/wire'
+import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
 import { readFile } from 'node:fs/promises'
 import type { ProvedDrain } from '../api/resharding.ts'
 import { errorMessage } from '../error-message.ts'
@@ -33,7 +34,7 @@ const WAITS_FOR_MAX = 8
  */
 export class DrainDriver {
   readonly #context: DrainContext
-  #trust: Trust | undefined
+  #trust: GenesisTrust | undefined
   readonly #proving = new Set<string>()
   /** A supervisor that starts in the middle of an attempt gives it its whole time again. */
   #known = { attempt: 0, sinceMs: 0, waitsFor: [] as readonly number[] }

@@ -1,8 +1,7 @@
 import { nativeTrustOf } from '@shardnet/node/client'
 import type { RpcClient } from '@shardnet/client/rpc'
-import { fetchGenesis, verifyDrain } from '@shardnet/client/proofs'
+import { fetchGenesis, type GenesisTrust, verifyDrain } from '@shardnet/client/proofs'
 import { type Hash, must } from '@shardnet/protocol/primitives'
-import type { Trust } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { ProvedDrain } from '../api/resharding.ts'
@@ -21,14 +20,14 @@ const TRUSTS_MAX = 4
 
 /** The committees of the networks that drain. Their Shards share one download of each genesis. */
 export class Trusts {
-  readonly #known = new Map<string, Promise<Trust | null>>()
+  readonly #known = new Map<string, Promise<GenesisTrust | null>>()
 
   /**
    * Null if this validator has sent something else. It is asked once all that came before it have
    * failed, so one that is always first and never answers keeps nobody out.
    * @throws RpcCallError
    */
-  of(networkId: string, client: Client): Promise<Trust | null> {
+  of(networkId: string, client: Client): Promise<GenesisTrust | null> {
     const earlier = this.#known.get(networkId)
     const [oldest = ''] = this.#known.keys()
     if (earlier === undefined && this.#known.size >= TRUSTS_MAX) this.#known.delete(oldest)
@@ -39,7 +38,7 @@ export class Trusts {
   }
 }
 
-async function download(networkId: string, client: Client): Promise<Trust | null> {
+async function download(networkId: string, client: Client): Promise<GenesisTrust | null> {
   const found = await fetchGenesis(networkId as Hash, { client, timeoutMs: PROOF_MS })
   return found.kind === 'trusted' ? nativeTrustOf(found.genesis) : null
 }

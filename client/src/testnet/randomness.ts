@@ -1,0 +1,57 @@
+import { must } from '@shardnet/protocol/primitives'
+import { seatName } from '@shardnet/protocol/wire'
+import { invalid, type ProofProblem } from '../proofs/commit-proof.ts'
+import { followConfigurations, type Proved } from '../proofs/light-client.ts'
+import type { Network } from './network.ts'
+import { type Context, locate, poll } from './poll.ts'
+
+/** The distributed randomness of one configuration, and the seats that follow from it. */
+export interface RandomnessFact {
+  readonly configuration: number
+  /** 32 bytes as hexadecimal text. */
+  readonly randomness: string
+  /** By shard and seat, validator ids such as `1/3`. */
+  readonly committees: readonly (readonly string[])[]
+}
+
+/** Without `wanted`, the newest: only f + 1 of the reference committee can say which that is. */
+export async function proveRandomness(
+  context: Context,
+  wanted: number | undefined,
+): Promise<Proved<RandomnessFact> | ProofProblem> {
+  const { network } = context.connection
+  if (network.genesis.protocol.reconfigureEveryMs === 0)
+    return invalid('noProof', 'a testnet without reconfiguration generates no randomness')
+  const isKnown = () => wanted !== undefined && wanted <= network.configuration
+  // Any validator has the proof, also while shard 0 is gone.
+  if (!isKnown()) await locate(context, network, 0)
+  const isServing =
+    isKnown() ||
+    (await poll(context, {
+      network,
+      shard: 0,
+      subject: 'the configurations',
+      patience: 'fail',
+      ask: async (client, signal) =>
+        (await followConfigurations(network.trust, { client, signal })) === null || null,
+      decide: ({ answers, isSettled }) =>
+        isKnown() || (isSettled && answers.size >= network.needed) || undefined,
+    }))
+  if (isServing === null) return proveRandomness(context, wanted)
+  return factOf(network, wanted ?? Math.max(1, network.configuration))
+}
+
+function factOf({ trust }: Network, configuration: number): Proved<RandomnessFact> | ProofProblem {
+  const { configurations: known } = trust
+  const proof = known.proofOf(configuration)
+  if (proof === null)
+    return invalid(
+      'noProof',
+      `configuration ${configuration} is not drawn yet; the newest is ${known.newest}`,
+    )
+  const { randomness } = must(known.at(configuration), 'a proof has its configuration')
+  const committees = trust.committees.map(({ shard, members }) =>
+    members.map((_, validator) => seatName(known.idAt({ shard, validator }, configuration))),
+  )
+  return { kind: 'proved', header: proof.header, configuration, randomness, committees }
+}
