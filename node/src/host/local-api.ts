@@ -147,6 +147,7 @@ export class LocalApi implements ValidatorApi {
       timeMs: Date.now(),
       record: live.record,
       peers: this.#peers.get(),
+      configurations: this.#parts.replica.parameters.configurations,
       outboxes: others.map((shard) => ({ shard, inFlight: ledger.unacknowledgedOf(shard) })),
     }
   }

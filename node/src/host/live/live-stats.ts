@@ -33,7 +33,8 @@ export interface BlockRow {
 
 /**
  * One transaction of an executed block, or the part of one that arrived from another shard: a
- * credit, a deposit, refusal or return of a deal, or a marker of a drain.
+ * credit, a deposit, refusal or return of a deal, a marker of a drain, or the announcement or
+ * report of a configuration.
  */
 export type TransactionRow = {
   /** First 8 bytes of its signature. */
@@ -41,8 +42,11 @@ export type TransactionRow = {
   readonly height: number
 } & (
   | { readonly kind: 'ordered'; readonly author: number; readonly result: ResultName }
-  | { readonly kind: 'credit' | 'dealMessage' | 'marker'; readonly source: number }
+  | { readonly kind: 'credit' | UntaggedKind; readonly source: number }
 )
+
+const SYSTEM_KINDS = ['marker', 'announcement', 'report'] as const
+type UntaggedKind = 'dealMessage' | (typeof SYSTEM_KINDS)[number]
 
 /** A duration and when it ended, in monotonic milliseconds. */
 export interface Sample {
@@ -220,19 +224,25 @@ function newestOf(
   for (const { source, first, count, tags } of event.credits.toReversed()) {
     for (let at = count - 1; at >= 0 && !isFull(); at--) {
       const tag = tagAt(tags, at)
-      const untagged = isMarker(imports, source, first + at) ? 'marker' : 'dealMessage'
+      const untagged = untaggedKindOf(imports, source, first + at)
       rows.push({ kind: tag === NO_TAG ? untagged : 'credit', tag, height, source })
     }
   }
   return rows
 }
 
-function isMarker(imports: readonly LiveImport[], source: number, sequence: number): boolean {
-  return imports.some(
-    ({ header, first, messages }) =>
-      header.shard === source &&
-      messages[(sequence - first) * OUTBOX_MESSAGE_BYTES] === outboxMessageKind.marker,
-  )
+function untaggedKindOf(
+  imports: readonly LiveImport[],
+  source: number,
+  sequence: number,
+): UntaggedKind {
+  const isOfKind = (kind: keyof typeof outboxMessageKind) =>
+    imports.some(
+      ({ header, first, messages }) =>
+        header.shard === source &&
+        messages[(sequence - first) * OUTBOX_MESSAGE_BYTES] === outboxMessageKind[kind],
+    )
+  return SYSTEM_KINDS.find(isOfKind) ?? 'dealMessage'
 }
 
 function tagAt(tags: Uint8Array, at: number): string {

@@ -1,3 +1,4 @@
+import { seatName } from '@shardnet/protocol/wire'
 import type { Json } from '../rpc/json.ts'
 import type { LiveReading } from '../rpc/validator-api.ts'
 import { SECONDS_MAX, type LiveRecord, type Sample } from './live-stats.ts'
@@ -8,10 +9,12 @@ const WINDOW_SECONDS = SECONDS_MAX - 1
 /** Longer lists would be read by nobody; the answer says how many there are. */
 const PEERS_MAX = 128
 const SHARDS_MAX = 128
+const SEATS_MAX = 1_024
 const ERROR_LENGTH_MAX = 160
 
 /** The answer of `GET /live/data.json`: bounded in size, whatever the network. Pure. */
-export function liveView(reading: LiveReading): Json {
+export function liveView(byId: LiveReading): Json {
+  const reading = bySeat(byId)
   const { identity, status, timeMs, record } = reading
   return {
     version: VIEW_VERSION,
@@ -28,9 +31,40 @@ export function liveView(reading: LiveReading): Json {
     },
     shardList: shardsOf(reading),
     peers: peersOf(reading),
+    seating: seatingOf(reading),
     blocks: record.blocks.map((row) => ({ ...row })),
     transactions: record.transactions.map((row) => ({ ...row })),
   }
+}
+
+/** The network knows its peers by id. */
+function bySeat(reading: LiveReading): LiveReading {
+  const { configurations, status } = reading
+  if (configurations === undefined || status.configuration === 0) return reading
+  const peers = reading.peers.map((peer) => ({
+    ...peer,
+    ...configurations.seatOf(peer, status.configuration),
+  }))
+  return { ...reading, peers: peers.sort((a, b) => a.validator - b.validator) }
+}
+
+/** Who sits where under this validator's configuration, its own shard first. */
+function seatingOf({ identity, status, configurations }: LiveReading): Json {
+  if (configurations === undefined || status.reconfiguration === null) return null
+  const { shards, validatorsPerShard } = identity
+  const { configuration } = status
+  const length = Math.min(shards, Math.floor(SEATS_MAX / validatorsPerShard))
+  const committees = Array.from({ length }, (_, index) => {
+    const shard = (identity.shard + index) % shards
+    const ids = Array.from({ length: validatorsPerShard }, (__, validator) =>
+      configurations.idAt({ shard, validator }, configuration),
+    )
+    const newcomers = ids.filter(
+      (id) => configurations.seatOf(id, Math.max(0, configuration - 1)).shard !== shard,
+    )
+    return { shard, members: ids.map(seatName), newcomers: newcomers.map(seatName) }
+  })
+  return { randomness: configurations.at(configuration)?.randomness ?? null, committees }
 }
 
 /**

@@ -81,7 +81,7 @@ function showChart() {
 function show(data) {
   shown = data
   const { state, text } = words.stateOf(data)
-  const who = `Shard ${data.shard}, validator ${data.validator}`
+  const who = words.whoOf(data)
   document.title = `${words.count(data.committedHeight)} · ${who}`
   setText(element('who'), who)
   setText(
@@ -91,6 +91,7 @@ function show(data) {
   showState(state, text)
   showTiles(words.tilesOf(data))
   showChart()
+  showSeats(data)
   const none = 'None since this validator started.'
   fill(
     'shards',
@@ -106,6 +107,13 @@ function show(data) {
   setText(element('peers-note'), words.peersNote(data))
   setText(element('blocks-note'), data.blocks.length === 0 ? none : '')
   setText(element('transactions-note'), data.transactions.length === 0 ? none : '')
+}
+
+function showSeats(data) {
+  element('seating').hidden = data.seating === null
+  if (data.seating === null) return
+  fill('seats', data.seating.committees.map(words.seatCells))
+  setText(element('seats-note'), words.seatsNote(data))
 }
 
 function showState(state, text) {

@@ -54,9 +54,42 @@ function drainText({ round, successor, waitsFor, escrows }) {
   if (round === 'decided') return `handed over to ${network}`
   if (round === 'drained' && waitsFor.join() === '0')
     return `drained for ${network}; shard 0 has the decision`
-  const shards = `shard ${waitsFor.slice(0, 8).join(', ')}${waitsFor.length > 8 ? ', …' : ''}`
-  const missing = waitsFor.length > 0 ? shards : `${count(escrows)} open deals`
+  const missing = waitsFor.length > 0 ? shardsText(waitsFor) : `${count(escrows)} open deals`
   return `draining for ${network}: ${round}, waits for ${missing}`
+}
+
+function shardsText(shards) {
+  return `shard ${shards.slice(0, 8).join(', ')}${shards.length > 8 ? ', …' : ''}`
+}
+
+export function whoOf({ id, shard, validator, reconfiguration }) {
+  return reconfiguration === null
+    ? `Shard ${shard}, validator ${validator}`
+    : `Validator ${id.shard}/${id.validator} in shard ${shard}, seat ${validator}`
+}
+
+export function seatCells({ shard, members, newcomers }) {
+  return [
+    { text: `${shard}` },
+    { text: newcomers.join(' ') || '–', kind: 'code' },
+    { text: members.join(' '), kind: 'code' },
+  ]
+}
+
+export function seatsNote({ configuration, reconfiguration, seating, shards }) {
+  const { newest, isDrawing, waitsFor } = reconfiguration
+  const origin =
+    configuration === 0 ? 'the genesis' : `drawn by ${seating.randomness.slice(0, 16)}…`
+  const left = shards - seating.committees.length
+  return [
+    `Configuration ${configuration}, ${origin} – other shards may be one ahead or behind.`,
+    newest > configuration && `This validator has yet to apply configuration ${newest}.`,
+    isDrawing && 'The next randomness is being generated.',
+    waitsFor.length > 0 && `The next draw waits for the report of ${shardsText(waitsFor)}.`,
+    left > 0 && `${count(left)} more shards.`,
+  ]
+    .filter(Boolean)
+    .join(' ')
 }
 
 export function tilesOf(data) {
@@ -167,6 +200,8 @@ const ARRIVALS = {
   credit: { text: 'credit', state: 'good' },
   dealMessage: { text: 'part of a deal' },
   marker: { text: 'marker of a drain' },
+  announcement: { text: 'next configuration' },
+  report: { text: 'configuration applied' },
 }
 
 export function transactionCells({ tag, height, kind, ...row }) {

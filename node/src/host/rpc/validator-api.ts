@@ -5,6 +5,7 @@ import type {
   WrittenNotice,
   WrittenResult,
 } from '@shardnet/client/rpc'
+import type { Configurations } from '@shardnet/protocol/membership'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { LiveRecord } from '../live/live-stats.ts'
@@ -143,5 +144,7 @@ export interface LiveReading {
   readonly timeMs: number
   readonly record: LiveRecord
   readonly peers: readonly PeerAnswer[]
+  /** Absent without reconfiguration. */
+  readonly configurations?: Pick<Configurations, 'at' | 'idAt' | 'seatOf'> | undefined
   readonly outboxes: readonly OutboxReading[]
 }
