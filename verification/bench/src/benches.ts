@@ -9,6 +9,7 @@ import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measurePackages } from './packages-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureProfile } from './profile/profile-bench.ts'
+import { measureReconfigure } from './reconfigure-bench.ts'
 import { measureReshard } from './reshard-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 import {
@@ -31,6 +32,7 @@ export const benchNames = [
   'light-curve',
   'curves',
   'reshard',
+  'reconfigure',
   'soak',
   'large-start',
   'packages',
@@ -94,6 +96,11 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     measure: measureCurves,
   },
   reshard: { summary: 'the pause of a resharding under light load', measure: measureReshard },
+  reconfigure: {
+    summary: 'the draw and the pause of reconfigurations (8 minutes)',
+    options: ['windowMs'],
+    measure: measureReconfigure,
+  },
   soak: {
     summary: 'memory under sustained load (10 minutes)',
     options: ['windowMs'],

@@ -133,6 +133,25 @@ export const sections: readonly Section[] = [
     },
   },
   {
+    name: 'reconfigure',
+    heading: 'Reconfiguration',
+    text: `Two shards of four [reconfigure](../explanation/reconfiguration.md) under 50 transfers a
+      second, then with one validator frozen throughout, then at half of their peak. A pause runs
+      from a shard's last block with transactions to its first one under the new committee.`,
+    shown: {
+      table: 'reconfigure',
+      keys: ['load', 'everySeconds'],
+      values: [
+        'reconfigurations',
+        'drawSeconds',
+        'pauseP50Seconds',
+        'pauseP99Seconds',
+        'committedPerSecond',
+        'keptShare',
+      ],
+    },
+  },
+  {
     name: 'soak',
     heading: 'Memory',
     text: `Four validators with 100,000 accounts stay under a closed-loop load. Their memory is read
