@@ -1,5 +1,6 @@
 import blst from '@chainsafe/blst'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
+import { Configurations } from '@shardnet/protocol/membership'
 import { must } from '@shardnet/protocol/primitives'
 import {
   bitmapOf,
@@ -36,10 +37,14 @@ export function ledgerOf(shard: number, balance: number): Ledger {
   )
 }
 
-/** A committed header that shows the ledger's roots; of now and of epoch 7 unless changed. */
-export function certify(ledger: Ledger, changes: Partial<BlockHeader> = {}): CertifiedHeader {
-  const { shard = ledger.parameters.shard, epoch = 7 } = changes
-  const committee = committeeAt(must(committees[shard], 'a committee'), epoch)
+/** A committed header with the ledger's roots; by default of now, epoch 7 and the newest seats. */
+export function certify(
+  ledger: Ledger,
+  changes: Partial<BlockHeader> = {},
+  known = new Configurations({ networkId, committees }),
+): CertifiedHeader {
+  const { shard = ledger.parameters.shard, epoch = 7, configuration = known.newest } = changes
+  const committee = committeeAt(must(known.committeeOf(shard, configuration), 'a committee'), epoch)
   const context = contextHashOf(
     ledger.parameters.networkId,
     shard,
@@ -47,13 +52,24 @@ export function certify(ledger: Ledger, changes: Partial<BlockHeader> = {}): Cer
     committeeHashOf(committee),
   )
   const executed = { height: ledger.height, roots: ledger.roots }
-  const header = { ...firstHeader, shard, epoch, context, executed, timeMs: Date.now(), ...changes }
+  const header = {
+    ...firstHeader,
+    shard,
+    epoch,
+    configuration,
+    context,
+    executed,
+    timeMs: Date.now(),
+    ...changes,
+  }
   const vote = { kind: 'commit', view: header.view, value: blockHashOf(header) } as const
   const preimage = votePreimage(context, vote.kind, vote.view, vote.value)
   const seats = [0, 1, 3]
-  const votes = seats.map((seat) =>
-    blst.SecretKey.fromBytes(keysOf(shard, seat).blsSecret.reveal()).sign(preimage),
-  )
+  const votes = seats
+    .map((validator) => known.idAt({ shard, validator }, configuration))
+    .map((id) =>
+      blst.SecretKey.fromBytes(keysOf(id.shard, id.validator).blsSecret.reveal()).sign(preimage),
+    )
   const signature = blst.aggregateSignatures(votes).toBytes()
   return { header, certificate: { ...vote, signers: bitmapOf(seats, 4), signature } }
 }

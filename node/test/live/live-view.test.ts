@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decisionCode, outboxMessageKind, resultCode } from '@shardnet/protocol/wire'
+import { ZERO_HASH } from '@shardnet/protocol/primitives'
+import { decisionCode, outboxMessageKind, resultCode, type Seat } from '@shardnet/protocol/wire'
 import { BLOCK_ROWS_MAX, LiveStats, TRANSACTION_ROWS_MAX } from '../../src/host/live/live-stats.ts'
 import { liveView } from '../../src/host/live/live-view.ts'
 import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
@@ -179,4 +180,30 @@ test('a marker is not shown as part of a deal', () => {
     stats.record.transactions.map(({ kind }) => kind),
     ['marker', 'dealMessage'],
   )
+})
+
+test('peers and committees are shown by the seats of the validator’s configuration', () => {
+  const reading = readingOf(new LiveStats(() => 0))
+  // 0/2 and 1/2 have changed places.
+  const swap = ({ shard, validator }: Seat, number: number) => {
+    return { shard: number > 0 && validator === 2 && shard < 2 ? 1 - shard : shard, validator }
+  }
+  const reconfiguration = { newest: 1, isDrawing: false, waitsFor: [] }
+  const view = shown({
+    ...reading,
+    status: { ...reading.status, configuration: 1, reconfiguration },
+    peers: [peerOf(0, 2), peerOf(1, 2, false)],
+    configurations: {
+      at: (number) => ({ number, randomness: ZERO_HASH }),
+      idAt: swap,
+      seatOf: swap,
+    },
+  })
+  assert.partialDeepStrictEqual(view, {
+    peers: [{ validator: 2, isConnected: true }],
+    seating: {
+      committees: [{ shard: 1, members: ['1/0', '1/1', '0/2', '1/3'], newcomers: ['0/2'] }],
+    },
+  })
+  assert.partialDeepStrictEqual(shown(reading), { seating: null })
 })

@@ -1,22 +1,32 @@
 import { EventEmitter, once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { AccountSigner, connect, type ConnectOptions } from '@shardnet/client'
-import { type Genesis, networkIdOf } from '@shardnet/client/genesis'
+import { committeesOf, type Genesis, networkIdOf } from '@shardnet/client/genesis'
 import { type RpcMethod, rpcMethods, signedAnswerDigest } from '@shardnet/client/rpc'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
-import { ByteWriter, bytesOfHex, type Hash, hexOf, must } from '@shardnet/protocol/primitives'
+import { Configurations } from '@shardnet/protocol/membership'
+import {
+  ByteWriter,
+  bytesOfHex,
+  domainHash,
+  type Hash,
+  hexOf,
+  must,
+} from '@shardnet/protocol/primitives'
 import { ledgerAfter } from '@shardnet/protocol/testing'
 import {
   bodyRootOf,
   type Drain,
   EMPTY_BODY,
   type Seat,
+  writeConfigurationProof,
   writeEpochLink,
 } from '@shardnet/protocol/wire'
 import { accountsOfShard } from '../../../src/config/accounts.ts'
 import { createGenesis, type GenesisOptions } from '../../../src/config/genesis.ts'
 import { ownerSeedOf } from '../../../src/config/validator-keys.ts'
 import { createPeerSigner } from '../../../src/host/crypto/peer-signatures.ts'
+import { canonicalText } from '../../../src/host/rpc/proof-lookups.ts'
 import { tableHash } from '../../../src/host/table-hash.ts'
 import { startOf } from '../../snapshot/epoch-ends.ts'
 import {
@@ -62,6 +72,7 @@ export const DEAD: Conduct = { http: () => Promise.reject(new TypeError('fetch f
 export class FakeNetwork {
   readonly genesis: Genesis
   readonly id: Hash
+  readonly configurations: Configurations
   readonly shards: readonly FakeShard[]
   /** Every transaction that an honest validator was given, once each. */
   readonly received = new Set<string>()
@@ -78,6 +89,10 @@ export class FakeNetwork {
     const { shards, protocol } = genesis
     this.genesis = genesis
     this.id = networkIdOf(genesis)
+    this.configurations = new Configurations({
+      networkId: this.id,
+      committees: committeesOf(genesis),
+    })
     this.#host = this.id.slice(0, 8)
     this.shards = genesis.committees.map(({ shard }) => {
       const parameters = {
@@ -91,7 +106,7 @@ export class FakeNetwork {
       const ledger = inherited
         ? ledgerAfter(inherited, parameters)
         : Ledger.genesis(parameters, rows, BALANCE, tableHash)
-      return new FakeShard(genesis, ledger)
+      return new FakeShard(genesis, ledger, this.configurations)
     })
   }
 
@@ -142,6 +157,27 @@ export class FakeNetwork {
     for (let left = count; left > 0; left--) await once(this.#calls, method)
   }
 
+  /** Where the validator with this id sits now. */
+  shardOf(id: Seat): number {
+    return this.configurations.seatOf(id, this.configurations.newest).shard
+  }
+
+  /** A certified header of a shard that shows the next configuration. */
+  nextProofOf(shard: number) {
+    const { ledger } = this.shard(shard)
+    const number = this.configurations.newest + 1
+    const next = { number, randomness: domainHash('test/randomness', Uint8Array.of(number)) }
+    return certify(
+      ledger,
+      { executed: { height: ledger.height, roots: { ...ledger.roots, next } } },
+      this.configurations,
+    )
+  }
+
+  reconfigure(): void {
+    this.configurations.add(this.nextProofOf(0))
+  }
+
   /** Drains into a network of one shard. Its validators have the proof, and ours name them. */
   reshard(): FakeNetwork {
     const genesis = genesisOf({ shards: 1, predecessor: this.id })
@@ -162,7 +198,11 @@ export class FakeNetwork {
     const { ledger } = this.shard(shard)
     const { mark } = startOf(1).link
     const executed = { height: ledger.height, roots: { ...ledger.roots, drain } }
-    const end = certify(ledger, { bodyRoot: bodyRootOf({ ...EMPTY_BODY, mark }), executed })
+    const end = certify(
+      ledger,
+      { bodyRoot: bodyRootOf({ ...EMPTY_BODY, mark }), executed },
+      this.configurations,
+    )
     const writer = new ByteWriter(1_024)
     writeEpochLink(writer, { ...end, mark, filler: null })
     return hexOf(writer.finish())
@@ -187,7 +227,7 @@ export class FakeNetwork {
       const response = JSON.stringify(calls.map((each) => this.#respond(seat, each)))
       const signature = signerOf(seat)(
         signedAnswerDigest(
-          { networkId: this.id, shard: seat.shard },
+          { networkId: this.id, shard: this.shardOf(seat) },
           call.params.request,
           response,
         ),
@@ -204,7 +244,8 @@ export class FakeNetwork {
   /** What an honest validator answers. */
   answerOf(seat: Seat): Answer {
     return (method, params) => {
-      const shard = this.shard(seat.shard)
+      const shard = this.shard(this.shardOf(seat))
+      if (method === 'shardnet_getConfigurations') return this.#page(Reflect.get(params, 'from'))
       if (method === 'shardnet_getEndpoints')
         return this.#endpoints(seat, Reflect.get(params, 'shard'))
       if (method !== 'shardnet_sendTransaction') return Reflect.get(shard.lookups, method)?.(params)
@@ -216,6 +257,15 @@ export class FakeNetwork {
     }
   }
 
+  /** Short pages, whose fields beside the proof are wrong: nobody may believe them. */
+  #page(from: number) {
+    const configurations = [from, from + 1, from + 2].flatMap((number) => {
+      const proof = canonicalText(this.configurations.proofOf(number), writeConfigurationProof)
+      return proof === null ? [] : { number, hash: this.id, randomness: this.id, proof }
+    })
+    return { newest: this.configurations.newest, configurations }
+  }
+
   #endpoints(seat: Seat, shard: number) {
     return {
       ...seat,
@@ -223,7 +273,7 @@ export class FakeNetwork {
       addresses: [0, 1, 2, 3].map((validator) => this.addressOf({ shard, validator })),
       entryPoints:
         this.successor === null ? [] : [this.successor.addressOf({ shard: 0, validator: 2 })],
-      newestConfiguration: 0,
+      newestConfiguration: this.configurations.newest,
       succession: this.succession,
     }
   }

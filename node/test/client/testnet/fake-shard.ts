@@ -2,6 +2,7 @@ import { encodeTransactionProof } from '@shardnet/client/proofs'
 import type { WrittenResult } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
 import { type Ledger, proveResult } from '@shardnet/protocol/ledger'
+import type { Configurations } from '@shardnet/protocol/membership'
 import { bytesOfHash, hashOfBytes, hexOf, must, sha256 } from '@shardnet/protocol/primitives'
 import { blockOf, bundleOf } from '@shardnet/protocol/testing'
 import {
@@ -27,11 +28,13 @@ import { certify } from '../certified-state.ts'
 export class FakeShard {
   readonly ledger: Ledger
   readonly lookups: Partial<Lookups>
+  readonly #configurations: Configurations
   readonly #ring = new CommitRing(RING_RULES)
   readonly #decisions = new DecisionCache()
   readonly #results = new Map<string, WrittenResult<'shardnet_getTransaction'>>()
 
-  constructor(genesis: Genesis, ledger: Ledger) {
+  constructor(genesis: Genesis, ledger: Ledger, configurations: Configurations) {
+    this.#configurations = configurations
     this.ledger = ledger
     const headers = new CertifiedHeaders(8)
     const proofs = proofLookups(genesis, ledger, headers)
@@ -41,7 +44,7 @@ export class FakeShard {
       ...proofs,
       ...tagLookups(this.#ring, ledger),
       shardnet_getProof: (params) => {
-        headers.add(certify(ledger))
+        headers.add(certify(ledger, {}, configurations))
         return proofs.shardnet_getProof(params)
       },
       shardnet_status: () => {
@@ -73,7 +76,12 @@ export class FakeShard {
     if (this.#results.has(id) && isWithoutTrace(code)) return
     const path = proveResult(resultLeaves, 0)
     const receipt = { digest, results, reads, batchIndex: 0, path, previous, later: [] }
-    const proof = { ...certify(this.ledger), receipt, batchHeader, batchBody: body }
+    const proof = {
+      ...certify(this.ledger, {}, this.#configurations),
+      receipt,
+      batchHeader,
+      batchBody: body,
+    }
     const read = readAt(reads, 0)
     this.#results.set(id, {
       status: 'executed',

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { ReconfigurationLog } from '../src/drivers/shardnet/reconfiguration-log.ts'
+import { captureText, reconfigurationsText } from '../src/result/reconfiguration-text.ts'
+
+const NONE = new Uint8Array(0)
+const BATCH = { author: 0, sequence: 1, count: 1, tags: NONE, results: NONE, reads: NONE }
+
+test('a pause spans the empty blocks around a change, and is unknown in a shard that stands', () => {
+  const log = new ReconfigurationLog(2, { drawOf: () => ({ randomness: '', moved: 2 }) })
+  log.onEvent({ shard: 0, configuration: 4, batches: [BATCH] }, 100)
+  log.onEvent({ shard: 1, configuration: 4, batches: [BATCH] }, 100)
+  log.onEvent({ shard: 0, configuration: 4, batches: [] }, 200)
+  log.onEvent({ shard: 0, configuration: 5, batches: [] }, 300)
+  assert.equal(reconfigurationsText(log.all), 'once: 2 moves, pause unknown')
+  log.onEvent({ shard: 0, configuration: 5, batches: [BATCH] }, 700)
+  log.onEvent({ shard: 0, configuration: 5, batches: [BATCH] }, 9_000)
+  assert.deepEqual(log.all, [
+    { configuration: 5, randomness: '', moved: 2, atMs: 300, pausesMs: [600, null] },
+  ])
+  assert.match(reconfigurationsText(log.all), /up to 600\sms \(1 of 2 pauses unknown\)$/)
+})
+
+test('two faulty validators of eight share a committee of four in three draws of seven', () => {
+  assert.match(captureText(2, 4), /^With 2 of 8 .* more than 1 .* at most 0\.429$/)
+})
