@@ -136,6 +136,8 @@ export abstract class MemoryReplica {
         return
       }
       case 'needState':
+      case 'needConfiguration':
+      case 'leave':
       case 'halt':
       case 'note':
       case 'prepared':

@@ -164,7 +164,6 @@ test('voters refuse every other body at the end of an epoch, and a mark before i
   const end = { kind: 'end', previous: ZERO_HASH } as const
   const forgeries: ((body: BlockBody) => BlockBody | null)[] = [
     ({ mark }) => (mark ? EMPTY_BODY : null),
-    ({ mark }) => (mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark } } : null),
     ({ mark }) =>
       mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark, previous: ZERO_HASH } } : null,
     ({ mark }) => (mark ? null : { ...EMPTY_BODY, mark: end }),

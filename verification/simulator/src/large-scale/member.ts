@@ -247,6 +247,8 @@ export class Member {
       case 'halt':
         throw this.#violation(`halts: ${effect.reason}`)
       case 'needState':
+      case 'needConfiguration':
+      case 'leave':
         throw this.#violation('asks for a snapshot, though no epoch has ended')
       case 'prepared':
       case 'batchLogged':

@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Effect } from '../../src/consensus/effect.ts'
+import type { Input } from '../../src/consensus/input.ts'
+import { Recovery } from '../../src/consensus/recovery.ts'
+import { step } from '../../src/consensus/step.ts'
+import { merklePathOf, merkleRootOf, packHashes } from '../../src/ledger/merkle.ts'
+import { createStandInCrypto } from '../../src/memory/stand-in-crypto.ts'
+import { must } from '../../src/primitives/errors.ts'
+import { ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
+import { bodyRootOf, EMPTY_BODY } from '../../src/wire/block.ts'
+import type { EpochLink } from '../../src/wire/epoch-link.ts'
+import { pairLeafOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
+import {
+  certify,
+  GENESIS,
+  headerOf,
+  knownThrough,
+  ROOTS,
+  TRUTH,
+} from '../membership/certified-network.ts'
+import { CLOCK } from './voter.ts'
+
+const SHARD = 1
+const COUNTERS = { inNext: [0, 0, 0], acknowledged: [0, 0, 0] }
+const membersOf = (number: number) => must(TRUTH.committeeOf(SHARD, number), 'known').members
+const leaverOf = (number: number) =>
+  membersOf(number).findIndex((member, at) => member !== membersOf(number + 1)[at])
+/** A configuration at whose end a member leaves the shard. */
+const NOW = must(
+  [3, 4, 5, 6, 7].find((number) => leaverOf(number) >= 0),
+  'somebody moves',
+)
+const LEAVER = leaverOf(NOW)
+const STAYER = (LEAVER + 1) % 4
+
+function linkOf(configuration: number, previous: Hash, epoch = configuration): EpochLink {
+  const mark = { kind: 'end', previous } as const
+  const place = {
+    epoch,
+    view: 10 * epoch,
+    height: 10 * epoch,
+    bodyRoot: bodyRootOf({ ...EMPTY_BODY, mark }),
+  }
+  return {
+    ...certify({ ...headerOf(SHARD, configuration, configuration + 1), ...place }),
+    mark,
+    filler: null,
+  }
+}
+
+/** A member that has joined the epoch of `NOW`, and waits for the check of its log. */
+function memberOf(self: number, newest: number) {
+  const configurations = knownThrough(newest)
+  const recovery = new Recovery(
+    {
+      ...GENESIS,
+      configurations,
+      epoch: 0,
+      shard: SHARD,
+      self,
+      genesisRoots: ROOTS,
+      batchBytesMax: 65_536,
+      epochLimits: { epochBlocks: 100, epochBytes: 2 ** 30 },
+      timing: {
+        viewTimeoutMs: 2_000,
+        idleBlockIntervalMs: 1_000,
+        blockIntervalMs: 20,
+        networkDelayMs: 100,
+      },
+      crypto: createStandInCrypto(must(membersOf(NOW)[self], 'a member')),
+    },
+    [],
+  )
+  recovery.take({ kind: 'epochStart', link: linkOf(NOW - 1, ZERO_HASH), ...COUNTERS })
+  recovery.take({
+    kind: 'activation',
+    networkId: GENESIS.networkId,
+    shard: SHARD,
+    validator: self,
+    epoch: NOW,
+  })
+  const replica = recovery.finish()
+  const feed = (input: Input) => step(replica, input, CLOCK)
+  feed({ kind: 'start', nonce: 1 })
+  const learn = () => {
+    configurations.add(must(TRUTH.proofOf(configurations.newest + 1), 'a proof'))
+    return feed({ kind: 'configured' })
+  }
+  const push = (bundle: ImportBundle) => feed({ kind: 'foreignImport', from: 0, bundle })
+  return { replica, feed, learn, push, link: linkOf(NOW, replica.parameters.base.hash) }
+}
+
+/** An acknowledgement by shard 0. */
+function bundleOf(configuration: number, next = configuration): ImportBundle {
+  const pair = {
+    accumulator: ZERO_HASH,
+    outSequence: 0,
+    inNext: 1,
+    totalOut: 0,
+    totalIn: 0,
+    acknowledged: 0,
+  }
+  const leaves = packHashes([ZERO_HASH, pairLeafOf(pair), ZERO_HASH])
+  const header = headerOf(0, configuration, next)
+  const roots = { ...header.executed.roots, outbox: merkleRootOf(leaves) }
+  const range = { first: 0, count: 0, messages: new Uint8Array(0), proof: [] }
+  return {
+    ...certify({ ...header, executed: { height: 0, roots } }),
+    ...range,
+    destination: SHARD,
+    pair,
+    pairPath: merklePathOf(leaves, SHARD),
+  }
+}
+
+const only = (kind: Effect['kind'], effects: readonly Effect[]) =>
+  effects.filter((effect) => effect.kind === kind)
+
+test('a member leaves once, when it has both the link and the configuration', () => {
+  const { feed, learn, link } = memberOf(LEAVER, NOW)
+  const effects = feed({ kind: 'configured', link })
+  assert.deepEqual(only('needConfiguration', effects), [{ kind: 'needConfiguration', proof: null }])
+  assert.deepEqual(only('leave', effects), [])
+  assert.deepEqual(only('leave', learn()), [{ kind: 'leave', link }])
+  assert.deepEqual(only('leave', feed({ kind: 'configured' })), [])
+  assert.deepEqual(only('leave', memberOf(LEAVER, NOW).learn()), [])
+})
+
+test('a member that stays and lacks the last blocks joins when one peer has pruned them', () => {
+  const { feed, link } = memberOf(STAYER, NOW + 1)
+  const gone: Input = {
+    kind: 'message',
+    from: (STAYER + 1) % 4,
+    message: { kind: 'gone', epoch: NOW },
+  }
+  assert.equal(only('needState', feed(gone)).length, 0)
+  assert.deepEqual(only('leave', feed({ kind: 'configured', link })), [])
+  assert.equal(only('needState', feed(gone)).length, 1)
+})
+
+test('a former committee cannot end the current epoch', () => {
+  const { feed, replica } = memberOf(STAYER, NOW)
+  feed({ kind: 'configured', link: linkOf(0, replica.parameters.base.hash, NOW) })
+  assert.equal(replica.handover.link, null)
+})
+
+test('only bundles of the own configuration and its two neighbours are taken', () => {
+  const taken = [-2, -1, 0, 1, 2].map((offset) => {
+    const { push, replica } = memberOf(STAYER, NOW + 2)
+    push(bundleOf(NOW + offset))
+    return replica.imports.size
+  })
+  assert.deepEqual(taken, [0, 1, 1, 1, 0])
+})
+
+test('a bundle of an unknown configuration makes one request, and does not silence its sender', () => {
+  const { push, learn, replica } = memberOf(STAYER, NOW)
+  const bundle = bundleOf(NOW + 1)
+  assert.deepEqual([...push(bundle), ...push(bundle)], [{ kind: 'needConfiguration', proof: null }])
+  learn()
+  push(bundle)
+  assert.equal(replica.imports.size, 1)
+})
+
+test('the bundle that announces a configuration is its proof', () => {
+  const bundle = bundleOf(NOW, NOW + 1)
+  const proof = { header: bundle.header, certificate: bundle.certificate }
+  assert.deepEqual(only('needConfiguration', memberOf(STAYER, NOW).push(bundle)), [
+    { kind: 'needConfiguration', proof },
+  ])
+})
+
+test('a new committee keeps no bundle that is too old, and nothing against a newcomer', () => {
+  const { push, replica, link } = memberOf(STAYER, NOW + 1)
+  push(bundleOf(NOW - 1))
+  replica.proposerStats.end(4 + LEAVER, true)
+  for (const seat of [LEAVER, STAYER]) replica.budgets.add(seat, 'vote', 1e6, replica.nowMs)
+  replica.beginEpoch({ link, ...COUNTERS })
+  assert.deepEqual(replica.parameters.committee.members, membersOf(NOW + 1))
+  assert.equal(replica.imports.size, 0)
+  assert.equal(replica.proposerStats.hasAbsent, false)
+  assert.deepEqual(
+    [LEAVER, STAYER].map((seat) => replica.budgets.isOver(seat, 'vote', replica.nowMs)),
+    [false, true],
+  )
+})
+
+test('answers with our vote under a later committee do not confirm our log', () => {
+  const { feed, replica } = memberOf(STAYER, NOW)
+  const vote = { epoch: NOW + 1, sum: certify(headerOf(SHARD, NOW + 1, NOW + 1)).certificate }
+  const message = { kind: 'lastSigned', nonce: 1, vote, proposal: null, batch: null } as const
+  for (const turn of [1, 2, 3]) feed({ kind: 'message', from: (STAYER + turn) % 4, message })
+  assert.ok(replica.logCheck.isPending)
+})
