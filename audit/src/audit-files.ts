@@ -92,6 +92,7 @@ async function loadFacts(
     outboxWindow: genesis.protocol.outboxWindow,
     epochBlocks: genesis.protocol.epochBlocks,
     epochBytes: genesis.protocol.epochBytes,
+    reconfigureEveryMs: genesis.protocol.reconfigureEveryMs,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
     balance: BigInt(balanceOf(genesis)),
     accounts: table === null ? [] : committees.map((_, at) => accountsOfShard(table, perShard, at)),

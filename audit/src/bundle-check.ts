@@ -83,9 +83,11 @@ function messageProblem(
   { shard, shards }: ShardRules,
 ): string | null {
   const { kind, index, source, deadline, from, to, amount } = readMessage(bytes)
-  if (kind < messageKinds.credit || kind > messageKinds.marker) return `has the kind ${kind}`
+  if (kind < messageKinds.credit || kind > messageKinds.report) return `has the kind ${kind}`
   if (source !== header.shard) return 'names another source'
   if (shardOf(to, shards) !== shard) return 'pays another shard'
+  if (kind > messageKinds.marker)
+    return amount === 0n && index === 0 && deadline >= 1 ? null : 'names no configuration, or pays'
   const isMarker = kind === messageKinds.marker
   if (
     (amount === 0n) !== (isMarker || kind === messageKinds.refusal) ||

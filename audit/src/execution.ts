@@ -68,6 +68,8 @@ function loaded({ block, imports, batches }: OrderedBlock, reader: RecordReader)
   return {
     height: block.header.height,
     hasMark: block.body.mark !== undefined,
+    header: block.header,
+    draw: block.body.draw,
     imports: imports.map(({ header, pair, place, first, count, bytesBehindMessages }) => {
       const record = reader.read(place)
       const end = record.length - bytesBehindMessages
@@ -105,6 +107,12 @@ function namedRoots(epochs: readonly KeptEpoch[]): Map<number, NamedRoots[]> {
   return named
 }
 
+function describeNext({ next }: Roots): string {
+  return next === undefined
+    ? 'no configuration'
+    : `configuration ${next.number} by ${next.randomness}`
+}
+
 class RootComparison {
   readonly #replay: Replay
   readonly #findings: FindingLog
@@ -124,7 +132,9 @@ class RootComparison {
       const isOutbox = this.#equal('outboxRootWrong', height, roots.outbox, own.outbox)
       const isResult = this.#equal('resultRootWrong', height, roots.result, own.result)
       const drains = [describeDrain(roots.drain), describeDrain(own.drain)] as const
-      const isSame = this.#equal('drainWrong', height, ...drains) && isState && isOutbox && isResult
+      const isDrawn = this.#equal('randomnessWrong', height, describeNext(roots), describeNext(own))
+      const isSame =
+        this.#equal('drainWrong', height, ...drains) && isState && isOutbox && isResult && isDrawn
       if (isSame) this.confirmedTo = Math.max(this.confirmedTo, this.#replay.height)
       if (!isState && !isResult) this.#checkStopped(height)
       this.#agreed = isSame ? { ...this.#replay.results } : null

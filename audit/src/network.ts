@@ -41,6 +41,8 @@ export interface NetworkFacts {
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
+  /** 0 or absent: committees never change. */
+  readonly reconfigureEveryMs?: number
   readonly payloadBytesMax: number
   /** What every genesis account owns. */
   readonly balance: bigint
@@ -71,6 +73,9 @@ export interface ShardRules {
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
+  readonly reconfiguration?:
+    | { readonly everyMs: number; readonly committeeSize: number }
+    | undefined
   readonly accountsMax: number
   readonly escrowsMax: number
   readonly balance: bigint
@@ -83,7 +88,7 @@ export interface ShardRules {
  */
 export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
   return facts.committees.map((committee, shard) => {
-    const { networkId } = facts
+    const { networkId, reconfigureEveryMs: everyMs = 0 } = facts
     const slots = slotRangeOf(shard, facts.committees.length)
     return {
       shard,
@@ -107,6 +112,8 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       outboxWindow: facts.outboxWindow,
       epochBlocks: facts.epochBlocks,
       epochBytes: facts.epochBytes,
+      reconfiguration:
+        everyMs === 0 ? undefined : { everyMs, committeeSize: committee.members.length },
       accountsMax: ACCOUNTS_MAX,
       escrowsMax: ESCROWS_MAX,
       balance: facts.balance,

@@ -62,3 +62,10 @@ export function rootOfBranch(
   }
   return node
 }
+
+/** A number as four big-endian bytes. */
+export function u32Of(value: number): Buffer {
+  const bytes = Buffer.alloc(4)
+  bytes.writeUInt32BE(value)
+  return bytes
+}

@@ -63,7 +63,7 @@ export class ReplayDrain {
   }
 
   /** Executes the owner's request or cancel. */
-  request(transaction: Buffer): 'OK' | 'STALE' | 'AHEAD' {
+  request(transaction: Buffer, isReconfiguring: boolean): 'OK' | 'STALE' | 'AHEAD' | 'BUSY' {
     const { nonce, successor: at, successorShards } = transactionLayout
     const attempt = Number(transaction.readBigUInt64BE(nonce))
     const successor = transaction.toString('hex', at, successorShards) as Hash
@@ -78,6 +78,7 @@ export class ReplayDrain {
       return 'OK'
     }
     if (attempt > latest + 1 || this.isStopped) return 'AHEAD'
+    if (isReconfiguring && !isCancel) return 'BUSY'
     const begun = { attempt, successor, shards, ...FRESH }
     if (isCancel) this.#keep({ ...begun, round: rounds.open })
     else this.#announce({ ...begun, round: rounds.stopped })

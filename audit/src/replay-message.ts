@@ -1,6 +1,14 @@
 export const MESSAGE_BYTES = 96
 
-export const messageKinds = { credit: 1, deposit: 2, refusal: 3, return: 4, marker: 5 } as const
+export const messageKinds = {
+  credit: 1,
+  deposit: 2,
+  refusal: 3,
+  return: 4,
+  marker: 5,
+  announcement: 6,
+  report: 7,
+} as const
 
 /**
  * An outbox message, as docs/reference/wire-format.md describes it. Addresses and ids are latin1

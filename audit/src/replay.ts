@@ -9,6 +9,7 @@ import { resultAfter, type BatchResult } from './replay-results.ts'
 import { ReplayCells } from './replay-cells.ts'
 import { ReplayDeals, type DealRules, type ExecutedDecision } from './replay-deals.ts'
 import { ReplayDrain } from './replay-drain.ts'
+import { ReplayDraws, type DrawInput, type DrawRules } from './replay-draws.ts'
 import { MESSAGE_BYTES, messageKinds, readMessage } from './replay-message.ts'
 import { ReplayPayments, type PaymentRules } from './replay-payments.ts'
 import type { Escrow } from './replay-escrows.ts'
@@ -64,10 +65,13 @@ interface BlockEffects {
 }
 
 /** The rules of a shard that execution depends on. */
-export type ReplayRules = PaymentRules & DealRules & Pick<ShardRules, 'balance' | 'accounts'>
+export type ReplayRules = PaymentRules &
+  DealRules &
+  DrawRules &
+  Pick<ShardRules, 'balance' | 'accounts'>
 
 /** A committed block with the bytes of all that it names. */
-export interface ReplayBlock {
+export interface ReplayBlock extends DrawInput {
   readonly height: number
   /** A closing block or an epoch end: no deadline passes in it, and no round begins. */
   readonly hasMark: boolean
@@ -121,6 +125,7 @@ export class Replay {
   #lastBatches: readonly BatchResult[] = []
   #result: Hash
   #resultBefore: Hash = ZERO_HASH
+  readonly #draws: ReplayDraws
   readonly #payments: ReplayPayments
   readonly #hooks: ReplayHooks
   readonly #addressOfPayer = new Map<string, string>()
@@ -155,10 +160,11 @@ export class Replay {
     for (const row of state?.accounts ?? []) this.accounts.restore(row)
     for (const row of state?.cells ?? []) this.cells.restore(row)
     this.drain = new ReplayDrain(rules, this)
+    this.#draws = new ReplayDraws(rules, this)
   }
 
   /** Executes the next committed block. */
-  execute({ height, hasMark, imports, batches }: ReplayBlock): BlockEffects {
+  execute({ height, hasMark, imports, batches, ...drawn }: ReplayBlock): BlockEffects {
     this.height = height
     this.deals.beginBlock(height)
     const tags = imports.map((item) => this.#takeImport(item))
@@ -171,6 +177,7 @@ export class Replay {
     this.#result = resultAfter(this.#result, this.#lastBatches)
     const decisions = this.deals.endBlock(hasMark, this.drain.isStopped)
     if (!hasMark) this.drain.advance(this.deals.escrows.count)
+    if (!hasMark) this.#draws.advance(drawn, this.drain.isStopped)
     for (const decision of decisions) this.#hooks.onDecided?.(decision)
     return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
   }
@@ -185,11 +192,13 @@ export class Replay {
       pair === null ? this.deals.escrows.root() : bytesOfHash(pairLeafOf(pair)),
     )
     const drain = this.drain.current
+    const { next } = this.#draws
     return {
       state: hashOfBytes(this.#stateRoot()),
       outbox: hashOfBytes(rootOfLeaves(leaves)),
       result: this.#result,
       ...(drain === undefined ? {} : { drain }),
+      ...(next === undefined ? {} : { next }),
     }
   }
 
@@ -230,6 +239,7 @@ export class Replay {
       if (isCredit || message.kind === messageKinds.return) this.#payments.arrive(message)
       else if (message.kind === messageKinds.marker)
         this.drain.takeMarker(messages.subarray(at, at + MESSAGE_BYTES))
+      else if (message.kind > messageKinds.marker) this.#draws.takeMessage(message)
       else this.deals.takeMessage(message)
       tags += isCredit ? message.tag : NO_TAG
       this.drain.noteArrival(message.amount)
@@ -265,7 +275,8 @@ export class Replay {
 
   #execute(transaction: Buffer, height: number): Effect {
     const kind = transaction.readUInt8(transactionLayout.kind)
-    if (kind === kinds.reshard) return { result: this.drain.request(transaction), read: null }
+    if (kind === kinds.reshard)
+      return { result: this.drain.request(transaction, this.#draws.isApplying), read: null }
     if (height > transaction.readUInt32BE(transactionLayout.validUntil))
       return { result: 'EXPIRED', read: null }
     if (this.drain.isStopped) return { result: 'STOPPED', read: null }

@@ -115,6 +115,8 @@ type ExecutionCode =
   | 'resultRootWrong'
   /** A header shows another round, attempt or successor than the replay has. */
   | 'drainWrong'
+  /** A header shows another configuration than the dealings and seeds of the chain give. */
+  | 'randomnessWrong'
   | 'executedTwice'
   | 'executedWhileStopped'
   | 'supplyBroken'

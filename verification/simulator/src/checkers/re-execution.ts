@@ -256,6 +256,8 @@ class ShardReplay {
     const effects = this.replay.execute({
       height: block.height,
       hasMark: effect.proposal.body.mark !== undefined,
+      header: effect.proposal.header,
+      draw: effect.proposal.body.draw,
       imports: block.imports.map(({ header, pair, first, messages }) => ({
         source: header.shard,
         acknowledged: pair.inNext,

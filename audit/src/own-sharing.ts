@@ -1,0 +1,92 @@
+import { hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
+import { faultyMaxOf, type DrawStep } from '@shardnet/protocol/wire'
+import { domainHashOf, rootOfBranch, rootOfLeaves } from './own-hash.ts'
+
+type Shares = Extract<DrawStep, { kind: 'void' }>['shares']
+
+/** A dealing of docs/explanation/reconfiguration.md, as a final block has it. */
+export interface CommittedDealing {
+  readonly context: Hash
+  readonly size: number
+  readonly dealer: number
+  readonly root: Hash
+}
+
+const SHARE_DOMAIN = 'shardnet/share/v1'
+const VALUE_BYTES = 32
+
+/** The seed that a step proves for a dealing: zeros if it is void, null if nothing is proved. */
+export function revealedBy(step: DrawStep, dealing: CommittedDealing): Hash | null {
+  if (step.kind === 'dealing') return null
+  if (step.kind === 'void')
+    return step.dealer === dealing.dealer && provesVoid(step.shares, dealing) ? ZERO_HASH : null
+  const seed = step.seeds.find(({ dealer }) => dealer === dealing.dealer)?.seed
+  return seed !== undefined && givesRoot(fromHex(seed), dealing) ? seed : null
+}
+
+function givesRoot(seed: Buffer, dealing: CommittedDealing): boolean {
+  const highestFirst = [seed]
+  for (let degree = 1; degree <= faultyMaxOf(dealing.size); degree++)
+    highestFirst.unshift(hashIn('shardnet/coefficient/v1', dealing, degree, seed))
+  const leaves = Array.from({ length: dealing.size }, (_, seat) => {
+    const share = highestFirst.reduce((sum, next) => multiplyAdd(sum, seat + 1, next))
+    return hashIn(SHARE_DOMAIN, dealing, seat, share)
+  })
+  return hashOfBytes(rootOfLeaves(leaves)) === dealing.root
+}
+
+/** f + 1 shares under the root, whose polynomial at zero is no seed of that root. */
+function provesVoid(shares: Shares, dealing: CommittedDealing): boolean {
+  const { size, root } = dealing
+  const areDealt = shares.every(({ member, value, path }, at) => {
+    if (member >= (shares[at + 1]?.member ?? size)) return false
+    if (path.length !== Math.ceil(Math.log2(size))) return false
+    const leaf = hashIn(SHARE_DOMAIN, dealing, member, fromHex(value))
+    return hashOfBytes(rootOfBranch(leaf, member, path.map(fromHex))) === root
+  })
+  if (!areDealt || shares.length !== faultyMaxOf(size) + 1) return false
+  let seed: Buffer = Buffer.alloc(VALUE_BYTES)
+  for (const { member, value } of shares) {
+    const others = shares.filter((one) => one.member !== member).map((one) => one.member + 1)
+    const divisor = others.map((x) => x ^ (member + 1)).reduce(times, 1)
+    seed = multiplyAdd(fromHex(value), times(others.reduce(times, 1), inverseOf(divisor)), seed)
+  }
+  return !givesRoot(seed, dealing)
+}
+
+function hashIn(domain: string, dealing: CommittedDealing, index: number, value: Buffer): Buffer {
+  const place = Buffer.of(dealing.dealer >> 8, dealing.dealer, index >> 8, index)
+  return Buffer.from(domainHashOf(domain, [fromHex(dealing.context), place, value]))
+}
+
+/** value × factor + summand, for each of 16 elements. */
+function multiplyAdd(value: Buffer, factor: number, summand: Buffer): Buffer {
+  const result = Buffer.allocUnsafe(VALUE_BYTES)
+  for (let at = 0; at < VALUE_BYTES; at += 2)
+    result.writeUInt16BE(times(value.readUInt16BE(at), factor) ^ summand.readUInt16BE(at), at)
+  return result
+}
+
+/** In GF(2^16) modulo x^16 + x^12 + x^3 + x + 1; bit by bit, where validators use tables. */
+function times(a: number, b: number): number {
+  let product = 0
+  for (let shifted = a, bits = b; bits > 0; bits >>= 1) {
+    if (bits & 1) product ^= shifted
+    shifted = shifted < 0x8000 ? shifted << 1 : (shifted << 1) ^ 0x1_100b
+  }
+  return product
+}
+
+/** a^(2^16 − 2). */
+function inverseOf(a: number): number {
+  let inverse = 1
+  for (let bit = 1, square = a; bit < 16; bit++) {
+    square = times(square, square)
+    inverse = times(inverse, square)
+  }
+  return inverse
+}
+
+function fromHex(text: string): Buffer {
+  return Buffer.from(text, 'hex')
+}
