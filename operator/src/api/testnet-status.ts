@@ -42,6 +42,12 @@ function state(words: string) {
   return z.string().max(160).optional().describe(`Summary for kubectl get: ${words}.`)
 }
 
+function configuration() {
+  return wholeNumber(0, HEIGHT_MAX)
+    .optional()
+    .describe('With reconfiguration: the newest configuration that the operator has verified.')
+}
+
 /**
  * What the operator found of a Testnet. Bounded: the figures of each shard live in its Shard
  * object.
@@ -89,6 +95,7 @@ export const TestnetStatus = z.strictObject({
   lastCommitTime: moment()
     .optional()
     .describe('When the operator last observed an executed transaction.'),
+  configuration: configuration(),
   ...testnetReshardingFields,
   ended: z.string().max(256).optional().describe('Why the testnet was taken down.'),
   clusters: z
@@ -169,6 +176,13 @@ export const ShardStatus = z.strictObject({
     ),
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of the newest committed block.'),
   accounts: wholeNumber(0, HEIGHT_MAX).optional().describe('Accounts in the shard’s state.'),
+  configuration: configuration(),
+  committee: z
+    .array(z.string().max(63))
+    .max(VALIDATORS_PER_SHARD_MAX)
+    .optional()
+    .meta({ 'x-kubernetes-list-type': 'atomic' })
+    .describe('The pods that have the seats of this shard in that configuration, by seat.'),
   ...shardReshardingFields,
   lag: wholeNumber(0, HEIGHT_MAX)
     .optional()

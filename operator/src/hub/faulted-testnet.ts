@@ -1,5 +1,4 @@
 import { RpcClient } from '@shardnet/client/rpc'
-import { proposerOf } from '@shardnet/protocol/wire'
 import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { Placement } from '../api/testnet.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
@@ -8,8 +7,10 @@ import { PLACEMENT_ANNOTATION } from '../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { genesisName, PORTS } from '../objects/names.ts'
 import type { PartFound } from '../plan/address-book.ts'
-import { targetName } from '../plan/fault-plan.ts'
+import { committeesOf, proposerName } from '../plan/fault-order.ts'
+import { proposerAmong, type SeatReport } from '../plan/fault-plan.ts'
 import type { FaultedTestnet } from '../plan/hub-fault.ts'
+import { isReconfigured } from '../plan/network-plan.ts'
 import { validatorsOf } from '../plan/shard-plan.ts'
 import { type HubInformers, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
 import type { MemberClusters } from './member-clusters.ts'
@@ -48,7 +49,7 @@ function servingParts(testnet: KubernetesObject, sources: Sources): readonly Par
 
 /**
  * Who may propose in some shards (by default all), in the newest view that a validator of any
- * cluster tells, as `shard/validator`. A shard of which nobody answers is left out.
+ * cluster tells, by `proposerName`. A shard of which nobody answers is left out.
  */
 export async function askProposers(
   testnet: KubernetesObject,
@@ -56,18 +57,18 @@ export async function askProposers(
   sources: Sources,
 ): Promise<readonly string[]> {
   const { namespace = '' } = testnet.metadata
+  const isSelected = ({ shard }: { readonly shard: number }) => shards?.includes(shard) ?? true
   const parts = servingParts(testnet, sources).filter(
-    ({ plan }) => shards?.includes(plan.shard) ?? true,
+    ({ plan }) => isReconfigured(plan.network) || isSelected(plan),
   )
-  const asked = [...Map.groupBy(parts, ({ plan }) => plan.shard)].map(async ([shard, some]) => {
-    const views = await Promise.all(
-      some.flatMap((part) => addressesOf(part, namespace)).map(viewAt),
-    )
-    const view = Math.max(0, ...views)
-    const size = some[0]?.plan.network.validatorsPerShard ?? 0
-    return view === 0 ? [] : [targetName({ shard, validator: proposerOf(view, size) })]
+  const network = parts[0]?.plan.network
+  if (network === undefined) return []
+  const addresses = parts.flatMap((part) => addressesOf(part, namespace))
+  const reports = (await Promise.all(addresses.map(reportAt))).flat()
+  return committeesOf(network, {}).filter(isSelected).flatMap((committee) => {
+    const id = proposerAmong(reports, committee)
+    return id === null ? [] : [proposerName(id, committee.shard)]
   })
-  return (await Promise.all(asked)).flat()
 }
 
 function addressesOf({ plan, isHere, gateways = [] }: PartFound, namespace: string): string[] {
@@ -75,9 +76,9 @@ function addressesOf({ plan, isHere, gateways = [] }: PartFound, namespace: stri
   return validatorsOf(plan).map(({ name }) => `${name}.${plan.name}.${namespace}.svc:${PORTS.http}`)
 }
 
-function viewAt(address: string): Promise<number> {
+function reportAt(address: string): Promise<SeatReport[]> {
   return new RpcClient(address).status({ timeoutMs: PROPOSER_MS_MAX }).then(
-    ({ view }) => view,
-    () => 0, // It may be starting: the others tell.
+    (report) => [report],
+    () => [], // It may be starting: the others tell.
   )
 }

@@ -20,7 +20,8 @@ export interface DrainContext {
 export interface DrainState {
   readonly signed: SignedRequest
   readonly proved: ProvedDrain | undefined
-  readonly shard0: ValidatorSet
+  /** Of the validators that sit in shard 0. */
+  readonly reports: ReturnType<ValidatorSet['reports']>
   readonly timeoutMs: number
 }
 
@@ -50,12 +51,11 @@ export class DrainDriver {
   }
 
   /** Starts what is due, and waits for nothing. */
-  drive({ signed, proved, shard0, timeoutMs }: DrainState): void {
+  drive({ signed, proved, reports, timeoutMs }: DrainState): void {
     const { attempt } = signed.request
     if (hasOutcome(attempt, proved)) return
     const nowMs = performance.now()
     if (this.#known.attempt !== attempt) this.#known = { attempt, sinceMs: nowMs, waitsFor: [] }
-    const reports = shard0.reports()
     let furthest = proved
     for (const { address, report } of reports) {
       const { drain } = report

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
-import type { FaultStep, ObservedCommittee } from '../plan/fault-plan.ts'
+import { committeesOf } from '../plan/fault-order.ts'
+import { type FaultStep, type ObservedCommittee, proposerAmong, type SeatReport } from '../plan/fault-plan.ts'
 import { adminTokenOf } from './admin-token.ts'
 import type { FaultPorts } from './fault-scheduler.ts'
 import { LocalError } from './local-error.ts'
@@ -28,18 +29,13 @@ export class FaultExecutor implements FaultPorts {
     // Beside a testnet under load this takes a second: it is done when a fault is announced, not
     // when it is due.
     void import('@shardnet/node/client')
-    const shards = Map.groupBy(
-      this.#sets().flatMap((set) => set.status()),
-      ({ shard }) => shard,
-    )
-    const committees = await Promise.all(
-      [...shards].map(async ([shard, validators]) => ({
-        shard,
-        size: validators.length,
-        proposer: withProposers ? await proposerAmong(validators) : null,
-      })),
-    )
-    return committees.toSorted((a, b) => a.shard - b.shard)
+    const sets = this.#sets()
+    const network = sets[0]?.plan.network
+    if (network === undefined) return []
+    const reports = withProposers ? await reportsOf(sets.flatMap((set) => set.status())) : []
+    return committeesOf(network, {}).map((committee) => {
+      return { ...committee, proposer: proposerAmong(reports, committee) }
+    })
   }
 
   readonly carryOut = async (id: string, step: FaultStep, forMs: number): Promise<void> => {
@@ -98,25 +94,16 @@ export class FaultExecutor implements FaultPorts {
   }
 }
 
-/**
- * The proposer of the newest view that a validator of the shard tells; null when none answers in
- * time.
- */
-async function proposerAmong(validators: readonly ValidatorStatus[]): Promise<number | null> {
+async function reportsOf(validators: readonly ValidatorStatus[]): Promise<readonly SeatReport[]> {
   const { RpcClient } = await import('@shardnet/client/rpc')
-  const { proposerOf } = await import('@shardnet/protocol/wire')
   const ready = validators.filter(({ state }) => state === 'running')
-  const views = await Promise.all(
-    ready.map(async ({ httpAddress }) => {
-      const asked = new RpcClient(httpAddress).status({ timeoutMs: PROPOSER_MS_MAX })
-      return asked.then(
-        ({ view }) => view,
-        () => 0, // It may be starting or hanging: the others tell.
-      )
-    }),
+  const reports = await Promise.all(
+    ready.map(({ httpAddress }) =>
+      // It may be starting or hanging: the others tell.
+      new RpcClient(httpAddress).status({ timeoutMs: PROPOSER_MS_MAX }).catch(() => []),
+    ),
   )
-  const view = Math.max(0, ...views)
-  return view === 0 ? null : proposerOf(view, validators.length)
+  return reports.flat()
 }
 
 /**

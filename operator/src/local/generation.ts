@@ -71,7 +71,7 @@ export class Generation {
 
   #observeSet(set: ValidatorSet, isInResharding: boolean): ObservedShard {
     const { signed, drain } = this.state
-    const reports = set.reports().map(({ report }) => report)
+    const reports = this.#reportsOf(set.plan.shard).map(({ report }) => report)
     const standby = reports.flatMap((report) => report.standby ?? [])
     const { obstacle } = set
     const reported = reports.flatMap((report) => (report.drain ? [provedOf(report.drain)] : []))
@@ -91,13 +91,17 @@ export class Generation {
     }
   }
 
+  /** What the validators that sit in a shard now have answered. */
+  #reportsOf(shard: number): ReturnType<ValidatorSet['reports']> {
+    return this.sets.flatMap((set) => set.reports()).filter(({ report }) => report.shard === shard)
+  }
+
   /** Submits its request or the cancel, if one is due, and has the outcome proved. */
   driveDrain(timeoutMs: number | null): void {
     const { signed, drain, network } = this.state
-    const shard0 = this.sets.find(({ plan }) => plan.shard === 0)
-    if (signed === undefined || shard0 === undefined) return
+    if (signed === undefined) return
     const limitMs = timeoutMs ?? drainTimeoutMs(network)
-    this.#driver.drive({ signed, proved: drain, shard0, timeoutMs: limitMs })
+    this.#driver.drive({ signed, proved: drain, reports: this.#reportsOf(0), timeoutMs: limitMs })
   }
 
   /** What a successor has inherited, now that it begins to serve. */

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 /** What a resharding needs of a validator's `shardnet_status`. */
 export type ValidatorReport = Pick<
   RpcReply<'shardnet_status'>,
-  'accounts' | 'drain' | 'standby' | 'inherited' | 'votesFromEpoch'
+  'shard' | 'accounts' | 'drain' | 'standby' | 'inherited' | 'votesFromEpoch'
 > & {
   /** As `/readyz`. */
   readonly isReady: boolean
@@ -58,8 +58,8 @@ export class StatusProbe {
     const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
     try {
       const status = await new RpcClient(this.#address).status({ timeoutMs: ANSWER_MS })
-      const { accounts, drain, standby, inherited, votesFromEpoch, notReady } = status
-      return { accounts, drain, standby, inherited, votesFromEpoch, isReady: notReady === null }
+      const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = status
+      return { shard, accounts, drain, standby, inherited, votesFromEpoch, isReady: notReady === null }
     } catch (error) {
       if (!(error instanceof RpcCallError)) console.error(error)
       return null

@@ -125,7 +125,9 @@ export class DrainWatch {
   }
 
   async #ask(spec: Shard['spec'], client: Client): Promise<void> {
-    const { drain: said } = await client.call('shardnet_status', {})
+    const { drain: said, shard } = await client.call('shardnet_status', {})
+    // It has yet to move here, or has moved on.
+    if (shard !== spec.shard) return
     const isNews = said !== null && (!this.#drain || compareDrains(said, this.#drain) > 0)
     const proved = isNews ? await this.#prove(spec, client) : undefined
     const before = this.#drain

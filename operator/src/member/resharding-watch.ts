@@ -2,7 +2,7 @@ import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { isDeepStrictEqual } from 'node:util'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { PORTS } from '../objects/names.ts'
+import { PORTS, validatorHost } from '../objects/names.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard-phase.ts'
 import { validatorsOf } from '../plan/shard-plan.ts'
@@ -72,8 +72,9 @@ export class ReshardingWatch {
       PAUSE_MS_MIN,
       PAUSE_MS_PER_VALIDATOR * network.shards * network.validatorsPerShard,
     )
-    const validators = isOpen || drain !== undefined ? this.#validatorsOf(shard) : []
-    const clients = validators.map(([, client]) => client)
+    const validators = isOpen ? this.#validatorsOf(shard) : []
+    const members = drain === undefined ? [] : this.#validatorsOf(shard, before.committee)
+    const clients = members.map(([, client]) => client)
     const drained = this.#drain.advance(shard, before, clients, pauseMs)
     if (ready !== this.#ready) this.#backOff = 1
     this.#ready = ready
@@ -83,12 +84,10 @@ export class ReshardingWatch {
     return { ...drained, ...(standby && { standby }), ...(inherited && { inherited }) }
   }
 
-  #validatorsOf(shard: Shard): readonly Validator[] {
+  #validatorsOf(shard: Shard, committee?: readonly string[]): readonly Validator[] {
     const { namespace, clientOf = httpClientOf } = this.#options
-    return validatorsOf(shardPlanOf(shard)).map(({ name }) => [
-      name,
-      clientOf(`${name}.${shard.metadata.name}.${namespace}.svc`),
-    ])
+    const names = committee ?? validatorsOf(shardPlanOf(shard)).map(({ name }) => name)
+    return names.map((name) => [name, clientOf(validatorHost(name, namespace))])
   }
 
   #askWhenDue(validators: readonly Validator[], pauseMs: number, isActivated: boolean): number {

@@ -7,11 +7,13 @@ import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { isWatchedKind, type OperatorMetrics } from '../client/operator-metrics.ts'
 import type { Writer } from '../client/writer.ts'
+import { budgetOwnerOf } from '../objects/disruption-budget.ts'
 import { driftOf } from '../objects/drift.ts'
 import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { budgetIn, shardChildren } from '../objects/shard-children.ts'
 import { nodePortsExhausted, podsRefused, type PodProblem } from '../plan/pod-problem.ts'
+import { shardPlanOf } from '../plan/shard-object.ts'
 import type { SetReport } from '../plan/shard-snapshot.ts'
 import { defaultImageOf, needsBudget } from '../plan/shard-status.ts'
 import { reportOf } from './set-report.ts'
@@ -72,8 +74,9 @@ export class ShardChildren {
       .at(0)
   }
 
-  budget(shard: KubernetesObject): KubernetesObject | undefined {
-    return this.#options.informers.budgets.get(keyOf(shard))
+  budget({ metadata }: KubernetesObject, shard: Shard): KubernetesObject | undefined {
+    const name = budgetOwnerOf(shardPlanOf(shard))
+    return this.#options.informers.budgets.get(`${metadata.namespace ?? ''}/${name}`)
   }
 
   /**

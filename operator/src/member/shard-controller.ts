@@ -16,7 +16,7 @@ import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
 import { planRollout } from '../plan/rollout.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard-phase.ts'
-import { NO_FIGURES, type ShardSnapshot } from '../plan/shard-snapshot.ts'
+import { NO_FIGURES, type SeatsReport, type ShardSnapshot } from '../plan/shard-snapshot.ts'
 import {
   isActivated,
   significantShardFields,
@@ -35,6 +35,7 @@ import { PodPolling } from './pod-polling.ts'
 import { type PodSurvey, type Survey, surveyPods } from './pod-survey.ts'
 import { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { ReshardingWatch } from './resharding-watch.ts'
+import { SeatWatch } from './seat-watch.ts'
 import { budgetReportOf, evictionsIn, hasOutdatedPods, setStatus } from './set-report.ts'
 import { ShardActivations } from './shard-activations.ts'
 import { type ChildInformers, ShardChildren } from './shard-children.ts'
@@ -69,6 +70,7 @@ export class ShardController {
   readonly #recoveries = new Map<string, ShardRecovery>()
   readonly #watches = new Map<string, ReshardingWatch>()
   readonly #trusts = new Trusts()
+  readonly #seats = new SeatWatch(this.#trusts)
   readonly #failedCreates: FailedCreateEvents
 
   constructor(options: ShardControllerOptions) {
@@ -85,6 +87,7 @@ export class ShardController {
     const object = this.#options.informers.shards.get(key)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
       this.#scraper.forget(key)
+      this.#seats.forget(key)
       this.#throttle.forget(key)
       this.#polling.delete(key)
       this.#recoveries.delete(key)
@@ -115,7 +118,9 @@ export class ShardController {
     const set = this.#children.setReport(object)
     // First of all: a drain is cancelled in time although the API server refuses everything else.
     const watch = this.#watchOf(object)
-    const resharding = watch.advance(shard, before, set?.ready ?? 0)
+    if (before.activated === true || (set?.ready ?? 0) > 0) await this.#seats.follow(keyOf(object), shard)
+    const seats = this.#seats.seatsOf(shard, before)
+    const resharding = watch.advance(shard, { ...before, ...seats }, set?.ready ?? 0)
     const { client } = this.#options.session
     let keys: ShardKeysFound | null = null
     if (before.activated === true && isActivated({ shard, set })) polling.hasKeys = true
@@ -129,7 +134,7 @@ export class ShardController {
       (taken ??= surveyPods(client, object.metadata.namespace ?? '', shardPlanOf(shard)))
     const hadSet = set !== null
     const found = { object, shard, before, polling, keys, hadSet, survey, watch, resharding }
-    return { ...found, done: new Set(), refused: null }
+    return { ...found, seats, done: new Set(), refused: null }
   }
 
   #watchOf(object: KubernetesObject): ReshardingWatch {
@@ -205,7 +210,7 @@ export class ShardController {
     const plan = shardPlanOf(shard)
     const pods = await podsOfShard(this.#options.session.client, namespace, plan)
     const heights = await this.#scraper.heights(plan, namespace)
-    const budget = this.#children.budget(object)
+    const budget = this.#children.budget(object, shard)
     const evictions = budget === undefined ? {} : evictionsIn(budget)
     const observed = pods.map((pod) => {
       const { name } = pod.metadata
@@ -251,7 +256,7 @@ export class ShardController {
 
   /** What is reported of a Shard, with what only its validators and machines know. */
   async #snapshotOf(
-    { object, shard, before, polling, survey, refused, resharding }: Run,
+    { object, shard, before, polling, survey, refused, resharding, seats }: Run,
     { set, defaultImage }: ShardObservation,
     problem: PodProblem | null,
   ): Promise<ShardSnapshot> {
@@ -265,7 +270,7 @@ export class ShardController {
     const recovery = this.#recoveries.get(keyOf(object))
     const asked = { ready: set?.ready ?? 0, wasReached: before.observedTime !== undefined }
     const { figures, commits } = isUp
-      ? await this.#scraper.observe(keyOf(object), shardPlanOf(shard), asked)
+      ? await this.#scraper.observe(keyOf(object), shardPlanOf(shard), { ...asked, ...seats })
       : { figures: NO_FIGURES, commits: null }
     // A part without a budget borrows one for a lost disk as it does for a drain.
     const mayBorrow = budgetIn(shard) === 0 || before.draining === true
@@ -276,6 +281,7 @@ export class ShardController {
       before,
       defaultImage,
       resharding,
+      seats,
       podProblem:
         problem ?? polling.podProblem ?? refused ?? (gateways === null ? GATEWAYS_UNKNOWN : null),
       figures,
@@ -290,7 +296,7 @@ export class ShardController {
   async #report({ object, shard, before, polling }: Run, snapshot: ShardSnapshot): Promise<number> {
     const key = keyOf(object)
     const { generation = 0 } = object.metadata
-    const budget = this.#children.budget(object)
+    const budget = this.#children.budget(object, shard)
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))
     const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
     const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
@@ -329,6 +335,7 @@ interface Run {
   readonly survey: Survey
   readonly watch: ReshardingWatch
   readonly resharding: ReshardingReport
+  readonly seats: SeatsReport
   readonly done: Set<ShardStep['kind']>
   /** What the API server refuses of the Shard's objects, while the others go on. */
   refused: PodProblem | null

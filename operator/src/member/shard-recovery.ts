@@ -6,7 +6,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
 import { claimTemplates } from '../objects/disk-claims.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import { PORTS } from '../objects/names.ts'
+import { PORTS, validatorHost } from '../objects/names.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import {
   joiningPhase,
@@ -18,7 +18,7 @@ import {
   type VotingReport,
 } from '../plan/recovery.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
-import { validatorsOf } from '../plan/shard-plan.ts'
+import { setsMixedWith, validatorsOf } from '../plan/shard-plan.ts'
 import { reportOf } from './set-report.ts'
 import { type Pod, podsOfShard } from './shard-pods.ts'
 
@@ -90,11 +90,17 @@ export class ShardRecovery {
     const { client, writer } = this.#options
     const { shard, object } = activated
     const { namespace = '' } = object.metadata
-    const found = await podsOfShard(client, namespace, shardPlanOf(shard))
-    const pods = await Promise.all(found.map((pod) => this.#observe(activated, pod)))
+    const plan = shardPlanOf(shard)
+    // Shards that share a budget plan for all their pods in one order, so they choose the same.
+    const sets = setsMixedWith(plan)
+    const pods: PodOnDisk[] = []
+    for (const set of sets) {
+      const found = await podsOfShard(client, namespace, set)
+      pods.push(...(await Promise.all(found.map((pod) => this.#observe(activated, pod)))))
+    }
     const budget = shard.spec.network.protocol.epochBlocks === 0 ? 0 : budgetIn(shard)
-    for (const { name, uid } of planRecovery(pods, shard.spec.ordinals.count, budget))
-      await writer.evict({ name, namespace, uid })
+    for (const { name, uid } of planRecovery(pods, sets.length * plan.ordinals.count, budget))
+      if (name.startsWith(`${plan.name}-`)) await writer.evict({ name, namespace, uid })
   }
 
   async #observe(activated: ActivatedShard, { metadata, status }: Pod): Promise<PodOnDisk> {
@@ -143,7 +149,7 @@ export class ShardRecovery {
 
   #ask({ object: { metadata } }: ActivatedShard, name: string): Promise<VotingReport | null> {
     const { ask = askValidator } = this.#options
-    return ask(`${name}.${metadata.name}.${metadata.namespace ?? ''}.svc`)
+    return ask(validatorHost(name, metadata.namespace ?? ''))
   }
 }
 

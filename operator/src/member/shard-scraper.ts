@@ -1,14 +1,15 @@
-import { PORTS } from '../objects/names.ts'
+import { PORTS, validatorHost } from '../objects/names.ts'
 import {
   commitStateOf,
   type CommitWatch,
   commitWatchAfter,
   stalledAfterMs,
 } from '../plan/commit-watch.ts'
-import { figuresOf, type Reading, type ShardReading } from '../plan/shard-figures.ts'
+import { isReconfigured } from '../plan/network-plan.ts'
+import { figuresOf, type ShardReading } from '../plan/shard-figures.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
-import { type Figures, NO_FIGURES } from '../plan/shard-snapshot.ts'
-import { scrapeValidator } from './validator-scrape.ts'
+import { type Figures, NO_FIGURES, type SeatsReport } from '../plan/shard-snapshot.ts'
+import { type Scrape, scrapeValidator } from './validator-scrape.ts'
 
 interface Memory {
   readonly reading: ShardReading
@@ -35,13 +36,15 @@ export class ShardScraper {
   async observe(
     key: string,
     shard: ShardPlan,
-    set: { readonly ready: number; readonly wasReached: boolean },
+    set: SeatsReport & { readonly ready: number; readonly wasReached: boolean },
   ): Promise<Pick<Memory, 'figures' | 'commits'>> {
     const known = this.#memories.get(key)
     if (known !== undefined && this.dueInMs(key, set.ready) > 0) return known
-    const names = namesToAsk(shard, known)
+    const asked = namesToAsk(set.committee ?? validatorsOf(shard).map(({ name }) => name), known)
     const atMs = Date.now()
-    const reading = { atMs, of: await readingsOf(names, shard, key.split('/')[0] ?? '') }
+    const scrapes = await readingsOf(asked, key.split('/')[0] ?? '')
+    const names = asked.filter((name) => !isMoving(scrapes.get(name), shard, set))
+    const reading = { atMs, of: new Map([...scrapes].filter(([name]) => names.includes(name))) }
     const of = new Map(names.map((name) => [name, reading.of.get(name)?.height ?? null]))
     const stalledMs = stalledAfterMs(shard.network.protocol, shard.network.validatorsPerShard)
     const lowOnDisk = names.filter((name) => reading.of.get(name)?.isDiskLow)
@@ -69,16 +72,24 @@ export class ShardScraper {
 
   /**
    * Heights of all validators of a set, of those that answer, by name: what a rollout waits for.
+   * None with reconfiguration, where they are of different chains.
    */
   async heights(shard: ShardPlan, namespace: string): Promise<ReadonlyMap<string, number>> {
+    if (isReconfigured(shard.network)) return new Map()
     const names = validatorsOf(shard).map(({ name }) => name)
-    const readings = await readingsOf(names, shard, namespace)
+    const readings = await readingsOf(names, namespace)
     return new Map([...readings].map(([name, { height }]) => [name, height]))
   }
 
   forget(key: string): void {
     this.#memories.delete(key)
   }
+}
+
+/** A member that is still in its former shard, or has no state of this one, says nothing of it. */
+function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: SeatsReport): boolean {
+  if (scrape === undefined) return false
+  return (scrape.shard ?? shard) !== shard || (scrape.height === 0 && (seats.configuration ?? 0) > 0)
 }
 
 function pauseMsOf(commits: CommitWatch, stalledMs: number): number {
@@ -91,11 +102,10 @@ function isWell({ roseWithReady, suspects }: CommitWatch): boolean {
 }
 
 /**
- * A few validators from all over the set, shifted by one each time, with those that were asked
+ * A few validators from all over the committee, shifted by one each time, with those that were asked
  * first or were suspect the last time: rates and suspicions need two answers of one validator.
  */
-function namesToAsk(shard: ShardPlan, known: Memory | undefined): readonly string[] {
-  const all = validatorsOf(shard).map(({ name }) => name)
+function namesToAsk(all: readonly string[], known: Memory | undefined): readonly string[] {
   const count = known === undefined || isWell(known.commits) ? ASKED.usually : ASKED.troubled
   const spread = Array.from({ length: count }, (_, index) => {
     const place = (known?.rounds ?? 0) + Math.floor((index * all.length) / count)
@@ -103,17 +113,16 @@ function namesToAsk(shard: ShardPlan, known: Memory | undefined): readonly strin
   })
   const answered = [...(known?.reading.of.keys() ?? [])].slice(0, 1)
   const suspects = [...(known?.commits.suspects.keys() ?? [])].slice(0, ASKED.usually)
-  return [...new Set([...spread.flat(), ...answered, ...suspects])]
+  return [...new Set([...spread.flat(), ...answered, ...suspects])].filter((name) => all.includes(name))
 }
 
 async function readingsOf(
   names: readonly string[],
-  shard: ShardPlan,
   namespace: string,
-): Promise<Map<string, Reading>> {
+): Promise<Map<string, Scrape>> {
   const answers = await Promise.all(
     names.map(async (name) => {
-      const host = `${name}.${shard.name}.${namespace}.svc`
+      const host = validatorHost(name, namespace)
       return [name, await scrapeValidator(host, PORTS.http)] as const
     }),
   )

@@ -3,6 +3,8 @@ import { catalogue, parseMetrics } from '@shardnet/node/metrics'
 
 /** What one validator's metrics tell. */
 export interface Scrape {
+  /** Of its seat; absent if it does not say. */
+  readonly shard?: number
   readonly height: number
   /** Results of executed transactions since its start. */
   readonly results: number
@@ -31,7 +33,7 @@ export async function scrapeValidator(host: string, port: number): Promise<Scrap
 /** The figures in a text exposition; null when it is not that of a validator. */
 export function validatorFiguresOf(text: string): Scrape | null {
   const metrics = parseMetrics(text)
-  const height = metrics.samples(catalogue.height.name)[0]?.value
+  const { value: height, labels } = metrics.samples(catalogue.height.name)[0] ?? {}
   const results = metrics.total(catalogue.results.name)
   if (height === undefined || !Number.isFinite(height + results)) return null
   const orderSeconds = [...metrics.buckets(catalogue.batchOrderSeconds.name)]
@@ -46,7 +48,8 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const budget = metrics.total(catalogue.logBudget.name)
   const disk = budget > 0 && used >= budget ? ({ isDiskLow: true } as const) : {}
   const counts = { ...count('accounts'), ...count('epochStartHeight') }
-  return { height, results, orderSeconds, ...counts, ...disk }
+  const seat = labels?.['shard'] === undefined ? {} : { shard: Number(labels['shard']) }
+  return { ...seat, height, results, orderSeconds, ...counts, ...disk }
 }
 
 function bodyOf(host: string, port: number): Promise<string> {

@@ -1,19 +1,22 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+import { isReconfigured } from '../plan/network-plan.ts'
+import { shardNameOf, type ShardPlan } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { Manifest } from './kubernetes-object.ts'
-import { shardLabels, shardSelector } from './labels.ts'
+import { LABEL, shardLabels, shardSelector } from './labels.ts'
 
 /**
  * How many validators of a set may be taken down on purpose. Our own rollouts ask the same budget,
  * by eviction, so the API server itself keeps drains and rollouts together from exceeding it. One
- * that is down already may always go.
+ * that is down already may always go. With reconfiguration any two validators may be of one
+ * committee, so the budget covers the whole network.
  */
 export function disruptionBudget(
   shard: ShardPlan,
   maxUnavailable: number,
   context: BuildContext,
 ): Manifest<V1PodDisruptionBudget> {
+  const { [LABEL.shard]: _, ...ofNetwork } = shardSelector(shard)
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
@@ -21,7 +24,12 @@ export function disruptionBudget(
     spec: {
       maxUnavailable,
       unhealthyPodEvictionPolicy: 'AlwaysAllow',
-      selector: { matchLabels: shardSelector(shard) },
+      selector: { matchLabels: isReconfigured(shard.network) ? ofNetwork : shardSelector(shard) },
     },
   }
+}
+
+/** The set that owns the budget of a set's pods. A pod under two budgets cannot be evicted. */
+export function budgetOwnerOf({ name, network }: ShardPlan): string {
+  return isReconfigured(network) ? shardNameOf(network, 0) : name
 }

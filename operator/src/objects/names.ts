@@ -56,3 +56,8 @@ export function shardSecretName(shard: Pick<ShardPlan, 'name'>): string {
 export function gatewayName(shard: Pick<ShardPlan, 'name'>, validator: number): string {
   return `${shard.name}-${validator}-gateway`
 }
+
+/** The DNS name that the headless Service of its set gives to a validator. */
+export function validatorHost(name: string, namespace: string): string {
+  return `${name}.${name.slice(0, name.lastIndexOf('-'))}.${namespace}.svc`
+}

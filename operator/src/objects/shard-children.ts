@@ -2,7 +2,7 @@ import type { Shard } from '../api/shard.ts'
 import { ValidatorPod } from '../api/testnet.ts'
 import type { BuildContext } from './build-context.ts'
 import { claimTemplates, withDiskSize } from './disk-claims.ts'
-import { disruptionBudget } from './disruption-budget.ts'
+import { budgetOwnerOf, disruptionBudget } from './disruption-budget.ts'
 import { gatewayService } from './gateway-service.ts'
 import { headlessService } from './headless-service.ts'
 import { withKeptTemplate } from './kept-template.ts'
@@ -35,7 +35,7 @@ export function shardChildren(
   return [
     headlessService(plan, context),
     ...gateways,
-    disruptionBudget(plan, budgetIn(shard), context),
+    ...(budgetOwnerOf(plan) === plan.name ? [disruptionBudget(plan, budgetIn(shard), context)] : []),
     withKeptTemplate(built, { ...ValidatorPod.parse(plan), image }, set),
   ]
 }

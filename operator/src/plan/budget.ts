@@ -1,5 +1,6 @@
 import { faultyMax, gatewaysAmong } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
+import { isReconfigured } from './network-plan.ts'
 
 /**
  * How many validators of each part of a shard may be taken down on purpose. All parts of a shard
@@ -25,5 +26,6 @@ export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[], isAbroad
     const isCaller = [network.generation, network.predecessor?.generation].includes(generation)
     return isCaller && cluster !== part.cluster
   })
-  return isAsked || isAbroad ? gatewaysAmong(part.ordinals.count, validatorsPerShard) : 0
+  if (!isAsked && !isAbroad) return 0
+  return gatewaysAmong(part.ordinals.count, validatorsPerShard, isReconfigured(part.network))
 }

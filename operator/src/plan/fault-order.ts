@@ -1,7 +1,7 @@
 import type { FaultPlan } from '../api/fault.ts'
 import type { FaultOrder } from '../api/fault-status.ts'
-import { type ObservedCommittee, targetsOfNames, windowOf } from './fault-plan.ts'
-import type { NetworkPlan } from './network-plan.ts'
+import { type FaultTarget, type ObservedCommittee, targetName, targetsOfNames, windowOf } from './fault-plan.ts'
+import { isReconfigured, type NetworkPlan } from './network-plan.ts'
 import { placementOf } from './placement.ts'
 
 /** A fault that reaches a cluster later than this is shortened there, so that it ends on time. */
@@ -11,18 +11,28 @@ const ONCE_WITHIN_MS = 120_000
 
 /** All committees of a network as an order describes them: the same in the hub and each member. */
 export function committeesOf(
-  { shards, validatorsPerShard }: Pick<NetworkPlan, 'shards' | 'validatorsPerShard'>,
+  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'protocol'>,
   { placement, proposers = [] }: Pick<FaultOrder, 'placement' | 'proposers'>,
 ): readonly ObservedCommittee[] {
+  const { shards, validatorsPerShard } = network
   const placed = placement && placementOf({ spec: { shards, validatorsPerShard, placement } })
   const parts = Map.groupBy(placed ?? [], ({ shard }) => shard)
-  const proposerOf = new Map(targetsOfNames(proposers).map((each) => [each.shard, each.validator]))
+  const proposerOf = new Map(proposers.flatMap((text) => {
+    const [name = '', shard] = text.split('@')
+    return targetsOfNames([name]).map((id) => [Number(shard ?? id.shard), id] as const)
+  }))
   return Array.from({ length: shards }, (_, shard) => ({
     shard,
     size: validatorsPerShard,
     proposer: proposerOf.get(shard) ?? null,
+    isReconfigured: isReconfigured(network),
     parts: parts.get(shard) ?? [],
   }))
+}
+
+/** The proposer of a shard in an order: `1/2`, or `1/2@0` if it has moved to shard 0. */
+export function proposerName(id: FaultTarget, shard: number): string {
+  return id.shard === shard ? targetName(id) : `${targetName(id)}@${shard}`
 }
 
 /**

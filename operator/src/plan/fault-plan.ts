@@ -1,22 +1,25 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { LinkRuleOrder } from '@shardnet/node/client'
 import type { Problem } from '@shardnet/node/config'
+import { proposerOf } from '@shardnet/protocol/wire'
 import type { FaultPlan } from '../api/fault.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { faultyMax, type Part } from './placement.ts'
 
-/** One shard's committee at the moment of a fault. */
+/** One shard at the moment of a fault. Its validators are those of the genesis, wherever they sit. */
 export interface ObservedCommittee {
   readonly shard: number
   /** Validators of the committee, running or not. */
   readonly size: number
   /** Who may propose in the view of the moment; null when nobody could tell. */
-  readonly proposer: number | null
+  readonly proposer: FaultTarget | null
+  /** Validators move between the shards of its network. */
+  readonly isReconfigured?: boolean
   /** Where its validators run; left out on one machine. */
   readonly parts?: readonly Part[]
 }
 
-/** A validator that a fault affects, by shard and committee index. */
+/** A validator that a fault affects, by its id: its shard and index in the genesis. */
 export interface FaultTarget {
   readonly shard: number
   readonly validator: number
@@ -127,7 +130,7 @@ export function planFault(
   fault: FaultPlan,
   committees: readonly ObservedCommittee[],
 ): FaultSteps {
-  const targets = committees.flatMap((committee) => targetsIn(fault, committee))
+  const targets = targetsOf(fault, committees)
   const rules = rulesOf(id, fault, othersOf(targets, committees))
   const steps = targets.map((target): FaultStep => {
     if (fault.action === 'kill' || fault.action === 'pause') return { kind: fault.action, target }
@@ -140,35 +143,45 @@ export function planFault(
   return { steps, warnings: warningsOf(fault, targets, committees), unheard }
 }
 
-function targetsIn(
-  { selector }: FaultPlan,
-  { shard, size, proposer, parts = [] }: ObservedCommittee,
-): readonly FaultTarget[] {
-  if (selector.shards !== undefined && !selector.shards.includes(shard)) return []
-  const isInCluster = (validator: number): boolean =>
-    selector.clusters?.includes(partOf(parts, { shard, validator })?.cluster ?? '') ?? true
-  const chosen = Array.from({ length: size }, (_, validator) => validator).filter(
-    (validator) => (selector.validators?.includes(validator) ?? true) && isInCluster(validator),
+function targetsOf({ selector }: FaultPlan, committees: readonly ObservedCommittee[]): readonly FaultTarget[] {
+  const isChosen = (target: FaultTarget, parts: readonly Part[] = []): boolean =>
+    (selector.validators?.includes(target.validator) ?? true) &&
+    (selector.clusters?.includes(partOf(parts, target)?.cluster ?? '') ?? true)
+  const selected = committees.filter(({ shard }) => selector.shards?.includes(shard) ?? true)
+  if (selector.role === 'Proposer') {
+    const proposers = selected.flatMap(({ proposer }) => proposer ?? [])
+    return proposers.filter((target) => isChosen(target, committees[target.shard]?.parts))
+  }
+  const [first] = committees
+  const most = selector.role === 'FaultyMinority' ? faultyMax(first?.size ?? 1) : Infinity
+  const targets = selected.flatMap(({ shard, size, parts }) =>
+    Array.from({ length: size }, (_, validator) => ({ shard, validator }))
+      .filter((target) => isChosen(target, parts))
+      .slice(0, most),
   )
-  return withRole(selector.role, chosen, { size, proposer }).map((validator) => ({
-    shard,
-    validator,
-  }))
+  // Any of them may be drawn into one committee.
+  return first?.isReconfigured === true ? targets.slice(0, most) : targets
 }
 
-function withRole(
-  role: FaultPlan['selector']['role'],
-  chosen: readonly number[],
-  { size, proposer }: Pick<ObservedCommittee, 'size' | 'proposer'>,
-): readonly number[] {
-  switch (role) {
-    case 'Proposer':
-      return chosen.filter((validator) => validator === proposer)
-    case 'FaultyMinority':
-      return chosen.slice(0, faultyMax(size))
-    case undefined:
-      return chosen
-  }
+/** What a validator says of its seat in `shardnet_status`. */
+export interface SeatReport {
+  readonly id: FaultTarget
+  readonly shard: number
+  readonly validator: number
+  readonly view: number
+}
+
+/** Who may propose in the newest view that a member of a shard tells; null if nobody can tell. */
+export function proposerAmong(
+  reports: readonly SeatReport[],
+  { shard, size, isReconfigured }: Omit<ObservedCommittee, 'proposer'>,
+): FaultTarget | null {
+  const members = reports.filter((each) => each.shard === shard)
+  const view = Math.max(0, ...members.map((each) => each.view))
+  if (view === 0) return null
+  const validator = proposerOf(view, size)
+  if (isReconfigured !== true) return { shard, validator }
+  return members.find((each) => each.validator === validator)?.id ?? null
 }
 
 /**
@@ -231,6 +244,14 @@ function warningsOf(
   committees: readonly ObservedCommittee[],
 ): readonly string[] {
   if (action !== 'kill' && action !== 'pause' && action !== 'partition') return []
+  const [first] = committees
+  if (first?.isReconfigured === true) {
+    const f = faultyMax(first.size)
+    if (targets.length <= f) return []
+    return [
+      `${targets.length} validators are hit, and they move between shards: a committee with more than ${f} of them may commit nothing meanwhile`,
+    ]
+  }
   const byShard = Map.groupBy(targets, ({ shard }) => shard)
   return committees.flatMap(({ shard, size }) => {
     const hit = byShard.get(shard)?.length ?? 0

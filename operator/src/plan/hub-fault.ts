@@ -15,7 +15,7 @@ export interface FaultedTestnet {
   /** The generation that serves. */
   readonly generation: number
   /** Its network; null while none of its Shards is known. */
-  readonly network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard'> | null
+  readonly network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'protocol'> | null
   readonly placement: Testnet['spec']['placement']
 }
 

@@ -116,3 +116,8 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
 export function isSameNetwork(one: NetworkPlan, other: NetworkPlan): boolean {
   return isDeepStrictEqual({ ...one, generation: 0 }, { ...other, generation: 0 })
 }
+
+/** Whether validators move between shards, so that a set is a committee only at first. */
+export function isReconfigured({ protocol }: Pick<NetworkPlan, 'protocol'>): boolean {
+  return protocol.reconfigureEveryMs > 0
+}

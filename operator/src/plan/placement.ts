@@ -22,10 +22,10 @@ export function faultyMax(validatorsPerShard: number): number {
 /**
  * How many of so many validators of a shard in one cluster are gateways. A client believes f + 1
  * equal reports, so a whole shard has 2f + 1, of which f may fail; a shard that is spread needs all
- * of its validators to meet.
+ * of its validators to meet, and any validator that moves may be needed in its next committee.
  */
-export function gatewaysAmong(count: number, validatorsPerShard: number): number {
-  return count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
+export function gatewaysAmong(count: number, validatorsPerShard: number, isReconfigured: boolean): number {
+  return isReconfigured || count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
 }
 
 /**

@@ -1,6 +1,7 @@
 import { quorumOf } from '@shardnet/protocol/wire'
 import { commitStateOf, stalledAfterMs } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
+import { isReconfigured } from './network-plan.ts'
 import type { ShardSnapshot } from './shard-snapshot.ts'
 
 /**
@@ -33,7 +34,8 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
   const needed = shard.spec.ordinals.count < validatorsPerShard ? 1 : quorumOf(validatorsPerShard)
   // Pods of a node that lost its API server count as not ready, and may go on voting.
   const isCommittingUnready = isActivated && (commits?.roseWithReady ?? needed) < needed
-  if (ready < needed && !isCommittingUnready) {
+  const isMixed = hasMixed(snapshot)
+  if (ready < needed && !isCommittingUnready && !isMixed) {
     const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; it needs ${needed}.`
     return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
   }
@@ -41,14 +43,23 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
     case 'committing':
       return available('True', 'Committing', 'It commits blocks.')
     case 'stalled': {
-      const message = `No block was seen since ${momentText(commits?.sinceMs ?? 0)}, at height ${commits?.answered?.height}, although ${ready} pods are ready.`
+      const detail = isMixed
+        ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Reconfiguration waits for it.`
+        : `, although ${ready} pods are ready.`
+      const message = `No block was seen since ${momentText(commits?.sinceMs ?? 0)}, at height ${commits?.answered?.height}${detail}`
       return available('False', 'NotCommitting', message)
     }
     case 'silent':
+      if (isMixed) return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
       return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
     case 'unknown':
       return undecided(snapshot)
   }
+}
+
+/** Whether the committee may by now be other pods than those of the set, which then say nothing. */
+function hasMixed({ seats }: ShardSnapshot): boolean {
+  return (seats?.configuration ?? 0) > 0
 }
 
 function available(
@@ -108,12 +119,14 @@ export function shardProblem(
   return isCurrent && wasReached(snapshot) ? suspectsProblem(snapshot) : null
 }
 
-function suspectsProblem({ commits }: ShardSnapshot): Cause | null {
+function suspectsProblem(snapshot: ShardSnapshot): Cause | null {
+  const { commits } = snapshot
+  const who = hasMixed(snapshot) ? 'In its committee' : 'Ready'
   const suspects = [...(commits?.suspects ?? [])].filter(([, { isRepeated }]) => isRepeated)
   const texts = {
     DiskLow: 'Refusing transactions until they have disk space (raise spec.storage.size)',
-    NoAnswer: 'Ready, but not answering',
-    ValidatorsBehind: 'Ready, but behind',
+    NoAnswer: `${who}, but not answering`,
+    ValidatorsBehind: `${who}, but behind`,
   }
   for (const [reason, text] of Object.entries(texts)) {
     const names = suspects.filter(([, each]) => each.reason === reason).map(([name]) => name)
@@ -132,6 +145,8 @@ function recoveryProblem(snapshot: ShardSnapshot, { status }: ConditionUpdate): 
   if (reason !== 'ValidatorObserving') return { reason, message: note }
   if (status === 'False')
     return { reason, message: `${note} The epoch cannot end until the shard commits again.` }
+  if (isReconfigured(shard.spec.network))
+    return { reason, message: `${note} Each reconfiguration ends an epoch.` }
   if (height === null || epochStartHeight === undefined) return { reason, message: note }
   const { protocol, validatorsPerShard } = shard.spec.network
   const blocks = Math.max(0, epochStartHeight + protocol.epochBlocks - height)

@@ -1,5 +1,5 @@
 import { type Testnet, ValidatorPod } from '../api/testnet.ts'
-import type { NetworkPlan } from './network-plan.ts'
+import { isReconfigured, type NetworkPlan } from './network-plan.ts'
 import { type Part, placementOf } from './placement.ts'
 
 /**
@@ -54,6 +54,15 @@ export function validatorsOf(plan: ShardPlan): readonly ValidatorPlan[] {
   return Array.from({ length: plan.ordinals.count }, (_, index) => {
     const validator = plan.ordinals.start + index
     return { name: `${plan.name}-${validator}`, shard: plan.shard, validator }
+  })
+}
+
+/** The sets whose validators may sit in one committee with those of a set; it is among them. */
+export function setsMixedWith(plan: ShardPlan): readonly ShardPlan[] {
+  const { network } = plan
+  if (!isReconfigured(network)) return [plan]
+  return Array.from({ length: network.shards }, (_, shard) => {
+    return { ...plan, shard, name: shardNameOf(network, shard) }
   })
 }
 

@@ -40,6 +40,9 @@ export const NO_FIGURES: Figures = {
   lastCommitMs: null,
 }
 
+/** Who sits in a shard with reconfiguration; empty without it, and while that is unknown. */
+export type SeatsReport = Pick<ShardStatus, 'configuration' | 'committee'>
+
 /** What a Shard's status is made from. */
 export interface ShardSnapshot {
   readonly shard: Shard
@@ -54,6 +57,7 @@ export interface ShardSnapshot {
   readonly gateways: NonNullable<ShardStatus['gateways']>
   readonly isDraining: boolean
   readonly resharding?: ReshardingReport
+  readonly seats?: SeatsReport
   readonly before: ShardStatus
   /** By `defaultImageOf`. */
   readonly defaultImage: string

@@ -6,6 +6,7 @@ import {
   momentText,
   type ConditionUpdate,
 } from './conditions.ts'
+import { isReconfigured } from './network-plan.ts'
 import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
 import { phaseOf } from './shard-phase.ts'
 import type { ShardSnapshot } from './shard-snapshot.ts'
@@ -61,6 +62,7 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
     ...(accounts === undefined ? {} : { accounts }),
+    ...snapshot.seats,
     ...snapshot.resharding,
   }
   return { phase: phaseOf(shard, status, healthOf(snapshot)), ...status }
@@ -104,7 +106,8 @@ export function needsBudget(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   maxUnavailable: number,
 ): boolean {
-  if (before.activated === true) return true
+  // A budget of the whole network guards the other sets too.
+  if (before.activated === true || isReconfigured(shard.spec.network)) return true
   return set !== null && set.ready + maxUnavailable >= shard.spec.ordinals.count
 }
 

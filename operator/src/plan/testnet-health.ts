@@ -103,7 +103,9 @@ function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedSha
     .filter((part) => !seen.includes(part))
     .reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
   const quorum = quorumOf(validatorsPerShard)
-  if (ready + uncounted < quorum) {
+  // After a reconfiguration the pods of a Shard are no longer its committee.
+  const isMixed = parts.some(({ status }) => (status.configuration ?? 0) > 0)
+  if (ready + uncounted < quorum && !isMixed) {
     const hasStarted = parts.length > 0 && parts.every(({ status }) => status.activated === true)
     return {
       reason: hasStarted || predecessor !== undefined ? 'QuorumMissing' : 'Starting',

@@ -35,6 +35,7 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
   const [observedTime] = statuses.flatMap((status) => status.observedTime ?? []).sort()
   const seen = shards.filter((shard) => whyUnseen(snapshot, shard) === null)
+  const configurations = statuses.flatMap(({ configuration }) => configuration ?? [])
   return {
     ...testnetSummary(snapshot),
     ...(observedTime === undefined ? {} : { observedTime }),
@@ -50,6 +51,7 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
     ...costPerHour(snapshot),
     ...(lastCommitTime === '' ? {} : { lastCommitTime }),
     ...(hub.plan.ending === null ? {} : { ended: hub.plan.ending }),
+    ...(configurations.length === 0 ? {} : { configuration: Math.max(...configurations) }),
     ...reshardingFields(snapshot, shards),
     ...clusterParts(snapshot),
     worstShards: worstOf(shards),
@@ -153,6 +155,7 @@ function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards']
 export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
   const {
     height: _height,
+    configuration: _configuration,
     committedPerSecond: _rate,
     p99: _p99,
     lastCommitTime: _commit,

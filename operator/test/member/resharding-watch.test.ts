@@ -11,7 +11,7 @@ import { drainAfter, inheritedOf, standbyOf } from '../../src/plan/validator-rep
 
 const successor = { generation: 2, networkId: 'ab', shards: 3 }
 const ORDER = { attempt: 2, successor, isCancelled: false, request: '01', cancel: '00' }
-const NOTHING = { drain: null, standby: null, inherited: null, committedHeight: 0 }
+const NOTHING = { shard: 0, drain: null, standby: null, inherited: null, committedHeight: 0 }
 
 function shardWith(spec: object): Shard {
   const metadata = { name: 'demo-g1-shard-0' }

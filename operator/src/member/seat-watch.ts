@@ -1,0 +1,97 @@
+import { followConfigurations } from '@shardnet/client/proofs'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
+import type { ValidatorId } from '@shardnet/protocol/wire'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Shard } from '../api/shard.ts'
+import { PORTS, validatorHost } from '../objects/names.ts'
+import { isReconfigured } from '../plan/network-plan.ts'
+import { shardNameOf } from '../plan/shard-plan.ts'
+import type { SeatsReport } from '../plan/shard-snapshot.ts'
+import type { Trusts } from './drain-watch.ts'
+
+type ClientOf = (host: string) => Pick<RpcClient, 'call'>
+
+const ANSWER_MS = 2_000
+const PAUSE_MS = 1_000
+/** A long chain is read in several turns, and one slow validator holds up only one of them. */
+const TURN_MS = 10_000
+
+/** What the Shards of one network share. */
+interface Followed {
+  readonly keys: Set<string>
+  trust: Awaited<ReturnType<Trusts['of']>>
+  turn: number
+  notBeforeMs: number
+  asking: Promise<void>
+}
+
+/**
+ * Who sits where in the networks with reconfiguration. It verifies their configurations, so no
+ * validator can steer whom the operator asks about a shard.
+ */
+export class SeatWatch {
+  readonly #trusts: Trusts
+  readonly #clientOf: ClientOf
+  readonly #networks = new Map<string, Followed>()
+
+  constructor(trusts: Trusts, clientOf: ClientOf = (host) => new RpcClient(`${host}:${PORTS.http}`)) {
+    this.#trusts = trusts
+    this.#clientOf = clientOf
+  }
+
+  /** The committee of a shard. A new leader keeps what was reported until it has come as far. */
+  seatsOf({ spec }: Shard, { configuration, committee }: SeatsReport): SeatsReport {
+    const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations
+    if (chain === undefined || chain.newest < (configuration ?? 0))
+      return committee === undefined ? {} : { configuration, committee }
+    const members = Array.from({ length: spec.network.validatorsPerShard }, (_, validator) =>
+      nameOf(spec, chain.idAt({ shard: spec.shard, validator }, chain.newest)),
+    )
+    return { configuration: chain.newest, committee: members }
+  }
+
+  /**
+   * Asks the next validator of a Shard's network for new configurations, at most once a second,
+   * and waits a moment for the answer.
+   * @param key `namespace/name` of the Shard
+   */
+  async follow(key: string, { spec }: Shard): Promise<void> {
+    const { networkId, network } = spec
+    if (!isReconfigured(network) || networkId === undefined) return
+    const fresh = { trust: null, turn: 0, notBeforeMs: 0, asking: Promise.resolve() }
+    const followed = this.#networks.get(networkId) ?? { ...fresh, keys: new Set<string>() }
+    this.#networks.set(networkId, followed)
+    followed.keys.add(key)
+    if (performance.now() >= followed.notBeforeMs) {
+      const asked = this.#ask(followed, spec, key.split('/')[0] ?? '')
+      followed.asking = Promise.race([asked, delay(ANSWER_MS, undefined, { ref: false })])
+    }
+    await followed.asking
+  }
+
+  forget(key: string): void {
+    for (const [networkId, { keys }] of this.#networks)
+      if (keys.delete(key) && keys.size === 0) this.#networks.delete(networkId)
+  }
+
+  async #ask(followed: Followed, spec: Shard['spec'], namespace: string): Promise<void> {
+    const { shards, validatorsPerShard } = spec.network
+    const turn = followed.turn++
+    const id = { shard: turn % shards, validator: Math.floor(turn / shards) % validatorsPerShard }
+    const client = this.#clientOf(validatorHost(nameOf(spec, id), namespace))
+    followed.notBeforeMs = Number.POSITIVE_INFINITY
+    try {
+      followed.trust ??= await this.#trusts.of(spec.networkId ?? '', client)
+      const source = { client, timeoutMs: ANSWER_MS, signal: AbortSignal.timeout(TURN_MS) }
+      if (followed.trust !== null) await followConfigurations(followed.trust, source)
+    } catch (error) {
+      if (!(error instanceof RpcCallError)) throw error
+    } finally {
+      followed.notBeforeMs = performance.now() + PAUSE_MS
+    }
+  }
+}
+
+function nameOf({ testnet, network }: Shard['spec'], { shard, validator }: ValidatorId): string {
+  return `${shardNameOf({ testnet, ...network }, shard)}-${validator}`
+}
