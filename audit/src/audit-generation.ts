@@ -1,6 +1,7 @@
 import { must, bytesOfHash } from '@shardnet/protocol/primitives'
 import { auditShard, keptOf } from './audit-shard.ts'
 import { toCommonEnd } from './common-end.ts'
+import { provedSeatingOf } from './configuration-check.ts'
 import { checkImports, checkSupply } from './cross-shard.ts'
 import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
@@ -54,14 +55,13 @@ export async function auditGeneration(
   generation: Generation,
   tools: GenerationTools,
 ): Promise<AuditedGeneration> {
-  const { facts, validators, faulty, hasServed = false, runningHeights } = generation
-  const { findings, verifier, hooks } = tools
+  const { facts, validators, hasServed = false, runningHeights } = generation
+  const { findings, hooks } = tools
   // A successor whose validators were never started has no folders.
   const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
   if (validators.length === 0 && mayBeAbsent) return withoutReplay(generation, 'absent')
   const isRunning = runningHeights !== undefined
-  const shardRecords = shardRulesOf(facts).map((one) => new ShardRecords(one, findings, isRunning))
-  const folders = await readFolders(shardRecords, validators, { findings, verifier, faulty })
+  const { shardRecords, folders } = await readFolders(generation, tools)
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
   if (hasServed && facts.predecessor !== null) checkStarted(folders, findings)
@@ -84,7 +84,7 @@ export async function auditGeneration(
     const shards = inputs.map((input, shard) =>
       auditShard(input, must(histories[shard], 'a history'), { findings, reader, hooks }),
     )
-    checkImports(shards, findings)
+    checkImports(shards)
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)
     const report = { ...identityOf(generation), state: 'ran', perShard, supply, cut } as const
@@ -149,39 +149,39 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
   }
 }
 
-interface ReadingContext {
-  readonly findings: FindingLog
-  readonly verifier: TransactionVerifier
-  readonly faulty: readonly FaultyValidator[]
-}
-
-/**
- * Facts by shard. Folders are read by shard and seat, so that the report does not depend on how
- * they were listed.
- */
-async function readFolders(
-  shardRecords: readonly ShardRecords[],
-  folders: readonly ValidatorFolder[],
-  { findings, verifier, faulty }: ReadingContext,
-): Promise<FolderFacts[][]> {
-  const facts: FolderFacts[][] = shardRecords.map(() => [])
-  const networkId = must(shardRecords[0], 'a network has a shard').rules.networkId
-  const queue = new SignatureQueue(verifier, bytesOfHash(networkId), findings)
-  const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
-  const seats = new Set<string>()
-  for (const folder of folders.toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)) {
+/** By id, so that the report does not depend on how the folders were listed. */
+function foldersOf(
+  { facts, validators, faulty }: Generation,
+  findings: FindingLog,
+): ValidatorFolder[] {
+  const folders = new Map<string, ValidatorFolder>()
+  for (const folder of validators.toSorted(
+    (a, b) => a.shard - b.shard || a.validator - b.validator,
+  )) {
     const { shard, validator, dataDirectory } = folder
     if (faulty.some((one) => one.shard === shard && one.validator === validator)) continue
-    const records = shardRecords[shard]
-    const seat = `${shard} ${validator}`
-    if (records === undefined || validator >= records.rules.size || seats.has(seat)) {
+    const id = `${shard} ${validator}`
+    if (facts.committees[shard]?.members[validator] === undefined || folders.has(id)) {
       const message = `${dataDirectory} is of no seat, or of one that another folder has`
       findings.add({ code: 'folderUnexpected', shard, validator, message })
-      continue
-    }
-    seats.add(seat)
-    facts[shard]?.push(await readFolder(folder, records, sinks))
+    } else folders.set(id, folder)
   }
+  return [...folders.values()]
+}
+
+/** The records and the folders' facts, each by shard. */
+async function readFolders(generation: Generation, { findings, verifier }: GenerationTools) {
+  const { facts, runningHeights } = generation
+  const given = foldersOf(generation, findings)
+  const rules = shardRulesOf(facts)
+  const seating = await provedSeatingOf(rules, given, findings)
+  const isRunning = runningHeights !== undefined
+  const shardRecords = rules.map((one) => new ShardRecords(one, seating, findings, isRunning))
+  const folders: FolderFacts[][] = rules.map(() => [])
+  const queue = new SignatureQueue(verifier, bytesOfHash(facts.networkId), findings)
+  const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
+  for (const folder of given)
+    for (const own of await readFolder(folder, sinks)) folders[own.shard]?.push(own)
   await queue.drain()
-  return facts
+  return { shardRecords, folders }
 }

@@ -92,7 +92,7 @@ function snapshotToBeginWith(
     .flatMap(({ snapshots }) => snapshots)
     .toSorted((a, b) => a.link.header.epoch - b.link.header.epoch)
     .find(({ link: { header } }) => {
-      const ends = provedLinks(records.at(header.epoch)).map((link) => blockHashOf(link.header))
+      const ends = provedLinks(records.at(header)).map((link) => blockHashOf(link.header))
       return ends.includes(blockHashOf(header)) && isCompleteFrom(header.epoch + 1)
     })
   return oldest === undefined ? null : loadSnapshot(oldest.file, records.rules)
@@ -121,11 +121,13 @@ function reportOf(
     balances: String(replay.accounts.balances()),
     sent: replay.channels.map((channel) => channel.sent.size),
     taken: replay.channels.map((channel) => channel.taken),
-    validators: folders.map(({ validator }) => {
-      const own = parts.filter((part) => part.validator === validator)
-      const { isObserver = true, height = 0 } = own.at(-1) ?? {}
-      const votes = own.reduce((sum, part) => sum + part.votes, 0)
-      return { validator, votes, isObserver, height }
-    }),
+    validators: folders
+      .filter(({ hasLeft }) => !hasLeft)
+      .map(({ validator, id }) => {
+        const own = parts.filter((part) => part.id === id)
+        const { isObserver = true, height = 0 } = own.at(-1) ?? {}
+        const votes = own.reduce((sum, part) => sum + part.votes, 0)
+        return { validator, votes, isObserver, height }
+      }),
   }
 }

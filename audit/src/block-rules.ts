@@ -8,7 +8,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { blockAt, type Chain } from './chain.ts'
 import { ClosingCheck } from './epoch-rules.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
 import type { RecordedBlock, ProposalCopy, EpochRecords } from './epoch-records.ts'
 
@@ -28,7 +28,7 @@ type Report = (code: FindingCode, message: string, copy?: ProposalCopy) => void
  * Checks the rules that a proposal must keep: for every committed block, and for every other one
  * that a quorum PREPAREd.
  */
-export function checkBlocks(records: EpochRecords, chain: Chain, findings: FindingLog): void {
+export function checkBlocks(records: EpochRecords, chain: Chain, findings: FindingSink): void {
   const { shard } = records.rules
   const certified = [...records.votes.certified('prepare'), ...records.votes.certified('commit')]
   const blocks = new Set(chain.blocks)
@@ -77,11 +77,12 @@ function checkIdentity(
   if (
     header.context !== rules.context ||
     header.shard !== rules.shard ||
-    header.epoch !== rules.epoch
+    header.epoch !== rules.epoch ||
+    header.configuration !== rules.configuration
   ) {
     report(
       'contextWrong',
-      `block ${hash} is of shard ${header.shard}, epoch ${header.epoch}, context ${header.context}`,
+      `block ${hash} is of shard ${header.shard}, epoch ${header.epoch}, configuration ${header.configuration}, context ${header.context}`,
     )
   }
   const proposer = proposerOf(header.view, rules.size)

@@ -53,7 +53,7 @@ function headProblem(
   const { header, certificate, pair, first, count } = bundle
   if (bundle.destination !== destination.shard) return `it is meant for shard ${bundle.destination}`
   if (source === undefined || header.shard === destination.shard)
-    return `it comes from shard ${header.shard}`
+    return `it comes from shard ${header.shard} under configuration ${header.configuration}`
   if (header.context !== source.context) return 'the header is of another committee'
   const names =
     certificate.kind === 'commit' &&

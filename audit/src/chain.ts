@@ -1,7 +1,7 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type Drain, type EpochLink } from '@shardnet/protocol/wire'
 import type { EpochBase } from './vote-rules.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { RecordedBlock, EpochRecords } from './epoch-records.ts'
 
 /** What the blocks of one epoch are checked against. */
@@ -25,7 +25,9 @@ export function blockAt({ base, blocks }: Chain, height: number): RecordedBlock 
 }
 
 /** The links of an epoch whose certificates hold. */
-export function provedLinks({ links, votes }: EpochRecords): readonly EpochLink[] {
+export function provedLinks(records: EpochRecords | undefined): readonly EpochLink[] {
+  if (records === undefined) return []
+  const { links, votes } = records
   return [...links.values()].filter(({ certificate: { view, value } }) =>
     votes.isCertified(['commit'], view, value),
   )
@@ -39,7 +41,7 @@ export function provedLinks({ links, votes }: EpochRecords): readonly EpochLink[
 export function committedChain(
   records: EpochRecords,
   start: ChainStart,
-  findings: FindingLog,
+  findings: FindingSink,
 ): Chain {
   const { shard } = records.rules
   const walk = new AncestorWalk(records, start, findings)
@@ -79,12 +81,12 @@ function isHigher(block: RecordedBlock, than: RecordedBlock | null): boolean {
 class AncestorWalk {
   readonly #records: EpochRecords
   readonly #start: ChainStart
-  readonly #findings: FindingLog
+  readonly #findings: FindingSink
   /** Committed blocks, and whether each reaches the base. */
   readonly #reached = new Map<Hash, boolean>()
   readonly #atHeight = new Map<number, Set<Hash>>()
 
-  constructor(records: EpochRecords, start: ChainStart, findings: FindingLog) {
+  constructor(records: EpochRecords, start: ChainStart, findings: FindingSink) {
     this.#records = records
     this.#start = start
     this.#findings = findings

@@ -4,7 +4,7 @@ import { blockAt } from './chain.ts'
 import { isAhead } from './common-end.ts'
 import type { RecordedBlock, RecordedImport } from './epoch-records.ts'
 import { isFillerOf } from './epoch-rules.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
 import type { Replay } from './replay.ts'
 import type { SupplyReport } from './report.ts'
@@ -24,12 +24,11 @@ export interface ReplayedShard {
 }
 
 /** Every bundle that some log holds says what its source really committed and sent. */
-export function checkImports(shards: readonly ReplayedShard[], findings: FindingLog): void {
-  for (const { records } of shards) {
-    for (const bundle of records.epochs.flatMap(({ imports }) => [...imports.values()])) {
+export function checkImports(shards: readonly ReplayedShard[]): void {
+  for (const { imports, rules, findings } of shards.flatMap(({ records }) => records.epochs)) {
+    for (const bundle of imports.values()) {
       const source = shards[bundle.header.shard]
-      if (source !== undefined)
-        checkImport(bundle, { source, destination: records.rules.shard, findings })
+      if (source !== undefined) checkImport(bundle, { source, destination: rules.shard, findings })
     }
   }
 }
@@ -37,7 +36,7 @@ export function checkImports(shards: readonly ReplayedShard[], findings: Finding
 interface ImportContext {
   readonly source: ReplayedShard
   readonly destination: number
-  readonly findings: FindingLog
+  readonly findings: FindingSink
 }
 
 function checkImport(
@@ -56,8 +55,8 @@ function checkImport(
   const isOnChain =
     shown !== undefined && (shown.hash === headerHash || isFillerOf(header, shown.hash))
   const isCertified = source.records
-    .at(header.epoch)
-    .votes.isCertified(['commit'], header.view, headerHash)
+    .at(header)
+    ?.votes.isCertified(['commit'], header.view, headerHash)
   if (isCertified && source.records.isRunning && isAhead(header, source.kept)) return
   if (!isCertified || !(isOnChain || isGone)) {
     const message = `${name}: header ${headerHash} is not on the source's committed chain`
@@ -109,7 +108,7 @@ function isSamePair(a: PairState, b: PairState): boolean {
 export function checkSupply(
   shards: readonly ReplayedShard[],
   genesis: bigint,
-  findings: FindingLog,
+  findings: FindingSink,
 ): SupplyReport {
   let balances = 0n
   let escrows = 0n

@@ -100,7 +100,7 @@ export class CutCheck {
 
   /** What a quorum signed comes first. */
   #claims(): Claim[] {
-    const first = this.#records.at(0)
+    const { first } = this.#records
     const certified = [...first.votes.certified('commit'), ...first.votes.certified('prepare')]
     const headers = [
       ...provedLinks(first).map(({ header }) => header),

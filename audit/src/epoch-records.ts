@@ -15,10 +15,11 @@ import {
   type Certificate,
   type EpochLink,
   type Proposal,
+  type ValidatorId,
 } from '@shardnet/protocol/wire'
 import { VoteIndex } from './vote-index.ts'
 import { checkBundle } from './bundle-check.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { RecordLocation } from './log-reader.ts'
 import type { ShardRules } from './network.ts'
 import { checkBatchForm } from './transaction-form.ts'
@@ -77,6 +78,7 @@ export interface SignatureWork {
   readonly name: string
   readonly shard: number
   readonly validator: number
+  readonly id: ValidatorId
   readonly body: Uint8Array
   readonly rows: Uint32Array
 }
@@ -85,6 +87,7 @@ export interface SignatureWork {
 interface RecordSource {
   readonly place: RecordLocation
   readonly validator: number
+  readonly id: ValidatorId
 }
 
 /** A batch as its first reading leaves it. */
@@ -102,13 +105,14 @@ export class EpochRecords {
   readonly imports = new Map<Hash, RecordedImport>()
   /** Links that end this epoch, by the hash that they certify; `votes` has their signatures. */
   readonly links = new Map<Hash, EpochLink>()
-  readonly #findings: FindingLog
+  /** Names who had a seat in this epoch. */
+  readonly findings: FindingSink
   /** Digest by author and sequence: a second one for a place is double-dealing. */
   readonly #batchOfPlace = new Map<string, Hash>()
 
-  constructor(rules: ShardRules, findings: FindingLog) {
+  constructor(rules: ShardRules, findings: FindingSink) {
     this.rules = rules
-    this.#findings = findings
+    this.findings = findings
     this.votes = new VoteIndex(rules, findings)
   }
 
@@ -136,7 +140,7 @@ export class EpochRecords {
     for (const certificate of [parentCertificate, ...skipCertificates, commitCertificate]) {
       if (certificate !== null) this.votes.addCertificate(certificate, validator)
     }
-    this.#findings.checked.proposals += 1
+    this.findings.checked.proposals += 1
     return blockHash
   }
 
@@ -150,9 +154,9 @@ export class EpochRecords {
     const { shard } = this.rules
     const digest = batchDigestOf(header)
     const name = `batch ${header.sequence} of author ${header.author}`
-    this.#findings.checked.batchRecords += 1
+    this.findings.checked.batchRecords += 1
     if (body.length !== header.length || hash('sha256', body) !== header.bodyHash) {
-      this.#findings.add({
+      this.findings.add({
         code: 'batchBodyWrong',
         shard,
         validator: at.validator,
@@ -163,7 +167,7 @@ export class EpochRecords {
     if (this.batches.has(digest)) return { digest, work: null }
     const headerProblem = this.#batchHeaderProblem(header)
     if (headerProblem !== null) {
-      this.#findings.add({
+      this.findings.add({
         code: 'batchHeaderWrong',
         shard,
         validator: at.validator,
@@ -174,7 +178,7 @@ export class EpochRecords {
     const peerKey = must(this.rules.peerKeys[header.author], 'an author has a key')
     const isSigned = verify(null, Buffer.from(digest, 'hex'), peerKey, signed.signature)
     if (!isSigned) {
-      this.#findings.add({
+      this.findings.add({
         code: 'batchForged',
         shard,
         validator: at.validator,
@@ -191,9 +195,9 @@ export class EpochRecords {
     }
     const rows = form.kind === 'valid' ? form.rows : null
     this.batches.set(digest, { digest, header, place, rows, isSigned })
-    this.#findings.checked.batches += 1
+    this.findings.checked.batches += 1
     if (form.kind === 'invalid') {
-      this.#findings.add({
+      this.findings.add({
         code: 'transactionMalformed',
         shard,
         validator: at.validator,
@@ -201,7 +205,10 @@ export class EpochRecords {
       })
       return { digest, work: null }
     }
-    return { digest, work: { name, shard, validator: at.validator, body, rows: form.rows } }
+    return {
+      digest,
+      work: { name, shard, validator: at.validator, id: at.id, body, rows: form.rows },
+    }
   }
 
   /**
@@ -210,13 +217,16 @@ export class EpochRecords {
    */
   addImport(bundle: ImportBundle, at: RecordSource, source: EpochRecords | undefined): Hash {
     const digest = importDigestOf(bundle)
-    source?.votes.addCertificate(bundle.certificate, at.validator, this.rules.shard)
+    source?.votes.addCertificate(bundle.certificate, at.validator, {
+      shard: this.rules.shard,
+      id: at.id,
+    })
     if (this.imports.has(digest)) return digest
     const { header, pair, first, count } = bundle
     const { leaves, problem } = checkBundle(bundle, this.rules, source?.rules)
     if (problem !== null) {
       const message = `import ${first} + ${count} of shard ${header.shard}: ${problem.message}`
-      this.#findings.add({
+      this.findings.add({
         code: problem.code,
         shard: this.rules.shard,
         validator: at.validator,
@@ -235,8 +245,8 @@ export class EpochRecords {
       bytesBehindMessages,
       ...at,
     })
-    this.#findings.checked.imports += 1
-    this.#findings.checked.messages += count
+    this.findings.checked.imports += 1
+    this.findings.checked.messages += count
     return digest
   }
 
@@ -256,7 +266,7 @@ export class EpochRecords {
     const known = this.#batchOfPlace.get(place)
     if (known !== undefined && known !== digest) {
       const message = `two batches with sequence ${header.sequence}: ${[known, digest].toSorted().join(', ')}`
-      this.#findings.add({
+      this.findings.add({
         code: 'authorEquivocation',
         shard: this.rules.shard,
         validator: header.author,

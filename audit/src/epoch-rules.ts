@@ -2,6 +2,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
   bodyRootOf,
+  configurationAfter,
   type BlockBody,
   type BlockHeader,
   type EpochLink,
@@ -15,7 +16,7 @@ import { finishedAttemptOf } from './system-cells.ts'
  * What a block's references count towards `epochBytes`: once more, from
  * docs/explanation/epochs.md.
  */
-const BYTES_PER = { batch: 256, import: 2_048, message: 96 }
+const BYTES_PER = { batch: 256, import: 2_048, message: 96, share: 512 }
 
 /** How far a branch has come in its epoch. */
 interface BranchState {
@@ -64,15 +65,18 @@ export class ClosingCheck {
 
   #after(state: BranchState, { hash, header, body }: RecordedBlock): BranchState {
     if (body.mark?.kind === 'end') return { ...state, end: state.end ?? hash }
-    const { epochBlocks, epochBytes, shard } = this.#rules
+    const { epochBlocks, epochBytes, shard, configuration } = this.#rules
     if (state.closedAt !== null || epochBlocks === 0) return state
     let { bytes } = state
     for (const { length } of body.batches) bytes += BYTES_PER.batch + length
     for (const { count } of body.imports) bytes += BYTES_PER.import + count * BYTES_PER.message
+    const { draw } = body
+    if (draw) bytes += BYTES_PER.share * (draw.kind === 'void' ? draw.shares.length : 1)
     const isFull = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
     const finished = finishedAttemptOf(header.executed.roots.drain, shard)
     const hasFinished = finished !== null && finished !== finishedAttemptOf(this.#base.drain, shard)
-    return { ...state, bytes, closedAt: isFull || hasFinished ? header.height : null }
+    const hasNext = configurationAfter(header) > configuration
+    return { ...state, bytes, closedAt: isFull || hasFinished || hasNext ? header.height : null }
   }
 }
 
@@ -80,8 +84,11 @@ export class ClosingCheck {
 export function linkProblem(link: EpochLink, rules: ShardRules): string | null {
   const { header, mark, filler, certificate } = link
   const certified = filler ?? header
-  const isOurs = ({ context, shard, epoch }: BlockHeader) =>
-    context === rules.context && shard === rules.shard && epoch === rules.epoch
+  const isOurs = ({ context, shard, epoch, configuration }: BlockHeader) =>
+    context === rules.context &&
+    shard === rules.shard &&
+    epoch === rules.epoch &&
+    configuration === rules.configuration
   if (!isOurs(header) || !isOurs(certified)) return 'it is of another committee'
   if (!hasOnly(header, mark)) return 'its block is not that epoch end'
   if (filler !== null && !isFillerOf(filler, blockHashOf(header)))

@@ -55,11 +55,11 @@ function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: Find
     channels.map((one) => one.taken),
     channels.map((one) => one.acknowledged),
   )
-  for (const { validator, start } of parts) {
+  for (const { validator, id, start } of parts) {
     const logged = start === null ? own : describe(start.inNext, start.acknowledged)
     if (logged === own) continue
     const message = `epoch ${epoch} starts with messages ${logged}, the replay has ${own}`
-    findings.add({ code: 'epochStartWrong', shard: rules.shard, validator, message })
+    findings.add({ code: 'epochStartWrong', shard: rules.shard, validator, id, message })
   }
 }
 

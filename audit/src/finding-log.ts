@@ -1,7 +1,14 @@
+import type { Seat, ValidatorId } from '@shardnet/protocol/wire'
 import type { CheckedCounts, Finding } from './report.ts'
 
 /** One broken rule usually breaks all that follows: this many of a kind say enough. */
 const FINDINGS_PER_KIND_MAX = 20
+
+/** The validator that a folder belongs to, in the seat that it had at some place of its log. */
+export type Owner = Seat & { readonly id: ValidatorId }
+
+/** What a check needs of a {@link FindingLog}. */
+export type FindingSink = Pick<FindingLog, 'add' | 'checked'>
 
 /**
  * Gathers findings and counts of one generation. Equal findings count once; the order is that of
@@ -26,6 +33,7 @@ export class FindingLog {
     imports: 0,
     messages: 0,
     rootsCompared: 0,
+    configurations: 0,
   }
   readonly #kinds = new Map<string, Map<string, Finding>>()
   readonly #faulty: readonly { readonly shard: number; readonly validator: number }[]
@@ -35,13 +43,24 @@ export class FindingLog {
     this.#faulty = faulty
   }
 
-  add(finding: Finding): void {
-    const { code, shard, validator } = finding
-    const isExpected = this.#faulty.some(
-      (one) => one.shard === shard && one.validator === validator,
-    )
+  /** The same log for findings about the seats of one configuration. */
+  withIds(idAt: (seat: Seat) => ValidatorId): FindingSink {
+    const add = (finding: Finding): void => {
+      const { shard, validator } = finding
+      this.add(validator === undefined ? finding : { id: idAt({ shard, validator }), ...finding })
+    }
+    return { checked: this.checked, add }
+  }
+
+  add({ id, ...atSeat }: Finding): void {
+    const { code } = atSeat
+    const { shard, validator } = id ?? atSeat
+    const isOwner = (one: Pick<Finding, 'shard' | 'validator'>) =>
+      one.shard === shard && one.validator === validator
+    const finding = id === undefined || isOwner(atSeat) ? atSeat : { ...atSeat, id }
+    const isExpected = this.#faulty.some(isOwner)
     if (isExpected && (code === 'misbehaviour' || code === 'authorEquivocation')) return
-    const kind = `${finding.code} ${finding.shard} ${finding.validator ?? ''}`
+    const kind = `${finding.code} ${finding.shard} ${shard}/${validator ?? ''}`
     const known = this.#kinds.get(kind) ?? new Map<string, Finding>()
     this.#kinds.set(kind, known)
     known.set(`${finding.height ?? ''} ${finding.message}`, finding)

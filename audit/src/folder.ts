@@ -1,6 +1,14 @@
 import { basename } from 'node:path'
-import { decodeWith } from '@shardnet/protocol/primitives'
-import { readLogRecord, type EpochStart } from '@shardnet/protocol/wire'
+import { decodeWith, must } from '@shardnet/protocol/primitives'
+import {
+  configurationAfter,
+  readLogRecord,
+  type EpochLink,
+  type EpochStart,
+  type LogRecord,
+  type ValidatorId,
+} from '@shardnet/protocol/wire'
+import type { Owner } from './finding-log.ts'
 import { readInheritedNote, type InheritedNote } from './inherited-note.ts'
 import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
 import { readLog, type RecordLocation } from './log-reader.ts'
@@ -8,16 +16,17 @@ import type { FindingCode } from './report.ts'
 import type { ShardRecords } from './shard-records.ts'
 import type { SnapshotFile } from './snapshot-check.ts'
 
-/** The path of a validator's data folder, and the seat that it belongs to. */
+/** The path of a validator's data folder, and its id: its seat in the genesis. */
 export interface ValidatorFolder {
   readonly shard: number
   readonly validator: number
   readonly dataDirectory: string
 }
 
-/** What one validator's folder says about itself. */
-export interface FolderFacts {
-  readonly validator: number
+/** What one validator's folder says about its time in one shard, with its last seat there. */
+export interface FolderFacts extends Owner {
+  /** It sits in another shard by now. */
+  readonly hasLeft: boolean
   /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
   readonly parts: readonly PartFacts[]
   readonly snapshots: readonly SnapshotFile[]
@@ -27,60 +36,78 @@ export interface FolderFacts {
   readonly hasStarted: boolean
 }
 
-/** Reads a folder's log once, in order, and its snapshots. */
+/** Reads a folder's log once, in order, and its snapshots. It has facts for each shard in them. */
 export async function readFolder(
-  { validator, dataDirectory }: ValidatorFolder,
-  records: ShardRecords,
+  { shard, validator, dataDirectory }: ValidatorFolder,
   sinks: FolderSinks,
-): Promise<FolderFacts> {
-  const reading = new FolderReading(validator, records, sinks)
-  const log = await readLog(dataDirectory, records.rules.networkId, (bytes, place) =>
-    reading.take(bytes, place),
-  )
+): Promise<readonly FolderFacts[]> {
+  const id = { shard, validator }
+  const reading = new FolderReading(id, sinks)
+  const { networkId, isSuccessor } = reading.records.rules
+  const log = await readLog(dataDirectory, networkId, (bytes, place) => reading.take(bytes, place))
   const { checked } = sinks.findings
   checked.logBytes += log.bytes
   checked.groups += log.groups
   checked.records += log.records
   checked.tornBytes += log.tornBytes
-  const snapshots = records.snapshots.checkFolder(dataDirectory, validator)
+  const { owner, records, isMoving } = reading
+  const snapshots = records.snapshots.checkFolder(dataDirectory, owner, isMoving)
   // A successor's validator has no log before it has a state.
-  const mayLackLog = records.rules.isSuccessor && log.isAbsent && snapshots.length === 0
+  const mayLackLog = isSuccessor && log.isAbsent && snapshots.length === 0
   if (!mayLackLog) checked.folders += 1
   if (log.problem !== null && !mayLackLog)
     reading.reportUnreadable(log.problem.code, log.problem.message)
-  else if (log.isPruned && reading.parts().length === 0)
+  else if (log.isPruned && reading.parts().length === 0 && !isMoving)
     reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
-  for (const { link } of snapshots) records.addLink(link, validator)
-  const note = records.rules.isSuccessor ? readInheritedNote(dataDirectory) : null
-  const { shard } = records.rules
+  for (const { link } of snapshots) records.addLink(link, owner)
+  const note = isSuccessor ? readInheritedNote(dataDirectory) : null
   if (typeof note === 'string')
-    sinks.findings.add({ code: 'folderUnreadable', shard, validator, message: note })
+    sinks.findings.add({ code: 'folderUnreadable', ...id, message: note })
   const parts = reading.parts()
   const hasLogged = parts.some((part) => part.epoch > 0 || part.history.length > 0)
   const hasStarted = hasLogged || snapshots.length > 0 || note !== null
-  return {
-    validator,
-    parts,
-    snapshots,
-    inherited: typeof note === 'string' ? null : note,
-    hasStarted,
-  }
+  const inherited = typeof note === 'string' ? null : note
+  return byShard({ ...owner, parts, snapshots, inherited, hasStarted, hasLeft: false })
 }
 
-/** Divides a log into its parts. */
+/** Snapshots are of the last seat, and what was inherited is of the first. */
+function byShard(all: FolderFacts): readonly FolderFacts[] {
+  const { id, parts, inherited } = all
+  const seats = [...(inherited === null ? [] : [id]), ...parts, all]
+  return [...new Map(seats.map(({ shard, validator }) => [shard, validator]))].map(
+    ([shard, validator]) => ({
+      ...all,
+      shard,
+      validator,
+      parts: parts.filter((part) => part.shard === shard),
+      snapshots: shard === all.shard ? all.snapshots : [],
+      inherited: shard === id.shard ? inherited : null,
+      hasLeft: shard !== all.shard,
+    }),
+  )
+}
+
+/** Divides a log into its parts, and follows its owner from seat to seat. */
 class FolderReading {
-  readonly #validator: number
-  readonly #records: ShardRecords
+  owner: Owner
+  /** The last `moved` has no epoch start behind it. */
+  isMoving = false
   readonly #sinks: FolderSinks
   readonly #parts: PartReading[] = []
-  #epoch = 0
+  /** By shard, the last epoch that began. None begins twice, so one key has one part in each. */
+  readonly #epochs = new Map<number, number>()
+  #configuration = 0
   #recordCount = 0
   #isReadable = true
 
-  constructor(validator: number, records: ShardRecords, sinks: FolderSinks) {
-    this.#validator = validator
-    this.#records = records
+  constructor(id: ValidatorId, sinks: FolderSinks) {
+    this.owner = { ...id, id }
     this.#sinks = sinks
+  }
+
+  /** Of the shard in which its owner sits by now. */
+  get records(): ShardRecords {
+    return must(this.#sinks.shardRecords[this.owner.shard], 'a seat is in a shard')
   }
 
   parts(): readonly PartFacts[] {
@@ -100,30 +127,81 @@ class FolderReading {
       return undefined
     }
     const record = decoded.value
-    if (record.kind === 'epochStart' || record.kind === 'link') {
-      this.#records.addLink(record.link, this.#validator)
-      if (record.kind === 'epochStart') this.#takeStart(record)
-      return undefined
-    }
-    // In any other segment, what lies before the first epoch start is left over from pruning.
-    if (this.#parts.length === 0 && basename(place.file) === '00000001.log') this.#begin(0, null)
-    return this.#parts.at(-1)?.take(record, bytes, place)
+    if (record.kind === 'moved') this.#takeMove(record)
+    else if (record.kind === 'epochStart') this.#takeStart(record)
+    else if (record.kind === 'link') this.#takeLink(record.link)
+    else if (!this.isMoving) {
+      // In any other segment, what lies before the first epoch start is left over from pruning.
+      if (this.#parts.length === 0 && basename(place.file) === '00000001.log') this.#begin(0, null)
+      return this.#parts.at(-1)?.take(record, bytes, place)
+    } else if (record.kind === 'vote')
+      this.#report(
+        'voteByObserver',
+        `${record.vote.kind} in view ${record.vote.view} between two seats`,
+      )
+    return undefined
+  }
+
+  /** What is left over from pruning may be of any former seat. */
+  #takeLink(link: EpochLink): void {
+    const isOpen = this.#parts.length === 0 && this.records.seating.newest > 0
+    const named = isOpen ? this.#sinks.shardRecords[link.header.shard] : undefined
+    const records = named ?? this.records
+    records.addLink(link, this.owner)
+  }
+
+  #takeMove({ configuration, shard, validator }: Extract<LogRecord, { kind: 'moved' }>): void {
+    const move = `it moved to seat ${shard}/${validator} of configuration ${configuration}`
+    if (configuration <= this.#configuration)
+      this.#report('seatWrong', `${move} from configuration ${this.#configuration}`)
+    this.isMoving = true
+    if (!this.#enter(configuration)) return
+    if (shard !== this.owner.shard || validator !== this.owner.validator)
+      this.#report('seatWrong', `${move}, which was not drawn for it`)
   }
 
   #takeStart(start: EpochStart): void {
-    const epoch = start.link.header.epoch + 1
-    if (epoch > this.#epoch) this.#begin(epoch, start)
+    const { header } = start.link
+    const [epoch, configuration] = [header.epoch + 1, configurationAfter(header)]
+    if (this.isMoving ? configuration !== this.#configuration : configuration < this.#configuration)
+      this.#report(
+        'seatWrong',
+        `epoch ${epoch} of configuration ${configuration} starts under ${this.#configuration}`,
+      )
+    if (!this.#enter(configuration)) return
+    if (configuration > 0 && header.shard !== this.owner.shard)
+      this.#report('seatWrong', `it has no seat in epoch ${epoch} of shard ${header.shard}`)
+    this.isMoving = false
+    this.records.addLink(start.link, this.owner)
+    const last = this.#epochs.get(this.owner.shard) ?? 0
+    if (epoch > last) this.#begin(epoch, start)
     // The part goes on, so that votes which the validator forgot here still count against it.
-    else this.#report('epochStartWrong', `epoch ${epoch} starts in epoch ${this.#epoch}`)
+    else this.#report('epochStartWrong', `epoch ${epoch} starts in epoch ${last}`)
+  }
+
+  /** The seat is the one that the audit drew, whatever the log says. */
+  #enter(configuration: number): boolean {
+    const { seating } = this.records
+    if (configuration > seating.newest) {
+      this.reportUnreadable('configurationWrong', `no folder proves configuration ${configuration}`)
+      return false
+    }
+    const { id } = this.owner
+    this.owner = { ...seating.seatOf(id, configuration), id }
+    this.#configuration = configuration
+    return true
   }
 
   #begin(epoch: number, start: EpochStart | null): void {
-    this.#epoch = epoch
-    this.#parts.push(new PartReading(this.#validator, start, this.#records.at(epoch), this.#sinks))
+    const records = must(
+      this.records.at({ epoch, configuration: this.#configuration }),
+      'a seat is proved',
+    )
+    this.#epochs.set(this.owner.shard, epoch)
+    this.#parts.push(new PartReading(this.owner, start, records, this.#sinks))
   }
 
   #report(code: FindingCode, message: string): void {
-    const { shard } = this.#records.rules
-    this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
+    this.#sinks.findings.add({ code, ...this.owner, message })
   }
 }

@@ -1,5 +1,5 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import { blockHashOf } from '@shardnet/protocol/wire'
+import { blockHashOf, configurationAfter } from '@shardnet/protocol/wire'
 import { checkBlocks } from './block-rules.ts'
 import { committedChain, provedLinks, type Chain, type ChainStart } from './chain.ts'
 import type { EpochRecords } from './epoch-records.ts'
@@ -29,35 +29,42 @@ export function checkHistory(
   findings: FindingLog,
 ): readonly KeptEpoch[] {
   checkLinks(shard, genesisHash, findings)
+  checkConfigurations(shard, findings)
   const partsByEpoch = Map.groupBy(
     folders.flatMap(({ parts }) => parts),
-    ({ epoch }) => epoch,
+    (part) => shard.at(part),
   )
   return shard.epochs.flatMap((records) => {
-    const { epoch } = records.rules
+    const { epoch, configuration } = records.rules
+    const sink = records.findings
     // A start with a forged link is a finding against its holder. It must not pass for a fork.
-    const parts = (partsByEpoch.get(epoch) ?? []).filter(
+    const parts = (partsByEpoch.get(records) ?? []).filter(
       (part) => !shard.isRunning || hasProvedStart(part, shard),
     )
     const agreeing = withCommonStart(parts)
     const [first] = agreeing
     if (first === undefined) return []
-    for (const part of parts) checkVoteRules(part, records, baseOf(part, genesisHash), findings)
+    for (const part of parts) checkVoteRules(part, records, baseOf(part, genesisHash), sink)
     const growing = shard.isRunning ? folders.flatMap((folder) => folder.parts.at(-1) ?? []) : []
-    checkWritten(records, parts, growing, findings)
+    checkWritten(records, parts, growing, sink)
     const { size, quorum } = records.rules
     const isVouched = first.start === null || agreeing.length > size - quorum
     const start = { logged: first.start, validator: isVouched ? undefined : first.validator }
-    const isPruned = shard.isRunning || folders.some((folder) => hasDropped(folder, epoch))
+    // A member that has left keeps nothing of its former shard.
+    const isLeft = configuration < shard.seating.newest && parts.length < size
+    const isPruned =
+      shard.isRunning || isLeft || folders.some((folder) => hasDropped(folder, epoch))
     const chain = committedChain(records, { base: baseOf(first, genesisHash), isPruned }, findings)
-    checkBlocks(records, chain, findings)
+    checkBlocks(records, chain, sink)
+    const ordered = orderChain(records, chain, start, sink)
+    checkImportAges(ordered, findings)
     return {
       epoch,
       chain,
-      ordered: orderChain(records, chain, start, findings),
+      ordered,
       parts: parts.map((part) => ({
         ...part,
-        height: ownHeightOf(part, chain, records, findings),
+        height: ownHeightOf(part, chain, records, sink),
       })),
     }
   })
@@ -79,7 +86,7 @@ function hasProvedStart({ start }: PartFacts, shard: ShardRecords): boolean {
   if (start === null) return true
   const { header } = start.link
   const hash = blockHashOf(header)
-  return provedLinks(shard.at(header.epoch)).some((link) => blockHashOf(link.header) === hash)
+  return provedLinks(shard.at(header)).some((link) => blockHashOf(link.header) === hash)
 }
 
 /** The largest group of parts that begin with the same counts, which no certificate covers. */
@@ -117,6 +124,43 @@ function checkLinks(shard: ShardRecords, genesisHash: Hash, findings: FindingLog
     const message = `epoch ${epoch + 1} begins with ${hashes.size} blocks: ${[...hashes].toSorted().join(', ')}`
     const code = epoch < 0 ? 'genesisBlockWrong' : 'fork'
     findings.add({ code, shard: shard.rules.shard, message })
+  }
+}
+
+/** Each epoch has one committee: that of the proved configuration which the end before it names. */
+function checkConfigurations(shard: ShardRecords, findings: FindingLog): void {
+  const report = (message: string) =>
+    findings.add({ code: 'configurationWrong', shard: shard.rules.shard, message })
+  const numbers = new Map([[0, 0]])
+  const note = (epoch: number, number: number) => {
+    const known = numbers.get(epoch) ?? number
+    if (known !== number) report(`epoch ${epoch} is under configurations ${known} and ${number}`)
+    numbers.set(epoch, known)
+  }
+  for (const records of shard.epochs) {
+    const { epoch, configuration } = records.rules
+    if (records.votes.signed().some(Boolean)) note(epoch, configuration)
+    for (const { header } of provedLinks(records)) {
+      const after = configurationAfter(header)
+      const own = header.executed.roots.next?.randomness ?? shard.rules.networkId
+      note(epoch + 1, after)
+      if (after !== configuration && after !== configuration + 1)
+        report(`epoch ${epoch} leads from configuration ${configuration} to ${after}`)
+      if (own !== (shard.seating.randomnessOf(after) ?? own))
+        report(`epoch ${epoch} ends with a configuration ${after} that shard 0 did not certify`)
+    }
+  }
+}
+
+/** A committee that was replaced twice no longer speaks for its shard. */
+function checkImportAges(ordered: readonly OrderedBlock[], findings: FindingLog): void {
+  for (const { block, imports } of ordered) {
+    const { shard, height, configuration } = block.header
+    for (const { header } of imports) {
+      if (Math.abs(header.configuration - configuration) <= 1) continue
+      const message = `under configuration ${configuration} it takes a bundle of ${header.configuration}`
+      findings.add({ code: 'configurationWrong', shard, height, message })
+    }
   }
 }
 

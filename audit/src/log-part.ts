@@ -1,8 +1,8 @@
 import { basename } from 'node:path'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { Certificate, EpochStart, LogRecord, Vote } from '@shardnet/protocol/wire'
+import type { Certificate, EpochStart, LogRecord, ValidatorId, Vote } from '@shardnet/protocol/wire'
 import { evidenceProblem } from './evidence.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink, Owner } from './finding-log.ts'
 import { describeBroken, type EpochBase, VoteRuleChecker, type RuleRecord } from './vote-rules.ts'
 import type { RecordLocation } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
@@ -12,7 +12,10 @@ import type { ShardRecords } from './shard-records.ts'
 /** What one validator's log says about itself in one epoch. */
 export interface PartFacts {
   readonly validator: number
+  readonly id: ValidatorId
+  readonly shard: number
   readonly epoch: number
+  readonly configuration: number
   /** Null in epoch 0. */
   readonly start: EpochStart | null
   readonly isObserver: boolean
@@ -36,7 +39,7 @@ type Placed = RuleRecord & { readonly place: RecordLocation }
 /** Where a folder's records go beside the facts. */
 export interface FolderSinks {
   readonly shardRecords: readonly ShardRecords[]
-  readonly findings: FindingLog
+  readonly findings: FindingSink
   /** Returns a promise when there is too much work under way. */
   readonly checkSignatures: (work: SignatureWork) => Promise<void> | undefined
 }
@@ -49,7 +52,7 @@ export function checkVoteRules(
   { validator, history }: PartFacts,
   records: EpochRecords,
   base: EpochBase,
-  findings: FindingLog,
+  findings: FindingSink,
 ): void {
   const headerOf = (hash: Hash) => records.blocks.get(hash)?.header
   const log = new VoteRuleChecker(base, headerOf)
@@ -67,17 +70,19 @@ export function checkVoteRules(
   }
 }
 
-type PartRecord = Exclude<LogRecord, { kind: 'epochStart' | 'link' }>
+type PartRecord = Exclude<LogRecord, { kind: 'epochStart' | 'link' | 'moved' }>
 
 /** Takes the records of one epoch of one log: what comes before a vote is what it rests on. */
 export class PartReading {
   readonly #validator: number
+  readonly #id: ValidatorId
   readonly #start: EpochStart | null
   readonly #records: EpochRecords
   readonly #sinks: FolderSinks
   readonly #blocks = new Set<Hash>()
   readonly #batches = new Set<Hash>()
   readonly #imports = new Set<Hash>()
+  readonly #shares = new Set<Hash>()
   readonly #prepared = new Set<Hash>()
   /** Own votes: kind and view to value. */
   readonly #votes = new Map<string, Hash>()
@@ -88,12 +93,13 @@ export class PartReading {
   #isDeactivated = false
 
   constructor(
-    validator: number,
+    { validator, id }: Owner,
     start: EpochStart | null,
     records: EpochRecords,
     sinks: FolderSinks,
   ) {
     this.#validator = validator
+    this.#id = id
     this.#start = start
     this.#records = records
     this.#sinks = sinks
@@ -103,7 +109,10 @@ export class PartReading {
   facts(isReadable: boolean): PartFacts {
     return {
       validator: this.#validator,
+      id: this.#id,
+      shard: this.#records.rules.shard,
       epoch: this.#records.rules.epoch,
+      configuration: this.#records.rules.configuration,
       start: this.#start,
       isObserver: this.#isObserver,
       isWhole: isReadable && !this.#isObserver,
@@ -119,35 +128,34 @@ export class PartReading {
 
   #report(code: FindingCode, message: string): void {
     const { shard } = this.#records.rules
-    this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
+    this.#records.findings.add({ code, shard, validator: this.#validator, message })
   }
 
   /** Returns a promise when the caller should wait before it brings more. */
   take(record: PartRecord, bytes: Buffer, place: RecordLocation): Promise<void> | undefined {
     const validator = this.#validator
+    const at = { place, validator, id: this.#id }
     this.#recordCount += 1
     switch (record.kind) {
       case 'activation':
         this.#takeActivation(record)
         return undefined
       case 'share':
+        this.#shares.add(record.share.root)
         return undefined
       case 'moved':
       case 'deactivation':
         this.#isDeactivated = true
         return undefined
       case 'batch': {
-        const { digest, work } = this.#records.addBatch(record.signed, record.body, {
-          place,
-          validator,
-        })
+        const { digest, work } = this.#records.addBatch(record.signed, record.body, at)
         if (digest !== null) this.#batches.add(digest)
         return work === null ? undefined : this.#sinks.checkSignatures(work)
       }
       case 'import': {
-        const { shard, epoch } = record.bundle.header
-        const source = this.#sinks.shardRecords[shard]?.at(epoch)
-        this.#imports.add(this.#records.addImport(record.bundle, { place, validator }, source))
+        const { header } = record.bundle
+        const source = this.#sinks.shardRecords[header.shard]?.at(header)
+        this.#imports.add(this.#records.addImport(record.bundle, at, source))
         return undefined
       }
       case 'proposal': {
@@ -231,11 +239,13 @@ export class PartReading {
     if (batch !== undefined) return `batch ${batch.sequence} of author ${batch.author}`
     const bundle = block.body.imports.find(({ digest }) => !this.#imports.has(digest))
     if (bundle !== undefined) return `import ${bundle.first} of shard ${bundle.source}`
-    return null
+    const { draw } = block.body
+    const needsShare = vote.kind === 'prepare' && draw?.kind === 'dealing'
+    return needsShare && !this.#shares.has(draw.root) ? 'its share of the dealing' : null
   }
 
   #takeEvidence(evidence: Extract<LogRecord, { kind: 'evidence' }>): void {
-    const { findings } = this.#sinks
+    const { findings } = this.#records
     const { shard } = this.#records.rules
     findings.checked.evidence += 1
     const problem = evidenceProblem(evidence, this.#records.rules)

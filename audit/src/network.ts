@@ -55,6 +55,7 @@ export interface ShardRules {
   readonly shard: number
   readonly shards: number
   readonly epoch: number
+  readonly configuration: number
   readonly isSuccessor: boolean
   readonly networkId: Hash
   readonly networkIdBytes: Uint8Array
@@ -94,6 +95,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       shard,
       shards: facts.committees.length,
       epoch: 0,
+      configuration: 0,
       isSuccessor: facts.predecessor !== null,
       networkId,
       networkIdBytes: bytesOfHash(networkId),

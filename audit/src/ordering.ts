@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { BatchReference, EpochStart, ImportReference } from '@shardnet/protocol/wire'
 import type { Chain } from './chain.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
 import type { RecordedBatch, RecordedBlock, RecordedImport, EpochRecords } from './epoch-records.ts'
 
@@ -30,7 +30,7 @@ export function orderChain(
   records: EpochRecords,
   chain: Chain,
   start: Start,
-  findings: FindingLog,
+  findings: FindingSink,
 ): OrderedBlock[] {
   const ordering = new OrderCheck(records, chain, start, findings)
   const ordered: OrderedBlock[] = []
@@ -47,7 +47,7 @@ const REPEATED_MESSAGES_MAX = 256
 
 class OrderCheck {
   readonly #records: EpochRecords
-  readonly #findings: FindingLog
+  readonly #findings: FindingSink
   readonly #isPruned: boolean
   readonly #startedBy: { readonly validator?: number }
   readonly #lastSequence: number[]
@@ -56,7 +56,7 @@ class OrderCheck {
   /** Messages that the imports of the current block repeat, less those that they add, by source. */
   readonly #surplus = new Map<number, number>()
 
-  constructor(records: EpochRecords, chain: Chain, start: Start, findings: FindingLog) {
+  constructor(records: EpochRecords, chain: Chain, start: Start, findings: FindingSink) {
     const { logged, validator } = start
     this.#isPruned = chain.isPruned
     this.#startedBy = validator === undefined ? {} : { validator }

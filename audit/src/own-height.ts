@@ -1,5 +1,5 @@
 import type { Chain } from './chain.ts'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { PartFacts } from './log-part.ts'
 import type { EpochRecords } from './epoch-records.ts'
 
@@ -28,7 +28,7 @@ export function ownHeightOf(
   facts: PartFacts,
   chain: Chain,
   records: EpochRecords,
-  findings: FindingLog,
+  findings: FindingSink,
 ): number {
   const vouched = vouchedBy(facts, records)
   const { shard } = records.rules

@@ -1,4 +1,4 @@
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { PartFacts } from './log-part.ts'
 import type { EpochRecords } from './epoch-records.ts'
 
@@ -14,7 +14,7 @@ export function checkWritten(
   records: EpochRecords,
   facts: readonly PartFacts[],
   growing: readonly PartFacts[],
-  findings: FindingLog,
+  findings: FindingSink,
 ): void {
   const whole = new Map(facts.filter((one) => one.isWhole).map((one) => [one.validator, one]))
   const limits = new Map(

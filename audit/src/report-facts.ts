@@ -34,6 +34,9 @@ export function factsOf(report: AuditReport): AuditFact[] {
     ['certificates verified', checked.certificates],
     ['cross-shard imports', checked.imports],
     ['state roots compared', checked.rootsCompared],
+    ...(checked.configurations === 0
+      ? []
+      : [['configurations verified', checked.configurations] as const]),
     ['supply', describeSupply(!isBroken && report.supply.holds)],
   ] as const
   const totals = facts.map(([name, value]) => ({ name, value: String(value) }))

@@ -1,5 +1,5 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { Roots } from '@shardnet/protocol/wire'
+import type { Roots, ValidatorId } from '@shardnet/protocol/wire'
 import type { ExecutedDecision } from './replay-deals.ts'
 
 /** Everything that the audit can find wrong: one code for each invariant. */
@@ -13,6 +13,7 @@ export type FindingCode =
   | ExecutionCode
   | CrossShardCode
   | ReshardingCode
+  | ReconfigurationCode
 
 /** What was given cannot be read, or is not what it was given as. */
 type FolderCode =
@@ -42,7 +43,7 @@ type VoteCode =
   | 'commitAndSkipVote'
   | 'voteByObserver'
   | 'voteForged'
-  /** A batch or an import of the block was not durable before the vote. */
+  /** A batch, an import or the share of the block was not durable before the vote. */
   | 'voteUnsupported'
   /** The vote breaks a rule of the safety proof; the message names it. */
   | 'voteRuleBroken'
@@ -145,6 +146,13 @@ type ReshardingCode =
   /** A successor's shard did not begin with the accounts and clients' cells of its slots. */
   | 'cutWrong'
 
+/** Committees are those that the certified randomness draws. */
+type ReconfigurationCode =
+  /** A configuration has no proof, or an epoch or an import is under one that it may not have. */
+  | 'configurationWrong'
+  /** A validator moved to a seat that was not drawn for it, or back to an earlier configuration. */
+  | 'seatWrong'
+
 /** One violated invariant, or one thing that could not be checked. */
 export interface Finding {
   readonly code: FindingCode
@@ -153,6 +161,8 @@ export interface Finding {
   readonly shard: number
   /** Whose folder or signature it is about, when it is about one. */
   readonly validator?: number
+  /** Who had that seat, if a reconfiguration had given it to another validator. */
+  readonly id?: ValidatorId
   readonly height?: number
   readonly message: string
 }
@@ -176,6 +186,7 @@ export interface CheckedCounts {
   imports: number
   messages: number
   rootsCompared: number
+  configurations: number
 }
 
 /** What became of the transactions of one shard, by result. */
@@ -349,6 +360,7 @@ export function describeReplayStart({ perShard }: Pick<AuditReport, 'perShard'>)
 export function describeFinding(finding: Finding): string {
   const generation = finding.generation === undefined ? '' : `generation ${finding.generation} `
   const validator = finding.validator === undefined ? '' : ` validator ${finding.validator}`
+  const id = finding.id === undefined ? '' : ` (id ${finding.id.shard}/${finding.id.validator})`
   const height = finding.height === undefined ? '' : ` height ${finding.height}`
-  return `${finding.code}: ${generation}shard ${finding.shard}${validator}${height}: ${finding.message}`
+  return `${finding.code}: ${generation}shard ${finding.shard}${validator}${id}${height}: ${finding.message}`
 }

@@ -1,26 +1,32 @@
-import type { EpochLink } from '@shardnet/protocol/wire'
+import { must } from '@shardnet/protocol/primitives'
+import type { BlockHeader, EpochLink } from '@shardnet/protocol/wire'
 import { EpochRecords } from './epoch-records.ts'
 import { linkProblem } from './epoch-rules.ts'
-import type { FindingLog } from './finding-log.ts'
-import { rulesInEpoch, type ShardRules } from './network.ts'
+import type { FindingLog, Owner } from './finding-log.ts'
+import type { ShardRules } from './network.ts'
+import type { Seating } from './seating.ts'
 import { SnapshotCheck } from './snapshot-check.ts'
 
 /** What is known of one shard, by epoch: nothing that is signed in one counts in another. */
 export class ShardRecords {
   /** Of epoch 0. */
   readonly rules: ShardRules
+  readonly first: EpochRecords
+  readonly seating: Seating
   readonly snapshots: SnapshotCheck
   /** The folders are copies of running validators: each may lack the newest of the others. */
   readonly isRunning: boolean
   readonly #findings: FindingLog
-  readonly #epochs = new Map<number, EpochRecords>()
+  /** By epoch and configuration, so that no folder's claim decides who signs in an epoch. */
+  readonly #epochs = new Map<string, EpochRecords>()
 
-  constructor(rules: ShardRules, findings: FindingLog, isRunning: boolean) {
+  constructor(rules: ShardRules, seating: Seating, findings: FindingLog, isRunning: boolean) {
     this.rules = rules
+    this.seating = seating
     this.isRunning = isRunning
     this.#findings = findings
     this.snapshots = new SnapshotCheck(rules, findings)
-    this.at(0)
+    this.first = must(this.at(rules), 'the genesis is a configuration')
   }
 
   /** Ascending. Of a pruned epoch there may be only a link, or the certificate of a bundle. */
@@ -28,22 +34,29 @@ export class ShardRecords {
     return [...this.#epochs.values()].toSorted((a, b) => a.rules.epoch - b.rules.epoch)
   }
 
-  /** The records of an epoch; empty ones are created on first use. */
-  at(epoch: number): EpochRecords {
-    const records =
-      this.#epochs.get(epoch) ?? new EpochRecords(rulesInEpoch(this.rules, epoch), this.#findings)
-    this.#epochs.set(epoch, records)
-    return records
+  /** The records of an epoch, empty at first; undefined under a configuration without a proof. */
+  at({
+    epoch,
+    configuration,
+  }: Pick<BlockHeader, 'epoch' | 'configuration'>): EpochRecords | undefined {
+    const { seating } = this
+    const key = `${epoch} ${configuration}`
+    if (configuration <= seating.newest && !this.#epochs.has(key)) {
+      const findings = this.#findings.withIds((seat) => seating.idAt(seat, configuration))
+      const rules = seating.rulesOf(this.rules.shard, epoch, configuration)
+      this.#epochs.set(key, new EpochRecords(rules, findings))
+    }
+    return this.#epochs.get(key)
   }
 
   /** Takes a link from a validator's log or snapshot. */
-  addLink(link: EpochLink, validator: number): void {
-    const { rules, votes, links } = this.at(link.header.epoch)
-    const problem = linkProblem(link, rules)
+  addLink(link: EpochLink, owner: Owner): void {
+    const records = this.at(link.header)
+    const problem = records ? linkProblem(link, records.rules) : 'its configuration has no proof'
     if (problem !== null) {
-      const message = `link of epoch ${rules.epoch}: ${problem}`
-      this.#findings.add({ code: 'linkWrong', shard: rules.shard, validator, message })
-    } else if (votes.addCertificate(link.certificate, validator))
-      links.set(link.certificate.value, link)
+      const message = `link of epoch ${link.header.epoch}: ${problem}`
+      this.#findings.add({ code: 'linkWrong', ...owner, message })
+    } else if (records?.votes.addCertificate(link.certificate, owner.validator, owner))
+      records.links.set(link.certificate.value, link)
   }
 }

@@ -34,7 +34,7 @@ export class SignatureQueue {
   }
 
   async #check(work: SignatureWork): Promise<void> {
-    const { shard, validator } = work
+    const { shard, validator, id } = work
     const count = Math.min(work.rows.length / 2, this.#verifier.perBatchMax)
     const verdicts = await this.#verifier.verify(signaturesOf(work, count, this.#networkId))
     this.#findings.checked.transactionSignatures += count
@@ -45,7 +45,7 @@ export class SignatureQueue {
         'hex',
       )
       const message = `transaction ${index} of ${work.name}: the signature of payer ${payer}`
-      this.#findings.add({ code: 'transactionForged', shard, validator, message })
+      this.#findings.add({ code: 'transactionForged', shard, validator, id, message })
     }
   }
 }

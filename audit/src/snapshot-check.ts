@@ -2,11 +2,11 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { FormatError } from '@shardnet/protocol/primitives'
 import type { EpochLink, Roots } from '@shardnet/protocol/wire'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingLog, Owner } from './finding-log.ts'
 import { isSystemError } from './log-reader.ts'
 import type { ShardRules } from './network.ts'
 import { Replay } from './replay.ts'
-import { loadSnapshot } from './snapshot-reader.ts'
+import { loadSnapshot, shardOfSnapshot } from './snapshot-reader.ts'
 
 /** A file whose state has the roots of its link. Whether the link holds is not known here. */
 export interface SnapshotFile {
@@ -25,14 +25,20 @@ export class SnapshotCheck {
     this.#findings = findings
   }
 
-  /** The good snapshots of a data folder; each other one is a finding. */
-  checkFolder(dataDirectory: string, validator: number): readonly SnapshotFile[] {
+  /**
+   * The good snapshots of a data folder; each other one is a finding.
+   * @param isMoving its owner may not have removed those of its former shard yet.
+   */
+  checkFolder(dataDirectory: string, owner: Owner, isMoving: boolean): readonly SnapshotFile[] {
     const folder = join(dataDirectory, 'snapshot')
     if (!existsSync(folder)) return []
-    return this.#attempt(validator, 'snapshot', () => readdirSync(folder))
+    return this.#attempt(owner, 'snapshot', () => readdirSync(folder))
       .filter((name) => /^\d{8}\.state$/.test(name))
       .flatMap((name) =>
-        this.#attempt(validator, `snapshot/${name}`, () => [this.#check(join(folder, name))]),
+        this.#attempt(owner, `snapshot/${name}`, () => {
+          const file = join(folder, name)
+          return isMoving && shardOfSnapshot(file) !== owner.shard ? [] : [this.#check(file)]
+        }),
       )
   }
 
@@ -49,13 +55,13 @@ export class SnapshotCheck {
     return { file, link }
   }
 
-  #attempt<Item>(validator: number, name: string, read: () => Item[]): Item[] {
+  #attempt<Item>(owner: Owner, name: string, read: () => Item[]): Item[] {
     try {
       return read()
     } catch (error) {
       if (!(error instanceof FormatError) && !isSystemError(error)) throw error
       const message = `${name}: ${error.message}`
-      this.#findings.add({ code: 'snapshotWrong', shard: this.#rules.shard, validator, message })
+      this.#findings.add({ code: 'snapshotWrong', ...owner, message })
       return []
     }
   }

@@ -66,6 +66,11 @@ export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
   }
 }
 
+/** The shard that a file names in its head. @throws as {@link loadSnapshot} */
+export function shardOfSnapshot(file: string): number {
+  return new ByteReader(readFileSync(file).subarray(12)).u16()
+}
+
 function readHead(bytes: Buffer, { shard, shards, networkId }: ShardRules) {
   if (bytes.length < HEAD_BYTES + FOOT_BYTES || bytes.toString('latin1', 0, 8) !== 'shardsnp')
     throw new FormatError('it is no snapshot')

@@ -4,16 +4,19 @@ import {
   signersOf,
   votePreimage,
   type Certificate,
+  type ValidatorId,
   type VoteKind,
   type Vote,
 } from '@shardnet/protocol/wire'
-import type { FindingLog } from './finding-log.ts'
+import type { FindingSink } from './finding-log.ts'
 import type { ShardRules } from './network.ts'
 
 /** Whose log showed a signature first: with an import, that of another shard's validator. */
 interface Holder {
   readonly shard: number
   readonly validator: number
+  /** Where the seat is of another configuration than the signers'. */
+  readonly id?: ValidatorId
 }
 
 /** A signature, single or aggregate, on one message; each distinct one is checked once. */
@@ -42,19 +45,23 @@ const MESSAGES_PER_CHECK = 64
  */
 export class VoteIndex {
   readonly #rules: ShardRules
-  readonly #findings: FindingLog
+  readonly #findings: FindingSink
   readonly #messages = new Map<string, Message>()
   readonly #keyOfSigners = new Map<string, PublicKey>()
   readonly #values = new Map<string, Set<Hash>>()
 
-  constructor(rules: ShardRules, findings: FindingLog) {
+  constructor(rules: ShardRules, findings: FindingSink) {
     this.#rules = rules
     this.#findings = findings
   }
 
   /** Takes a certificate; false when its form or its number of signers rules it out already. */
-  addCertificate(certificate: Certificate, validator: number, shard = this.#rules.shard): boolean {
-    const holder = { shard, validator }
+  addCertificate(
+    certificate: Certificate,
+    validator: number,
+    elsewhere: Partial<Holder> = {},
+  ): boolean {
+    const holder = { shard: this.#rules.shard, validator, ...elsewhere }
     const { signers: bitmap, signature } = certificate
     const signers = signersOf(bitmap)
     const message = this.#messageOf(certificate)

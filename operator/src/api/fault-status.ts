@@ -27,7 +27,9 @@ export const FaultOrder = z.strictObject({
   placement: Placement.optional().describe('Its placement, if the selector names clusters.'),
   proposers: seats(SHARDS_MAX)
     .optional()
-    .describe('The proposers at that time, as shard/validator, if the selector asks for them; @ adds the shard to which one has moved.'),
+    .describe(
+      'The proposers at that time, as shard/validator, if the selector asks for them; @ adds the shard to which one has moved.',
+    ),
   withdrawn: z.string().max(256).optional().describe('Why the fault is to end before its time.'),
 })
 export type FaultOrder = z.infer<typeof FaultOrder>

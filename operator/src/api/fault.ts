@@ -34,7 +34,9 @@ const Selector = z.strictObject({
     .describe('Indexes of the selected validators in each committee; by default all.'),
   role: oneOf(['Proposer', 'FaultyMinority'])
     .optional()
-    .describe('Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.'),
+    .describe(
+      'Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.',
+    ),
 })
 
 const fields = {

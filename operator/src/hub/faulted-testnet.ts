@@ -65,10 +65,12 @@ export async function askProposers(
   if (network === undefined) return []
   const addresses = parts.flatMap((part) => addressesOf(part, namespace))
   const reports = (await Promise.all(addresses.map(reportAt))).flat()
-  return committeesOf(network, {}).filter(isSelected).flatMap((committee) => {
-    const id = proposerAmong(reports, committee)
-    return id === null ? [] : [proposerName(id, committee.shard)]
-  })
+  return committeesOf(network, {})
+    .filter(isSelected)
+    .flatMap((committee) => {
+      const id = proposerAmong(reports, committee)
+      return id === null ? [] : [proposerName(id, committee.shard)]
+    })
 }
 
 function addressesOf({ plan, isHere, gateways = [] }: PartFound, namespace: string): string[] {

@@ -1,6 +1,11 @@
 import { spawn } from 'node:child_process'
 import { committeesOf } from '../plan/fault-order.ts'
-import { type FaultStep, type ObservedCommittee, proposerAmong, type SeatReport } from '../plan/fault-plan.ts'
+import {
+  type FaultStep,
+  type ObservedCommittee,
+  proposerAmong,
+  type SeatReport,
+} from '../plan/fault-plan.ts'
 import { adminTokenOf } from './admin-token.ts'
 import type { FaultPorts } from './fault-scheduler.ts'
 import { LocalError } from './local-error.ts'

@@ -59,7 +59,15 @@ export class StatusProbe {
     try {
       const status = await new RpcClient(this.#address).status({ timeoutMs: ANSWER_MS })
       const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = status
-      return { shard, accounts, drain, standby, inherited, votesFromEpoch, isReady: notReady === null }
+      return {
+        shard,
+        accounts,
+        drain,
+        standby,
+        inherited,
+        votesFromEpoch,
+        isReady: notReady === null,
+      }
     } catch (error) {
       if (!(error instanceof RpcCallError)) console.error(error)
       return null

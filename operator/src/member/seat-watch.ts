@@ -34,7 +34,10 @@ export class SeatWatch {
   readonly #clientOf: ClientOf
   readonly #networks = new Map<string, Followed>()
 
-  constructor(trusts: Trusts, clientOf: ClientOf = (host) => new RpcClient(`${host}:${PORTS.http}`)) {
+  constructor(
+    trusts: Trusts,
+    clientOf: ClientOf = (host) => new RpcClient(`${host}:${PORTS.http}`),
+  ) {
     this.#trusts = trusts
     this.#clientOf = clientOf
   }

@@ -118,7 +118,8 @@ export class ShardController {
     const set = this.#children.setReport(object)
     // First of all: a drain is cancelled in time although the API server refuses everything else.
     const watch = this.#watchOf(object)
-    if (before.activated === true || (set?.ready ?? 0) > 0) await this.#seats.follow(keyOf(object), shard)
+    if (before.activated === true || (set?.ready ?? 0) > 0)
+      await this.#seats.follow(keyOf(object), shard)
     const seats = this.#seats.seatsOf(shard, before)
     const resharding = watch.advance(shard, { ...before, ...seats }, set?.ready ?? 0)
     const { client } = this.#options.session

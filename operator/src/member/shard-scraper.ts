@@ -89,7 +89,9 @@ export class ShardScraper {
 /** A member that is still in its former shard, or has no state of this one, says nothing of it. */
 function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: SeatsReport): boolean {
   if (scrape === undefined) return false
-  return (scrape.shard ?? shard) !== shard || (scrape.height === 0 && (seats.configuration ?? 0) > 0)
+  return (
+    (scrape.shard ?? shard) !== shard || (scrape.height === 0 && (seats.configuration ?? 0) > 0)
+  )
 }
 
 function pauseMsOf(commits: CommitWatch, stalledMs: number): number {
@@ -113,7 +115,9 @@ function namesToAsk(all: readonly string[], known: Memory | undefined): readonly
   })
   const answered = [...(known?.reading.of.keys() ?? [])].slice(0, 1)
   const suspects = [...(known?.commits.suspects.keys() ?? [])].slice(0, ASKED.usually)
-  return [...new Set([...spread.flat(), ...answered, ...suspects])].filter((name) => all.includes(name))
+  return [...new Set([...spread.flat(), ...answered, ...suspects])].filter((name) =>
+    all.includes(name),
+  )
 }
 
 async function readingsOf(

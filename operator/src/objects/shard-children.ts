@@ -35,7 +35,9 @@ export function shardChildren(
   return [
     headlessService(plan, context),
     ...gateways,
-    ...(budgetOwnerOf(plan) === plan.name ? [disruptionBudget(plan, budgetIn(shard), context)] : []),
+    ...(budgetOwnerOf(plan) === plan.name
+      ? [disruptionBudget(plan, budgetIn(shard), context)]
+      : []),
     withKeptTemplate(built, { ...ValidatorPod.parse(plan), image }, set),
   ]
 }

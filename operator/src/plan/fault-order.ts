@@ -1,6 +1,12 @@
 import type { FaultPlan } from '../api/fault.ts'
 import type { FaultOrder } from '../api/fault-status.ts'
-import { type FaultTarget, type ObservedCommittee, targetName, targetsOfNames, windowOf } from './fault-plan.ts'
+import {
+  type FaultTarget,
+  type ObservedCommittee,
+  targetName,
+  targetsOfNames,
+  windowOf,
+} from './fault-plan.ts'
 import { isReconfigured, type NetworkPlan } from './network-plan.ts'
 import { placementOf } from './placement.ts'
 
@@ -17,10 +23,12 @@ export function committeesOf(
   const { shards, validatorsPerShard } = network
   const placed = placement && placementOf({ spec: { shards, validatorsPerShard, placement } })
   const parts = Map.groupBy(placed ?? [], ({ shard }) => shard)
-  const proposerOf = new Map(proposers.flatMap((text) => {
-    const [name = '', shard] = text.split('@')
-    return targetsOfNames([name]).map((id) => [Number(shard ?? id.shard), id] as const)
-  }))
+  const proposerOf = new Map(
+    proposers.flatMap((text) => {
+      const [name = '', shard] = text.split('@')
+      return targetsOfNames([name]).map((id) => [Number(shard ?? id.shard), id] as const)
+    }),
+  )
   return Array.from({ length: shards }, (_, shard) => ({
     shard,
     size: validatorsPerShard,

@@ -143,7 +143,10 @@ export function planFault(
   return { steps, warnings: warningsOf(fault, targets, committees), unheard }
 }
 
-function targetsOf({ selector }: FaultPlan, committees: readonly ObservedCommittee[]): readonly FaultTarget[] {
+function targetsOf(
+  { selector }: FaultPlan,
+  committees: readonly ObservedCommittee[],
+): readonly FaultTarget[] {
   const isChosen = (target: FaultTarget, parts: readonly Part[] = []): boolean =>
     (selector.validators?.includes(target.validator) ?? true) &&
     (selector.clusters?.includes(partOf(parts, target)?.cluster ?? '') ?? true)

@@ -24,8 +24,14 @@ export function faultyMax(validatorsPerShard: number): number {
  * equal reports, so a whole shard has 2f + 1, of which f may fail; a shard that is spread needs all
  * of its validators to meet, and any validator that moves may be needed in its next committee.
  */
-export function gatewaysAmong(count: number, validatorsPerShard: number, isReconfigured: boolean): number {
-  return isReconfigured || count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
+export function gatewaysAmong(
+  count: number,
+  validatorsPerShard: number,
+  isReconfigured: boolean,
+): number {
+  return isReconfigured || count < validatorsPerShard
+    ? count
+    : 2 * faultyMax(validatorsPerShard) + 1
 }
 
 /**

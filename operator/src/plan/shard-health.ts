@@ -50,7 +50,8 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
       return available('False', 'NotCommitting', message)
     }
     case 'silent':
-      if (isMixed) return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
+      if (isMixed)
+        return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
       return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
     case 'unknown':
       return undecided(snapshot)
