@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { type DataOffer, requestData } from '@shardnet/node/data-copy'
 import type { ValidatorFolder } from './folder.ts'
 
-/** A validator of a running network, and its HTTP port as `host:port`. */
+/** A validator of a running network, by its id, and its HTTP port as `host:port`. */
 export interface Source {
   readonly shard: number
   readonly validator: number
@@ -30,16 +30,40 @@ interface Offered extends Source {
   readonly offer: DataOffer
 }
 
+/** The token of the validators whose ids are of a shard. */
+type TokenOf = (shard: number) => string
+
+interface SeatedSource extends Source {
+  /** The shard of its seat, by its own word; that of its id if absent. */
+  readonly sitsIn?: number
+}
+
+/** Asks where validators sit. That decides only whose heights and sizes are compared. */
+export function askSeats(
+  sources: readonly Source[],
+  tokenOf: TokenOf,
+  answerMs: number,
+): Promise<SeatedSource[]> {
+  const askOne = async (source: Source) => {
+    const asked = { ...source, token: tokenOf(source.shard), method: 'HEAD', answerMs } as const
+    // Why it does not answer is noted when it is asked for its height.
+    const offer = await requestData(asked).catch(() => null)
+    offer?.close()
+    return { ...source, sitsIn: offer?.shard ?? source.shard }
+  }
+  return Promise.all(sources.map(askOne))
+}
+
 /** The copying of one shard's validators, of which up to f are dead, slow or lying. */
 export class ShardCopies {
   readonly shard: number
-  /** By validator: why it has no copy. */
-  readonly missing = new Map<number, string>()
+  /** By index, or by id if that is of another shard: why a validator has no copy. */
+  readonly missing = new Map<string, string>()
   readonly folders: ValidatorFolder[] = []
   /** The fewest validators among which one is honest. */
   readonly needed: number
   readonly #sources: readonly Source[]
-  readonly #token: string
+  readonly #tokenOf: TokenOf
   readonly #patience: Patience
   #heights: readonly number[] = []
   /** Ascending by size. */
@@ -47,16 +71,19 @@ export class ShardCopies {
   readonly #taken: Offered[] = []
 
   constructor(
-    shard: { readonly shard: number; readonly size: number; readonly token: string },
-    sources: readonly Source[],
+    shard: { readonly shard: number; readonly size: number; readonly tokenOf: TokenOf },
+    sources: readonly SeatedSource[],
     patience: Patience,
   ) {
     this.shard = shard.shard
     this.needed = Math.floor((shard.size - 1) / 3) + 1
-    this.#sources = sources
-    this.#token = shard.token
+    this.#sources = sources.filter((one) => (one.sitsIn ?? one.shard) === this.shard)
+    this.#tokenOf = shard.tokenOf
     this.#patience = patience
-    for (let at = 0; at < shard.size; at++) this.missing.set(at, 'no address from here')
+    const given = new Set(sources.flatMap((one) => (one.shard === this.shard ? one.validator : [])))
+    for (let validator = 0; validator < shard.size; validator++) {
+      if (!given.has(validator)) this.missing.set(String(validator), 'no address from here')
+    }
   }
 
   /** A height that an honest validator has executed; null when too few have answered. */
@@ -77,7 +104,7 @@ export class ShardCopies {
 
   /** Fixes the moment of each copy, and refuses sizes that no honest validator vouches for. */
   async askFiles(): Promise<void> {
-    const answering = this.#sources.filter(({ validator }) => !this.missing.has(validator))
+    const answering = this.#sources.filter((one) => !this.missing.has(this.#nameOf(one)))
     const all = (await this.#ask('GET', answering)).toSorted(
       (a, b) => a.offer.bytes - b.offer.bytes,
     )
@@ -134,20 +161,33 @@ export class ShardCopies {
     for (const timer of timers) clearTimeout(timer)
   }
 
-  #leaveOut({ validator, offer }: Offered, why: string): void {
-    offer.close()
-    this.missing.set(validator, why)
+  #leaveOut(one: Offered, why: string): void {
+    one.offer.close()
+    this.missing.set(this.#nameOf(one), why)
+  }
+
+  #nameOf({ shard, validator }: Source): string {
+    return shard === this.shard ? String(validator) : `${shard}/${validator}`
   }
 
   async #ask(method: 'GET' | 'HEAD', sources: readonly Source[]): Promise<readonly Offered[]> {
     const { answerMs } = this.#patience
     const askOne = async (source: Source): Promise<Offered[]> => {
       try {
-        const offer = await requestData({ ...source, token: this.#token, method, answerMs })
-        this.missing.delete(source.validator)
+        const offer = await requestData({
+          ...source,
+          token: this.#tokenOf(source.shard),
+          method,
+          answerMs,
+        })
+        if (offer.shard !== this.shard) {
+          this.#leaveOut({ ...source, offer }, `moved to shard ${offer.shard}`)
+          return []
+        }
+        this.missing.delete(this.#nameOf(source))
         return [{ ...source, offer }]
       } catch (error) {
-        this.missing.set(source.validator, (error as Error).message)
+        this.missing.set(this.#nameOf(source), (error as Error).message)
         return []
       }
     }

@@ -30,6 +30,7 @@ const GAP_CODES: ReadonlySet<FindingCode> = new Set([
   'nothingCommitted',
   'shardUncovered',
 ])
+const compareNames = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true })
 const FINDINGS_MAX = 100
 const FINDING_CHARACTERS_MAX = 500
 
@@ -61,7 +62,8 @@ export function outcomeOf(
 
 /** The list of findings is cut off, and must not hide whose data they are about. */
 function namedIn(findings: readonly Finding[]): AuditFact[] {
-  const names = findings.flatMap(({ generation, shard, validator }) => {
+  const names = findings.flatMap(({ generation, id, ...seat }) => {
+    const { shard, validator } = id ?? seat
     const of = generation === undefined ? '' : ` of generation ${generation}`
     return validator === undefined ? [] : `validator ${validator} of shard ${shard}${of}`
   })
@@ -105,17 +107,22 @@ function describeChecked({ validators, replayedFrom, blocks }: ShardReport): str
   const { epoch, height } = replayedFrom
   const start = epoch === 0 ? 'the first state' : `the snapshot of epoch ${epoch}`
   const replayed = blocks === 0 ? 'no block' : `heights ${height + 1} to ${height + blocks}`
-  const read = listed(validators.map(({ validator }) => validator))
+  const read = listed(validators.map(({ validator }) => String(validator)))
   return `${read} read, ${replayed} replayed from ${start}`
 }
 
 function missingOf({ missing }: ShardCopies): string {
-  const groups = [...Map.groupBy(missing, ([, why]) => why)]
+  const groups = [
+    ...Map.groupBy(
+      [...missing].toSorted(([a], [b]) => compareNames(a, b)),
+      ([, why]) => why,
+    ),
+  ]
   const each = groups.map(([why, some]) => `${listed(some.map(([one]) => one))} (${why})`)
   return `not read: ${each.join(', ')}`
 }
 
-function listed(validators: readonly number[]): string {
+function listed(validators: readonly string[]): string {
   const noun = validators.length === 1 ? 'validator' : 'validators'
-  return `${noun} ${validators.toSorted((a, b) => a - b).join(', ')}`
+  return `${noun} ${validators.toSorted(compareNames).join(', ')}`
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseGenesis } from '@shardnet/node/genesis'
 import { must } from '@shardnet/protocol/primitives'
 import { auditTestnet, type GenerationFiles } from './audit-files.ts'
-import { type Patience, ShardCopies, shareSpace, type Source } from './copies.ts'
+import { askSeats, type Patience, ShardCopies, shareSpace, type Source } from './copies.ts'
 import { type Copied, outcomeOf, type RunningOutcome } from './running-outcome.ts'
 
 /** One generation of a testnet that runs. */
@@ -47,8 +47,8 @@ const FREE_SPACE_SHARE = 0.5
  */
 export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
   const patience = { ...PATIENCE, ...input.patience }
-  const all = await Promise.all(input.generations.map((one) => copiesOf(one, input, patience)))
-  const required = await reach(all, input.serving, patience.reachMs)
+  const askers = await Promise.all(input.generations.map((one) => askerOf(one, input, patience)))
+  const { all, required } = await reach(askers, input.serving, patience.reachMs)
   if (!isReached(required)) return outcomeOf(all, required, null)
   await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
   if (!isCopied(required)) return outcomeOf(all, required, null)
@@ -62,30 +62,37 @@ export async function auditRunning(input: RunningInput): Promise<RunningOutcome>
   return outcomeOf(all, required, report)
 }
 
-async function copiesOf(
+/** Asks the validators of a generation for their heights, in the shards where they sit by then. */
+type Asker = () => Promise<Copied>
+
+async function askerOf(
   { generation, genesisFile, validators }: RunningGeneration,
   { tokenOf }: RunningInput,
   patience: Patience,
-): Promise<Copied> {
+): Promise<Asker> {
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const size = genesis.validatorsPerShard
-  const byShard = Map.groupBy(validators, ({ shard }) => shard)
-  const shards = Array.from({ length: genesis.shards }, (_, shard) => {
-    const sources = byShard.get(shard) ?? []
-    return new ShardCopies({ shard, size, token: tokenOf(shard) }, sources, patience)
-  })
-  return { generation, genesisFile, shards }
+  const isFixed = genesis.protocol.reconfigureEveryMs === 0
+  return async () => {
+    const sources = isFixed ? validators : await askSeats(validators, tokenOf, patience.answerMs)
+    const shards = Array.from(
+      { length: genesis.shards },
+      (_, shard) => new ShardCopies({ shard, size, tokenOf }, sources, patience),
+    )
+    await Promise.all(shards.map((shard) => shard.askHeights()))
+    return { generation, genesisFile, shards }
+  }
 }
 
-/** Asks for heights until the generation that has to be checked answers, and returns that one. */
-async function reach(all: readonly Copied[], serving: number, reachMs: number): Promise<Copied> {
+/** Asks for heights until the generation that has to be checked answers. */
+async function reach(askers: readonly Asker[], serving: number, reachMs: number) {
   const untilMs = performance.now() + reachMs
-  const open = all.filter(({ generation }) => generation >= serving)
   for (;;) {
-    await Promise.all(all.flatMap(({ shards }) => shards.map((shard) => shard.askHeights())))
+    const all = await Promise.all(askers.map((ask) => ask()))
+    const open = all.filter(({ generation }) => generation >= serving)
     const committing = open.findLast(({ shards }) => shards.every(({ height }) => height))
     const required = committing ?? must(open[0], 'the generation that serves is given')
-    if (isReached(required) || performance.now() >= untilMs) return required
+    if (isReached(required) || performance.now() >= untilMs) return { all, required }
     await sleep(ASK_AGAIN_MS)
   }
 }
