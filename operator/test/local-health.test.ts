@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FaultPlan } from '../src/api/index.ts'
-import {
-  healthOf,
-  isStalled,
-  type Observation,
-  type ValidatorAnswer,
-  validatorHealth,
-} from '../src/local/health.ts'
+import { healthOf, isStalled, validatorHealth } from '../src/local/health.ts'
 import type { ReshardingStatus, TestnetStatus, ValidatorStatus } from '../src/local/index.ts'
+import type { Observation, ValidatorAnswer } from '../src/local/observation.ts'
 import { NOTHING_OBSERVED, planTestnet } from '../src/plan/index.ts'
 import { smallTestnet } from './local/local-fixture.ts'
 
@@ -33,6 +28,7 @@ function healthy(): Observation {
   const answer: ValidatorAnswer = {
     ...{ committedHeight: 9, blockAtMs: NOW - 900, epoch: 3, votesFromEpoch: 3 },
     ...{ disk: 'ample', notReady: null, accounts: 4, drain: null, standby: null },
+    ...{ shard: 0, validator: 0, configuration: 0, reconfiguration: null },
   }
   const status: TestnetStatus = {
     ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
@@ -47,7 +43,7 @@ function healthy(): Observation {
       problem: null,
     },
   }
-  const answers = new Map(SEATS.map((seat) => [nameOf(seat), answer]))
+  const answers = new Map(SEATS.map((seat) => [nameOf(seat), { ...answer, shard: seat >> 2 }]))
   return { status, supervisor: 'answers', answers, nowMs: NOW }
 }
 

@@ -22,6 +22,7 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
   const { testnetName } = await import('../testnet-name.ts')
   const { tableText } = await import('../view/format.ts')
   const { generationLines } = await import('../view/resharding-text.ts')
+  const { reconfigurationLines } = await import('../view/reconfiguration-text.ts')
   const { modeLines } = await import('../view/mode-text.ts')
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
@@ -32,8 +33,10 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
     return exitCode.passed
   }
   const all = [...validators, ...otherValidators].toSorted((a, b) => a.generation - b.generation)
+  const ifMoving = (...cells: string[]) => (found.reconfiguration === null ? [] : cells)
   const rows = all.map((each) => [
     each.name,
+    ...ifMoving(`${each.seat.shard}/${each.seat.validator}`, String(each.configuration ?? '–')),
     stateText(each),
     ...[each.height, each.epoch, each.restarts, each.pid].map((value) => String(value ?? '–')),
     each.httpAddress,
@@ -44,11 +47,22 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
     head,
     found.message,
     ...generationLines(found),
+    ...reconfigurationLines(found),
     ...modeLines(found),
     `Data ${found.folder}`,
   ]
   process.stdout.write(`${lines.join('\n')}\n\n`)
-  const titles = ['VALIDATOR', 'STATE', 'HEIGHT', 'EPOCH', 'RESTARTS', 'PROCESS', 'RPC', 'LAST END']
+  const titles = [
+    'VALIDATOR',
+    ...ifMoving('SEAT', 'CONFIG'),
+    'STATE',
+    'HEIGHT',
+    'EPOCH',
+    'RESTARTS',
+    'PROCESS',
+    'RPC',
+    'LAST END',
+  ]
   process.stdout.write(`${tableText([titles, ...rows])}\n`)
   return exitCode.passed
 }

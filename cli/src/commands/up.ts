@@ -195,7 +195,12 @@ async function watch(
 }
 
 function progressLine({ validators, ready, state, summary, message }: ObservedStatus): string {
-  const heights = [...Map.groupBy(validators, ({ shard }) => shard).values()].map((members) => {
+  const heights = [
+    ...Map.groupBy(
+      validators.toSorted((a, b) => a.seat.shard - b.seat.shard),
+      ({ seat }) => seat.shard,
+    ).values(),
+  ].map((members) => {
     const known = members.flatMap(({ height }) => height ?? [])
     return known.length === 0 ? '–' : Math.max(...known)
   })

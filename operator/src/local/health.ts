@@ -1,35 +1,16 @@
-import type { RpcReply } from '@shardnet/client/rpc'
 import { quorumOf } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
+import {
+  isMoving,
+  membersOf,
+  type Observation,
+  reconfigurationOf,
+  type ReconfigurationStatus,
+  type ValidatorAnswer,
+} from './observation.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
-
-/** What a validator answered just now. */
-export type ValidatorAnswer = Pick<
-  RpcReply<'shardnet_status'>,
-  | 'committedHeight'
-  | 'epoch'
-  | 'votesFromEpoch'
-  | 'disk'
-  | 'notReady'
-  | 'accounts'
-  | 'drain'
-  | 'standby'
-> & {
-  /** The time in its newest block; null if it showed none. */
-  readonly blockAtMs: number | null
-}
-
-/** All that was seen of a local testnet at one moment. */
-export interface Observation {
-  readonly status: TestnetStatus
-  /** `silent`: it runs and does not answer. `died`: it ended without being told to. */
-  readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
-  /** By the names of the validators; none for one that gave none. */
-  readonly answers: ReadonlyMap<string, ValidatorAnswer>
-  readonly nowMs: number
-}
 
 /** `ready` and `notReady` are what `/readyz` says; `unknown` is a process that does not answer. */
 export type ValidatorHealth =
@@ -74,9 +55,10 @@ export interface Health {
   readonly commits: boolean | null
   /** Validators of the generation that serves. */
   readonly ready: number
+  readonly reconfiguration: ReconfigurationStatus | null
 }
 
-type Finding = Omit<Health, 'summary' | 'ready'>
+type Finding = Omit<Health, 'summary' | 'ready' | 'reconfiguration'>
 
 /** So many deaths in a row, each soon after a start, are no accident. */
 export const CRASH_LOOP_DEATHS = 3
@@ -108,7 +90,8 @@ export function healthOf(seen: Observation): Health {
   if (state === 'Resharding')
     summary = `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim()
   const message = [finding.message, ...faults.map((each) => faultSentence(each, seen.nowMs))]
-  return { ...finding, summary, message: message.join(' '), ready }
+  const reconfiguration = reconfigurationOf(seen, shardFinding(seen, 0)?.commits !== false)
+  return { ...finding, summary, message: message.join(' '), ready, reconfiguration }
 }
 
 /** Whether waiting does not make a testnet commit. */
@@ -143,16 +126,15 @@ function supervisorFinding({ status, supervisor }: Observation): Finding | null 
 }
 
 function networkFinding(seen: Observation): Finding {
-  const { network, resharding, problem, validators } = seen.status
+  const { network, resharding, problem } = seen.status
   if (resharding !== null && PAUSED_PHASES.has(resharding.phase)) {
     const message = ['No generation takes transactions.', ...reshardingSentences(seen)].join(' ')
     return resharding.problem === null
       ? { state: 'Resharding', reason: null, message, commits: false }
       : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
   }
-  const byShard = Map.groupBy(validators, ({ shard }) => shard)
   const [worst, ...others] = Array.from({ length: network?.shards ?? 1 }, (_, shard) => shard)
-    .flatMap((shard) => shardFinding(seen, shard, byShard.get(shard) ?? []) ?? [])
+    .flatMap((shard) => shardFinding(seen, shard) ?? [])
     .toSorted((a, b) => rankOf(a) - rankOf(b))
   if (worst === undefined) return committingFinding(seen)
   if (worst.state === 'Starting' && problem !== null)
@@ -174,16 +156,13 @@ function rankOf({ state, reason }: Finding): number {
 }
 
 /** Null for a shard that commits. */
-function shardFinding(
-  seen: Observation,
-  shard: number,
-  members: readonly ValidatorStatus[],
-): Finding | null {
+function shardFinding(seen: Observation, shard: number): Finding | null {
+  const members = membersOf(seen, shard)
   const { status, answers, nowMs } = seen
   const size = (status.network ?? status.document.spec).validatorsPerShard
   const quorum = quorumOf(size)
   const said = members.flatMap(({ name }) => answers.get(name) ?? [])
-  const voters = size - observersAmong(said)
+  const voters = size - observersAmong(said.filter((each) => !isMoving(each)))
   if (voters < quorum) return votersMissing(status, shard, { voters, quorum })
   const ready = largestSide(readyAmong(seen, members), status.faults)
   const inState = (state: ValidatorHealth) =>

@@ -1,15 +1,11 @@
+import type { Seat } from '@shardnet/protocol/wire'
+import { isReconfigured } from '../plan/network-plan.ts'
 import { isAbandoned } from './claim.ts'
 import { stoppedStatus } from './describe-testnet.ts'
-import {
-  type Health,
-  healthOf,
-  type Observation,
-  type ValidatorAnswer,
-  type ValidatorHealth,
-  validatorHealth,
-} from './health.ts'
+import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
+import type { Observation, ValidatorAnswer } from './observation.ts'
 import { knownFolder, statusOf } from './take-down.ts'
 import { loadState } from './testnet-state.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
@@ -18,9 +14,14 @@ import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
   readonly state: ValidatorHealth
   readonly height: number | null
+  /** As it answered, else in the newest configuration. `shard` and `validator` are its id. */
+  readonly seat: Seat
 } & { readonly [Field in AnsweredField]: ValidatorAnswer[Field] | null }
 
-type AnsweredField = Exclude<keyof ValidatorAnswer, 'committedHeight'>
+type AnsweredField = Exclude<
+  keyof ValidatorAnswer,
+  'committedHeight' | 'reconfiguration' | keyof Seat
+>
 
 /** A testnet as users are told of it: what its supervisor knows and its validators answer. */
 export type ObservedStatus = Health &
@@ -65,7 +66,20 @@ export async function observeStatus(status: TestnetStatus): Promise<ObservedStat
   )
   const gone = isAbandoned(status.folder) ? 'died' : 'stopped'
   const supervisor = status.supervisor === null ? gone : 'answers'
-  return described({ status, supervisor, answers, nowMs })
+  return described({ status, supervisor, answers, seats: await seatsOf(status), nowMs })
+}
+
+async function seatsOf(status: TestnetStatus): Promise<Observation['seats']> {
+  if (status.network === null || !isReconfigured(status.network)) return undefined
+  return (await import('./seats.ts')).loadSeats(status)
+}
+
+function seatOf({ answers, seats }: Observation, id: ValidatorStatus): Seat {
+  const drawn = seats?.committees
+    .map((names, shard) => ({ shard, validator: names.indexOf(id.name) }))
+    .find(({ validator }) => validator >= 0)
+  const { shard, validator } = answers.get(id.name) ?? drawn ?? id
+  return { shard, validator }
 }
 
 async function ask(address: string): Promise<ValidatorAnswer | null> {
@@ -91,6 +105,8 @@ function described(seen: Observation): ObservedStatus {
     return {
       ...validator,
       state: validatorHealth(seen, validator),
+      seat: seatOf(seen, validator),
+      configuration: answer?.configuration ?? null,
       height: standby === null ? (answer?.committedHeight ?? null) : null,
       ...{ blockAtMs, epoch, votesFromEpoch, disk, notReady, accounts, drain, standby },
     }

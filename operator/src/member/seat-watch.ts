@@ -1,4 +1,4 @@
-import { followConfigurations } from '@shardnet/client/proofs'
+import { followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
 import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import type { ValidatorId } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -14,12 +14,12 @@ type ClientOf = (host: string) => Pick<RpcClient, 'call'>
 const ANSWER_MS = 2_000
 const PAUSE_MS = 1_000
 /** A long chain is read in several turns, and one slow validator holds up only one of them. */
-const TURN_MS = 10_000
+const TURN_MS = 5_000
 
 /** What the Shards of one network share. */
 interface Followed {
   readonly keys: Set<string>
-  trust: Awaited<ReturnType<Trusts['of']>>
+  trust: GenesisTrust | null
   turn: number
   notBeforeMs: number
   asking: Promise<void>
@@ -85,7 +85,7 @@ export class SeatWatch {
     followed.notBeforeMs = Number.POSITIVE_INFINITY
     try {
       followed.trust ??= await this.#trusts.of(spec.networkId ?? '', client)
-      const source = { client, timeoutMs: ANSWER_MS, signal: AbortSignal.timeout(TURN_MS) }
+      const source = { client, timeoutMs: TURN_MS }
       if (followed.trust !== null) await followConfigurations(followed.trust, source)
     } catch (error) {
       if (!(error instanceof RpcCallError)) throw error

@@ -27,7 +27,7 @@ export function faultyMax(validatorsPerShard: number): number {
 export function gatewaysAmong(
   count: number,
   validatorsPerShard: number,
-  isReconfigured: boolean,
+  isReconfigured = false,
 ): number {
   return isReconfigured || count < validatorsPerShard
     ? count

@@ -159,7 +159,7 @@ test('a fault that begins late lasts as long as it was asked to', async (context
   const board = new FaultScheduler({
     observe: (withProposers) => {
       if (withProposers) context.mock.timers.tick(150) // Longer than the fault.
-      return Promise.resolve([{ shard: 0, size: 4, proposer: 2 }])
+      return Promise.resolve([{ shard: 0, size: 4, proposer: { shard: 0, validator: 2 } }])
     },
     carryOut: (_id, _step, leftMs) => Promise.resolve(void forMs.push(leftMs)),
     undo: () => Promise.resolve(),

@@ -18,7 +18,7 @@ const committees: fc.Arbitrary<readonly ObservedCommittee[]> = fc
         fc.record({
           shard: fc.constant(shard),
           size: fc.constant(size),
-          proposer: fc.option(fc.nat(size - 1)),
+          proposer: fc.option(fc.nat(size - 1).map((validator) => ({ shard, validator }))),
         }),
       ),
     ),
@@ -64,7 +64,7 @@ function expectedTargets(plan: FaultPlan, all: readonly ObservedCommittee[]): re
       const isChosen =
         (shards === undefined || shards.includes(shard)) &&
         (validators === undefined || validators.includes(validator)) &&
-        (role !== 'Proposer' || validator === proposer)
+        (role !== 'Proposer' || validator === proposer?.validator)
       if (isChosen && left-- > 0) hit.push(`${shard}/${validator}`)
     }
   }
@@ -134,7 +134,9 @@ test('a fault that leaves a shard without a quorum says so, and no other does', 
   ]
   for (const { validators, warns, ...rest } of cases) {
     const plan = FaultPlan.parse({ ...rest, selector: { validators } })
-    const { warnings } = planFault('f1', plan, [{ shard: 0, size: 4, proposer: 0 }])
+    const { warnings } = planFault('f1', plan, [
+      { shard: 0, size: 4, proposer: { shard: 0, validator: 0 } },
+    ])
     assert.equal(warnings.length, warns ? 1 : 0, `${rest.action} ${validators.join(',')}`)
   }
 })

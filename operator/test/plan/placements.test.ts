@@ -80,7 +80,11 @@ for (const [name, testnet] of Object.entries(PLACEMENTS)) {
     })
 
     test('gets from each action and selector what one machine gets, and says so', () => {
-      const committees = [6, 0, 3].map((proposer, shard) => ({ shard, size: 7, proposer }))
+      const committees = [6, 0, 3].map((validator, shard) => ({
+        shard,
+        size: 7,
+        proposer: { shard, validator },
+      }))
       for (const action of FAULT_ACTIONS) {
         for (const selector of SELECTORS) {
           const spec = { action, selector, for: '40s', ...PARAMETERS[action] }

@@ -1,0 +1,94 @@
+import type { RpcReply } from '@shardnet/client/rpc'
+import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+
+/** What a validator answered just now. */
+export type ValidatorAnswer = Pick<
+  RpcReply<'shardnet_status'>,
+  | 'committedHeight'
+  | 'epoch'
+  | 'votesFromEpoch'
+  | 'disk'
+  | 'notReady'
+  | 'accounts'
+  | 'drain'
+  | 'standby'
+  | 'shard'
+  | 'validator'
+  | 'configuration'
+  | 'reconfiguration'
+> & {
+  /** The time in its newest block; null if it showed none. */
+  readonly blockAtMs: number | null
+}
+
+/** All that was seen of a local testnet at one moment. */
+export interface Observation {
+  readonly status: TestnetStatus
+  /** `silent`: it runs and does not answer. `died`: it ended without being told to. */
+  readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
+  /** By the names of the validators; none for one that gave none. */
+  readonly answers: ReadonlyMap<string, ValidatorAnswer>
+  /** Absent without reconfiguration. */
+  readonly seats?: Seats | undefined
+  readonly nowMs: number
+}
+
+/** The committees of a testnet with reconfiguration, as names of validators by shard and seat. */
+export interface Seats {
+  /** The newest one. */
+  readonly configuration: number
+  readonly committees: readonly (readonly string[])[]
+  /** Under the configuration before, the only other that a shard can be in. */
+  readonly before: readonly (readonly string[])[]
+}
+
+/** Where a testnet stands between two configurations. */
+export interface ReconfigurationStatus extends Omit<Seats, 'before'> {
+  /** What the next configuration waits for. */
+  readonly message: string
+}
+
+/** The validators that a shard depends on now, without those that answer from another shard. */
+export function membersOf(seen: Observation, shard: number): readonly ValidatorStatus[] {
+  const { status, seats, answers } = seen
+  if (seats === undefined) return status.validators.filter((each) => each.shard === shard)
+  const isBehind = (furthestIn(seen, shard)?.configuration ?? Infinity) < seats.configuration
+  const names = new Set((isBehind ? seats.before : seats.committees)[shard])
+  return status.validators.filter(
+    ({ name }) => names.has(name) && (answers.get(name)?.shard ?? shard) === shard,
+  )
+}
+
+/** It fetches the state of a new seat, and does not tell yet whether it may vote there. */
+export function isMoving({ configuration, notReady }: ValidatorAnswer): boolean {
+  return configuration > 0 && notReady?.startsWith('joining') === true
+}
+
+/** Null without reconfiguration. */
+export function reconfigurationOf(
+  seen: Observation,
+  isReferenceCommitting: boolean,
+): ReconfigurationStatus | null {
+  if (seen.seats === undefined) return null
+  const { configuration, committees } = seen.seats
+  const message = waitingText(furthestIn(seen, 0), isReferenceCommitting)
+  return { configuration, committees, message }
+}
+
+function waitingText(answer: ValidatorAnswer | undefined, isCommitting: boolean): string {
+  if (!answer?.reconfiguration) return 'No member of shard 0 tells what the next draw waits for.'
+  const { waitsFor, isDrawing } = answer.reconfiguration
+  if ((answer.drain?.round ?? 'open') !== 'open') return 'Nothing is drawn during a resharding.'
+  if (!isCommitting) return 'The next draw waits for shard 0 to commit.'
+  if (waitsFor.length > 0)
+    return `The next draw waits for a block of the new committee of shard ${waitsFor.join(', ')}.`
+  return isDrawing ? 'Shard 0 is drawing the next one.' : 'The next draw is not due yet.'
+}
+
+function furthestIn({ status, answers }: Observation, shard: number): ValidatorAnswer | undefined {
+  return status.validators
+    .flatMap(({ name }) => answers.get(name) ?? [])
+    .filter((answer) => answer.shard === shard && !isMoving(answer))
+    .toSorted((a, b) => a.configuration - b.configuration || a.committedHeight - b.committedHeight)
+    .at(-1)
+}
