@@ -143,7 +143,6 @@ export class PartReading {
       case 'share':
         this.#shares.add(record.share.root)
         return undefined
-      case 'moved':
       case 'deactivation':
         this.#isDeactivated = true
         return undefined

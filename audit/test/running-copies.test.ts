@@ -67,6 +67,7 @@ const LIES: { readonly [Kind in LogRecord['kind']]: readonly Lie<Kind>[] } = {
   deactivation: [],
   evidence: [],
   link: [],
+  moved: [],
   share: [],
 }
 

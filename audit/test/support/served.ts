@@ -14,6 +14,7 @@ import type { FixtureShard } from './fixture-shard.ts'
 
 /** What an honest validator would answer. */
 export interface Answer {
+  readonly shard: number
   readonly height: number
   readonly files: string
   readonly body: Buffer
@@ -25,8 +26,12 @@ export type Conduct = (response: ServerResponse, answer: Answer) => void
 export const honest: Conduct = (response, answer) => void begin(response, answer).end(answer.body)
 
 /** Sends the headers of an answer. */
-export function begin(response: ServerResponse, { height, files }: Answer): ServerResponse {
-  response.writeHead(200, { [DATA_HEADERS.height]: height, [DATA_HEADERS.files]: files })
+export function begin(response: ServerResponse, { shard, height, files }: Answer): ServerResponse {
+  response.writeHead(200, {
+    [DATA_HEADERS.shard]: shard,
+    [DATA_HEADERS.height]: height,
+    [DATA_HEADERS.files]: files,
+  })
   response.flushHeaders()
   return response
 }
@@ -50,7 +55,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     const conduct = isNewest ? conducts[`${shard}/${validator}`] : honest
     if (conduct === null) return []
     const height = (isNewest ? heights?.[shard] : undefined) ?? network.shard(shard).ledger.height
-    const answer = { height, ...filesOf(dataDirectory) }
+    const answer = { shard, height, ...filesOf(dataDirectory) }
     const server = createServer((_request, response) => (conduct ?? honest)(response, answer))
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -79,7 +84,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
   }
 }
 
-function filesOf(folder: string): Omit<Answer, 'height'> {
+function filesOf(folder: string): Omit<Answer, 'shard' | 'height'> {
   const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
   const files = names
     .filter((name) => name.includes('.'))

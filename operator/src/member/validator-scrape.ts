@@ -48,7 +48,7 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const budget = metrics.total(catalogue.logBudget.name)
   const disk = budget > 0 && used >= budget ? ({ isDiskLow: true } as const) : {}
   const counts = { ...count('accounts'), ...count('epochStartHeight') }
-  const seat = labels?.['shard'] === undefined ? {} : { shard: Number(labels['shard']) }
+  const seat = labels?.get('shard') === undefined ? {} : { shard: Number(labels.get('shard')) }
   return { ...seat, height, results, orderSeconds, ...counts, ...disk }
 }
 
