@@ -36,7 +36,9 @@ export function createWorld(
     const create = plan.byzantine === 'twins' ? twinsOf(audienceMs) : loneOf
     return random.sample(seats, count).map((validator) => ({ seat: { shard, validator }, create }))
   })
-  return new World(plan, print, adversaries.flat(), predecessor)
+  const all = adversaries.flat()
+  const chosen = plan.reconfigureEveryMs === undefined ? all : random.sample(all, count)
+  return new World(plan, print, chosen, predecessor)
 }
 
 function loneOf(world: World, seat: Seat): Actor {

@@ -70,7 +70,6 @@ const VIEWS_AROUND = 3
  * (forged bitmaps, certificates and proofs). It also withholds, replays and floods.
  */
 export class Forger implements Actor {
-  readonly seat: Seat
   readonly #world: World
   readonly #machine: Machine
   readonly #random: Random
@@ -89,7 +88,6 @@ export class Forger implements Actor {
   readonly #places = new WeakMap<PeerMessage, readonly [string, readonly FieldKeys[]][]>()
 
   constructor(seat: Seat, world: World) {
-    this.seat = seat
     this.#world = world
     this.#random = new Random(world.plan.seed, `forger ${seatName(seat)}`)
     this.#behaviour = drawBehaviour(this.#random, world.plan.shards)
@@ -106,13 +104,17 @@ export class Forger implements Actor {
     this.#machine.isLogChecked = false
   }
 
+  get seat(): Seat {
+    return this.#machine.seat
+  }
+
   start(): void {
     this.#machine.start()
   }
 
   onFrame(from: Seat, frame: Frame): void {
     const decoded = frame.decode()
-    if (decoded.kind === 'value') this.#hear(from, decoded.value)
+    if (decoded.kind === 'value') this.#hear(this.#machine.seatOf(from), decoded.value)
     // An honest validator stops voting when it meets a signature that it never made; a forger goes
     // on.
     const replica = this.#machine.process?.replica
@@ -161,13 +163,13 @@ export class Forger implements Actor {
     if (random.chance(this.#behaviour.crossContextRate)) this.#sendCrossContext(to)
     if (random.chance(withholdRate)) return counts.add('byzantine: withheld')
     if (isForwardFrame(frame.bytes))
-      return this.#world.send(this.seat, to, passedOn(frame, this.#behaviour.forgeRate, random))
+      return this.#machine.post(to, passedOn(frame, this.#behaviour.forgeRate, random))
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const asked = decoded.value
     if (this.#behaviour.answersWrongly && asked.kind === 'batch' && !this.#isOwn(asked)) {
       const wrong = this.#wrongResponder.answer(to, asked, this.#random)
-      return this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(wrong)))
+      return this.#machine.post(to, this.#frameOf(encodePeerMessage(wrong)))
     }
     const piece = this.#behaviour.answersWrongly ? withWrongPiece(asked, random) : null
     if (piece !== null) return this.#attack(to, 'wrong piece', piece)
@@ -244,7 +246,7 @@ export class Forger implements Actor {
 
   #attack(to: Seat, name: string, message: PeerMessage): void {
     this.#world.counts.add(`byzantine: ${name}`)
-    this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(message)))
+    this.#machine.post(to, this.#frameOf(encodePeerMessage(message)))
   }
 
   #flood(to: Seat): void {
@@ -255,7 +257,7 @@ export class Forger implements Actor {
     const flooded = { view: replica.view, height: replica.tip.height, size, shards }
     for (let i = 0; i < FLOOD; i++) {
       const message = this.#stamped(drawFlood(this.#random, flooded))
-      this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(this.#signed(message))))
+      this.#machine.post(to, this.#frameOf(encodePeerMessage(this.#signed(message))))
     }
   }
 
@@ -267,13 +269,11 @@ export class Forger implements Actor {
 
   /** The message as it is, or what the forger makes of it. */
   #sendOrForge(to: Seat, message: PeerMessage, frame: Frame): void {
-    if (!this.#random.chance(this.#behaviour.forgeRate))
-      return this.#world.send(this.seat, to, frame)
+    if (!this.#random.chance(this.#behaviour.forgeRate)) return this.#machine.post(to, frame)
     if (message.kind === 'import' && this.#random.chance(0.5))
       return this.#sendForgedBundle(to, message)
     const forgeries = OFTEN.has(message.kind) ? 1 : FORGERIES_OF_SELDOM
-    for (let i = 0; i < forgeries; i++)
-      this.#world.send(this.seat, to, this.#forged(message) ?? frame)
+    for (let i = 0; i < forgeries; i++) this.#machine.post(to, this.#forged(message) ?? frame)
   }
 
   /**
@@ -350,8 +350,10 @@ export class Forger implements Actor {
   }
 
   #signatureOf({ kind, view, value }: Vote, epoch: number): Uint8Array {
+    const own = this.#machine.process?.replica.parameters
+    const { context } = own?.epoch === epoch ? own : this.#facts.at(epoch)
     if (!this.#random.chance(this.#behaviour.crossContextRate))
-      return this.#crypto.signVote(votePreimage(this.#facts.at(epoch).context, kind, view, value))
+      return this.#crypto.signVote(votePreimage(context, kind, view, value))
     const place = this.#random.pick(CONTEXTS)
     this.#world.counts.add(`byzantine: vote of another ${place}`)
     return this.#crossContext.sign(place, { epoch, kind, view, value })

@@ -59,8 +59,14 @@ class Twins implements Actor {
     this.seat = seat
     this.#ports = ports
     const create = (side: Side) => {
-      const send = (to: Seat, frame: Frame) => ports.send(side, to, frame)
-      const machine = new Machine(seat, world, { send, watch: UNWATCHED }, side === 0 ? 'a' : 'b')
+      const send = (to: Seat, frame: Frame) =>
+        machine.post(to, frame, (id, sent) => ports.send(side, id, sent))
+      const machine: Machine = new Machine(
+        seat,
+        world,
+        { send, watch: UNWATCHED },
+        side === 0 ? 'a' : 'b',
+      )
       machine.initialise()
       machine.isLogChecked = false
       return machine

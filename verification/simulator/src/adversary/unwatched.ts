@@ -10,6 +10,7 @@ export const UNWATCHED: MachineWatch = {
   onSent: () => {},
   onDurable: () => {},
   onFolder: () => {},
+  onMembership: () => {},
   onCommit: () => {},
   onExecuted: () => {},
   onAcknowledged: () => {},

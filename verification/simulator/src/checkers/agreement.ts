@@ -98,8 +98,8 @@ export class Agreement {
   }
 }
 
-/** The checkers' own comparison of roots, with the drain that stands beside them. */
+/** The checkers' own comparison of roots, with what stands beside them. */
 export function isSameExecution(a: Roots, b: Roots): boolean {
   const isSameState = a.state === b.state && a.outbox === b.outbox && a.result === b.result
-  return isSameState && isDeepStrictEqual(a.drain, b.drain)
+  return isSameState && isDeepStrictEqual(a.drain, b.drain) && isDeepStrictEqual(a.next, b.next)
 }

@@ -1,6 +1,8 @@
-import type { ServeRequest } from '@shardnet/protocol/consensus'
+import type { Effect, ServeRequest } from '@shardnet/protocol/consensus'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
+import { Configurations } from '@shardnet/protocol/membership'
+import { must } from '@shardnet/protocol/primitives'
 import {
   encodePeerMessage,
   type LogRecord,
@@ -18,6 +20,7 @@ import type {
   MachineExecution,
   MachineWatch,
   MachineWorld,
+  MembershipEvent,
   Restored,
   StopReason,
 } from '../world/machine-watch.ts'
@@ -34,6 +37,7 @@ import { Folders } from './folders.ts'
 import { inheritedFault } from './inherited-fault.ts'
 import { LogOrder } from './log-order.ts'
 import { splitByEpoch, type PartRecords } from './log-parts.ts'
+import { Moves } from './moves.ts'
 import { ReExecution } from './re-execution.ts'
 import { SignatureTap } from './signature-tap.ts'
 import type { Verdict } from './verdict.ts'
@@ -52,6 +56,7 @@ export class Checkers implements MachineWatch {
   readonly clients: ClientHistory
   readonly deals: DealOutcomes
   readonly drains: Drains
+  readonly moves: Moves
   readonly meters: Meters
   /** By shard and epoch: every snapshot that a world which reshards ever had. */
   readonly archive: readonly Map<number, Uint8Array>[]
@@ -61,7 +66,7 @@ export class Checkers implements MachineWatch {
   readonly logs: LogOrder
   readonly folders: Folders
   readonly #epochs: readonly EpochOrder[]
-  readonly #isHonest: (seat: Seat) => boolean
+  readonly #isHonest: (seat: Seat, configuration: number) => boolean
   /** Honest machines whose disk was made to rot: they may find out and stop. */
   readonly rotten = new Set<Machine>()
   readonly blame: Blame
@@ -71,14 +76,20 @@ export class Checkers implements MachineWatch {
   constructor(
     verdict: Verdict,
     world: MachineWorld,
-    isHonest: (seat: Seat) => boolean,
+    isHonestId: (id: Seat) => boolean,
     predecessor: Predecessor | null,
   ) {
     const { genesis, plan, counts } = world
     const shards = genesis.committees.length
     this.verdict = verdict
+    const configurations = new Configurations(genesis)
+    const isHonest = (seat: Seat, number: number) =>
+      isHonestId(configurations.idAt(seat, Math.min(number, configurations.newest)))
     this.#isHonest = isHonest
-    this.#facts = genesis.committees.map((_, shard) => new CommitteeFacts(genesis, shard))
+    this.#facts = genesis.committees.map(
+      (_, shard) => new CommitteeFacts(genesis, shard, configurations),
+    )
+    this.moves = new Moves(verdict, world, this.#facts, configurations)
     this.#epochs = this.#facts.map((facts) => new EpochOrder(verdict, facts, plan.epochs, counts))
     this.folders = new Folders(verdict, this.#epochs)
     this.archive = this.#facts.map(() => new Map())
@@ -103,6 +114,8 @@ export class Checkers implements MachineWatch {
 
   /** What its key signed is not forgotten. */
   onWiped(machine: Machine): void {
+    machine.reseat(machine.id)
+    this.moves.onWiped(machine)
     this.logs.onWiped(machine)
     this.clients.onWiped(machine)
     this.folders.onWiped(machine)
@@ -141,8 +154,17 @@ export class Checkers implements MachineWatch {
       )
   }
 
-  #onInherited({ name, seat, world }: Machine, ledger: Ledger): void {
-    const { genesisRoots } = world.genesis.replicaOptionsOf(seat)
+  onMembership(machine: Machine, event: MembershipEvent): void {
+    if (event.kind === 'configured') return this.moves.onConfigured(machine, event.proof)
+    if (event.kind === 'routed') return this.moves.onRouted(machine, event.from, event.sender)
+    if (!this.moves.onMoved(machine, event.record)) return
+    this.logs.onWiped(machine)
+    this.clients.onWiped(machine)
+    this.folders.onMoved(machine)
+  }
+
+  #onInherited({ name, id, world }: Machine, ledger: Ledger): void {
+    const { genesisRoots } = world.genesis.replicaOptionsOf(id)
     const fault = inheritedFault(ledger, this.#predecessor?.replays ?? [], genesisRoots)
     this.verdict.check(fault === null, 'I23 inheritance', () => `${name} inherits ${fault}`)
   }
@@ -165,6 +187,11 @@ export class Checkers implements MachineWatch {
   onStepped(machine: Machine, step: Step): void {
     const { input, costMs } = step
     this.meters.onStepped(machine, step)
+    if (machine.process?.replica.logCheck.isPending && step.effects.some(beginsEpoch)) {
+      machine.world.counts.add('reconfigure: handovers before the check of the log')
+      this.logs.onUnconfirmed(machine)
+      this.clients.onWiped(machine)
+    }
     this.verdict.check(costMs <= STEP_MS_MAX, 'I15 step', () => {
       const what = input.kind === 'message' ? `${input.message.kind} of ${input.from}` : input.kind
       return `${machine.name} checks and signs for ${Math.round(costMs)} ms in one step: ${what}`
@@ -201,6 +228,9 @@ export class Checkers implements MachineWatch {
 
   #take(machine: Machine, part: PartRecords): void {
     const { shard } = machine.seat
+    const [first] = part.records
+    if (first?.kind === 'epochStart') this.#facts[shard]?.onEnd(first.link.header)
+    this.moves.onDurable(machine, part)
     this.#tap.onDurable(machine, part)
     this.logs.onDurable(machine, part)
     this.blame.onDurable(shard, part)
@@ -218,9 +248,13 @@ export class Checkers implements MachineWatch {
     // Behind a fork the new heights are of two chains.
     if (isNew && this.verdict.isClean) this.#epochs[shard]?.onFinal(effect)
     for (const validator of machine.process?.replica.votes.suspects ?? []) {
-      this.verdict.check(!this.#isHonest({ shard, validator }), 'I10 blame', () => {
-        return `${machine.name} suspects ${shard}/${validator}, which is honest`
-      })
+      this.verdict.check(
+        !this.#isHonest({ shard, validator }, machine.configuration),
+        'I10 blame',
+        () => {
+          return `${machine.name} suspects ${shard}/${validator}, which is honest`
+        },
+      )
     }
     const { certificate, hash } = effect
     if (certificate === null) return
@@ -236,6 +270,7 @@ export class Checkers implements MachineWatch {
     const { shard } = machine.seat
     this.deals.take(shard, execution)
     this.drains.take(shard, execution, () => this.reExecution.take(shard, execution))
+    this.moves.onExecuted(execution, must(this.reExecution.replays[shard], 'the shard exists'))
     this.clients.take(shard, execution)
   }
 
@@ -272,8 +307,13 @@ export class Checkers implements MachineWatch {
   #onAccused(machine: Machine, validator: number): void {
     const { shard } = machine.seat
     this.accused.add(`${shard}/${validator}`)
-    this.verdict.check(!this.#isHonest({ shard, validator }), 'I10 blame', () => {
+    const configuration = this.#facts[shard]?.configurationOf(this.logs.epochOf(machine)) ?? 0
+    this.verdict.check(!this.#isHonest({ shard, validator }, configuration), 'I10 blame', () => {
       return `${machine.name} has evidence against ${shard}/${validator}, which is honest`
     })
   }
+}
+
+function beginsEpoch(effect: Effect): boolean {
+  return effect.kind === 'persist' && effect.records[0]?.kind === 'epochStart'
 }

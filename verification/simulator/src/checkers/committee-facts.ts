@@ -1,4 +1,5 @@
 import { deriveParameters } from '@shardnet/protocol/consensus'
+import type { Configurations } from '@shardnet/protocol/membership'
 import type { CryptoPort, Hash } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
@@ -13,7 +14,7 @@ import type { SimulatedGenesis } from '../world/genesis.ts'
 
 interface EpochFacts {
   readonly context: Hash
-  readonly committeeHash: Hash
+  readonly keys: readonly string[]
 }
 
 /**
@@ -26,7 +27,9 @@ export class CommitteeFacts {
   readonly quorum: number
   readonly genesisHash: Hash
   readonly isSuccessor: boolean
-  readonly #keys: readonly string[]
+  readonly #configurations: Configurations | undefined
+  /** By epoch, from the first header that names it. */
+  readonly #numbers = new Map<number, number>()
   /** One certificate is looked at when it is sent, when it is logged and when it commits. */
   readonly #faults = new WeakMap<Certificate, { epoch: number; fault: string | null }>()
   readonly #crypto: CryptoPort
@@ -34,7 +37,7 @@ export class CommitteeFacts {
   readonly #committee: Committee
   readonly #epochs = new Map<number, EpochFacts>()
 
-  constructor(genesis: SimulatedGenesis, shard: number) {
+  constructor(genesis: SimulatedGenesis, shard: number, configurations?: Configurations) {
     const options = genesis.replicaOptionsOf({ shard, validator: 0 })
     const { genesisHash, committee } = deriveParameters(options)
     this.size = committee.members.length
@@ -44,21 +47,41 @@ export class CommitteeFacts {
     this.#committee = committee
     this.genesisHash = genesisHash
     this.isSuccessor = genesis.isSuccessor
-    this.#keys = committee.members.map(({ blsKey }) => blsKey)
+    this.#configurations = configurations
     this.#crypto = options.crypto
+  }
+
+  configurationOf(epoch: number): number {
+    return this.#numbers.get(epoch) ?? 0
+  }
+
+  /** A proved epoch end says under which configuration the next epoch runs. */
+  onEnd({ epoch, executed }: BlockHeader): void {
+    this.#note(epoch + 1, executed.roots.next?.number ?? 0)
+  }
+
+  #note(epoch: number, configuration: number): void {
+    if (this.#numbers.has(epoch)) return
+    this.#numbers.set(epoch, configuration)
+    this.#epochs.delete(epoch)
   }
 
   at(epoch: number): EpochFacts {
     const known = this.#epochs.get(epoch)
     if (known !== undefined) return known
-    const committeeHash = committeeHashOf({ ...this.#committee, epoch })
+    const committee =
+      this.#configurations?.committeeOf(this.#committee.shard, this.configurationOf(epoch)) ??
+      this.#committee
+    const keys = committee.members.map(({ blsKey }) => blsKey)
+    const committeeHash = committeeHashOf({ ...committee, epoch })
     const context = contextHashOf(this.#networkId, this.#committee.shard, epoch, committeeHash)
-    this.#epochs.set(epoch, { context, committeeHash })
-    return { context, committeeHash }
+    this.#epochs.set(epoch, { context, keys })
+    return { context, keys }
   }
 
   /** Whether a certificate makes a block final. */
   isProofOf(certificate: Certificate, header: BlockHeader): boolean {
+    this.#note(header.epoch, header.configuration)
     const isOfBlock = certificate.kind === 'commit' && certificate.value === blockHashOf(header)
     return isOfBlock && this.faultOf(certificate, header.epoch) === null
   }
@@ -78,7 +101,7 @@ export class CommitteeFacts {
     if (certificate.signers.length !== Math.ceil(this.size / 8) || !isInside)
       return 'signers outside of the committee'
     if (signers.length < this.quorum) return `${signers.length} signers of ${this.quorum}`
-    const keys = signers.map((signer) => this.#keys[signer] ?? '')
+    const keys = signers.map((signer) => this.at(epoch).keys[signer] ?? '')
     const { kind, view, value, signature } = certificate
     const isSigned = this.#crypto.verifyAggregate(
       keys,

@@ -44,11 +44,12 @@ export class EpochOrder {
   onFinal({ hash, proposal }: CommitEffect): void {
     const { height, shard, executed } = proposal.header
     const finished = finishedAttemptOf(executed.roots.drain, shard)
-    const { batches, imports, mark } = proposal.body
+    const { batches, imports, mark, draw } = proposal.body
     const fault = this.#faultOf(proposal)
     this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
     if (mark?.kind === 'end') {
       this.#counts.add('epoch end')
+      this.#facts.onEnd(proposal.header)
       this.#ends.push({ hash, height })
       this.#closedAt = null
       this.#bytes = 0
@@ -62,6 +63,11 @@ export class EpochOrder {
       this.#closedAt = height
       return this.#counts.add('epoch end: by a drain')
     }
+    if ((executed.roots.next?.number ?? 0) > proposal.header.configuration) {
+      this.#closedAt = height
+      return this.#counts.add('epoch end: by a configuration')
+    }
+    if (draw) this.#bytes += 512 * (draw.kind === 'void' ? draw.shares.length : 1)
     for (const { length } of batches) this.#bytes += length + 256
     for (const { count } of imports) this.#bytes += 96 * count + 2_048
     const isLong = height === (this.#ends.at(-1)?.height ?? 0) + epochBlocks
@@ -93,6 +99,8 @@ export class EpochOrder {
 
   #faultOf({ header, body: { batches, imports, mark } }: Proposal): string | null {
     if (header.epoch !== this.epoch) return `is of epoch ${header.epoch}, not ${this.epoch}`
+    if (header.configuration !== this.#facts.configurationOf(header.epoch))
+      return 'names another configuration than the end before it'
     if (this.#closedAt === null) return mark ? `is an open epoch's ${mark.kind}` : null
     if (batches.length + imports.length > 0) return 'orders something in a closed epoch'
     if (header.executed.height < this.#closedAt)

@@ -55,6 +55,14 @@ export class Folders {
     this.#historyOf(machine).wipedIn = epoch
   }
 
+  /** Epochs are counted anew, and I31 says in which of them it may vote. */
+  onMoved(machine: Machine): void {
+    const history = this.#historyOf(machine)
+    if (history.wipedIn !== null) history.wipedIn = -1
+    history.mayBeWithoutState = true
+    history.written = history.excusedThrough = 0
+  }
+
   /** The function returned says that the folder is again as it is now, in this epoch. */
   onCopied(machine: Machine, epoch: number): () => void {
     const history = structuredClone(this.#historyOf(machine))

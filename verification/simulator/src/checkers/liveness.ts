@@ -9,6 +9,8 @@ const HEIGHTS_BEHIND_MAX = 3
 export interface Obligations {
   /** By shard. */
   readonly heights: readonly number[]
+  /** The one that every shard has to reach. */
+  readonly configuration: number
   /** By source and target: messages that have to arrive. */
   sentOf(shard: number, other: number): number
   /** Tags of acknowledged transfers that have to be in a block. */
@@ -26,13 +28,15 @@ export interface Obligations {
  */
 export function firstUnmet(
   obligations: Obligations,
-  { agreement, reExecution }: Checkers,
+  { agreement, reExecution, moves }: Checkers,
   machines: readonly (readonly Machine[])[],
 ): string | null {
   for (const [shard, ofShard] of machines.entries()) {
     const height = agreement.heightOf(shard)
     const target = must(obligations.heights[shard], 'a shard has a target')
     if (height < target) return `shard ${shard} is at height ${height} of ${target}`
+    if (moves.configurationOf(shard) < obligations.configuration)
+      return `shard ${shard} stays in configuration ${moves.configurationOf(shard)}`
     if (obligations.escrowsOf(shard) > 0)
       return `shard ${shard} has ${obligations.escrowsOf(shard)} escrows left`
     for (const machine of ofShard) {
@@ -60,7 +64,7 @@ export function firstUnmet(
  * adds later is not included.
  */
 export function currentObligations(
-  { agreement, reExecution, clients }: Checkers,
+  { agreement, reExecution, clients, moves }: Checkers,
   machines: readonly (readonly Machine[])[],
   more: { readonly heights: number; readonly isExcused: (machine: Machine) => boolean },
 ): Obligations {
@@ -73,6 +77,7 @@ export function currentObligations(
   const open = clients.openOf(isObliged)
   return {
     heights: machines.map((_, shard) => agreement.heightOf(shard) + more.heights),
+    configuration: moves.targetAfter(2),
     sentOf: (shard, other) => must(sent[shard]?.[other], 'both shards exist'),
     transfers: () => {
       const still = new Set(clients.openOf(isObliged))

@@ -23,6 +23,7 @@ class LoggedPart {
   count = 0
   base = { view: 0, height: 0 }
   isActivated = false
+  mayDropBatches = false
   readonly ownBatches: BatchHeader[] = []
   readonly blocks = new Map<Hash, Proposal>()
   readonly names = new Set<Hash>()
@@ -70,9 +71,14 @@ export class LogOrder {
     return this.#currentPartOf(machine).epoch
   }
 
-  onWiped({ name, seat }: Machine): void {
+  onWiped({ name }: Machine): void {
     this.#loggedParts.delete(name)
-    this.votes[seat.shard]?.onWiped(name)
+    for (const votes of this.votes) votes.onWiped(name)
+  }
+
+  /** It changes its committee before its log is confirmed, and so signs no batch anew. */
+  onUnconfirmed(machine: Machine): void {
+    this.#currentPartOf(machine).mayDropBatches = true
   }
 
   onRestored(machine: Machine, epoch: number): void {
@@ -102,7 +108,7 @@ export class LogOrder {
    * the own batches that this chain left out.
    */
   onHandover(machine: Machine, end: BlockHeader, group: readonly LogRecord[]): void {
-    const { blocks, names, base, ownBatches, epoch } = this.#currentPartOf(machine)
+    const { blocks, names, base, ownBatches, epoch, mayDropBatches } = this.#currentPartOf(machine)
     const report = (fault: string) =>
       this.#verdict.report('I4 parts', `${machine.name} leaves epoch ${epoch} without ${fault}`)
     const ordered = new Set<Hash>()
@@ -115,6 +121,7 @@ export class LogOrder {
     if (![...ordered].every((digest) => names.has(digest))) report('all that its blocks name')
     const left = ownBatches.filter((header) => !ordered.has(batchDigestOf(header)))
     const renewed = group.flatMap((one) => (one.kind === 'batch' ? one.signed.header.bodyHash : []))
+    if (mayDropBatches && renewed.length === 0) return
     if (left.map(({ bodyHash }) => bodyHash).join() !== renewed.join())
       report('exactly its own unordered batches')
   }

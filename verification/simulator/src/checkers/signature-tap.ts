@@ -36,7 +36,7 @@ class Sayings {
 export class SignatureTap {
   readonly #verdict: Verdict
   readonly #facts: readonly CommitteeFacts[]
-  readonly #isHonest: (seat: Seat) => boolean
+  readonly #isHonest: (seat: Seat, configuration: number) => boolean
   /** By shard, validator and epoch. */
   readonly #sayings: readonly (readonly Sayings[][])[]
   readonly #seen = new WeakSet<Certificate>()
@@ -44,7 +44,7 @@ export class SignatureTap {
   constructor(
     verdict: Verdict,
     facts: readonly CommitteeFacts[],
-    isHonest: (seat: Seat) => boolean,
+    isHonest: (seat: Seat, configuration: number) => boolean,
   ) {
     this.#verdict = verdict
     this.#facts = facts
@@ -137,7 +137,7 @@ export class SignatureTap {
     const { kind, view, value, signers } = certificate
     for (const signer of membersOf(signers)) {
       const seat = { shard, validator: signer, epoch }
-      if (!this.#isHonest(seat)) continue
+      if (!this.#isHonest(seat, facts.configurationOf(epoch))) continue
       // Who shows the own signature of another one relies on that one; who shows his own must have
       // it on disk.
       if (signer === validator) this.#say(seat, kind, view, value)

@@ -45,7 +45,6 @@ const ANSWER_KINDS: Partial<Record<PeerMessage['kind'], PeerMessage['kind']>> = 
  * meters say which of them are.
  */
 export class Composer implements Actor {
-  readonly seat: Seat
   readonly #world: World
   readonly #random: Random
   readonly #character: Character
@@ -62,20 +61,23 @@ export class Composer implements Actor {
   #paymentRounds = 0
 
   constructor(seat: Seat, world: World) {
-    this.seat = seat
     this.#world = world
     this.#random = new Random(world.plan.seed, `composer ${seatName(seat)}`)
     this.#character = world.plan.character ?? drawCharacter(this.#random, world.plan.shards)
     this.#victim = this.#random.below(world.plan.size - 1)
-    this.#maker = new Maker(seat, world.genesis, world.pool, this.#random)
     const watch: MachineWatch = {
       ...UNWATCHED,
       onCommit: (_, effect) => this.#onCommit(effect),
       onFolder: (_, event) => this.#onFolder(event),
     }
     this.#machine = new Machine(seat, world, { send: (to, frame) => this.#send(to, frame), watch })
+    this.#maker = new Maker(this.#machine, world.genesis, world.pool, this.#random)
     this.#machine.isLogChecked = false
     this.#machine.initialise()
+  }
+
+  get seat(): Seat {
+    return this.#machine.seat
   }
 
   start(): void {
@@ -94,7 +96,8 @@ export class Composer implements Actor {
       if (decoded.value.kind === 'parcel' && isRepacking)
         return this.#maker.keepParcel(decoded.value)
       const answers = this.#answersTo(decoded.value)
-      for (const answer of answers ?? []) this.#deliver([from], answer, DELAY_MS)
+      for (const answer of answers ?? [])
+        this.#deliver([this.#machine.seatOf(from)], answer, DELAY_MS)
       if (answers !== null) return
     }
     // An honest validator stops voting when it meets a signature that it never made.
@@ -150,7 +153,7 @@ export class Composer implements Actor {
     const message = decoded.kind === 'value' ? decoded.value : null
     if (message !== null) this.#world.pool.hear(message, this.#random)
     const composed = message?.kind === 'proposal' ? this.#framesOf(message.proposal) : null
-    this.#world.send(this.seat, to, composed?.get(to.validator) ?? frame)
+    this.#machine.post(to, composed?.get(to.validator) ?? frame)
   }
 
   /** In an own turn the habits that name something act; the last one decides a member's block. */
@@ -230,7 +233,9 @@ export class Composer implements Actor {
   #deliver(to: readonly Seat[], message: PeerMessage, delayMs: number): void {
     const frame = this.#frameOf(message)
     this.#spend(to.length, to.length * frame.bytes.length)
-    for (const seat of to) this.#world.network.sendAfter(delayMs, this.seat, seat, frame)
+    const send = (id: Seat, sent: Frame) =>
+      this.#world.network.sendAfter(delayMs, this.#machine.id, id, sent)
+    for (const seat of to) this.#machine.post(seat, frame, send)
   }
 
   #spend(messages: number, bytes: number): void {

@@ -57,7 +57,7 @@ interface Order {
 
 /** Makes objects that are valid by their bytes, with no keys but those of one seat. */
 export class Maker {
-  readonly #seat: Seat
+  readonly #owner: { readonly seat: Seat }
   readonly #genesis: SimulatedGenesis
   readonly #pool: Pool
   readonly #random: Random
@@ -65,18 +65,23 @@ export class Maker {
   readonly #parcels: Parcel[] = []
   #longTransfer: Uint8Array | null = null
 
-  constructor(seat: Seat, genesis: SimulatedGenesis, pool: Pool, random: Random) {
-    this.#seat = seat
+  constructor(
+    owner: { readonly seat: Seat },
+    genesis: SimulatedGenesis,
+    pool: Pool,
+    random: Random,
+  ) {
+    this.#owner = owner
     this.#genesis = genesis
     this.#pool = pool
     this.#random = random
-    this.#crypto = genesis.replicaOptionsOf(seat).crypto
+    this.#crypto = genesis.replicaOptionsOf(owner.seat).crypto
   }
 
   /** The objects of a habit, as this replica of its own sees the shard; `other` is a shard. */
   *make(habit: Habit, replica: Replica, other: number): Generator<PeerMessage> {
     const { subject, reach, count, hasVariants, longShare } = habit
-    const { shard } = this.#seat
+    const { shard } = this.#owner.seat
     const variants = hasVariants ? replica.parameters.size - 1 : 1
     for (let serial = 0; serial < count * variants; serial++) {
       const isLong = this.#random.chance(longShare)
@@ -156,14 +161,14 @@ export class Maker {
   /** Of a payer without an account: valid in a batch, and without effect. */
   #transfer(payees: number, payloadBytes: number): Uint8Array {
     const { networkId, committees } = this.#genesis
-    const payerSlot = slotRangeOf(this.#seat.shard, committees.length).first
+    const payerSlot = slotRangeOf(this.#owner.seat.shard, committees.length).first
     const payerKey = this.#random.bytes(32)
     const payee = { address: addressOf(payerSlot, payerKey), amount: 1 }
     const header = { networkId, payerSlot, payerKey, nonce: 0, validUntil: 10_000, fee: 1 }
     const payload = new Uint8Array(payloadBytes)
     const all = Array.from({ length: payees }, () => payee)
     const bytes = encodeTransfer({ ...header, payees: all, payload })
-    return signedTransfer(networkId, this.#seat.shard, bytes).bytes
+    return signedTransfer(networkId, this.#owner.seat.shard, bytes).bytes
   }
 
   /** A sibling of the newest final block, moved to an own turn. */

@@ -1,3 +1,4 @@
+import { MOVE_EDGES } from '../world/machine-membership.ts'
 import { STEP_EDGES } from '../world/machine-snapshots.ts'
 import type { EdgeCrash } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
@@ -39,7 +40,7 @@ export const JOIN_EDGES = ['join piece', 'join renamed', 'join logged']
  * their first turn, because a fault phase has few of them.
  */
 export function drawEdgeCrash(
-  { checkpointMs, shards, epochs }: WorldPlan,
+  { checkpointMs, shards, epochs, reconfigureEveryMs }: WorldPlan,
   random: Random,
 ): EdgeCrash {
   if (random.chance(0.5)) return { edges: 1 + random.below(random.pick([4, 30, 300])), name: null }
@@ -48,6 +49,7 @@ export function drawEdgeCrash(
     ...(checkpointMs === null ? [] : [CHECKPOINT]),
     ...(shards === 1 ? [] : [RELAY]),
     ...(epochs.epochBlocks === 0 ? [] : [EPOCH_EDGES]),
+    ...(reconfigureEveryMs === undefined ? [] : [MOVE_EDGES, MOVE_EDGES, JOIN_EDGES]),
   ]
   if (random.chance(0.5)) return { edges: 1, name: random.pick(random.pick(rare)) }
   return { edges: 1 + random.below(random.pick([1, 1, 8])), name: random.pick(FREQUENT) }

@@ -29,11 +29,20 @@ export interface InjectionTargets extends FaultTargets {
  */
 export function spareOf(targets: FaultTargets, shard: number): number {
   const { machines, checkers, faultyMax, adversariesOf } = targets
-  const impaired = (machines[shard] ?? []).filter((one) => checkers.isImpaired(one))
-  return Math.max(0, faultyMax - adversariesOf(shard) - impaired.length)
+  const shards = shardsWith(targets, shard)
+  const adversaries = shards.reduce((sum, one) => sum + adversariesOf(one), 0)
+  const impaired = shards
+    .flatMap((one) => machines[one] ?? [])
+    .filter((one) => checkers.isImpaired(one))
+  return Math.max(0, faultyMax - adversaries - impaired.length)
 }
 
 /** Whether a shard stays within f if this machine's disk is damaged. */
 export function mayImpair(targets: FaultTargets, machine: Machine): boolean {
   return targets.checkers.isImpaired(machine) || spareOf(targets, machine.seat.shard) > 0
+}
+
+/** The shards whose validators may meet in this one. */
+export function shardsWith({ plan, machines }: FaultTargets, shard: number): number[] {
+  return plan.reconfigureEveryMs === undefined ? [shard] : [...machines.keys()]
 }

@@ -78,6 +78,7 @@ export class FolderFaults {
     machine.disk.erase()
     machine.folder.erase()
     machine.folder.inheritedRoots = null
+    machine.folder.membership = new Uint8Array(0)
     this.#targets.checkers.onWiped(machine)
   }
 

@@ -2,7 +2,7 @@ import type { Seat } from '@shardnet/protocol/wire'
 import { LinkFault, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import { spareOf, type FaultTargets } from './fault-targets.ts'
+import { shardsWith, spareOf, type FaultTargets } from './fault-targets.ts'
 
 /** What stays wrong with a machine for good while the others have to get on without it. */
 const FROZEN_KINDS = ['dead', 'paused', 'deaf', 'mute', 'cut in part'] as const
@@ -14,8 +14,9 @@ type FrozenKind = (typeof FROZEN_KINDS)[number]
  * validators and rotten disks. Everybody else is a quorum.
  */
 export function freezeMachines(targets: FaultTargets, random: Random): ReadonlySet<Machine> {
-  const { machines, checkers } = targets
-  const frozen = machines.flatMap((ofShard, shard) => {
+  const { machines, checkers, plan } = targets
+  const groups = plan.reconfigureEveryMs === undefined ? machines : [machines.flat()]
+  const frozen = groups.flatMap((ofShard, shard) => {
     const sound = ofShard.filter((one) => !checkers.isImpaired(one))
     return random.sample(sound, spareOf(targets, shard))
   })
@@ -23,7 +24,8 @@ export function freezeMachines(targets: FaultTargets, random: Random): ReadonlyS
   return new Set(frozen)
 }
 
-function freeze(machine: Machine, { counts, network, plan }: FaultTargets, random: Random): void {
+function freeze(machine: Machine, targets: FaultTargets, random: Random): void {
+  const { counts, network, plan } = targets
   if (!machine.isUp || machine.isPaused) return counts.add('frozen: already down or paused')
   const kind = random.pick(FROZEN_KINDS)
   if (kind === 'paused') return machine.pause('frozen: paused')
@@ -31,12 +33,16 @@ function freeze(machine: Machine, { counts, network, plan }: FaultTargets, rando
     counts.add('frozen: dead')
     return machine.crash(random.chance(0.5) ? 'kill' : 'power')
   }
-  const { shard, validator } = machine.seat
-  const others = Array.from({ length: plan.size }, (_, other) => ({
-    shard,
-    validator: other,
-  })).filter((seat) => seat.validator !== validator)
-  network.impose(new LinkFault(`frozen: ${kind}`, cutLinks(kind, machine.seat, others, random)))
+  const { shard, validator } = machine.id
+  const others = shardsWith(targets, shard)
+    .flatMap((one) =>
+      Array.from({ length: plan.size }, (_, other) => ({
+        shard: one,
+        validator: other,
+      })),
+    )
+    .filter((seat) => seat.shard !== shard || seat.validator !== validator)
+  network.impose(new LinkFault(`frozen: ${kind}`, cutLinks(kind, machine.id, others, random)))
 }
 
 function cutLinks(

@@ -42,7 +42,7 @@ export class NetworkFaults {
   partitionShards(kind: FaultKind, shape: ShardPartitionShape, random: Random): void {
     const { plan } = this.#targets
     if (plan.shards === 1) return
-    const shards = Array.from({ length: plan.shards }, (_, shard) => this.#seatsOf(shard))
+    const shards = Array.from({ length: plan.shards }, (_, shard) => this.#idsOf(shard))
     const [some = [], others = []] = random.sample(shards, 2)
     const fault = new LinkFault(kind, drawShardPartition(shape, some, others, random))
     this.#imposeFor(fault, random.exponential(PARTITION_MEAN_MS))
@@ -52,7 +52,7 @@ export class NetworkFaults {
   isolateProposer(shard: number, random: Random, turns = 1 + random.below(6)): void {
     const { machines, network, later } = this.#targets
     const views = (machines[shard] ?? []).map((machine) => machine.process?.replica.view ?? 0)
-    const seats = this.#seatsOf(shard)
+    const seats = this.#idsOf(shard)
     const proposer = seats[Math.max(0, ...views) % seats.length]
     if (proposer === undefined) return
     const others = seats.filter((seat) => seat !== proposer)
@@ -84,10 +84,10 @@ export class NetworkFaults {
   /** Slow in all that it does and says. */
   slowDown(machine: Machine, random: Random): void {
     const factor = 10
-    const { seat } = machine
-    const others = this.#seatsOf(seat.shard).filter(({ validator }) => validator !== seat.validator)
+    const { seat, id } = machine
+    const others = this.#idsOf(seat.shard).filter(({ validator }) => validator !== seat.validator)
     machine.slowness = factor
-    const links = others.map((other): Link => [seat, other])
+    const links = others.map((other): Link => [id, other])
     const forMs = random.exponential(SLOW_MEAN_MS)
     this.#imposeFor(new LinkFault('gray node', links, factor), forMs)
     this.#targets.later(forMs, () => (machine.slowness = 1))
@@ -100,12 +100,13 @@ export class NetworkFaults {
   }
 
   #drawLink(shard: number, random: Random): Link {
-    const [from, to] = random.sample(this.#seatsOf(shard), 2)
+    const [from, to] = random.sample(this.#idsOf(shard), 2)
     if (from === undefined || to === undefined) throw new RangeError('a committee of one')
     return [from, to]
   }
 
-  #seatsOf(shard: number): Seat[] {
-    return Array.from({ length: this.#targets.plan.size }, (_, validator) => ({ shard, validator }))
+  /** Links are between validator ids. */
+  #idsOf(shard: number): Seat[] {
+    return this.#targets.checkers.moves.idsOf(shard)
   }
 }

@@ -80,7 +80,7 @@ function readingsOf(replica: Replica, facts: ShardFacts): readonly Reading[] {
 /** Blocks, batches and bundles are limited in number here, and in length by their formats. */
 function censusOf(replica: Replica): Census & { readonly otherBytes: number } {
   const census: Census = { blocks: [], batches: [], bundles: [], votes: [] }
-  const bytes = walkHeap([replica], [replica.parameters.committees], (plain) => {
+  const bytes = walkHeap([replica], sharedOf(replica), (plain) => {
     if ('skipCertificates' in plain) census.blocks.push(plain as Proposal)
     else if ('bodyHash' in plain && 'author' in plain) census.batches.push(plain)
     else if ('pairPath' in plain) census.bundles.push(plain)
@@ -94,7 +94,12 @@ function censusOf(replica: Replica): Census & { readonly otherBytes: number } {
 function joinReadingsOf({ join, replica }: ValidatorProcess, facts: ShardFacts): Reading[] {
   if (join === null) return []
   const { size, committees } = replica.parameters
-  const bytes = walkHeap([join], [committees], () => {})
+  const bytes = walkHeap([join], sharedOf(replica), () => {})
   const limit = size * JOIN_BYTES_PER_MEMBER + (JOIN_STATES + size) * facts.snapshotBytes
   return [['bytes for a join', bytes, limit]]
+}
+
+/** What belongs to the host. */
+function sharedOf({ parameters: { committees, configurations } }: Replica): object[] {
+  return configurations ? [committees, configurations] : [committees]
 }

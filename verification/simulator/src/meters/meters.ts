@@ -47,23 +47,28 @@ export class Meters {
   readonly peaks = new Peaks()
   readonly #verdict: Verdict
   readonly #plan: WorldPlan
-  readonly #isHonest: (seat: Seat) => boolean
+  readonly #isHonestUnder: (seat: Seat, configuration: number) => boolean
   readonly #shards: readonly Shard[]
   readonly #metered = new Map<Machine, Metered>()
   readonly #uselessJoins = new Map<Machine, number>()
   #walks = 0
   #walkedAtMs = 0
 
-  constructor(verdict: Verdict, plan: WorldPlan, isHonest: (seat: Seat) => boolean) {
+  constructor(
+    verdict: Verdict,
+    plan: WorldPlan,
+    isHonest: (seat: Seat, configuration: number) => boolean,
+  ) {
     this.#verdict = verdict
     this.#plan = plan
-    this.#isHonest = isHonest
+    this.#isHonestUnder = isHonest
     this.#shards = Array.from({ length: plan.shards }, () => {
       return { machines: new Set(), ordered: new Set(), view: 0, height: 0, snapshotBytes: 0 }
     })
   }
 
   onBoot(machine: Machine, records: readonly LogRecord[]): void {
+    for (const { machines } of this.#shards) machines.delete(machine)
     this.#shardOf(machine).machines.add(machine)
     const traffic = new TrafficMeter(this.#plan, machine.seat.validator, this.peaks)
     this.#metered.set(machine, { disk: this.#diskOf(machine), work: null, traffic, usefulEpoch: 0 })
@@ -86,7 +91,7 @@ export class Meters {
     const { input, effects } = step
     metered.work ??= new WorkMeter(
       replica,
-      this.#isHonest,
+      (seat) => this.#isHonest(machine, seat),
       this.#shardOf(machine).ordered,
       this.peaks,
     )
@@ -105,17 +110,17 @@ export class Meters {
           ? { shard: input.bundle.header.shard, validator: input.from }
           : { shard: machine.seat.shard, validator: note.from }
       const excess = `a ${note.message} of ${seatName(sender)}, which is honest`
-      if (this.#isHonest(sender)) this.#report('I28 throttled', machine, 'ignores', excess)
+      if (this.#isHonest(machine, sender)) this.#report('I28 throttled', machine, 'ignores', excess)
     }
   }
 
   onReceived(machine: Machine, from: number, message: PeerMessage): void {
-    if (this.#isHonest({ shard: machine.seat.shard, validator: from }))
+    if (this.#isHonest(machine, { shard: machine.seat.shard, validator: from }))
       this.#of(machine).traffic.onReceived(from, message)
   }
 
   onSent(machine: Machine, to: Seat, frame: Frame): void {
-    if (to.shard !== machine.seat.shard || !this.#isHonest(to)) return
+    if (to.shard !== machine.seat.shard || !this.#isHonest(machine, to)) return
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const { traffic } = this.#of(machine)
@@ -167,6 +172,12 @@ export class Meters {
   #report(invariant: string, { name }: Machine, verb: string, excess: string | null): void {
     if (excess !== null && this.#plan.kind !== 'fork')
       this.#verdict.report(invariant, `${name} ${verb} ${excess}`)
+  }
+
+  /** A seat of another shard has one budget for all who may hold it under the three in force. */
+  #isHonest({ seat: own, configuration }: Machine, seat: Seat): boolean {
+    const offsets = seat.shard === own.shard ? [0] : [-1, 0, 1]
+    return offsets.every((offset) => this.#isHonestUnder(seat, Math.max(0, configuration + offset)))
   }
 
   #diskOf(machine: Machine): DiskMeter {

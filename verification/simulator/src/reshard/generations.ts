@@ -7,7 +7,8 @@ import { FaultCounts } from '../faults/fault-counts.ts'
 import { inheritanceContextOf } from '../world/genesis.ts'
 import type { NamedSuccessor } from '../world/owner.ts'
 import type { Predecessor } from '../world/predecessor.ts'
-import type { RunResult, World } from '../world/world.ts'
+import type { RunResult } from '../world/run-result.ts'
+import type { World } from '../world/world.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import { successorPlanOf } from './generation-plans.ts'
 import { PredecessorServers } from './predecessor-servers.ts'
@@ -51,6 +52,7 @@ function predecessorOf(world: World, servers: PredecessorServers): Predecessor {
   return {
     networkId: genesis.networkId,
     committees: genesis.committees,
+    configurations: checkers.moves.configurations,
     accounts: genesis.accounts.flat(),
     replays: checkers.reExecution.replays,
     clients: world.clientMemory(),
@@ -74,7 +76,7 @@ function rivalViolation(
   )) {
     const parameters = { ...genesis.ledgerParametersOf(0), networkId, shards }
     const { crypto } = genesis.replicaOptionsOf(from)
-    const context = inheritanceContextOf(plan, parameters, genesis, crypto)
+    const context = inheritanceContextOf(plan, parameters, predecessorOf(world, servers), crypto)
     for (const epoch of checkers.archive[0]?.keys() ?? []) {
       const rival = new Inheritance({ ...context, timeoutMs: 1, pollMs: 1 })
       const request = must(rival.requests(0)[0], 'it asks shard 0 first').bytes

@@ -32,7 +32,11 @@ export class PredecessorServers {
     this.#world = world
     this.#random = new Random(plan.seed, 'servers')
     this.#servers = machines.map((_, shard) => {
-      const trust = trustOf(genesis.replicaOptionsOf({ shard, validator: 0 }))
+      const { configurations } = world.checkers.moves
+      const trust = trustOf({
+        ...genesis.replicaOptionsOf({ shard, validator: 0 }),
+        configurations,
+      })
       const parameters = genesis.ledgerParametersOf(shard)
       const { pieceBytes } = plan.epochs
       return new StateServer({ parameters, trust, checksum: crc32, pieceBytes })
@@ -43,9 +47,10 @@ export class PredecessorServers {
   }
 
   answer(to: Seat, asker: string, request: Uint8Array): ServedState | null {
-    const machine = this.#world.machines[to.shard]?.find((one) => one.name === seatName(to))
+    const id = must(this.#world.checkers.moves.idsOf(to.shard)[to.validator], 'a seat')
+    const machine = this.#world.machines.flat().find((one) => one.name === seatName(id))
     if (machine !== undefined && this.#turned[to.shard] !== to.validator) {
-      if (machine.process === null) return null
+      if (machine.process === null || machine.seat.shard !== to.shard) return null
       const { ledger, index, snapshots } = machine.process
       const offers = new SuccessorOffers({ ledger, index, retention: snapshots.retention })
       const successor = this.#world.checkers.drains.of(0)?.successor ?? ''

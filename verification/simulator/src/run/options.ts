@@ -8,7 +8,7 @@ import type { LargeScaleTask } from '../large-scale/task.ts'
 import { InputError } from './input-error.ts'
 import { integerIn, parseText, SEED_MAX } from './option-values.ts'
 import type { ReplayOptions } from './run-one.ts'
-import { reshardSeedAt } from './seed-rule.ts'
+import { reconfigureSeedAt, reshardSeedAt } from './seed-rule.ts'
 
 /** What the command line asks the simulator to do. */
 export type SimulatorTask =
@@ -37,6 +37,7 @@ interface Options extends LargeScaleOptions {
   readonly twin?: number
   readonly first?: number
   readonly reshard?: true
+  readonly reconfigure?: true
   readonly trace?: true
   readonly without?: string
   readonly mutants?: true
@@ -104,6 +105,10 @@ function createCommand(): Command {
   add('--first <n>', 'the first of those seeds or scenarios (default 1)', integerIn(0), notRanges)
   const reshard = 'run only seeds that reshard; --seeds and --first count among these'
   command.addOption(new Option('--reshard', reshard).conflicts(['twins', ...notRanges]))
+  const reconfigure = 'run seeds whose validators move between shards; --first counts among these'
+  command.addOption(
+    new Option('--reconfigure', reconfigure).conflicts(['reshard', 'twins', ...notRanges]),
+  )
   add('--seed <n>', 'run one seed; with --size, its seed (default 1)', integerIn(0), ['twin'])
   add('--twin <n>', 'run one Twins scenario', integerIn(0), ['size'])
   command.addOption(
@@ -126,7 +131,8 @@ function createCommand(): Command {
 }
 
 function taskOf(options: Options, words: readonly string[]): SimulatorTask {
-  const { size, seed, twin, twins, seeds = SEEDS_DEFAULT, first = 1 } = options
+  const { size, seed, twin, twins, seeds = SEEDS_DEFAULT } = options
+  const first = options.reconfigure ? reconfigureSeedAt(options.first ?? 1) : (options.first ?? 1)
   if (size !== undefined)
     return {
       kind: options.calibrate ? 'calibration' : 'largeScale',

@@ -1,3 +1,4 @@
+import { drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
 
@@ -7,10 +8,12 @@ const FORK_ONE_IN = 500
 /** None of these is a fork, a large world or one with real signatures. */
 const RESHARD_ONE_IN = 15
 const RESHARD_FIRST = 7
+/** All seeds above this one reconfigure. */
+const RECONFIGURE_BASE = 4_000_000_000
 
 /** The seed stands for the world with too many Byzantine validators. */
 export function isForkSeed(seed: number): boolean {
-  return seed % FORK_ONE_IN === 0
+  return seed <= RECONFIGURE_BASE && seed % FORK_ONE_IN === 0
 }
 
 /** The seed's world is run a second time, and has to leave the same trace. */
@@ -28,8 +31,14 @@ export function reshardSeedAt(n: number): number {
   return RESHARD_FIRST + (n - 1) * RESHARD_ONE_IN
 }
 
+/** The n-th seed that reconfigures, from 1. */
+export function reconfigureSeedAt(n: number): number {
+  return RECONFIGURE_BASE + n
+}
+
 /** The world that a seed stands for, unless it forks. */
 export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
+  if (seed > RECONFIGURE_BASE) return { ...drawReconfiguringWorld(seed), ...changes }
   if (!isReshardSeed(seed)) return drawWorldPlan(seed, changes)
   return { ...drawReshardingWorld(seed), ...changes }
 }

@@ -1,5 +1,5 @@
 import { mergedPeaks, type PeakReadings } from '../meters/peaks.ts'
-import type { RunResult } from '../world/world.ts'
+import type { RunResult } from '../world/run-result.ts'
 
 /** Sums over many seeds, as plain data for workers and JSON. */
 export interface Totals {

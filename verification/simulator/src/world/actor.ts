@@ -4,6 +4,7 @@ import type { Frame } from './frame.ts'
 
 /** The occupant of a seat: an honest validator, or an adversary with the seat's keys. */
 export interface Actor {
+  /** The present one. Frames come from validator ids, which are the first seats. */
   readonly seat: Seat
   start(): void
   onFrame(from: Seat, frame: Frame): void

@@ -23,6 +23,7 @@ type BlockOwner = Parameters<typeof gatherBlock>[1] & {
   readonly relay: RelayPusher
   readonly snapshots: MachineSnapshots
   readonly api: { tryPack(): void }
+  relayFromLink(): void
   feed(input: Input): void
   lookUp<Result>(lookup: Lookup<Result>): Result
   whenLogged(done: () => void): void
@@ -90,6 +91,7 @@ export class BlockQueue {
     if (machine.process !== this.#process || machine.edge('executed')) return
     const { hash, proposal, certificate } = effect
     relay.onExecuted({ hash, proposal, certificate, imports: block.imports })
+    if (proposal.body.mark?.kind === 'end') this.#process.relayFromLink()
     this.#process.api.tryPack()
     if (!this.#process.snapshots.retention.isHoldingCheckpoint) this.#considerSaving()
   }

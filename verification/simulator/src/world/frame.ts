@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { decodeWith, type Decoded } from '@shardnet/protocol/primitives'
-import { readPeerMessage, type PeerMessage } from '@shardnet/protocol/wire'
+import { readPeerMessage, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
 
 /**
  * An encoded message in transit. Its receivers share one decoded object, so nobody may change a
@@ -10,6 +10,8 @@ export class Frame {
   readonly bytes: Uint8Array
   /** All receivers share one decoding. */
   readonly isDecodedOnce: boolean
+  /** Where validators move: the bytes with their trailer, and for checkers the sender's seat. */
+  routing: { readonly bytes: Uint8Array; readonly sender: Seat } | null = null
   #decoded: Decoded<PeerMessage> | null = null
   #digest: number | null = null
 
@@ -21,6 +23,13 @@ export class Frame {
   /** Stands for the content in the trace. Made once, however many get the frame. */
   get digest(): number {
     return (this.#digest ??= crc32(this.bytes))
+  }
+
+  withRouting(routing: Frame['routing']): Frame {
+    const frame = new Frame(this.bytes, this.isDecodedOnce)
+    frame.routing = routing
+    frame.#decoded = this.#decoded
+    return frame
   }
 
   decode(): Decoded<PeerMessage> {

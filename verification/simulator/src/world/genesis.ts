@@ -133,12 +133,17 @@ export function successorIdOf(predecessor: Hash, { seed, shards, size }: Success
 export function inheritanceContextOf(
   { epochs: { pieceBytes } }: WorldPlan,
   parameters: LedgerParameters,
-  { networkId, committees }: Pick<Predecessor, 'networkId' | 'committees'>,
+  {
+    networkId,
+    committees,
+    configurations,
+  }: Pick<Predecessor, 'networkId' | 'committees' | 'configurations'>,
   crypto: CryptoPort,
 ): InheritanceContext {
   const predecessor = {
     networkId,
     committees,
+    configurations,
     verifyAggregate: crypto.verifyAggregate.bind(crypto),
   }
   return { parameters, predecessor, checksum: crc32, pieceBytes }
@@ -161,7 +166,9 @@ function createStates(
   }
   const accountsMax = plan.accountsPerShard + plan.accountsSpare
   const { escrowsMax } = plan.deals
-  const limits = { shards, outboxWindow, accountsMax, escrowsMax }
+  const { reconfigureEveryMs: everyMs, size: committeeSize } = plan
+  const draws = everyMs === undefined ? {} : { reconfiguration: { everyMs, committeeSize } }
+  const limits = { shards, outboxWindow, accountsMax, escrowsMax, ...draws }
   const ledgerParametersOf = (shard: number) => ({ networkId, shard, ...limits })
   const secrets = new Random(plan.seed, 'tables')
   const tableHash = () => new KeyedHash(secrets.uint32(), secrets.uint32())

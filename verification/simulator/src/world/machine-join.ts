@@ -8,6 +8,7 @@ const TIMEOUT_MS = 2_000
 interface JoinPorts {
   readonly context: SnapshotContext
   readonly epochMin: number
+  readonly configuration: number
   send(to: number, message: PeerMessage): void
   save(draft: SnapshotDraft): void
 }
@@ -20,11 +21,11 @@ export class MachineJoin {
   #isFetched = false
 
   constructor(machine: MachineHost, ports: JoinPorts) {
-    const { context, epochMin } = ports
+    const { context, epochMin, configuration } = ports
     const seats = { self: machine.seat.validator, size: machine.world.plan.size }
     this.#machine = machine
     this.#ports = ports
-    this.join = new Join({ ...context, ...seats, epochMin, timeoutMs: TIMEOUT_MS })
+    this.join = new Join({ ...context, ...seats, epochMin, configuration, timeoutMs: TIMEOUT_MS })
     machine.world.trace.line(() => `${machine.name} fetches a state from epoch ${epochMin} on`)
     machine.ports.watch.onFolder(machine, { kind: 'joining' })
     if (machine.folder.pieces.length > 0) machine.world.counts.add('join resumed')

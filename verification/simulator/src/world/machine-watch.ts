@@ -1,7 +1,14 @@
 import type { ExecutedRoots, ServeRequest } from '@shardnet/protocol/consensus'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
-import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
+import type {
+  ConfigurationProof,
+  LogRecord,
+  Moved,
+  PeerMessage,
+  Seat,
+  ValidatorId,
+} from '@shardnet/protocol/wire'
 import type { CommitEffect, CommitNotice } from '@shardnet/node/parts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Step } from '../meters/step.ts'
@@ -60,6 +67,14 @@ export type FolderEvent =
   /** It has nothing more to write or to prune. */
   | { readonly kind: 'idle' }
 
+/** What a process does in a world that reconfigures. */
+export type MembershipEvent =
+  | { readonly kind: 'configured'; readonly proof: ConfigurationProof }
+  /** It starts with a log that ends with this record, perhaps not for the first time. */
+  | { readonly kind: 'moved'; readonly record: Moved }
+  /** It takes a frame as one of the seat `from`. */
+  | { readonly kind: 'routed'; readonly from: Seat; readonly sender: Seat }
+
 /** What machines share: the plan, the facts, time, and the trace. */
 export interface MachineWorld {
   readonly plan: WorldPlan
@@ -67,6 +82,9 @@ export interface MachineWorld {
   readonly queue: EventQueue
   readonly trace: Trace
   readonly counts: FaultCounts
+  send(from: ValidatorId, to: ValidatorId, frame: Frame): void
+  /** A machine has another seat than before. */
+  onReseated(): void
   /** What a validator of the predecessor answers to a `fetchState`, and when; null if nothing. */
   askPredecessor(
     asker: string,
@@ -83,6 +101,7 @@ export interface MachinePorts {
 
 /** A machine as its process finds it. */
 export interface MachineHost {
+  readonly id: ValidatorId
   readonly seat: Seat
   readonly name: string
   readonly world: MachineWorld
@@ -111,6 +130,7 @@ export interface MachineHost {
   /** The process ends by itself. */
   stop(reason: StopReason): void
   restart(): void
+  reseat(seat: Seat): void
   /** An error of the disk or of our own code stops the process; the result is null then. */
   guarded<Result>(run: () => Result): Result | null
 }
@@ -135,6 +155,7 @@ export interface MachineWatch {
   /** Records that a sync has just made durable, in order. */
   onDurable(machine: MachineHost, records: readonly LogRecord[]): void
   onFolder(machine: MachineHost, event: FolderEvent): void
+  onMembership(machine: MachineHost, event: MembershipEvent): void
   onCommit(machine: MachineHost, effect: CommitEffect): void
   onExecuted(machine: MachineHost, execution: MachineExecution): void
   /** The machine told its clients that it has these, durably. */

@@ -1,5 +1,5 @@
 import { LogError } from '@shardnet/protocol/log'
-import { encodeLogRecord, type Seat, seatName } from '@shardnet/protocol/wire'
+import { encodeLogRecord, type Seat, seatName, type ValidatorId } from '@shardnet/protocol/wire'
 import type { Actor } from './actor.ts'
 import type { ClientTransfer } from './client-transfer.ts'
 import { Disk } from './disk.ts'
@@ -49,7 +49,9 @@ const START_MEAN_MS = 30
 
 /** One validator's hardware: disk, clock, power. The process on it comes and goes. */
 export class Machine implements Actor, MachineHost {
-  readonly seat: Seat
+  readonly id: ValidatorId
+  /** What its log said at the last start. */
+  seat: Seat
   readonly name: string
   readonly world: MachineWorld
   readonly ports: MachinePorts
@@ -77,11 +79,12 @@ export class Machine implements Actor, MachineHost {
   #startedAtMs = 0
   /** Of this incarnation. */
   #thread: MainThread
-  /** What came during a standby, for the process that follows it, as `HeldFrames` keeps it. */
+  /** What came in a standby or an arrival, for the next process, as `HeldFrames` keeps it. */
   #early: (readonly [Seat, Frame])[] | null = null
   #onEdgeCrash: ((edge: string) => void) | null = null
 
   constructor(seat: Seat, world: MachineWorld, ports: MachinePorts, variant = '') {
+    this.id = seat
     this.seat = seat
     this.name = seatName(seat) + variant
     this.world = world
@@ -154,6 +157,32 @@ export class Machine implements Actor, MachineHost {
     if (this.#early !== null && this.#early.push([from, frame]) > EARLY_MAX) this.#early.shift()
     if (this.#thread.isFree) this.process?.onFrame(from, frame)
     else if (this.#thread.heldCount < HELD_MAX) this.#hold(() => this.process?.onFrame(from, frame))
+  }
+
+  reseat({ shard, validator }: Seat): void {
+    if (shard === this.seat.shard && validator === this.seat.validator) return
+    this.seat = { shard, validator }
+    this.world.onReseated()
+  }
+
+  /** Under which its process has its seat. */
+  get configuration(): number {
+    return this.process?.membership?.assignment.configuration ?? 0
+  }
+
+  /** Where another validator sits, as far as this one knows. */
+  seatOf(id: ValidatorId): Seat {
+    return this.process?.membership?.configurations.seatOf(id, this.configuration) ?? id
+  }
+
+  /** Sends a frame to whoever has a seat; over the world's network unless `send` is given. */
+  post(
+    to: Seat,
+    frame: Frame,
+    send = (id: ValidatorId, sent: Frame) => this.world.send(this.id, id, sent),
+  ): void {
+    if (this.world.plan.reconfigureEveryMs === undefined) send(to, frame)
+    else this.process?.membership?.address(to, frame, send)
   }
 
   /** Clients hand in transfers. */
@@ -304,8 +333,9 @@ export class Machine implements Actor, MachineHost {
       this.state = 'up'
       this.world.trace.line(() => `${this.name} is up at view ${process.replica.view}`)
       const early = this.#early ?? []
-      this.#early = process.isStandby ? [] : null
+      this.#early = process.isStandby || process.index.moved !== null ? [] : null
       process.begin()
+      process.membership?.start()
       for (const [from, frame] of early) this.onFrame(from, frame)
     })
   }

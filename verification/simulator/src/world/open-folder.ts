@@ -1,8 +1,15 @@
 import { crc32 } from 'node:zlib'
-import { ChainIndex, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/node/parts'
+import {
+  assignmentOf,
+  ChainIndex,
+  LogReplay,
+  RootsHistory,
+  stateSourcesOf,
+} from '@shardnet/node/parts'
 import { Recovery, trustOf, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { Ledger } from '@shardnet/protocol/ledger'
 import { LogError, placeOf, recordBytes, type LoggedRecord } from '@shardnet/protocol/log'
+import { Configurations } from '@shardnet/protocol/membership'
 import { decodeWith, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
   inheritLedger,
@@ -11,6 +18,7 @@ import {
   type SnapshotContext,
 } from '@shardnet/protocol/snapshot'
 import {
+  configurationAfter,
   encodeLogRecord,
   readLogRecord,
   type EpochStart,
@@ -47,13 +55,21 @@ interface OpenedState {
  */
 export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) => void): void {
   const inherited = loadInherited(machine)
-  const options = replicaOptionsOf(machine)
+  const options = { ...replicaOptionsOf(machine), configurations: loadConfigurations(machine) }
   const crypto = new ChargedCrypto(options.crypto)
-  const recovery = new Recovery({ ...options, crypto, coder: createChargedCoder(crypto) }, [])
+  const recovery = new Recovery(
+    { ...options, crypto, coder: createChargedCoder(crypto) },
+    [],
+    machine.id,
+  )
   const { log, index, read, take } = replayLog(machine, recovery)
   if (log === null || machine.edge('recovery done')) return
-  const context = contextOf(machine)
-  const state = openState(machine, index, context, inherited)
+  const { configuration, ...seat } = assignmentOf({ replica: recovery.replica, index })
+  machine.reseat(seat)
+  if (index.moved !== null)
+    machine.ports.watch.onMembership(machine, { kind: 'moved', record: index.moved })
+  const context = contextOf(machine, options)
+  const state = openState(machine, { index, context, configuration }, inherited)
   const finish = (): void => {
     const { source, ledger, roots } = state
     if (source !== 'checkpoint') machine.folder.dropCheckpoint()
@@ -62,7 +78,8 @@ export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) =>
       const puts = [...ledger.allEntries()].flat()
       machine.folder.saveCheckpoint({ height: ledger.height, puts, deletes: [] })
     }
-    const records = durableOf(machine.disk, read)
+    const durable = durableOf(machine.disk, read)
+    const records = durable.slice(durable.findLastIndex(({ kind }) => kind === 'moved') + 1)
     const hasState = source !== 'peers'
     machine.ports.watch.onBoot(machine, { records, hasState, ledger, roots: roots.entries })
     machine.world.counts.add(`start from: ${source}`)
@@ -80,9 +97,16 @@ export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) =>
   )
 }
 
+function loadConfigurations({ world, folder }: MachineHost): Configurations | undefined {
+  if (world.plan.reconfigureEveryMs === undefined) return undefined
+  const configurations = new Configurations(world.genesis)
+  for (const proof of folder.loadMembership().configurations) configurations.add(proof)
+  return configurations
+}
+
 /** A successor's validator that has not inherited takes no part in epoch 0, whatever its roots. */
-function replicaOptionsOf({ world: { genesis }, seat, folder }: MachineHost): ReplicaOptions {
-  const options = genesis.replicaOptionsOf(seat)
+function replicaOptionsOf({ world: { genesis }, id, folder }: MachineHost): ReplicaOptions {
+  const options = genesis.replicaOptionsOf(id)
   if (!genesis.isSuccessor) return options
   const unknown = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
   return { ...options, genesisRoots: folder.inheritedRoots ?? unknown }
@@ -90,19 +114,22 @@ function replicaOptionsOf({ world: { genesis }, seat, folder }: MachineHost): Re
 
 /** The state that fetched files give. Its roots are kept for good before the log can need them. */
 function loadInherited(machine: MachineHost): Ledger | null {
-  const { world, seat, folder } = machine
+  const { world, id, folder } = machine
   if (folder.inheritedFiles === null) return null
-  const context = world.genesis.inheritanceOf(seat)
+  const context = world.genesis.inheritanceOf(id)
   const ledger = inheritLedger(folder.inheritedFiles, context, world.genesis.tableHash())
   machine.ports.watch.onFolder(machine, { kind: 'inherited', ledger })
   folder.inheritedRoots = ledger.roots
   return ledger
 }
 
-function contextOf({ world: { genesis, plan }, seat }: MachineHost): SnapshotContext {
+function contextOf(
+  { world: { genesis, plan }, seat }: MachineHost,
+  options: ReplicaOptions,
+): SnapshotContext {
   return {
     parameters: genesis.ledgerParametersOf(seat.shard),
-    trust: trustOf(genesis.replicaOptionsOf(seat)),
+    trust: trustOf(options),
     checksum: crc32,
     pieceBytes: plan.epochs.pieceBytes,
   }
@@ -131,8 +158,11 @@ function replayLog(machine: MachineHost, recovery: Recovery) {
 
 function openState(
   machine: MachineHost,
-  index: ChainIndex,
-  context: SnapshotContext,
+  {
+    index,
+    context,
+    configuration,
+  }: Pick<OpenedFolder, 'index' | 'context'> & { configuration: number },
   inherited: Ledger | null,
 ): OpenedState {
   const { folder, seat } = machine
@@ -151,22 +181,34 @@ function openState(
       const entries = roots.load(folder.loadCheckpoint())
       return { ...found, ledger: Ledger.restore(context.parameters, entries, genesis.tableHash()) }
     }
-    const restored = loadSnapshot(machine, source.epoch, context)
+    const restored = loadSnapshot(machine, source.epoch, context, index.moved !== null)
     if (restored === null) continue
+    // mutant: snapshot-of-earlier-seat-2
+    if (source.isAhead && configurationAfter(restored.start.link.header) !== configuration) {
+      folder.snapshots.remove(source.epoch)
+      continue
+    }
     return { ...found, ledger: restored.ledger, ...(source.isAhead && { joined: restored.start }) }
   }
   return { source: 'peers', roots, ledger: genesis.ledgerOf(seat.shard) }
 }
 
-function loadSnapshot(machine: MachineHost, epoch: number, context: SnapshotContext) {
+function loadSnapshot(
+  machine: MachineHost,
+  epoch: number,
+  context: SnapshotContext,
+  hasMoved: boolean,
+) {
   const { snapshots } = machine.folder
   try {
     const bytes = snapshots.read(epoch, 0, Infinity)
     return readSnapshot(bytes, context, machine.world.genesis.tableHash())
   } catch (error) {
     const isDamage = error instanceof SnapshotError && ['damaged', 'unproved'].includes(error.code)
-    if (!isDamage) throw error
-    machine.ports.watch.onFolder(machine, { kind: 'unreadable', epoch, message: error.message })
+    const isOfFormerSeat = hasMoved && error instanceof SnapshotError && error.code === 'otherShard'
+    if (!isDamage && !isOfFormerSeat) throw error
+    if (isDamage)
+      machine.ports.watch.onFolder(machine, { kind: 'unreadable', epoch, message: error.message })
     snapshots.remove(epoch)
     snapshots.syncNames()
     return null

@@ -1,4 +1,5 @@
 import type { Replay } from '@shardnet/audit'
+import type { Configurations } from '@shardnet/protocol/membership'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Committee, Seat } from '@shardnet/protocol/wire'
 import type { Pool } from '../composer/pool.ts'
@@ -8,6 +9,8 @@ import type { ClientMemory, SimulatedAccount } from './client-transfer.ts'
 export interface Predecessor {
   readonly networkId: Hash
   readonly committees: readonly Committee[]
+  /** A real successor fetches these by RPC, which is not simulated. */
+  readonly configurations: Configurations
   readonly accounts: readonly SimulatedAccount[]
   /** By shard: the audit's execution of its blocks. Only checkers read them. */
   readonly replays: readonly Replay[]

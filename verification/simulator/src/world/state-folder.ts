@@ -1,3 +1,9 @@
+import { crc32 } from 'node:zlib'
+import {
+  decodeMembershipFile,
+  encodeMembershipFile,
+  type MembershipFile,
+} from '@shardnet/protocol/membership'
 import type { StateChanges, StateEntry } from '@shardnet/protocol/ledger'
 import type { Random } from '@shardnet/protocol/primitives'
 import type { InheritedFiles } from '@shardnet/protocol/snapshot'
@@ -14,6 +20,8 @@ export class StateFolder {
   inheritedFiles: InheritedFiles | null = null
   /** As in `inherited.json`. They go only with the log, whose first block depends on them. */
   inheritedRoots: Roots | null = null
+  /** The file `configurations`, which also goes only with the log. */
+  membership: Uint8Array = new Uint8Array(0)
   #checkpoint: { readonly height: number; readonly entries: Map<string, StateEntry> } | null = null
   readonly #random: Random
 
@@ -29,6 +37,13 @@ export class StateFolder {
   /** The snapshots that a process sees, ascending. */
   files(): { readonly epoch: number; readonly bytes: number }[] {
     return this.snapshots.places().map(({ number, bytes }) => ({ epoch: number, bytes }))
+  }
+
+  /** Cuts off a torn end, as a start does. */
+  loadMembership(): MembershipFile {
+    const loaded = decodeMembershipFile(this.membership, crc32)
+    this.membership = encodeMembershipFile(loaded, crc32)
+    return loaded
   }
 
   loadCheckpoint(): StateEntry[] {
@@ -55,7 +70,7 @@ export class StateFolder {
 
   /** As {@link Disk.copy}. */
   copy(): () => void {
-    const { inheritedFiles, inheritedRoots } = this
+    const { inheritedFiles, inheritedRoots, membership } = this
     const checkpoint = this.#checkpoint && {
       height: this.#checkpoint.height,
       entries: new Map(this.#checkpoint.entries),
@@ -67,6 +82,7 @@ export class StateFolder {
       this.pieces = []
       this.inheritedFiles = inheritedFiles
       this.inheritedRoots = inheritedRoots
+      this.membership = membership
     }
   }
 

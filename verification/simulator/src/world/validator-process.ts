@@ -39,6 +39,7 @@ import { Frame } from './frame.ts'
 import { startDiskGuard } from './machine-guard.ts'
 import { MachineInheritance } from './machine-inheritance.ts'
 import { MachineJoin } from './machine-join.ts'
+import { MachineMembership } from './machine-membership.ts'
 import { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
 import type { OpenedFolder } from './open-folder.ts'
@@ -67,6 +68,7 @@ export class ValidatorProcess {
   readonly bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
   readonly bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly snapshots: MachineSnapshots
+  readonly membership: MachineMembership | null
   diskGuard: DiskGuard | null = null
   readonly #opened: OpenedFolder
   readonly #blocks: BlockQueue
@@ -89,6 +91,8 @@ export class ValidatorProcess {
     this.ledger = opened.ledger
     this.index = opened.index
     this.roots = opened.roots
+    const { configurations } = this.replica.parameters
+    this.membership = configurations ? new MachineMembership(this, opened, configurations) : null
     this.#blocks = new BlockQueue(this)
     this.#checker = new MachineChecker(machine, (input) => this.feed(input))
     this.api = new ClientApi(
@@ -123,7 +127,8 @@ export class ValidatorProcess {
   /** Whether it is of a successor, and has no state to begin with. */
   get isStandby(): boolean {
     const { isSuccessor } = this.machine.world.genesis
-    return isSuccessor && this.#opened.source === 'peers' && this.index.first.epoch === 0
+    const { source, index } = this.#opened
+    return isSuccessor && source === 'peers' && index.first.epoch === 0 && index.moved === null
   }
 
   /** Null unless it fetches a state. */
@@ -143,6 +148,8 @@ export class ValidatorProcess {
     this.snapshots.work()
     if (this.#opened.source === 'peers') return this.#findState()
     this.relay.start()
+    this.relayFromLink()
+    if (this.machine.process !== this) return
     if (shards > 1) this.#tickRelay()
     const { random, isLogChecked } = this.machine
     this.feed({ kind: 'start', nonce: random.uint32(), isLogNewest: !isLogChecked })
@@ -153,7 +160,14 @@ export class ValidatorProcess {
     this.diskGuard = startDiskGuard(this, this.#opened.log, join)
   }
 
-  onFrame(from: Seat, frame: Frame): void {
+  relayFromLink(): void {
+    const link = this.membership && this.index.parts.at(-1)?.link
+    if (link) this.relay.onLink(link)
+  }
+
+  onFrame(sender: Seat, frame: Frame): void {
+    const from = this.membership === null ? sender : this.membership.route(sender, frame)
+    if (from === null) return
     if (isForwardFrame(frame.bytes)) return this.#onEnvelope(from, frame)
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
@@ -175,7 +189,8 @@ export class ValidatorProcess {
     try {
       // The list grows while it is read.
       for (const next of this.#inputs) {
-        if (this.machine.process !== this || this.#join !== null) return
+        if (this.machine.process !== this || this.#join !== null || this.membership?.isLeaving)
+          return
         if (next.kind === 'packed' || next.kind === 'parcel') this.#packed--
         this.#step(next)
       }
@@ -230,9 +245,11 @@ export class ValidatorProcess {
     this.#join = new MachineJoin(machine, {
       context: this.#opened.context,
       epochMin,
+      configuration: this.membership?.assignment.configuration ?? 0,
       send: (to, message) => this.#send({ to: [to], message }),
       save: (draft) => this.snapshots.save(draft, () => this.whenLogged(restart)),
     })
+    this.membership?.mover.advance()
   }
 
   #step(input: Input): void {
@@ -247,7 +264,8 @@ export class ValidatorProcess {
     const checks = crypto.checks - before
     machine.ports.watch.onStepped(machine, { input, effects, checks, costMs })
     for (const effect of effects) {
-      if (machine.edge(effect.kind)) return
+      if (machine.process !== this || this.membership?.isLeaving || machine.edge(effect.kind))
+        return
       this.#run(effect)
     }
   }
@@ -282,6 +300,9 @@ export class ValidatorProcess {
         return this.api.onBatchLogged()
       case 'needState':
         return this.#fetchState(this.replica.parameters.epoch + 1)
+      case 'needConfiguration':
+      case 'leave':
+        return this.membership?.mover.onEffect(effect)
       case 'halt':
         return machine.stop({ kind: 'halt', reason: effect.reason })
       case 'note':
@@ -303,6 +324,10 @@ export class ValidatorProcess {
       machine.ports.watch.onDurable(machine, records)
       if (isStart && machine.edge('epoch start logged')) return
       if (isStart) machine.guarded(() => this.snapshots.work())
+      if (records[0]?.kind === 'epochStart') {
+        this.relayFromLink()
+        this.membership?.mover.onEpochStart(records[0].link)
+      }
       this.feed({ kind: 'persisted', id })
     })
     this.diskGuard?.onAppended(encoded)
@@ -333,7 +358,7 @@ export class ValidatorProcess {
 
   #pushAcross(to: Seat, bytes: Uint8Array): void {
     const { machine } = this
-    if (machine.edge('push')) return
+    if ((this.membership && machine.process !== this) || machine.edge('push')) return
     const frame = this.#frameOf(bytes)
     // What an envelope holds may be a Byzantine validator's.
     if (!isForwardFrame(bytes)) machine.ports.watch.onSent(machine, frame)

@@ -43,6 +43,8 @@ export interface WorldPlan {
   readonly deals: DealPlan
   /** The world hands its ledger to a successor. */
   readonly reshard?: ReshardPlan
+  /** Validators move between shards, so f bounds the faulty ones of the whole network. */
+  readonly reconfigureEveryMs?: number
   readonly network: NetworkPlan
   readonly faults: FaultPlan
   /**

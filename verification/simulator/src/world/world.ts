@@ -4,7 +4,7 @@ import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
 import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
-import { Verdict, type Violation } from '../checkers/verdict.ts'
+import { Verdict } from '../checkers/verdict.ts'
 import { Pool } from '../composer/pool.ts'
 import { FaultCounts } from '../faults/fault-counts.ts'
 import type { FaultTargets } from '../faults/fault-targets.ts'
@@ -26,28 +26,9 @@ import { Resharding } from './resharding.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { describeMessage } from './describe-message.ts'
 import type { Frame } from './frame.ts'
+import type { RunResult } from './run-result.ts'
 import { Trace } from './trace.ts'
 import type { WorldPlan } from './world-plan.ts'
-
-/** The outcome of one seed. `violation` is null when every invariant held. */
-export interface RunResult {
-  readonly seed: number
-  readonly kind: WorldPlan['kind']
-  readonly violation: Violation | null
-  readonly traceHash: string
-  readonly events: number
-  readonly simulatedMs: number
-  /** Least and greatest committed height over the shards. */
-  readonly heightMin: number
-  readonly heights: number
-  /** Votes that were held against the proved rules. */
-  readonly votes: number
-  readonly submitted: number
-  readonly acknowledged: number
-  readonly committed: number
-  readonly faults: Readonly<Record<string, number>>
-  readonly peaks: Checkers['meters']['peaks']['readings']
-}
 
 /** Replaces the honest validator of a seat with an actor that has its keys. */
 export interface Adversary {
@@ -81,8 +62,8 @@ export class World {
   readonly genesis: SimulatedGenesis
   readonly checkers: Checkers
   readonly network: Network
-  /** By shard; adversaries' seats are missing. */
-  readonly machines: readonly (readonly Machine[])[]
+  /** By the shard where they sit; adversaries' seats are missing. */
+  readonly machines: (readonly Machine[])[]
   readonly faultyMax: number
   /** Null unless the plan has a successor. */
   readonly resharding: Resharding | null
@@ -182,7 +163,13 @@ export class World {
     return { plan, network, counts, checkers, machines, faultyMax, adversariesOf }
   }
 
-  /** A message leaves a seat. */
+  onReseated(): void {
+    const all = this.machines.flat()
+    for (const shard of this.machines.keys())
+      this.machines[shard] = all.filter(({ seat }) => seat.shard === shard)
+  }
+
+  /** A message goes from one validator id to another. */
   send(from: Seat, to: Seat, frame: Frame): void {
     const isReplayed = this.plan.deals.isReplayed === true && from.shard !== to.shard
     const relay = isReplayed ? this.#actors[from.shard * this.plan.size + from.validator] : null
@@ -205,7 +192,7 @@ export class World {
         .map((seat) => {
           const send = (to: Seat, frame: Frame): void => {
             this.checkers.meters.onSent(machine, to, frame)
-            this.send(seat, to, frame)
+            machine.post(to, frame)
           }
           const machine: Machine = new Machine(seat, this, { send, watch: this.checkers })
           machine.initialise()
@@ -301,12 +288,13 @@ export class World {
   /** All links heal, who can start starts. Then all of it is obligations. */
   #recover(): void {
     const { machines, plan } = this
-    const { clients, reExecution } = this.checkers
+    const { clients, reExecution, moves } = this.checkers
     this.#heal(() => false)
     this.trace.line(() => 'the faults are over')
     const obligations: Obligations = {
       heights: machines.map(() => plan.targetHeight),
-      sentOf: (shard, other) => reExecution.transit(shard, other).sent,
+      configuration: moves.targetAfter(1),
+      sentOf: (shard, other) => moves.clientMessagesOf(shard, other),
       transfers: () => clients.openOf((machine) => machine.isUp),
       escrowsOf: (shard) => reExecution.openEscrowsOf(shard),
       isExcused: () => false,
