@@ -93,7 +93,7 @@ function censusOf(replica: Replica): Census & { readonly otherBytes: number } {
 
 function joinReadingsOf({ join, replica }: ValidatorProcess, facts: ShardFacts): Reading[] {
   if (join === null) return []
-  const { size, committees } = replica.parameters
+  const { size } = replica.parameters
   const bytes = walkHeap([join], sharedOf(replica), () => {})
   const limit = size * JOIN_BYTES_PER_MEMBER + (JOIN_STATES + size) * facts.snapshotBytes
   return [['bytes for a join', bytes, limit]]

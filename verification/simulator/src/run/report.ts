@@ -2,7 +2,10 @@ import type { TwinsTotals } from '../twins/twins-totals.ts'
 import type { Totals } from './totals.ts'
 
 const COLUMN = 52
-const OF_RESHARDING = 'reshard: '
+const SECTIONS = [
+  { title: 'reshardings', prefix: 'reshard: ' },
+  { title: 'reconfigurations', prefix: 'reconfigure: ' },
+]
 
 /** Totals for people. */
 export function totalsText(totals: Totals, seconds: number): string {
@@ -29,18 +32,17 @@ export function totalsText(totals: Totals, seconds: number): string {
   return lines.join('\n')
 }
 
-/** How often each fault really happened, and what the reshardings met. */
+/** How often each fault really happened, and what reshardings and reconfigurations met. */
 export function faultsText({ faults }: Totals): string {
   const all = Object.entries(faults)
-  const others = all.filter(([name]) => !name.startsWith(OF_RESHARDING))
-  const met = all
-    .filter(([name]) => name.startsWith(OF_RESHARDING))
-    .map(([name, times]) => [name.slice(OF_RESHARDING.length), times] as const)
-  return [
-    'faults that happened',
-    ...countRows(Object.fromEntries(others)),
-    ...(met.length === 0 ? [] : ['reshardings', ...countRows(Object.fromEntries(met))]),
-  ].join('\n')
+  const others = all.filter(([name]) => !SECTIONS.some(({ prefix }) => name.startsWith(prefix)))
+  const sections = SECTIONS.flatMap(({ title, prefix }) => {
+    const met = all
+      .filter(([name]) => name.startsWith(prefix))
+      .map(([name, times]) => [name.slice(prefix.length), times] as const)
+    return met.length === 0 ? [] : [title, ...countRows(Object.fromEntries(met))]
+  })
+  return ['faults that happened', ...countRows(Object.fromEntries(others)), ...sections].join('\n')
 }
 
 /** The reading of each meter that came nearest to its limit. */

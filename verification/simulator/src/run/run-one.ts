@@ -1,5 +1,5 @@
 import { runGenerations } from '../reshard/generations.ts'
-import type { RunResult } from '../world/world.ts'
+import type { RunResult } from '../world/run-result.ts'
 import { InputError } from './input-error.ts'
 import { number } from './report.ts'
 import { runFork, type ForkRun } from './run-fork.ts'

@@ -179,6 +179,7 @@ function createStates(
       ...limits,
       shard,
       slotFirst: slotRangeOf(shard, shards).first,
+      networkId,
       networkIdBytes: bytesOfHash(networkId),
       balance: BigInt(balance),
       accounts: rowsOf(shard),
