@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict'
+import { copyFile, mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
+import { inspect } from 'node:util'
+import { RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { must } from '@shardnet/protocol/primitives'
+import { seatName } from '@shardnet/protocol/wire'
+import { ProcessTestnet, type TestValidator } from './testnet.ts'
+
+// One history in several steps, on an idle network that reconfigures as often as it can.
+
+/** For a test that fails, or a machine that does much else. */
+const WAIT_MS = 120_000
+const ACCOUNTS = 200
+
+let parent = ''
+let testnet: ProcessTestnet
+
+before(async () => {
+  parent = await mkdtemp(join(tmpdir(), 'shardnet-reconfiguration-'))
+  const size = { shards: 2, validatorsPerShard: 4, accountsPerShard: ACCOUNTS }
+  testnet = await ProcessTestnet.create(parent, {
+    ...size,
+    protocol: { reconfigureEveryMs: 2_000 },
+  })
+  await testnet.startAll()
+})
+
+after(async () => {
+  await testnet.end(true)
+})
+
+type Status = RpcReply<'shardnet_status'>
+const clientOf = ({ http }: TestValidator) => new RpcClient(http, { timeoutMs: WAIT_MS })
+const isReady = ({ notReady }: Status) => notReady === null
+const hasMoved = ({ id, shard }: Status) => id.shard !== shard
+
+/** The statuses of all running validators, once they are ready under one configuration. */
+async function settled(isWanted: (status: Status) => boolean = () => true, { seats } = testnet) {
+  const signal = AbortSignal.timeout(WAIT_MS)
+  for (; ; await delay(100)) {
+    const running = seats.filter(({ child }) => child !== null)
+    const all = await Promise.all(running.map((one) => clientOf(one).status()))
+    const { configuration } = must(all[0], 'one runs')
+    const isSettled = all.every((one) => isReady(one) && one.configuration === configuration)
+    if (isSettled && all.some(isWanted)) return { all, configuration }
+    assert.ok(!signal.aborted, inspect(all))
+  }
+}
+
+async function afterConfigurations(count: number) {
+  const last = (await settled()).configuration + count
+  return settled(({ configuration }) => configuration >= last)
+}
+
+/** A validator that sits in another shard than that of its id. */
+async function findMoved(): Promise<TestValidator> {
+  const { id } = must((await settled(hasMoved)).all.find(hasMoved), 'one has moved')
+  return testnet.seat(id.shard, id.validator)
+}
+
+test('validators change shards, each seat has one, and their metrics follow', async () => {
+  const { all } = await settled(hasMoved)
+  assert.deepEqual(all.map(seatName).sort(), testnet.seats.map(seatName))
+  assert.ok(all.every(({ accounts }) => accounts === ACCOUNTS))
+  for (let isSeen = false; !isSeen;) {
+    const moved = await findMoved()
+    const { text } = await clientOf(moved).get('/metrics')
+    const line = /^shardnet_membership_moves_total\{shard="(\d)".*id="(.*)"\} [1-9]/m.exec(text)
+    assert.equal(line?.[2], seatName(moved))
+    // It may have moved back meanwhile.
+    isSeen = Number(line[1]) !== moved.shard
+  }
+})
+
+test('after kill -9 of all, each finds its seat in its log', async () => {
+  await findMoved()
+  await testnet.end(true)
+  await testnet.startAll()
+  assert.equal((await afterConfigurations(1)).all.length, 8)
+})
+
+test('one is dead for five configurations, and then votes without having to ask', async () => {
+  const away = await findMoved()
+  await testnet.kill(away)
+  await afterConfigurations(5)
+  await testnet.start(away)
+  assert.equal((await settled()).all.length, 8)
+  assert.doesNotMatch(testnet.logOf(away), /only observes/)
+})
+
+test('a validator that has moved and lost its disk arrives as an observer, and votes later', async () => {
+  const wiped = await findMoved()
+  await testnet.kill(wiped)
+  await rm(wiped.dataDirectory, { recursive: true })
+  const known = testnet.logOf(wiped).length
+  await testnet.start(wiped)
+  assert.equal((await settled()).all.length, 8)
+  assert.equal(/"mayVote":(\w+)/.exec(testnet.logOf(wiped).slice(known))?.[1], 'false')
+})
+
+test('without its configurations a validator refuses to start, and takes those of another', async () => {
+  const victim = await findMoved()
+  const other = must(
+    testnet.seats.find((one) => one !== victim),
+    'there are others',
+  )
+  const fileOf = ({ dataDirectory }: TestValidator) => join(dataDirectory, 'configurations')
+  await testnet.kill(victim)
+  await rm(fileOf(victim))
+  await assert.rejects(testnet.start(victim), /copy that file from another validator/)
+  await afterConfigurations(1)
+  await copyFile(fileOf(other), fileOf(victim))
+  await testnet.start(victim)
+  assert.equal((await settled()).all.length, 8)
+})
+
+test('nobody has seen a second signature', () => {
+  for (const one of testnet.seats)
+    assert.doesNotMatch(testnet.logOf(one), /evidence of misbehaviour|missing in its log/)
+})
