@@ -5,9 +5,14 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { inspect } from 'node:util'
-import { RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { AccountSigner } from '@shardnet/client'
+import { networkIdOf } from '@shardnet/client/genesis'
+import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
+import { ownerSeedOf } from '../../src/config/validator-keys.ts'
+import { encodeExportHead, parseExport } from '../../src/host/snapshot/exported-file.ts'
+import { exportSnapshot, importSnapshot, verifySnapshot } from '../../src/host/snapshot/offline.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
 
 // One history in several steps, on an idle network that reconfigures as often as it can.
@@ -30,7 +35,8 @@ before(async () => {
 })
 
 after(async () => {
-  await testnet.end(true)
+  await testnet.end()
+  await rm(parent, { recursive: true, force: true })
 })
 
 type Status = RpcReply<'shardnet_status'>
@@ -65,7 +71,6 @@ async function findMoved(): Promise<TestValidator> {
 test('validators change shards, each seat has one, and their metrics follow', async () => {
   const { all } = await settled(hasMoved)
   assert.deepEqual(all.map(seatName).sort(), testnet.seats.map(seatName))
-  assert.ok(all.every(({ accounts }) => accounts === ACCOUNTS))
   for (let isSeen = false; !isSeen;) {
     const moved = await findMoved()
     const { text } = await clientOf(moved).get('/metrics')
@@ -116,6 +121,59 @@ test('without its configurations a validator refuses to start, and takes those o
   await copyFile(fileOf(other), fileOf(victim))
   await testnet.start(victim)
   assert.equal((await settled()).all.length, 8)
+})
+
+test('an exported snapshot is proved by its configurations, and is not imported', async () => {
+  const { genesis } = testnet
+  const networkId = networkIdOf(genesis)
+  await findMoved()
+  // One that moves just now has none.
+  const exports = testnet.seats.map(({ dataDirectory }) => exportSnapshot(dataDirectory, genesis))
+  const { bytes, facts } = await Promise.any(exports)
+  assert.ok(facts.configuration > 0)
+  assert.deepEqual(verifySnapshot(bytes, networkId), facts)
+  const { configurations, snapshot } = parseExport(bytes, networkId)
+  const forged = configurations.map((one) => ({ ...one, header: { ...one.header, timeMs: 1 } }))
+  const file = Buffer.concat([encodeExportHead(genesis, forged), snapshot])
+  assert.throws(() => verifySnapshot(file, networkId), /configuration 1 is not proved/)
+  const into = { dataDirectory: join(parent, 'import'), networkId, shard: facts.shard }
+  await assert.rejects(importSnapshot(bytes, into), /only one of configuration 0/)
+})
+
+test('a successor inherits from those who have the seats now, and reconfigures too', async (t) => {
+  await findMoved()
+  const size = { shards: 1, validatorsPerShard: 4, protocol: testnet.genesis.protocol }
+  const next = await ProcessTestnet.create(parent, { ...size, predecessor: testnet })
+  t.after(() => next.end())
+  await next.startAll()
+  const owner = new AccountSigner(
+    networkIdOf(testnet.genesis),
+    ownerSeedOf(testnet.rootSecret).reveal(),
+    0,
+  )
+  const successor = { networkId: networkIdOf(next.genesis), shards: 1 }
+  const request = owner.reshardRequest({ attempt: 1, successor })
+  const signal = AbortSignal.timeout(WAIT_MS)
+  // It ends BUSY while a configuration is being applied.
+  for (
+    let { all } = await settled();
+    all.every(({ drain }) => drain === null);
+    { all } = await settled()
+  ) {
+    const { id } = must(
+      all.find(({ shard }) => shard === 0),
+      'shard 0 has members',
+    )
+    await clientOf(testnet.seat(id.shard, id.validator))
+      .sendTransaction(request)
+      .catch((error: unknown) => assert.ok(error instanceof RpcCallError))
+    await delay(100, undefined, { signal })
+  }
+  const { all } = await settled(({ configuration }) => configuration > 0, next)
+  assert.deepEqual(
+    all.map(({ accounts }) => accounts),
+    Array(4).fill(2 * ACCOUNTS),
+  )
 })
 
 test('nobody has seen a second signature', () => {

@@ -12,7 +12,13 @@ import {
   SnapshotError,
   type InheritedFiles,
 } from '@shardnet/protocol/snapshot'
-import { type EpochLink, readEpochLink, writeEpochLink } from '@shardnet/protocol/wire'
+import { decodeMembershipFile, encodeMembershipFile } from '@shardnet/protocol/membership'
+import {
+  type ConfigurationProof,
+  type EpochLink,
+  readEpochLink,
+  writeEpochLink,
+} from '@shardnet/protocol/wire'
 import { nativeTrustOf } from '../../client/bls.ts'
 import { hash, whole } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
@@ -95,10 +101,15 @@ export class InheritanceFiles {
   }
 
   /** After it resolves, no start needs the predecessor. */
-  saveFetched(predecessor: Genesis, { decision, snapshots }: InheritedFiles): Promise<void> {
+  saveFetched(
+    predecessor: Genesis,
+    { decision, snapshots }: InheritedFiles,
+    configurations: readonly ConfigurationProof[] = [],
+  ): Promise<void> {
     const genesis = Buffer.from(JSON.stringify(predecessor))
     const length = snapshots.reduce((sum, bytes) => sum + bytes.length, genesis.length)
     const writer = new ByteWriter(length + 65_536).u32(0).sized(genesis)
+    writer.sized(encodeMembershipFile({ configurations, link: null }, crc32))
     writeEpochLink(writer, decision)
     for (const bytes of snapshots) writer.sized(bytes)
     const bytes = writer.finish()
@@ -172,11 +183,13 @@ export class InheritanceFiles {
   #inherit(reader: ByteReader): Loaded {
     // Checked against the network id when it was fetched, and by the checksum since.
     const predecessor = JSON.parse(new TextDecoder().decode(reader.sized(reader.left))) as Genesis
+    const { configurations } = decodeMembershipFile(reader.sized(reader.left), crc32)
     const decision = readEpochLink(reader)
     const snapshots: Uint8Array[] = []
     while (reader.left > 0) snapshots.push(reader.sized(reader.left))
     try {
       const context = inheritanceContextOf(this.#setup, predecessor)
+      for (const proof of configurations) context.predecessor.configurations.add(proof)
       const ledger = inheritLedger({ decision, snapshots }, context, tableHash)
       return loadedOf(ledger, decision)
     } catch (error) {

@@ -12,7 +12,7 @@ import {
 import { nativeTrustOf } from '../../client/bls.ts'
 import { supplyOf } from '../../config/genesis.ts'
 import { rowHashing } from '../row-hashing.ts'
-import { parseExport } from '../snapshot/exported-file.ts'
+import { parseExport, provedTrustOf } from '../snapshot/exported-file.ts'
 import { tableHash } from '../table-hash.ts'
 
 /** The snapshots that a new testnet begins with, and the genesis of the network that made them. */
@@ -29,7 +29,11 @@ export function readOrigin(files: readonly Uint8Array[], networkId: Hash): Origi
   const parts = files.map((bytes) => parseExport(bytes, networkId))
   const { genesis } = must(parts[0], 'a network has a shard')
   const snapshots = parts.map(({ snapshot }) => snapshot)
-  return { genesis, cut: readCut(snapshots, contextOf(genesis, 0, 1)) }
+  const [longest = []] = parts
+    .map((part) => part.configurations)
+    .sort((a, b) => b.length - a.length)
+  const context = { ...contextOf(genesis, 0, 1), predecessor: provedTrustOf(genesis, longest) }
+  return { genesis, cut: readCut(snapshots, context) }
 }
 
 /**

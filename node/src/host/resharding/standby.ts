@@ -1,9 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { hexOf, must, type Hash } from '@shardnet/protocol/primitives'
-import { Inheritance, type InheritedFiles } from '@shardnet/protocol/snapshot'
+import {
+  Inheritance,
+  type InheritanceContext,
+  type InheritedFiles,
+} from '@shardnet/protocol/snapshot'
 import type { Seat } from '@shardnet/protocol/wire'
-import { fetchGenesis } from '@shardnet/client/proofs'
+import { fetchGenesis, followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
 import { RpcCallError, type RpcClient } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
 import type { NodeSetup } from '../../config/node-setup.ts'
@@ -21,6 +25,9 @@ const POLL_MS = 100
 const GENESIS_ASKED_AT_ONCE = 3
 const GENESIS_PAUSE_MS = 500
 const GENESIS_TIMEOUT_MS = 10_000
+/** Between two questions to a predecessor that reconfigures, and the time for an answer. */
+const CONFIGURATIONS_PAUSE_MS = 500
+const CONFIGURATIONS_TIMEOUT_MS = 4_000
 const SHARDS_NAMED_MAX = 8
 
 /** `standby` of `shardnet_status`. */
@@ -35,6 +42,7 @@ export class Standby {
   readonly #patienceMs: number
   readonly #over = new AbortController()
   #inheritance: Inheritance | null = null
+  #trust: GenesisTrust | null = null
   #genesisProblem = 'no validator has answered yet'
 
   constructor(setup: NodeSetup, logger: Logger) {
@@ -77,10 +85,18 @@ export class Standby {
       const genesis = await this.#fetchGenesis()
       if (genesis === null) return false
       checkPredecessor(genesis, this.#setup)
-      const files = await this.#fetchFiles(genesis)
+      const context = inheritanceContextOf(this.#setup, genesis)
+      const trust = (this.#trust = context.predecessor)
+      const following = genesis.protocol.reconfigureEveryMs > 0 ? [this.#follow(trust)] : []
+      const fetching = this.#fetchFiles(context)
+      await Promise.race([fetching, ...following])
+      const files = await fetching
       if (files === null) return false
       this.stop()
-      await new InheritanceFiles(this.#setup).saveFetched(genesis, files)
+      const proofs = Array.from({ length: files.decision.header.configuration }, (_, at) =>
+        must(trust.configurations.proofOf(at + 1), 'the decision is proved'),
+      )
+      await new InheritanceFiles(this.#setup).saveFetched(genesis, files, proofs)
       this.#logger.info("the predecessor's state is fetched")
       return true
     } finally {
@@ -118,9 +134,23 @@ export class Standby {
     }
   }
 
-  async #fetchFiles(genesis: Genesis): Promise<InheritedFiles | null> {
+  /** Until the end of the standby: configurations say who has a shard's state, and who may decide. */
+  async #follow(trust: GenesisTrust): Promise<void> {
+    const { signal } = this.#over
+    while (!signal.aborted) {
+      for (const client of this.#book.draw(1)) {
+        const source = { client, signal, timeoutMs: CONFIGURATIONS_TIMEOUT_MS }
+        await followConfigurations(trust, source).catch((error: unknown) => {
+          if (!(error instanceof RpcCallError) && !signal.aborted) throw error
+        })
+      }
+      await delay(CONFIGURATIONS_PAUSE_MS, undefined, { ref: false })
+    }
+  }
+
+  async #fetchFiles(context: InheritanceContext): Promise<InheritedFiles | null> {
     const inheritance = new Inheritance({
-      ...inheritanceContextOf(this.#setup, genesis),
+      ...context,
       // Above that of a call, so that no validator is asked for two offers at once.
       timeoutMs: WAIT_MS + this.#patienceMs + POLL_MS,
       pollMs: POLL_MS,
@@ -156,8 +186,11 @@ export class Standby {
     const { signal } = this.#over
     const params = { successor: this.#setup.networkId, request: hexOf(request), waitMs }
     const options = { signal, timeoutMs: waitMs + this.#patienceMs }
+    const { configurations } = must(this.#trust, 'the genesis is known')
+    // Shard 0 decides only when every shard runs under the newest configuration.
+    const id = configurations.idAt(to, configurations.newest)
     try {
-      const reply = await this.#book.clientOf(to)?.call('shardnet_fetchState', params, options)
+      const reply = await this.#book.clientOf(id)?.call('shardnet_fetchState', params, options)
       // The port of a removed validator may be another network's by now.
       const isOfSeat = reply?.shard === to.shard && reply.validator === to.validator
       const state = isOfSeat && reply.networkId === this.#predecessor ? reply.state : null

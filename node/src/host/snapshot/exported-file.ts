@@ -9,6 +9,9 @@ import {
   joinBytes,
 } from '@shardnet/protocol/primitives'
 import { readSnapshot, readSnapshotHead, SnapshotError } from '@shardnet/protocol/snapshot'
+import { decodeMembershipFile, encodeMembershipFile } from '@shardnet/protocol/membership'
+import { configurationAfter, type ConfigurationProof } from '@shardnet/protocol/wire'
+import type { GenesisTrust } from '@shardnet/client/proofs'
 import { nativeTrustOf } from '../../client/bls.ts'
 import { genesisProblems } from '../../config/genesis-checks.ts'
 import { type Genesis, GenesisDocument, networkIdOf } from '@shardnet/client/genesis'
@@ -20,11 +23,16 @@ const CHECKSUM_BYTES = 4
 /** As much as a pod reads. */
 const GENESIS_BYTES_MAX = 256 * 1_048_576
 
+/** Of a network's configurations, from the first on. */
+type Proofs = readonly ConfigurationProof[]
+
 /** What a checked snapshot is: the state that `epoch` begins with, after the block at `height`. */
 export interface SnapshotFacts {
   readonly networkId: Hash
   readonly shard: number
   readonly epoch: number
+  /** Under which that epoch runs. */
+  readonly configuration: number
   readonly height: number
   readonly timeMs: number
   readonly stateRoot: Hash
@@ -33,20 +41,21 @@ export interface SnapshotFacts {
 }
 
 /** What stands in front of the snapshot in an exported file (docs/reference/snapshot-format.md). */
-export function encodeExportHead(genesis: Genesis): Uint8Array {
+export function encodeExportHead(genesis: Genesis, configurations: Proofs = []): Uint8Array {
   const text = Buffer.from(JSON.stringify(genesis))
-  const head = new ByteWriter().raw(MAGIC).u32(FORMAT).sized(text).finish()
+  const chain = encodeMembershipFile({ configurations, link: null }, crc32)
+  const head = new ByteWriter().raw(MAGIC).u32(FORMAT).sized(text).sized(chain).finish()
   return joinBytes([head, new ByteWriter().u32(crc32(head)).finish()])
 }
 
 /**
- * The two parts of an exported file. The genesis has that hash; the snapshot is not checked.
+ * The parts of an exported file. The genesis has that hash; the others are not checked.
  * @throws SnapshotError
  */
 export function parseExport(
   bytes: Uint8Array,
   networkId: Hash,
-): { readonly genesis: Genesis; readonly snapshot: Uint8Array } {
+): { readonly genesis: Genesis; readonly configurations: Proofs; readonly snapshot: Uint8Array } {
   if (!equalBytes(bytes.subarray(0, MAGIC.length), MAGIC))
     throw new SnapshotError(
       'damaged',
@@ -55,11 +64,12 @@ export function parseExport(
   const parts = decodeWith(bytes.subarray(MAGIC.length), (reader) => ({
     format: reader.u32(),
     text: reader.sized(GENESIS_BYTES_MAX),
+    chain: reader.sized(reader.left),
     checksum: reader.u32(),
     snapshot: reader.raw(reader.left),
   }))
   if (parts.kind === 'malformed') throw damaged('it ends within its genesis')
-  const { format, text, checksum, snapshot } = parts.value
+  const { format, text, chain, checksum, snapshot } = parts.value
   if (crc32(bytes.subarray(0, -snapshot.length - CHECKSUM_BYTES)) !== checksum)
     throw damaged('its genesis has another checksum')
   if (format !== FORMAT)
@@ -70,11 +80,24 @@ export function parseExport(
   const genesis = genesisIn(text)
   if (genesis === null) throw damaged('its genesis is none that this program reads')
   const found = networkIdOf(genesis)
-  if (found === networkId) return { genesis, snapshot }
+  const { configurations } = decodeMembershipFile(chain, crc32)
+  if (found === networkId) return { genesis, configurations, snapshot }
   throw new SnapshotError(
     'otherNetwork',
     `the snapshot is of network ${found}, not of ${networkId}`,
   )
+}
+
+/** The trust of a genesis with these configurations, at a pairing each. @throws SnapshotError */
+export function provedTrustOf(genesis: Genesis, configurations: Proofs): GenesisTrust {
+  const trust = nativeTrustOf(genesis)
+  for (const [at, proof] of configurations.entries()) {
+    const code = trust.configurations.check(proof, trust.verifyAggregate)
+    if (code !== null)
+      throw new SnapshotError('unproved', `configuration ${at + 1} is not proved (${code})`)
+    trust.configurations.add(proof)
+  }
+  return trust
 }
 
 /**
@@ -86,9 +109,10 @@ export function checkSnapshot(
   snapshot: Uint8Array,
   genesis: Genesis,
   shard: number | null,
+  configurations: Proofs = [],
 ): SnapshotFacts {
   const { shards: _, ...head } = readSnapshotHead(snapshot, crc32)
-  const trust = nativeTrustOf(genesis)
+  const trust = provedTrustOf(genesis, configurations)
   const parameters = {
     networkId: trust.networkId,
     shard: shard ?? Math.min(head.shard, genesis.shards - 1),
@@ -98,7 +122,8 @@ export function checkSnapshot(
   }
   const { start } = readSnapshot(snapshot, { parameters, trust, checksum: crc32 }, tableHash)
   const { height, timeMs, executed } = start.link.header
-  return { ...head, height, timeMs, stateRoot: executed.roots.state }
+  const configuration = configurationAfter(start.link.header)
+  return { ...head, configuration, height, timeMs, stateRoot: executed.roots.state }
 }
 
 /** Without the proofs of possession, which take minutes in a large network: the hash is trusted. */

@@ -5,9 +5,11 @@ import { crc32 } from 'node:zlib'
 import { LogError } from '@shardnet/protocol/log'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { readSnapshotHead, SnapshotError } from '@shardnet/protocol/snapshot'
+import type { ConfigurationProof } from '@shardnet/protocol/wire'
 import type { Genesis } from '@shardnet/client/genesis'
 import { dataFoldersOf } from '../data-folders.ts'
 import { realFiles } from '../log/real-files.ts'
+import { ConfigurationFile } from '../membership/configuration-file.ts'
 import {
   checkSnapshot,
   encodeExportHead,
@@ -36,12 +38,15 @@ export async function exportSnapshot(
 }> {
   const folder = dataFoldersOf(dataDirectory).snapshot
   const names = (await namesIn(folder)).filter((name) => /^\d{8}\.state$/.test(name))
+  // After the names, so that it has the configuration of each snapshot.
+  const { configurations } = await new ConfigurationFile(dataDirectory).load()
   const skipped: string[] = []
   for (const name of names.toSorted().toReversed()) {
-    const found = await loadChecked(join(folder, name), genesis)
+    const found = await loadChecked(join(folder, name), genesis, configurations)
     if (typeof found === 'string') skipped.push(found)
     else {
-      const bytes = Buffer.concat([encodeExportHead(genesis), found.snapshot])
+      const head = encodeExportHead(genesis, configurations.slice(0, found.facts.configuration))
+      const bytes = Buffer.concat([head, found.snapshot])
       return { bytes, facts: found.facts, skipped }
     }
   }
@@ -59,8 +64,8 @@ export async function exportSnapshot(
  * @throws SnapshotError
  */
 export function verifySnapshot(bytes: Uint8Array, networkId: Hash): SnapshotFacts {
-  const { genesis, snapshot } = parseExport(bytes, networkId)
-  return checkSnapshot(snapshot, genesis, null)
+  const { genesis, configurations, snapshot } = parseExport(bytes, networkId)
+  return checkSnapshot(snapshot, genesis, null, configurations)
 }
 
 /**
@@ -84,7 +89,12 @@ export async function importSnapshot(
   bytes: Uint8Array,
   into: { readonly dataDirectory: string; readonly networkId: Hash; readonly shard: number },
 ): Promise<SnapshotFacts> {
-  const { genesis, snapshot } = parseExport(bytes, into.networkId)
+  const { genesis, configurations, snapshot } = parseExport(bytes, into.networkId)
+  // An empty disk that began in a later seat could vote twice (docs/explanation/moves.md).
+  if (configurations.length > 0)
+    throw new SnapshotFolderError(
+      `the snapshot is of configuration ${configurations.length}, and only one of configuration 0 can be imported: start the validator without it, and it fetches the state of its present seat.`,
+    )
   const facts = checkSnapshot(snapshot, genesis, into.shard)
   const folders = dataFoldersOf(into.dataDirectory)
   // Also before the lock, which would be taken from a validator that runs in another container.
@@ -132,10 +142,10 @@ async function saveSnapshot(folder: SnapshotFolder, epoch: number, bytes: Uint8A
 }
 
 /** A sentence for a file that is not valid, cannot be read, or was pruned just now. */
-async function loadChecked(file: string, genesis: Genesis) {
+async function loadChecked(file: string, genesis: Genesis, proofs: readonly ConfigurationProof[]) {
   try {
     const snapshot = await readFile(file)
-    return { snapshot, facts: checkSnapshot(snapshot, genesis, null) }
+    return { snapshot, facts: checkSnapshot(snapshot, genesis, null, proofs) }
   } catch (error) {
     if (error instanceof SnapshotError || (error instanceof Error && 'syscall' in error))
       return `${file}: ${error.message}`
