@@ -262,6 +262,7 @@ export class Mover {
     const proofs = Array.from({ length: PROOFS_PER_REPLY_MAX }, (_, at) =>
       this.#configurations.proofOf(asked.newest + 1 + at),
     ).filter((proof) => proof !== null)
+    // mutant: answer-without-link
     const link = this.#link !== null && isLastLinkOf(this.#link, asked) ? this.#link : null
     if (proofs.length > 0 || link !== null) this.#send(to, { kind: 'configurations', proofs, link })
   }

@@ -7,6 +7,7 @@ import {
   type SnapshotContext,
   type SnapshotDraft,
 } from '@shardnet/protocol/snapshot'
+import { isLastLinkOf } from '@shardnet/protocol/membership'
 import { BATCH_BYTES_MAX, isLastRound, type Proposal } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../chain/chain-index.ts'
 
@@ -130,7 +131,7 @@ export class Retention {
     return (this.#files.at(-1)?.epoch ?? 0) > this.#options.index.first.epoch && this.isShort
   }
 
-  /** Whether a resharding waits for a snapshot that is not durable yet; run `steps` until it is. */
+  /** Whether others wait for a snapshot that is not durable yet; run `steps` until it is. */
   get isOwing(): boolean {
     return [this.#frozen, this.#writing].some((due) => due !== null && this.#isAwaited(due.epoch))
   }
@@ -160,7 +161,7 @@ export class Retention {
   /**
    * What can be done now. One run at a time; run it when a start has executed its log, after an
    * epoch end was executed, an epoch start logged, and a join. A run that is left early gives its
-   * snapshot up, unless a resharding waits for it.
+   * snapshot up, unless others wait for it.
    */
   *steps(): Generator<DiskStep, void, void> {
     for (;;) {
@@ -198,14 +199,16 @@ export class Retention {
 
   /**
    * A successor starts from the snapshots that show a last round, and needs its predecessor until
-   * it has one of its own. These lie outside the budget, which must not keep a whole network
-   * stopped.
+   * it has one of its own. Newcomers start from the first of a configuration. These lie outside the
+   * budget, which must not keep a shard or a whole network stopped.
    */
   #isAwaited(epoch: number): boolean {
     const { index, context, isSuccessor = false } = this.#options
     if (isSuccessor && (epoch === 1 || this.#files.length === 0)) return true
-    const drain = index.partOf(epoch)?.link?.header.executed.roots.drain
-    return isLastRound(drain, context.parameters.shard)
+    const link = index.partOf(epoch)?.link
+    // mutant: unawaited-arrival
+    if (link && isLastLinkOf(link, link.header)) return true
+    return isLastRound(link?.header.executed.roots.drain, context.parameters.shard)
   }
 
   #freeBytes(): number {

@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
 import { LogError } from '@shardnet/protocol/log'
-import { isLastLinkOf } from '@shardnet/protocol/membership'
 import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
 import {
   encodePeerMessage,
@@ -29,7 +28,7 @@ const TIMEOUT_MIN_MS = 2_000
 const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
 /** A newcomer's pause between two requests: its committee is writing the snapshot just now. */
 const ARRIVAL_POLL_MS = 50
-/** The pause before another try at a snapshot that a resharding waits for. */
+/** The pause before another try at a snapshot that a resharding or a newcomer waits for. */
 const RETRY_MS = 1_000
 
 interface Reports {
@@ -64,15 +63,10 @@ export class SnapshotHost {
     this.#reports = reports
     const { retention } = chain.snapshots
     const dueEpoch = () => (retention.files.at(-1)?.epoch ?? 0) + 1
-    const hasNewcomers = (): boolean => {
-      const link = chain.index.parts.at(-1)?.link
-      return link ? isLastLinkOf(link, link.header) : false
-    }
     const pace = new SnapshotPace(
       () =>
         this.#join !== null ||
         retention.isOwing ||
-        hasNewcomers() ||
         retention.isShort ||
         isHalfOver(dueEpoch(), chain.replica),
     )
