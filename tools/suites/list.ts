@@ -29,6 +29,7 @@ export const fixedSuites: readonly Suite[] = [
   ...longSuites.filter(({ name }) => name === 'audit'),
   { name: 'seeds-short', command: 'npm run sim -- --seeds 200' },
   { name: 'reshard-seeds-short', command: 'npm run sim -- --reshard --seeds 40 --first 21' },
+  { name: 'reconfigure-seeds-short', command: 'npm run sim -- --reconfigure --seeds 32' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
   { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
   { name: 'api-server', command: 'npm run e2e -- api-server --kubernetes oldest' },
@@ -55,6 +56,11 @@ export const slowSuites: readonly Suite[] = [
     name: 'reshard-seeds',
     command: 'npm run sim -- --reshard --seeds 2000',
     exhaustive: `npm run sim -- --reshard --seeds ${ofToday(20_000)}`,
+  },
+  {
+    name: 'reconfigure-seeds',
+    command: 'npm run sim -- --reconfigure --seeds 2000',
+    exhaustive: `npm run sim -- --reconfigure --seeds ${ofToday(10_000)}`,
   },
   {
     name: 'twins',

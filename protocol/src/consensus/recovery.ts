@@ -113,6 +113,7 @@ export class Recovery {
       return `the log is of configuration ${number}, which the file "configurations" beside it lacks; copy that file from another validator`
     if (record.kind === 'moved') this.#reseat(record)
     else if (this.#id !== null && configurations !== undefined) {
+      // mutant: seat-of-genesis
       const seat = configurations.seatOf(this.#id, number)
       if (seat.shard !== record.link.header.shard) return "the log is another validator's"
       if (seat.shard !== shard || seat.validator !== self) this.#reseat(seat)

@@ -48,15 +48,18 @@ export function planMove(
 ): Moved | null {
   const { id, configuration, epoch } = validator
   const { newest } = configurations
+  // mutant: arrives-with-vote, arrives-without-vote
   const { mayVote } = validator
   const moveTo = (next: number): Moved => {
     return { kind: 'moved', configuration: next, ...configurations.seatOf(id, next), mayVote }
   }
   // Not to the newest: its shard of the one before may still be open, and would confirm that to a
   // later incarnation with an empty disk.
+  // mutant: skips-to-newest, no-skip
   if (newest >= configuration + 2) return moveTo(newest - 1)
   if (newest === configuration) return null
   const move = moveTo(newest)
+  // mutant: leaves-at-once
   if (link === null || !isLastLinkOf(link, validator)) return null
   // The replica of a member that stays hands over by itself, and may hold the only last blocks.
   return isSameSeat(move, validator) && epoch === link.header.epoch ? null : move

@@ -56,6 +56,7 @@ export class SeatRouter {
     const refused = { kind: configuration > own.configuration ? 'early' : 'dropped' } as const
     const isNear = Math.abs(configuration - own.configuration) <= 1
     if (shard !== own.shard || !isNear || configuration > configurations.newest) return refused
+    // mutant: seat-by-receiver
     const from = configurations.seatOf(sender, configuration)
     if (from.shard !== own.shard)
       this.#heard.set(from.shard, Math.max(configuration, this.#heard.get(from.shard) ?? 0))

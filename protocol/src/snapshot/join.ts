@@ -236,7 +236,7 @@ export class Join {
   #onOffer(peer: Peer, link: EpochLink, manifest: Uint8Array, nowMs: number): void {
     if (peer.phase !== 'asked') return
     const { accepts, configuration } = this.#options
-    // mutant: snapshot-of-earlier-seat-1
+    // mutant: snapshot-of-earlier-seat
     const isOther = configuration !== undefined && configurationAfter(link.header) !== configuration
     if (isOther || accepts?.(link) === false) return this.#pollLater(peer, nowMs)
     const download = this.#downloadOf(link, manifest)

@@ -106,6 +106,7 @@ export function tryHandOver(replica: Replica): void {
   }
   shareLink(replica, link)
   enterView(replica, link.header.view + 1, 'commit')
+  // mutant: check-ends-early
   if (isPending) beginLogCheck(replica)
 }
 

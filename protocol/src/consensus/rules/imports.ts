@@ -107,7 +107,6 @@ function isCheckable(replica: Replica, { header }: ImportBundle): boolean {
   if (configurations === undefined) return true
   const isKnown = header.configuration <= configurations.newest
   if (!isKnown) requestConfiguration(replica)
-  // mutant: bundle-of-any-configuration
   return isKnown && Math.abs(header.configuration - configuration) <= 1
 }
 

@@ -125,7 +125,9 @@ export class Checkers implements MachineWatch {
   onCopied(machine: Machine): () => void {
     const epoch = this.logs.epochOf(machine)
     const restoreFolder = this.folders.onCopied(machine, epoch)
+    const restoreStay = this.moves.onCopied(machine)
     return () => {
+      restoreStay()
       this.logs.onRestored(machine, epoch)
       this.clients.onWiped(machine)
       restoreFolder()
@@ -145,6 +147,7 @@ export class Checkers implements MachineWatch {
     const { world, seat, folder } = machine
     if (event.kind === 'inherited') return this.#onInherited(machine, event.ledger)
     this.meters.onFolder(machine, event)
+    if (event.kind === 'fetched') this.moves.onFetched(machine, event.epoch)
     if (event.kind === 'joining' || event.kind === 'fetched') return
     this.folders.take(machine, event)
     if (event.kind === 'saved' && world.plan.reshard && !this.archive[seat.shard]?.has(event.epoch))

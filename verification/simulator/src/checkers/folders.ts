@@ -59,6 +59,7 @@ export class Folders {
   onMoved(machine: Machine): void {
     const history = this.#historyOf(machine)
     if (history.wipedIn !== null) history.wipedIn = -1
+    if (history.copy !== null) history.copy = { ...history.copy, epoch: -1 }
     history.mayBeWithoutState = true
     history.written = history.excusedThrough = 0
   }
@@ -109,6 +110,8 @@ export class Folders {
   onActivation(machine: Machine, epoch: number): void {
     const history = this.#historyOf(machine)
     if (history.wipedIn === null || epoch <= (history.copy?.epoch ?? -1)) return
+    // An old copy enters another committee before its check ends; `onVote` watches it there.
+    if (machine.world.plan.reconfigureEveryMs !== undefined && this.isRestored(machine)) return
     this.#verdict.check(epoch > history.wipedIn, 'I20 wiped', () => {
       return `${machine.name} may vote in epoch ${epoch}, and was wiped in ${history.wipedIn}`
     })

@@ -153,6 +153,12 @@ export class Moves {
       this.#report(`${name} takes a frame of seat ${seatName(sender)} for one of ${seatName(from)}`)
   }
 
+  onFetched({ name, seat, configuration }: Machine, epoch: number): void {
+    const isKnown = epoch <= (this.#tips[seat.shard]?.header.epoch ?? 0)
+    if (isKnown && this.#facts[seat.shard]?.configurationOf(epoch) !== configuration)
+      this.#report(`${name} fetches a state of another configuration than ${configuration}`)
+  }
+
   onWiped(machine: Machine): void {
     this.#stays.delete(machine)
   }

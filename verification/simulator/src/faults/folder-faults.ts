@@ -26,7 +26,7 @@ export class FolderFaults {
    */
   wipe(machine: Machine, random: Random): void {
     if (!this.#stop(machine, 'wipe', random)) return
-    this.#erase(machine)
+    eraseFolder(machine, this.#targets.checkers)
     if (random.chance(0.3))
       this.#targets.later(random.exponential(1_500), () => this.wipe(machine, random))
   }
@@ -70,16 +70,8 @@ export class FolderFaults {
       if (unaware.add(from.validator).size + 1 < quorumOf(plan.size)) return
       counts.add('restored folder: no witness')
       if (machine.state === 'starting' || machine.isUp) machine.restart()
-      this.#erase(machine)
+      eraseFolder(machine, this.#targets.checkers)
     }
-  }
-
-  #erase(machine: Machine): void {
-    machine.disk.erase()
-    machine.folder.erase()
-    machine.folder.inheritedRoots = null
-    machine.folder.membership = new Uint8Array(0)
-    this.#targets.checkers.onWiped(machine)
   }
 
   /** Checkpoint and snapshots go, the log with its votes stays. */
@@ -147,4 +139,13 @@ export class FolderFaults {
     if (random.chance(0.5))
       this.#machines.crashAtEdge(machine, random, { edges: 1, name: random.pick(JOIN_EDGES) })
   }
+}
+
+/** Empties the disk of a machine whose process has ended. */
+export function eraseFolder(machine: Machine, checkers: InjectionTargets['checkers']): void {
+  machine.disk.erase()
+  machine.folder.erase()
+  machine.folder.inheritedRoots = null
+  machine.folder.membership = new Uint8Array(0)
+  checkers.onWiped(machine)
 }

@@ -5,6 +5,7 @@ import { EPOCH_MUTANTS } from './epoch-mutants.ts'
 import { EXECUTION_MUTANTS } from './execution-mutants.ts'
 import { HOST_MUTANTS } from './host-mutants.ts'
 import { LIE_MUTANTS } from './lie-mutants.ts'
+import { MOVE_MUTANTS } from './move-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { RESHARD_MUTANTS } from './reshard-mutants.ts'
 import { RULE_MUTANTS } from './rule-mutants.ts'
@@ -19,6 +20,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...EXECUTION_MUTANTS,
   ...HOST_MUTANTS,
   ...LIE_MUTANTS,
+  ...MOVE_MUTANTS,
   ...RESHARD_MUTANTS,
   ...RULE_MUTANTS,
   ...STANDSTILL_MUTANTS,

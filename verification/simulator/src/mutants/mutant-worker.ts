@@ -15,6 +15,8 @@ const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
 const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
 const { runGenerations } = await import('../reshard/generations.ts')
+const { runScript } = await import('../reconfigure/director.ts')
+const { MOVE_SCENARIOS } = await import('../reconfigure/move-scenarios.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
 const { TwinsWorld } = await import('../twins/twins-world.ts')
 const { LoneVoter } = await import('../adversary/lone-voter.ts')
@@ -37,6 +39,7 @@ function inTwins(seed: number): Violation | null {
 
 function inTestnets(seed: number): Violation | null {
   if (mutant.reshard) return runGenerations(drawDirectedWorld(seed, mutant.reshard)).violation
+  if (mutant.move) return runScript(seed, MOVE_SCENARIOS[mutant.move]).violation
   if (mutant.scenario) return createWorld(SCENARIOS[mutant.scenario](seed)).run().violation
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
   return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)

@@ -1,4 +1,5 @@
 import type { ScenarioName } from '../composer/scenarios.ts'
+import type { MOVE_SCENARIOS } from '../reconfigure/move-scenarios.ts'
 import type { ReshardFocus } from '../reshard/generation-plans.ts'
 import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { Focus } from '../world/focused-plan.ts'
@@ -27,6 +28,8 @@ export interface Mutant {
   readonly focus?: Focus
   /** Or in a resharding that goes this way. */
   readonly reshard?: ReshardFocus
+  /** Or in this scenario of a reconfiguration. */
+  readonly move?: keyof typeof MOVE_SCENARIOS
   /** Or beside composers with these habits. */
   readonly scenario?: ScenarioName
   /** Or in drawn worlds with these changes. */

@@ -183,7 +183,6 @@ function openState(
     }
     const restored = loadSnapshot(machine, source.epoch, context, index.moved !== null)
     if (restored === null) continue
-    // mutant: snapshot-of-earlier-seat-2
     if (source.isAhead && configurationAfter(restored.start.link.header) !== configuration) {
       folder.snapshots.remove(source.epoch)
       continue

@@ -121,7 +121,7 @@ export class World {
   }
 
   /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
-  run(): RunResult {
+  run(isFaultPhaseOver = () => this.resharding?.isFaultPhaseOver() === true): RunResult {
     const { plan } = this
     if (plan.hasRogueKey) this.#offerRogueKey()
     for (const actor of this.#actors) actor?.start()
@@ -133,7 +133,7 @@ export class World {
     this.resharding?.owner.start()
     if (plan.reshard?.hasManyEscrows === true)
       this.queue.at(MANY_ESCROWS_AT_MS, () => this.#load.openManyEscrows(this.machines))
-    this.#runUntil(plan.faultPhaseMs, () => this.resharding?.isFaultPhaseOver() === true)
+    this.#runUntil(plan.faultPhaseMs, isFaultPhaseOver)
     injector.stop()
     if (plan.kind === 'liveness') {
       if (this.#verdict.isClean) this.#endFaults()

@@ -1,0 +1,152 @@
+import { must } from '@shardnet/protocol/primitives'
+import { JOIN_EDGES } from '../faults/edge-crash.ts'
+import { eraseFolder } from '../faults/folder-faults.ts'
+import { MOVE_EDGES } from '../world/machine-membership.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+import { cut, isVoting, nextMove, pass, PERIOD_MS, progress, type Script } from './director.ts'
+
+/** What drawn worlds meet too seldom. With a member dead, each of the other three is needed. */
+export const MOVE_SCENARIOS = {
+  *'a validator is away for five configurations'(world) {
+    const [away] = (yield* nextMove(world)).first.stayers
+    away.crash('power')
+    yield* progress(world, 5, away)
+    away.start()
+    yield* progress(world, 1)
+  },
+
+  *'a mover loses its power at each step'(world) {
+    const edges = [...MOVE_EDGES, ...JOIN_EDGES]
+    while (edges.length > 0) {
+      const { first, second } = yield* nextMove(world)
+      let armed = 0
+      for (const [at, name] of edges.splice(0, 2).entries()) {
+        const { leaver } = at === 0 ? first : second
+        armed++
+        leaver.armCrash({ edges: 1, name }, 'power', () => {
+          armed--
+          leaver.start()
+        })
+      }
+      yield ['the movers have crashed', () => armed === 0]
+    }
+    yield* progress(world, 1)
+  },
+
+  *'a shard stands for five periods, and its leaver is wiped'(world) {
+    yield* progress(world, 1)
+    const { second } = yield* nextMove(world)
+    for (const stayer of second.stayers) stayer.crash('kill')
+    yield* pass(world, 2 * PERIOD_MS)
+    wipe(world, second.leaver)
+    yield* pass(world, 3 * PERIOD_MS)
+    yield* blocksOf(world, 0)
+    for (const stayer of second.stayers) stayer.start()
+    yield* progress(world, 1)
+  },
+
+  *'a newcomer is wiped after its first votes'(world) {
+    const { number, first } = yield* nextMove(world)
+    yield* votesOf(first.leaver, number)
+    // No further draw, so that the epoch of those votes stays open.
+    const mend = cut(world, first.stayers, first.stayers)
+    wipe(world, first.leaver)
+    yield* pass(world, 3 * PERIOD_MS)
+    mend()
+    yield* progress(world, 1)
+  },
+
+  *'a mover gets back its folder from before the move'(world) {
+    const { number, first } = yield* nextMove(world)
+    yield* restoreAfterVotes(world, first.leaver, number, first.stayers)
+  },
+
+  *'a member that stays gets back its folder from the former committee'(world) {
+    const { number, first, second } = yield* nextMove(world)
+    yield* restoreAfterVotes(world, second.stayers[0], number, first.stayers)
+  },
+
+  *'a leaver misses the end of its committee, and the other shard needs it'(world) {
+    const { number, first, second } = yield* nextMove(world)
+    const [dead] = first.stayers
+    dead.crash('kill')
+    second.leaver.crash('kill')
+    yield ['shard 1 goes on', () => isVoting(first.leaver, number)]
+    second.leaver.start()
+    yield* progress(world, 1, dead)
+  },
+
+  *'shard 0 needs its newcomer, whose shard has missed the announcement'(world) {
+    const { number, first, second } = yield* nextMove(world)
+    const [dead, ...alive] = first.stayers
+    dead.crash('kill')
+    const mend = cut(world, [first.leaver, ...alive], [second.leaver, ...second.stayers])
+    yield ['shard 0 hands over', () => alive.every((one) => one.configuration === number)]
+    yield* pass(world, PERIOD_MS)
+    for (const machine of alive) machine.restart()
+    mend()
+    yield* progress(world, 1, dead)
+  },
+
+  *'a member restarts when too few of its former committee are left'(world) {
+    const { number, first } = yield* nextMove(world)
+    const [dead, restarted] = [first.stayers[0], must(first.stayers[1], 'three stay')]
+    dead.crash('kill')
+    restarted.armCrash({ edges: 1, name: 'configuration torn' }, 'kill', () => {})
+    yield ['the leaver is gone', () => !restarted.isUp && first.leaver.configuration === number]
+    restarted.start()
+    yield* progress(world, 1, dead)
+  },
+
+  *'no member has space for the snapshot that its newcomer needs'(world) {
+    yield* progress(world, 1)
+    const { number, first, second } = yield* nextMove(world)
+    const [dead, ...alive] = second.stayers
+    dead.crash('kill')
+    for (const { folder } of alive) folder.snapshots.isFull = true
+    yield [
+      'the newcomer asks',
+      () => [first.leaver, ...alive].every((one) => one.configuration === number),
+    ]
+    yield* pass(world, 2 * PERIOD_MS)
+    for (const { folder } of alive) folder.snapshots.isFull = false
+    yield* progress(world, 1, dead)
+  },
+} satisfies Record<string, (world: World) => Script>
+
+function wipe({ checkers }: World, machine: Machine): void {
+  machine.restart()
+  eraseFolder(machine, checkers)
+}
+
+function* blocksOf({ checkers: { agreement } }: World, shard: number): Script {
+  const height = agreement.heightOf(shard) + 2
+  yield [`shard ${shard} commits`, () => agreement.heightOf(shard) >= height]
+}
+
+function* votesOf(machine: Machine, configuration: number): Script {
+  const hasVoted = () =>
+    machine.process?.replica.own.all.values().some(({ durable }) => durable.has('commit'))
+  yield [`${machine.name} votes`, () => isVoting(machine, configuration) && hasVoted() === true]
+}
+
+/** The `drawers` of shard 0 are cut apart meanwhile, so the epoch of the votes stays open. */
+function* restoreAfterVotes(
+  world: World,
+  machine: Machine,
+  number: number,
+  drawers: readonly Machine[],
+): Script {
+  const { checkers } = world
+  machine.crash('power')
+  const restores = [machine.disk.copy(), machine.folder.copy(), checkers.onCopied(machine)]
+  machine.start()
+  yield* votesOf(machine, number)
+  const mend = cut(world, drawers, drawers)
+  machine.restart()
+  for (const restore of restores) restore()
+  yield ['it notices', () => !checkers.folders.isRestored(machine)]
+  mend()
+  yield* progress(world, 1)
+}
