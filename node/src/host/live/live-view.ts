@@ -1,3 +1,4 @@
+import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/client/genesis'
 import { seatName } from '@shardnet/protocol/wire'
 import type { Json } from '../rpc/json.ts'
 import type { LiveReading } from '../rpc/validator-api.ts'
@@ -9,7 +10,7 @@ const WINDOW_SECONDS = SECONDS_MAX - 1
 /** Longer lists would be read by nobody; the answer says how many there are. */
 const PEERS_MAX = 128
 const SHARDS_MAX = 128
-const SEATS_MAX = 1_024
+const SEATS_MAX = VALIDATORS_PER_SHARD_MAX
 const ERROR_LENGTH_MAX = 160
 
 /** The answer of `GET /live/data.json`: bounded in size, whatever the network. Pure. */

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect } from '@shardnet/client'
+import { LoadResult } from '@shardnet/load-generator'
+import { observeTestnet } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
+import { Workplace } from './shardnet.ts'
+
+const PATIENT = { timeoutMs: 600_000 }
+
+test('clients and a load that knows one address join a testnet whose validators have moved', async (context) => {
+  const place = await Workplace.create(context)
+  const run = async (line: string): Promise<string> => {
+    const { code, output, errors } = await place.run(line.split(' '))
+    assert.equal(code, 0, `${line}: ${output}${errors}`)
+    return output
+  }
+  await run('up --detach --shards 2 --reconfigure-every 5s')
+  const local = { home: join(place.home, 'testnets'), cacheFolder: '', program: '' }
+  const { validators } = await observeTestnet(local, 'local')
+  const addresses = validators.map(({ httpAddress }) => httpAddress)
+  const testnet = await connect(addresses, PATIENT)
+  const [from, to] = [testnet.fundedAccount(0, 1), testnet.fundedAccount(1, 1)]
+  let balance = await testnet.balance(to, PATIENT)
+  for (const signal = AbortSignal.timeout(600_000); ; await delay(300, null, { signal })) {
+    assert.equal((await testnet.transfer({ from, to, amount: 1 }, PATIENT)).result, 'OK')
+    balance += 1n
+    const proved = await testnet.proveRandomness(undefined, PATIENT)
+    if (proved.kind === 'proved' && proved.committees[0]?.some((id) => id.startsWith('1/'))) break
+  }
+  assert.match(await run('verify account 1/1 --timeout 10m'), new RegExp(`balance ${balance}\n`))
+
+  // The verdict of so short a run depends on the machine, and so does whether it meets a change.
+  const load = (duration: string) =>
+    place.run(`load --target ${addresses[0]} --rate 20 --duration ${duration} --out out`.split(' '))
+  const short = await load('20s')
+  const { output, errors } = short.output.includes('Reconfigured') ? short : await load('2m')
+  assert.match(output, /^Reconfigured +(once|\d+ times): /m, `${output}${errors}`)
+  const read = (name: string) => readFileSync(join(place.home, 'out', name), 'utf8')
+  const { counts, reconfigurations } = LoadResult.parse(JSON.parse(read('result.json')))
+  assert.equal(counts.committed, counts.sent, output)
+  const { configuration, randomness } = must(reconfigurations?.[0], 'the load met one')
+  assert.ok(read('report.html').includes(randomness.slice(0, 16)))
+  assert.match(
+    await run(`verify randomness ${configuration} --timeout 10m`),
+    new RegExp(randomness),
+  )
+})
