@@ -8,6 +8,7 @@ import {
   STREAM_PATH,
   type EventDetail,
   type ServerFrame,
+  type StreamWelcome,
 } from '@shardnet/node/client'
 import {
   ByteReader,
@@ -49,6 +50,8 @@ export class FakeValidator {
   busyLeft = 0
   /** What it reports in place of an event. */
   lie: ((event: CommitEvent) => CommitEvent) | null = null
+  /** What its welcome says in place of the truth. */
+  claims: Partial<StreamWelcome> = {}
   readonly #networkId: Hash
   readonly #shard: number
   readonly #validator: number
@@ -130,7 +133,7 @@ export class FakeValidator {
       networkId: this.#networkId,
       height,
     }
-    send(session, { kind: 'welcome', ...welcome })
+    send(session, { kind: 'welcome', ...welcome, ...this.claims })
   }
 
   #onMessage(session: Session, data: Buffer): void {

@@ -51,6 +51,14 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.equal(counts.unobserved + counts.committed, counts.sent)
   })
 
+  test('one that claims a seat or a configuration without a proof is sent nothing', async (t) => {
+    const { testnet, options } = await behindGateways(t, 4)
+    Object.assign(testnet.validator(0, 0), { claims: { validator: 1 }, busyLeft: 1 })
+    Object.assign(testnet.validator(1, 0), { claims: { configuration: 7 }, busyLeft: 1 })
+    const { counts, admission } = await runLoad(options)
+    assert.deepEqual([counts.committed, admission.busy], [counts.scheduled, 0])
+  })
+
   test('silent validators are not observed, and those of a standing shard answer', async (t) => {
     const run = async (isSilent: boolean) => {
       const { testnet, options } = await behindGateways(t, 4)
