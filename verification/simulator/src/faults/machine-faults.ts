@@ -85,7 +85,9 @@ export class MachineFaults {
 
   /** Whom a shard's clocks follow is wrong for a while: they agree, and all of them are wrong. */
   jumpWallClocks(machines: readonly Machine[], random: Random): void {
-    const offsetMs = random.between(-3_600_000, 3_600_000)
+    // Draws go by block time, which then stands until the true time has caught up.
+    const aheadMaxMs = this.#targets.plan.reconfigureEveryMs === undefined ? 3_600_000 : 90_000
+    const offsetMs = random.between(-aheadMaxMs, aheadMaxMs)
     for (const machine of machines) machine.jumpWallClock(offsetMs)
     this.#targets.counts.add('wall clock jump of all')
     this.#targets.later(random.exponential(5_000), () => {
