@@ -51,6 +51,17 @@ test('a link to another shard is made by its first frame, and the least used one
   assert.deepEqual(foreignOf(a), ['1/0', '1/2'])
 })
 
+test('a newcomer gets a lasting link for all purposes, and a leaver one that can be evicted', async () => {
+  const [a, newcomer] = await start([A, far(0)], 1)
+  assert.ok(a && newcomer)
+  for (const { network } of [a, newcomer])
+    network.setCommittee([A, far(0), { shard: 0, validator: 2 }, { shard: 0, validator: 3 }])
+  newcomer.network.send(A, 'consensus', FRAME)
+  await a.when(() => a.count('consensus', far(0)) === 1)
+  a.network.send(far(1), 'crossshard', FRAME)
+  assert.deepEqual(a.network.peers().map(seatName), ['0/2', '0/3', '1/0', '1/1'])
+})
+
 test('members of other shards who fill all places keep out no relay and no own member', async () => {
   const [a, relay] = await start([A, far(0)])
   assert.ok(a && relay)

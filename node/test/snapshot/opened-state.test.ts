@@ -23,11 +23,12 @@ async function folderWith(snapshots: Readonly<Record<number, Uint8Array>>) {
   const index = new ChainIndex()
   index.add({ kind: 'epochStart', ...startOf(4) }, 1)
   const warnings: string[] = []
-  const start = async () => {
+  const start = async (configuration = 0) => {
     const { store, hasState, ledger } = await openState({
       index,
       folder,
       context,
+      configuration,
       store: { ...context.parameters, directory: join(data, 'state') },
       genesis: () => assert.fail('the log does not reach the genesis'),
       join: (next) => Promise.resolve(index.add({ kind: 'epochStart', ...next }, 2)),
@@ -83,4 +84,13 @@ test('a fetched snapshot replaces the checkpoint, and begins its epoch once', as
   assert.deepEqual([index.first.epoch, index.parts.length], [9, 1])
   await rm(folder.pathOf(9))
   assert.equal(await start(), 9)
+})
+
+test('after a move, neither the checkpoint nor a snapshot of an earlier seat is used', async () => {
+  const { folder, index, warnings, start } = await folderWith({ 4: snapshotOf(4) })
+  assert.equal(await start(), 4)
+  await writeFile(folder.pathOf(5), withHeadByte(13))
+  index.add({ kind: 'moved', configuration: 2, shard: 1, validator: 0, mayVote: true }, 2)
+  assert.equal(await start(2), null)
+  assert.deepEqual([await readdir(folder.path), warnings], [[], []])
 })

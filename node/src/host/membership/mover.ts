@@ -166,7 +166,7 @@ export class Mover {
     const shard = this.#shard
     if (shard === null || this.#isSaving) return
     const own = assignmentOf(shard)
-    if (this.#saveOwnLink(shard) || this.#saveFromReplies(own)) return
+    if (this.#saveOwnLink(shard, own) || this.#saveFromReplies(own)) return
     if (this.#ports.nowMs() < this.#pagingUntilMs) return
     const [{ replica }, link] = [shard, this.#link]
     const epoch = shard.isJoining() ? null : replica.parameters.epoch
@@ -184,17 +184,20 @@ export class Mover {
   }
 
   /** True if the replica or its log has a last link that is newer than the saved one. */
-  #saveOwnLink({ replica, index }: SeatedShard): boolean {
+  #saveOwnLink({ replica, index }: SeatedShard, own: Assignment): boolean {
     const link = [...index.parts.map((part) => part.link), replica.handover.link].findLast(
       (one) => one !== null && isLastLinkOf(one, one.header),
     )
-    if (!link || !this.#isNew(link)) return false
+    if (!link || !this.#isNew(link, own)) return false
     this.#save({ configurations: [], link })
     return true
   }
 
-  #isNew({ header }: EpochLink): boolean {
-    return header.configuration > (this.#link?.header.configuration ?? -1)
+  /** The saved one may be of any committee, if the file was copied from another validator. */
+  #isNew(link: EpochLink, own: Assignment): boolean {
+    const saved = this.#link
+    if (saved === null || link.header.configuration > saved.header.configuration) return true
+    return isLastLinkOf(link, own) && !isLastLinkOf(saved, own)
   }
 
   /** True if a reply has something new. Proofs go one by one: each is checked by the one before. */
@@ -210,7 +213,7 @@ export class Mover {
           return true
         }
         this.#silence(name)
-      } else if (link !== null && isLastLinkOf(link, own) && this.#isNew(link)) {
+      } else if (link !== null && isLastLinkOf(link, own) && this.#isNew(link, own)) {
         if (checkEpochLink(link, own.shard, trust) === null) {
           this.#save({ configurations: [], link })
           return true
