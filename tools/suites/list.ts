@@ -81,6 +81,11 @@ export const slowSuites: readonly Suite[] = [
     exhaustive: 'npm run chaos -- --scenario epochs --epochs 200',
   },
   {
+    name: 'moves',
+    command: 'npm run chaos -- --scenario moves --seed 1 --rate 40',
+    exhaustive: 'npm run chaos -- --scenario moves',
+  },
+  {
     name: 'deals',
     command: 'npm run chaos -- --scenario deals --seed 1 --rate 40',
     exhaustive: 'npm run chaos -- --scenario deals',

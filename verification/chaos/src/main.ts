@@ -43,6 +43,10 @@ async function runScenario(
     say(`epochs with seed ${seed}: 2 shards x 4 validators`)
     return (await import('./epochs/epoch-run.ts')).runEpochs(options, say, signal)
   }
+  if (scenario === 'moves') {
+    say(`moves with seed ${seed}: 2 shards x 4 validators`)
+    return (await import('./moves/move-run.ts')).runMoves(options, say, signal)
+  }
   if (scenario === 'deals') {
     say(`deals with seed ${seed}: 3 shards x 4 validators`)
     return (await import('./deals/deal-run.ts')).runDeals(options, say, signal)

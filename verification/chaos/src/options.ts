@@ -3,7 +3,7 @@ import { FaultPlan } from '@shardnet/operator/api'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { ATTACKS } from './attack/attack-result.ts'
 
-const SCENARIOS = ['faults', ...ATTACKS, 'epochs', 'deals', 'slow-links'] as const
+const SCENARIOS = ['faults', ...ATTACKS, 'epochs', 'moves', 'deals', 'slow-links'] as const
 
 /** The command line of `npm run chaos`, with its defaults filled in. */
 export interface ChaosOptions {
@@ -31,6 +31,7 @@ Scenarios:
   hostile-clients  1 shard of 4; clients flood it with bad signatures, deep JSON and connections
   hostile-member   1 shard of 4; one validator is Byzantine and attacks the smallest disks
   epochs           2 shards of 4; logs are pruned, and validators lose their disks and rejoin
+  moves            2 shards of 4 that reconfigure; all are killed at each step of a move
   deals            3 shards of 4; all are killed, and one shard is paused past the deals' deadlines
   slow-links       1 shard of 4; long transactions nearly fill links of 50 ms and 20 Mbit/s
 

@@ -66,9 +66,12 @@ export async function verifyFiles(
   }
 }
 
-function ownHeights({ perShard }: AuditReport) {
+/** Without validators that were stopped in a move, before they had a state. */
+function ownHeights({ perShard, checked }: AuditReport) {
   return perShard.flatMap(({ shard, validators }) =>
-    validators.map(({ validator, height }) => ({ shard, validator, height })),
+    validators
+      .filter(({ height }) => height > 0 || checked.configurations === 0)
+      .map(({ validator, height }) => ({ shard, validator, height })),
   )
 }
 

@@ -1,5 +1,3 @@
-import { cpSync, existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet } from '@shardnet/operator/local'
@@ -12,7 +10,7 @@ import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
 import { EpochScenario, WIPED, WITNESS } from './epoch-scenario.ts'
 import { auditProblems } from '../checks/files.ts'
-import { PRUNED_FOLDER, PROGRAM_VARIABLE } from './crash-point.ts'
+import { PROGRAM_VARIABLE, restorePruned } from './crash-point.ts'
 import { auditTestnet } from '@shardnet/audit'
 import { must } from '@shardnet/protocol/primitives'
 import { programFile } from '@shardnet/node/config'
@@ -94,12 +92,7 @@ async function underLoad(
       await auditTestnet({ genesisFile, accountsFile, validators: last.validators }),
     ),
   )
-  for (const { dataDirectory } of last.validators) {
-    const pruned = join(dataDirectory, PRUNED_FOLDER)
-    // A copy that a kill cut short still has its original.
-    if (existsSync(pruned))
-      cpSync(pruned, join(dataDirectory, 'log'), { recursive: true, force: false })
-  }
+  for (const { dataDirectory } of last.validators) restorePruned(dataDirectory)
   const { violations, ...checked } = await load.verify(last)
   return { removals, checked, violations: [...problems, ...growthOf(removals), ...violations] }
 }

@@ -1,9 +1,9 @@
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
 import { LogSince, StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
-import { CRASH_STEPS, crashFileOf, type CrashPoint, type CrashStep } from './crash-point.ts'
+import { CRASH_STEPS, crashFileOf, type CrashStep, saveCrashPoint } from './crash-point.ts'
 
 /** Keeps its folder from start to end. */
 export const WITNESS: Seat = { shard: 0, validator: 0 }
@@ -124,8 +124,7 @@ export class EpochScenario {
     start?: () => Promise<void>,
   ): Promise<void> {
     const file = crashFileOf(dirname((await this.#testnet.validator(seat)).dataDirectory))
-    writeFileSync(`${file}.new`, JSON.stringify({ step, pids } satisfies CrashPoint))
-    renameSync(`${file}.new`, file)
+    saveCrashPoint(file, { step, pids })
     await start?.()
     await this.#testnet.until(`${seatName(seat)}: ${step}`, () =>
       Promise.resolve(!existsSync(file)),

@@ -156,10 +156,15 @@ export class ChaosTestnet {
 
   /** Committed height of a shard, as its furthest validator says. */
   async heightOf(shard: number): Promise<number> {
-    const { validators } = await this.status()
-    const asked = validators.filter((each) => each.shard === shard && each.state === 'running')
+    const { validators, reconfiguration } = await this.status()
+    const asked = validators.filter(
+      (each) => (reconfiguration || each.shard === shard) && each.state === 'running',
+    )
     const replies = await Promise.all(asked.map((each) => this.askStatus(each)))
-    return Math.max(0, ...replies.map((reply) => reply?.committedHeight ?? 0))
+    return Math.max(
+      0,
+      ...replies.map((reply) => (reply?.shard === shard ? reply.committedHeight : 0)),
+    )
   }
 
   /**
@@ -190,7 +195,7 @@ export class ChaosTestnet {
    * shard had committed by now.
    */
   async untilInSync(seat: Seat): Promise<void> {
-    const target = await this.heightOf(seat.shard)
+    let target = { shard: seat.shard, height: await this.heightOf(seat.shard) }
     let seen = ''
     const isInSync = async (): Promise<boolean> => {
       const status = await this.validator(seat)
@@ -203,10 +208,16 @@ export class ChaosTestnet {
         reply === null
           ? '(no answer)'
           : `(committed ${reply.committedHeight}, executed ${reply.executedHeight}, ${reply.notReady})`
+      if (reply !== null && reply.shard !== target.shard)
+        target = { shard: reply.shard, height: await this.heightOf(reply.shard) }
       const isFollowing = reply !== null && (reply.notReady?.startsWith('observing') ?? true)
-      return isFollowing && reply.executedHeight >= target
+      return isFollowing && reply.executedHeight >= target.height
     }
-    await this.until(`${seatName(seat)} is in sync with height ${target}`, isInSync, () => seen)
+    await this.until(
+      `${seatName(seat)} is in sync with height ${target.height}`,
+      isInSync,
+      () => seen,
+    )
   }
 
   /**

@@ -156,8 +156,8 @@ export class RecordingClient {
   #onFrame(link: ValidatorLink, frame: ServerFrame): void {
     switch (frame.kind) {
       case 'welcome':
-        link.accept()
-        return link.subscribe('full', this.heightOf(link.target.shard) + 1)
+        link.accept(frame)
+        return link.subscribe('full', this.heightOf(frame.shard) + 1)
       case 'acknowledged': {
         const isDurable = !this.#forgetful.has(seatName(link.target))
         for (const range of frame.ranges)
@@ -207,7 +207,7 @@ export class RecordingClient {
   /** Picks the validator for this tick's transactions; less often one that may lose data. */
   #drawLink(shard: number): ValidatorLink | undefined {
     const { random } = this.#options
-    const ready = this.#links.filter((link) => link.isReady && link.target.shard === shard)
+    const ready = this.#links.filter((link) => link.isReady && link.seat.shard === shard)
     const trusted = ready.filter(({ target }) => !this.#forgetful.has(seatName(target)))
     const links = trusted.length === 0 || random.chance(FORGETFUL_SHARE) ? ready : trusted
     return links[random.below(links.length)]

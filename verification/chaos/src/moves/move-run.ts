@@ -1,0 +1,115 @@
+import { existsSync, rmSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { programFile } from '@shardnet/node/config'
+import { Testnet } from '@shardnet/operator/api'
+import type { LaunchedTestnet } from '@shardnet/operator/local'
+import { commitOfClone } from '../commit.ts'
+import {
+  crashFileOf,
+  MOVE_STEPS,
+  PROGRAM_VARIABLE,
+  restorePruned,
+  saveCrashPoint,
+} from '../epochs/crash-point.ts'
+import type { ChaosOptions } from '../options.ts'
+import { type ChaosTestnet, StuckError } from '../testnet/chaos-testnet.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
+import { Workload } from '../workload/workload.ts'
+
+const document = Testnet.parse({
+  apiVersion: 'shardnet.dev/v1alpha1',
+  kind: 'Testnet',
+  metadata: { name: 'moves' },
+  spec: {
+    shards: 2,
+    validatorsPerShard: 4,
+    genesis: { accountsPerShard: 256 },
+    protocol: { reconfiguration: { every: '4s' } },
+  },
+})
+
+type Say = (line: string) => void
+
+/**
+ * The scenario `moves`: under load, kills all validators at each step of a move. Then it checks the
+ * logs of all seats that each validator has had.
+ */
+export async function runMoves(options: ChaosOptions, say: Say, signal: AbortSignal) {
+  const program = fileURLToPath(new URL('../epochs/validator.ts', import.meta.url))
+  process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
+  const { seen, folder } = await withTemporaryTestnet(
+    { document, program },
+    signal,
+    (launched, testnet) => underLoad(launched, testnet, options, say),
+  )
+  const { violations, ...checked } = seen
+  const run = { format: 1, scenario: 'moves', seed: options.seed, commit: commitOfClone() }
+  const verdict = ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`]
+  const text = [
+    `Transactions: ${checked.sent} sent, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
+    ...(violations.length > 0 ? verdict : ['CLEAN']),
+  ].join('\n')
+  return { result: { ...run, checked, violations, missing: [] }, text }
+}
+
+async function underLoad(
+  launched: LaunchedTestnet,
+  testnet: ChaosTestnet,
+  { seed, rate }: ChaosOptions,
+  say: Say,
+) {
+  const status = await testnet.status()
+  const problems: string[] = []
+  const load = new Workload(status, { seed, rate, faulty: [] })
+  const exits = new ExitWatch(testnet, (violation) => void problems.push(violation))
+  load.start()
+  try {
+    for (const step of MOVE_STEPS) {
+      await killAllAt(step, testnet, exits)
+      say(`kill -9 of all: ${step}; all vote again in configuration ${await untilVoting(testnet)}`)
+    }
+    await load.drain(testnet, status.validators)
+  } catch (error) {
+    if (!(error instanceof StuckError)) throw error
+    problems.push(error.message)
+  } finally {
+    load.close()
+    await exits.close()
+  }
+  const last = await testnet.status()
+  await launched.stop()
+  say('Reading the whole history')
+  for (const { dataDirectory } of last.validators) restorePruned(dataDirectory)
+  const checked = await load.verify(last)
+  return { ...checked, violations: [...problems, ...checked.violations] }
+}
+
+/** Nobody knows who moves next, so each validator gets the order to freeze at that step. */
+async function killAllAt(
+  step: (typeof MOVE_STEPS)[number],
+  testnet: ChaosTestnet,
+  exits: ExitWatch,
+): Promise<void> {
+  const { validators } = await testnet.status()
+  const files = validators.map(({ dataDirectory }) => crashFileOf(dirname(dataDirectory)))
+  for (const file of files) saveCrashPoint(file, { step, pids: [] })
+  await testnet.until(step, async () => !files.every((file) => existsSync(file)))
+  for (const { shard, validator } of validators)
+    exits.expect({ shard, validator, killsOfEach: 1, killsOfAll: 1, exitMessage: null })
+  const starts = await Promise.all(validators.map((id) => testnet.hold(id)))
+  for (const file of files) rmSync(file, { force: true })
+  await Promise.all(starts.map((start) => start()))
+}
+
+/** The configuration under which all validators are ready. */
+function untilVoting(testnet: ChaosTestnet): Promise<number> {
+  return testnet.poll('all vote under one configuration', async () => {
+    const { validators } = await testnet.status()
+    const all = await Promise.all(validators.map((each) => testnet.askStatus(each)))
+    const configuration = all[0]?.configuration ?? null
+    const isSo = all.every((one) => one?.notReady === null && one.configuration === configuration)
+    return isSo ? configuration : null
+  })
+}
