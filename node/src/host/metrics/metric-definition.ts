@@ -6,7 +6,7 @@ interface Common {
   readonly help: string
   readonly labels?: LabelSets
   /**
-   * Also exported under the lean profile, which large networks use: 50 series per validator at
+   * Also exported under the lean profile, which large networks use: 51 series per validator at
    * most.
    */
   readonly isLean?: true
