@@ -156,9 +156,10 @@ export class ChaosTestnet {
 
   /** Committed height of a shard, as its furthest validator says. */
   async heightOf(shard: number): Promise<number> {
-    const { validators, reconfiguration } = await this.status()
+    const { validators, network } = await this.status()
+    const mayHaveMoved = (network?.protocol.reconfigureEveryMs ?? 0) > 0
     const asked = validators.filter(
-      (each) => (reconfiguration || each.shard === shard) && each.state === 'running',
+      (each) => (mayHaveMoved || each.shard === shard) && each.state === 'running',
     )
     const replies = await Promise.all(asked.map((each) => this.askStatus(each)))
     return Math.max(
