@@ -76,6 +76,8 @@ export function isOfDecision({ header }: EpochLink, decision: EpochLink): boolea
   const { drain } = header.executed.roots
   const decided = decision.header.executed.roots.drain
   if (drain?.successor !== decided?.successor) return false
+  // All shards drain under one configuration, and a former committee has no say.
+  if (header.configuration !== decision.header.configuration) return false
   // mutant: undrained-snapshot, snapshot-of-any-attempt
   return isLastRound(drain, header.shard) && drain.attempt === decided?.attempt
 }

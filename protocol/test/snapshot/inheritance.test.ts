@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib'
 import { feeAddressOf } from '../../src/ledger/index.ts'
 import { must, ZERO_HASH } from '../../src/primitives/index.ts'
 import { Inheritance, inheritLedger, type InheritanceContext } from '../../src/snapshot/index.ts'
+import { isOfDecision } from '../../src/snapshot/inherit-ledger.ts'
 import { systemKeyOf } from '../../src/wire/cell-form.ts'
 import { shardOfKey, type Seat } from '../../src/wire/committee.ts'
 import { contextOf } from '../crossshard/support.ts'
@@ -134,4 +135,10 @@ test('files of another attempt, of another shard, or without a decision are refu
   assert.throws(inherit(undecided, cancelled.slice(1)), { code: 'unproved' })
   assert.throws(inherit(decision, decided.slice(2)), { code: 'otherShard' })
   assert.throws(inherit(decision, []), { code: 'damaged' })
+})
+
+test('a committee of another configuration cannot show the decided state', () => {
+  const { decision } = historyOf(3)
+  const later = { ...decision, header: { ...decision.header, configuration: 1 } }
+  assert.deepEqual([isOfDecision(later, later), isOfDecision(decision, later)], [true, false])
 })
