@@ -34,7 +34,6 @@ export interface Draw {
 
 /** Names an attempt (0, 1, …) to draw the configuration after the one with this randomness. */
 export function drawContextOf(previous: Hash, attempt: number): Hash {
-  // mutant: one-context
   return domainHash(
     'shardnet/draw-context/v1',
     new ByteWriter().hash(previous).u32(attempt).finish(),

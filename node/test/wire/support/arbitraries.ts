@@ -83,6 +83,7 @@ const importReference: Arbitrary<ImportReference> = fc.record({
   acknowledged: u64,
   digest: hash,
 })
+const share = fc.record({ root: hash, value: hash, path: fc.array(hash, { maxLength: 9 }) })
 const endMark = fc.record({ kind: fc.constant('end'), previous: hash })
 const blockBody: Arbitrary<BlockBody> = fc.record(
   {
@@ -227,6 +228,11 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
     askEpochOpen: fc.record({ kind: fc.constant('askEpochOpen'), nonce: u64 }),
     epochOpen: fc.record({ kind: fc.constant('epochOpen'), nonce: u64 }),
     parcel: fc.record({ kind: fc.constant('parcel'), view: u64, count: u16, body: bytesUpTo(300) }),
+    share: fc.record({ kind: fc.constant('share'), share }),
+    revealedShares: fc.record({
+      kind: fc.constant('revealedShares'),
+      shares: fc.array(share, { maxLength: 4 }),
+    }),
     awake: fc.record({ kind: fc.constant('awake'), view: u64 }),
     askLastSigned: fc.record({ kind: fc.constant('askLastSigned'), nonce: u64 }),
     lastSigned: fc.record({
@@ -254,6 +260,7 @@ const recordKinds: { readonly [K in LogRecord['kind']]: Arbitrary<LogRecord & { 
     acknowledged: fc.array(u64),
   }),
   link: fc.record({ kind: fc.constant('link'), link }),
+  share: fc.record({ kind: fc.constant('share'), height: u64, share }),
   deactivation: fc.constant({ kind: 'deactivation' }),
   moved: fc.record({
     kind: fc.constant('moved'),

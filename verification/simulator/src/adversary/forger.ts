@@ -37,6 +37,7 @@ import { passedOn } from './byzantine-forwarder.ts'
 import { ChunkForger } from './chunk-forger.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { WrongResponder, type BatchMessage } from './wrong-responder.ts'
+import { spoilDealing } from './lying-dealer.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
 import { UNWATCHED } from './unwatched.ts'
 
@@ -119,6 +120,7 @@ export class Forger implements Actor {
     // on.
     const replica = this.#machine.process?.replica
     if (replica !== undefined) replica.own.onActivation(true)
+    spoilDealing(replica)
     this.#machine.onFrame(from, frame)
   }
 

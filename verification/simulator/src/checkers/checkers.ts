@@ -32,6 +32,7 @@ import { ClientHistory } from './client-history.ts'
 import { CommitteeFacts } from './committee-facts.ts'
 import { DealOutcomes } from './deal-outcomes.ts'
 import { Drains } from './drains.ts'
+import { Draws } from './draws.ts'
 import { EpochOrder } from './epoch-order.ts'
 import { Folders } from './folders.ts'
 import { inheritedFault } from './inherited-fault.ts'
@@ -62,6 +63,7 @@ export class Checkers implements MachineWatch {
   readonly archive: readonly Map<number, Uint8Array>[]
   readonly #predecessor: Predecessor | null
   readonly #facts: readonly CommitteeFacts[]
+  readonly #draws: Draws
   readonly #tap: SignatureTap
   readonly logs: LogOrder
   readonly folders: Folders
@@ -101,6 +103,7 @@ export class Checkers implements MachineWatch {
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)
     this.deals = new DealOutcomes(verdict, world)
+    this.#draws = new Draws(verdict, world)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
     this.logs = new LogOrder(verdict, this.#facts, (machine, validator) =>
       this.#onAccused(machine, validator),
@@ -136,6 +139,7 @@ export class Checkers implements MachineWatch {
 
   onBoot(machine: Machine, restored: Restored): void {
     this.agreement.onBoot(machine)
+    this.#draws.onBoot(machine, restored.records)
     this.meters.onBoot(machine, restored.records)
     for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
     this.folders.onBoot(machine, restored.hasState)
@@ -208,6 +212,7 @@ export class Checkers implements MachineWatch {
       return this.verdict.report('I14 codec', fault)
     }
     if (!frame.isDecodedOnce) this.#checkCodec(machine, frame.bytes, decoded.value)
+    this.#draws.onSent(machine, decoded.value)
     this.#tap.onSent(machine, decoded.value)
   }
 
@@ -224,6 +229,7 @@ export class Checkers implements MachineWatch {
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
     if (records.some(({ kind }) => kind === 'vote')) this.folders.onVote(machine)
     const [first] = records
+    this.#draws.onDurable(machine, records)
     this.meters.onDurable(machine, records)
     if (first?.kind === 'epochStart') this.logs.onHandover(machine, first.link.header, records)
     for (const part of splitByEpoch(records, this.logs.epochOf(machine))) this.#take(machine, part)
@@ -271,6 +277,7 @@ export class Checkers implements MachineWatch {
     this.agreement.onExecuted(machine, execution)
     if (!this.verdict.isClean) return
     const { shard } = machine.seat
+    this.#draws.onExecuted(execution)
     this.deals.take(shard, execution)
     this.drains.take(shard, execution, () => this.reExecution.take(shard, execution))
     this.moves.onExecuted(execution, must(this.reExecution.replays[shard], 'the shard exists'))

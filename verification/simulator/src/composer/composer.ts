@@ -10,6 +10,7 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import type { CommitEffect } from '@shardnet/node/parts'
+import { spoilDealing } from '../adversary/lying-dealer.ts'
 import { UNWATCHED } from '../adversary/unwatched.ts'
 import type { Actor } from '../world/actor.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
@@ -102,6 +103,7 @@ export class Composer implements Actor {
     }
     // An honest validator stops voting when it meets a signature that it never made.
     this.#machine.process?.replica.own.onActivation(true)
+    spoilDealing(this.#machine.process?.replica)
     this.#machine.onFrame(from, frame)
   }
 

@@ -1,6 +1,7 @@
 import { CONSENSUS_MUTANTS } from './consensus-mutants.ts'
 import { COST_MUTANTS } from './cost-mutants.ts'
 import { DEAL_MUTANTS } from './deal-mutants.ts'
+import { DRAW_MUTANTS } from './draw-mutants.ts'
 import { EPOCH_MUTANTS } from './epoch-mutants.ts'
 import { EXECUTION_MUTANTS } from './execution-mutants.ts'
 import { HOST_MUTANTS } from './host-mutants.ts'
@@ -16,6 +17,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
   ...COST_MUTANTS,
   ...DEAL_MUTANTS,
+  ...DRAW_MUTANTS,
   ...EPOCH_MUTANTS,
   ...EXECUTION_MUTANTS,
   ...HOST_MUTANTS,

@@ -13,6 +13,7 @@ const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
+const { reconfiguring } = await import('../reconfigure/reconfiguring-plans.ts')
 const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
 const { runGenerations } = await import('../reshard/generations.ts')
 const { runScript } = await import('../reconfigure/director.ts')
@@ -42,6 +43,8 @@ function inTestnets(seed: number): Violation | null {
   if (mutant.move) return runScript(seed, MOVE_SCENARIOS[mutant.move]).violation
   if (mutant.scenario) return createWorld(SCENARIOS[mutant.scenario](seed)).run().violation
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
+  if (mutant.drawing)
+    return createWorld(reconfiguring(drawWorldPlan(seed, mutant.drawing), 1_000)).run().violation
   return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)
 }
 

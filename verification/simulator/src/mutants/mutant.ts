@@ -34,6 +34,8 @@ export interface Mutant {
   readonly scenario?: ScenarioName
   /** Or in drawn worlds with these changes. */
   readonly changes?: PlanChanges
+  /** Or in such worlds that reconfigure every second. */
+  readonly drawing?: PlanChanges
   /** Takes hundreds of seeds, so `--quick` leaves it out. */
   readonly isRare?: boolean
 }

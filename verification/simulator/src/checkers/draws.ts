@@ -1,0 +1,91 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf, type LogRecord, type PeerMessage } from '@shardnet/protocol/wire'
+import type { Machine } from '../world/machine.ts'
+import type { MachineExecution, MachineWorld } from '../world/machine-watch.ts'
+import type { Verdict } from './verdict.ts'
+
+const INVARIANT = 'I30 randomness'
+
+/** Of the newest part of a log. */
+class LoggedShares {
+  /** The roots of dealings, by their block. */
+  readonly dealings = new Map<Hash, Hash>()
+  roots = new Set<Hash>()
+}
+
+/**
+ * I30: honest members keep the shares that their votes promise, and keep them secret until f + 1
+ * dealings are final. The re-execution checks what the ledger makes of them.
+ */
+export class Draws {
+  readonly #verdict: Verdict
+  readonly #world: MachineWorld
+  readonly #logs = new Map<string, LoggedShares>()
+  /** By root: all final dealers of its draw. */
+  readonly #dealersBeside = new Map<Hash, Set<number>>()
+  readonly #dealersByContext = new Map<Hash, Set<number>>()
+  /** Roots that the running draw has yet to reveal. */
+  #needed: readonly Hash[] = []
+  #height = 0
+
+  constructor(verdict: Verdict, world: MachineWorld) {
+    this.#verdict = verdict
+    this.#world = world
+  }
+
+  onExecuted({ effect, executed }: MachineExecution): void {
+    const { header, body } = effect.proposal
+    if (header.shard !== 0 || header.height <= this.#height) return
+    this.#height = header.height
+    const { drawProgress } = executed
+    const dealings = drawProgress?.kind === 'drawing' ? drawProgress.draw.dealings : []
+    this.#needed = dealings.filter(({ seed }) => seed === null).map(({ root }) => root)
+    if (body.draw) this.#world.counts.add(`draw: ${body.draw.kind}`)
+    if (body.draw?.kind !== 'dealing') return
+    const dealers = this.#dealersByContext.get(body.draw.context) ?? new Set()
+    this.#dealersByContext.set(body.draw.context, dealers.add(header.proposer))
+    this.#dealersBeside.set(body.draw.root, dealers)
+  }
+
+  onSent({ name }: Machine, message: PeerMessage): void {
+    if (message.kind !== 'revealedShares') return
+    for (const { root } of message.shares) {
+      const dealers = this.#dealersBeside.get(root)?.size ?? 0
+      this.#verdict.check(3 * dealers >= this.#world.plan.size, INVARIANT, () => {
+        return `${name} reveals a share when ${dealers} members have dealt`
+      })
+    }
+  }
+
+  /** A log may be lost or an old copy, and then promises only what it has. */
+  onBoot({ name }: Machine, records: readonly LogRecord[]): void {
+    this.#logs.delete(name)
+    this.#take(name, records)
+  }
+
+  onDurable({ name }: Machine, records: readonly LogRecord[]): void {
+    const before = this.#logs.get(name)?.roots
+    const { roots } = this.#take(name, records)
+    const lost = this.#needed.find((root) => before?.has(root) && !roots.has(root))
+    this.#verdict.check(lost === undefined, INVARIANT, () => {
+      return `${name} begins a part of its log without its share of ${lost}`
+    })
+  }
+
+  #take(name: string, records: readonly LogRecord[]): LoggedShares {
+    const log = this.#logs.get(name) ?? new LoggedShares()
+    this.#logs.set(name, log)
+    for (const record of records) {
+      if (record.kind === 'epochStart') log.roots = new Set()
+      if (record.kind === 'share') log.roots.add(record.share.root)
+      if (record.kind === 'proposal' && record.proposal.body.draw?.kind === 'dealing')
+        log.dealings.set(blockHashOf(record.proposal.header), record.proposal.body.draw.root)
+      if (record.kind !== 'vote' || record.vote.kind !== 'prepare') continue
+      const root = log.dealings.get(record.vote.value)
+      this.#verdict.check(root === undefined || log.roots.has(root), INVARIANT, () => {
+        return `${name} votes for the dealing of view ${record.vote.view} without its share on disk`
+      })
+    }
+    return log
+  }
+}
