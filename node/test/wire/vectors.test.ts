@@ -91,7 +91,7 @@ test('peer-message.json, log-record.json and client-stream.json have every kind 
   const kindsOf = (name: string): unknown[] =>
     committed(name).vectors.map(({ fields }) => Object(fields).kind)
   assert.equal(new Set(kindsOf('peer-message.json')).size, 30)
-  assert.equal(new Set(kindsOf('log-record.json')).size, 10)
+  assert.equal(new Set(kindsOf('log-record.json')).size, 12)
   assert.equal(new Set(kindsOf('client-stream.json')).size, 10)
 })
 
@@ -114,7 +114,7 @@ test('genesis.json: the genesis is taken, and its hash is the network id that ev
   assert.equal(vector?.message, hexOf(possessionPreimage(networkId, member)))
 })
 
-test('epoch.json: both links hold for the genesis, and none with a byte changed', () => {
+test('epoch.json: the links hold for the genesis, and none with a byte changed', () => {
   const genesis = parseGenesis(String(Object(committed('genesis.json')).genesis))
   const verifier = new BlsVerifier()
   const trust = {
@@ -127,7 +127,7 @@ test('epoch.json: both links hold for the genesis, and none with a byte changed'
     return link.kind === 'value' && checkEpochLink(link.value, 0, trust) === null
   }
   const links = committed('epoch.json').vectors.filter(({ format }) => format === 'epochLink')
-  assert.equal(links.length, 2)
+  assert.equal(links.length, 3)
   for (const bytes of links.map((link) => bytesOfHex(link.bytes))) {
     assert.ok(holds(bytes))
     for (const [at, byte] of bytes.entries())

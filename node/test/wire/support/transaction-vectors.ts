@@ -227,6 +227,7 @@ function genesisPreimage(): Uint8Array {
     .u32(protocol.epochBlocks)
     .u64(protocol.epochBytes)
     .u8(0)
+    .u32(protocol.reconfigureEveryMs)
     .u16(accounts.shards)
     .u32(accounts.perShard)
     .u64(balanceOf(genesis))
