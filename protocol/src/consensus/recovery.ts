@@ -51,7 +51,7 @@ export class Recovery {
     for (const { height, roots } of executed) this.replica.execution.add(height, roots)
   }
 
-  /** Another one after each change of seat. If the log ends with `moved`, it must not be stepped. */
+  /** A new one after each change of seat. It must not be stepped if the log ends with `moved`. */
   get replica(): Replica {
     return this.#replica
   }

@@ -13,7 +13,7 @@ export const PROOFS_PER_REPLY_MAX = CERTIFICATES_PER_REPLY_MAX
 
 /** What any two validators of a network tell each other, wherever they sit. */
 export type ConfigurationMessage =
-  /** Asks for the configurations after `newest`, and for the last link of the sender's committee. */
+  /** Asks for the configurations after `newest`, and the last link of the sender's committee. */
   | {
       readonly kind: 'fetchConfiguration'
       readonly newest: number

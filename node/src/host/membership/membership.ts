@@ -57,8 +57,8 @@ export class Membership {
       {
         nowMs: () => performance.now(),
         send: (to, frame) => services.finder.push(to, frame),
-        save: (entries, done) => {
-          this.#saving = this.#file.append(entries).then(done).catch(services.onFatal)
+        save: (entries, onDurable) => {
+          this.#saving = this.#file.append(entries).then(onDurable).catch(services.onFatal)
         },
         changed: () => {
           this.#connect()

@@ -134,7 +134,7 @@ export class Standby {
     }
   }
 
-  /** Until the end of the standby: configurations say who has a shard's state, and who may decide. */
+  /** Until the standby ends: configurations say who has a shard's state, and who may decide. */
   async #follow(trust: GenesisTrust): Promise<void> {
     const { signal } = this.#over
     while (!signal.aborted) {
