@@ -87,6 +87,7 @@ export interface FixtureOptions {
   /** Of the predecessor, by the hashes of their blocks. */
   readonly snapshots?: readonly string[]
   readonly outboxWindow?: number
+  readonly reconfigureEveryMs?: number
   readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
 
@@ -120,6 +121,7 @@ export class FixtureNetwork {
       balance = 1_000_000,
       instance = 'ab'.repeat(16),
       outboxWindow = 16,
+      reconfigureEveryMs = 0,
       predecessor,
     } = options
     const funded = predecessor?.accounts.shards ?? shards
@@ -137,7 +139,7 @@ export class FixtureNetwork {
       ...(predecessor === undefined ? {} : { predecessor: networkIdOf(predecessor) }),
       ...(options.snapshots && { snapshots: options.snapshots }),
       validatorsPerShard: validators,
-      protocol: { outboxWindow, ...options.epochLimits },
+      protocol: { outboxWindow, reconfigureEveryMs, ...options.epochLimits },
       accounts: {
         shards: funded,
         perShard: accounts,
@@ -160,6 +162,7 @@ export class FixtureNetwork {
             : new Uint8Array(0),
         balance,
         outboxWindow: genesis.protocol.outboxWindow,
+        reconfigureEveryMs,
         blsKeys: must(keys[shard], 'keys').map((key) =>
           blst.SecretKey.fromBytes(key.blsSecret.reveal()),
         ),

@@ -42,6 +42,7 @@ export interface FixtureShardOptions {
   readonly accounts: Uint8Array
   readonly balance: number
   readonly outboxWindow: number
+  readonly reconfigureEveryMs: number
   readonly blsKeys: readonly SecretKey[]
   readonly peerKeys: readonly KeyObject[]
 }
@@ -101,6 +102,7 @@ export class FixtureShard {
   readonly index: number
   readonly size: number
   epoch = 0
+  configuration = 0
   /** The block that the epoch began with. */
   base: Hash
   ledger: Ledger
@@ -115,18 +117,20 @@ export class FixtureShard {
   tip: Tip
   /** Blocks made, by height - 1. */
   readonly blocks: Proposal[] = []
-  readonly #options: FixtureShardOptions
+  options: FixtureShardOptions
   readonly #sequences: number[]
   #roots: Roots
 
   constructor(options: FixtureShardOptions) {
     const { networkId, committee, shards, outboxWindow } = options
-    this.#options = options
+    this.options = options
     this.index = committee.shard
     this.size = committee.members.length
     this.snapshots = committee.members.map(() => new Map<number, Uint8Array>())
+    const reconfiguration = { everyMs: options.reconfigureEveryMs, committeeSize: this.size }
+    const limits = { outboxWindow, accountsMax: ACCOUNTS_MAX }
     this.ledger = Ledger.genesis(
-      { networkId, shard: committee.shard, shards, outboxWindow, accountsMax: ACCOUNTS_MAX },
+      { networkId, shard: committee.shard, shards, ...limits, reconfiguration },
       options.accounts,
       options.balance,
       tableHash,
@@ -160,11 +164,11 @@ export class FixtureShard {
 
   get context(): Hash {
     const { index, epoch } = this
-    return contextHashOf(this.#options.networkId, index, epoch, this.committeeHashIn(epoch))
+    return contextHashOf(this.options.networkId, index, epoch, this.committeeHashIn(epoch))
   }
 
   committeeHashIn(epoch: number): Hash {
-    return committeeHashOf({ ...this.#options.committee, epoch })
+    return committeeHashOf({ ...this.options.committee, epoch })
   }
 
   /** Builds on this epoch end from now on. */
@@ -186,7 +190,7 @@ export class FixtureShard {
     const sequence = (this.#sequences[author] ?? 0) + 1
     this.#sequences[author] = sequence
     const header = {
-      networkId: this.#options.networkId,
+      networkId: this.options.networkId,
       shard: this.index,
       epoch: this.epoch,
       author,
@@ -201,13 +205,13 @@ export class FixtureShard {
   }
 
   signPeer(validator: number, value: Hash): Uint8Array {
-    return sign(null, bytesOfHash(value), must(this.#options.peerKeys[validator], 'a peer key'))
+    return sign(null, bytesOfHash(value), must(this.options.peerKeys[validator], 'a peer key'))
   }
 
   vote(validator: number, kind: VoteKind, view: number, value: Hash): Vote {
     const preimage = votePreimage(this.context, kind, view, value)
     const signature = remembered(`${validator} ${hexOf(preimage)}`, () => {
-      return must(this.#options.blsKeys[validator], 'a BLS key').sign(preimage).toBytes()
+      return must(this.options.blsKeys[validator], 'a BLS key').sign(preimage).toBytes()
     })
     return { kind, view, value, signature, executedHeight: this.ledger.height }
   }
@@ -271,7 +275,8 @@ export class FixtureShard {
     ])
     this.tip = { hash: value, header: proposal.header, prepare, commit }
     this.blocks.push(proposal)
-    const { height, view, timeMs } = proposal.header
+    const { height, view, timeMs, configuration, proposer } = proposal.header
+    const { draw: step } = proposal.body
     const named = batches.map(({ signed, digest, body }) => {
       const executed = plan.bend?.execute?.(body) ?? body
       return {
@@ -290,6 +295,8 @@ export class FixtureShard {
         timeMs,
         imports,
         batches: named,
+        configuration,
+        ...(step && { draw: { step, proposer } }),
         ...plan.bend?.block,
       }).roots
     }
@@ -342,7 +349,7 @@ export class FixtureShard {
       context: this.context,
       shard: this.index,
       epoch: this.epoch,
-      configuration: 0,
+      configuration: this.configuration,
       view,
       height: (tip.header?.height ?? 0) + 1,
       parentHash: tip.hash,

@@ -49,13 +49,13 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
   const { conducts = {}, heights, serving = networks.length, ...limits } = options
   const directory = await mkdtemp(join(tmpdir(), 'audit-'))
   const servers: ReturnType<typeof createServer>[] = []
-  const serve = async (folder: ValidatorFolder, network: FixtureNetwork) => {
-    const { shard, validator, dataDirectory } = folder
+  const serve = async (folder: ValidatorFolder & { sitsIn?: number }, network: FixtureNetwork) => {
+    const { shard, validator, dataDirectory, sitsIn = shard } = folder
     const isNewest = network === networks.at(-1)
     const conduct = isNewest ? conducts[`${shard}/${validator}`] : honest
     if (conduct === null) return []
-    const height = (isNewest ? heights?.[shard] : undefined) ?? network.shard(shard).ledger.height
-    const answer = { shard, height, ...filesOf(dataDirectory) }
+    const height = (isNewest ? heights?.[sitsIn] : undefined) ?? network.shard(sitsIn).ledger.height
+    const answer = { shard: sitsIn, height, ...filesOf(dataDirectory) }
     const server = createServer((_request, response) => (conduct ?? honest)(response, answer))
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -87,7 +87,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
 function filesOf(folder: string): Omit<Answer, 'shard' | 'height'> {
   const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
   const files = names
-    .filter((name) => name.includes('.'))
+    .filter((name) => name.includes('.') || name === 'configurations')
     .map((name) => ({ name, bytes: readFileSync(join(folder, name)) }))
   return {
     files: files.map(({ name, bytes }) => `${name}=${bytes.length}`).join(','),

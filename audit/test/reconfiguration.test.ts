@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { commitShares, deal, drawMoves } from '@shardnet/protocol/membership'
+import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import { blockHashOf, faultyMaxOf, type BlockHeader, type Seat } from '@shardnet/protocol/wire'
+import { describeFinding } from '../src/index.ts'
+import type { ShardRules } from '../src/network.ts'
+import { revealedBy } from '../src/own-sharing.ts'
+import { Seating } from '../src/seating.ts'
+import { accuse, OTHER, rewrite } from './support/corruption.ts'
+import { commitEnd, handOver, prune } from './support/epochs.ts'
+import { hashOf, ReconfiguredNetwork, withStep } from './support/reconfigured.ts'
+import { codesOf, run } from './support/run.ts'
+import { runServed } from './support/served.ts'
+
+test('a network passes whose validators have moved: stopped, running, and pruned', async () => {
+  const network = new ReconfiguredNetwork()
+  network.move()
+  const { shard, validator } = network.move()
+  const report = await run(network)
+  assert.deepEqual(report.findings, [])
+  assert.equal(report.checked.configurations, network.chain.newest)
+  assert.equal(report.perShard[0]?.results['BUSY'], network.chain.newest)
+  assert.equal((await runServed([network])).kind, 'passed')
+  for (const one of network.shards) {
+    const stayers = [0, 1, 2, 3].filter((index) => !one.pruned.has(index))
+    prune(one, one.epoch, stayers)
+  }
+  // A crash right after `moved` leaves the snapshots of the former shard.
+  network.shard(shard).logs[validator]?.splice(1)
+  network.shard(shard).snapshots[validator] = must(network.shard(1 - shard).snapshots[0], 'files')
+  assert.deepEqual((await run(network)).findings, [])
+})
+
+function finds(
+  title: string,
+  expected: RegExp,
+  bend: (network: ReconfiguredNetwork, newcomer: Seat) => unknown,
+): void {
+  test(`${title} is found`, async () => {
+    const network = new ReconfiguredNetwork()
+    bend(network, network.move())
+    assert.match((await run(network)).findings.map(describeFinding).join('\n'), expected)
+  })
+}
+
+function withRandomness(header: BlockHeader, number: number): BlockHeader {
+  const roots = { ...header.executed.roots, next: { number, randomness: OTHER } }
+  return { ...header, executed: { ...header.executed, roots } }
+}
+
+finds(
+  'a second vote in a seat that was taken twice',
+  /doubleVote: .*\(id 1\/\d\)/,
+  (network, { validator }) => {
+    const zero = network.shard(0)
+    const log = must(zero.logs[validator], 'a log')
+    log.push(...log.slice(0, 2), [
+      { kind: 'vote', vote: zero.vote(validator, 'prepare', zero.view, OTHER) },
+    ])
+  },
+)
+
+finds('a vote between two seats', /voteByObserver.*between two seats/, (network, { validator }) => {
+  const vote = network.shard(0).vote(validator, 'prepare', 1, OTHER)
+  network.shard(0).logs[validator]?.[0]?.push({ kind: 'vote', vote })
+})
+
+finds('a move to a chosen seat', /seatWrong.*not drawn for it/, (network) =>
+  rewrite(network, 0, (one) =>
+    one.kind === 'moved' ? { ...one, validator: one.validator ^ 1 } : one,
+  ),
+)
+
+finds('a vote for a dealing without its share', /voteUnsupported.*share/, (network) =>
+  rewrite(network, 0, (one) => (one.kind === 'share' ? null : one)),
+)
+
+finds('randomness from a seed that was not dealt', /randomnessWrong/, (network) => {
+  const zero = network.shard(0)
+  const [first, step] = [network.deal(), network.deal()]
+  assert.ok(step.kind === 'seeds')
+  zero.extend(withStep(first))
+  const { bend } = withStep({ ...step, seeds: step.seeds.map((one) => ({ ...one, seed: OTHER })) })
+  zero.extend({ bend: { ...bend, block: { draw: { step, proposer: 0 } } } })
+  zero.extend()
+})
+
+finds('an epoch that goes on after a draw', /epochEndWrong/, (network) => {
+  for (const step of [network.deal(), network.deal()]) network.shard(0).extend(withStep(step))
+  network.shard(0).extend()
+  network.shard(0).extend()
+})
+
+finds(
+  'a committee that stays after its last epoch',
+  /configurationWrong.*is under configurations/,
+  (network) => {
+    const zero = network.shard(0)
+    for (const step of [network.deal(), network.deal()]) zero.extend(withStep(step))
+    zero.extend()
+    const link = commitEnd(zero)
+    zero.log(0, { kind: 'link', link })
+    handOver(zero, link)
+    zero.extend()
+    network.shard(1).extend({ imports: [zero.bundle(1, network.chain.newest)] })
+  },
+)
+
+finds('a bundle from two configurations ago', /configurationWrong.*takes a bundle/, (network) => {
+  const old = network.shard(1).bundle(0, network.chain.newest - 1)
+  network
+    .reconfigure()
+    .reconfigure()
+    .shard(0)
+    .extend({ imports: [old], bend: { block: { imports: [] } } })
+})
+
+finds(
+  'a configuration that another shard certified',
+  /configurationWrong.*not certified/,
+  (network) => {
+    const one = network.shard(1)
+    const header = withRandomness(must(one.tip.header, 'a block'), network.chain.newest + 1)
+    network.proofs[0]?.push({
+      header,
+      certificate: one.certificate('commit', header.view, blockHashOf(header)),
+    })
+  },
+)
+
+finds(
+  'a second certified configuration of one number',
+  /fork.*configuration 1 is certified/,
+  (network) => {
+    const header = withRandomness(must(network.chain.proofOf(1), 'a proof').header, 1)
+    const certificate = new ReconfiguredNetwork()
+      .shard(0)
+      .certificate('commit', header.view, blockHashOf(header))
+    network.proofs[7] = [{ header, certificate }]
+  },
+)
+
+test('a forged configuration in the first folder blames its owner, and nobody else', async () => {
+  const network = new ReconfiguredNetwork().reconfigure()
+  const proof = must(network.chain.proofOf(1), 'a proof')
+  const { shard, validator } = network.chain.seatOf({ shard: 0, validator: 0 }, 1)
+  network.proofs[4 * shard + validator] = [{ ...proof, header: withRandomness(proof.header, 1) }]
+  const findings = (await run(network)).findings.map(describeFinding)
+  assert.match(findings.join('\n'), /^configurationWrong: shard 0 validator 0: .*$/)
+})
+
+test('misbehaviour is expected of a faulty validator, and not of whoever gets its seat', async () => {
+  const network = new ReconfiguredNetwork()
+  const seat = { shard: 0, validator: 1 }
+  const holder = () => network.chain.idAt(seat, network.chain.newest)
+  while (holder().shard === 0) network.reconfigure()
+  accuse(network, 1)
+  network.shard(0).logs[2]?.push(must(network.shard(0).logs[0]?.at(-1), 'the evidence'))
+  assert.deepEqual(codesOf(await run(network, { faulty: [holder()] })), [])
+  assert.deepEqual(codesOf(await run(network, { faulty: [seat] })), ['misbehaviour'])
+})
+
+const sizes = fc.integer({ min: 4, max: 70 })
+const hashes = fc.string().map(hashOf)
+
+test('the audit draws the seats that validators draw', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 6 }), sizes, hashes, (length, size, randomness) => {
+      const rules = Array.from({ length }, (_, shard) => ({ shard, size }) as ShardRules)
+      const seating = new Seating(rules)
+      seating.add(randomness)
+      const moves = drawMoves(
+        { number: 1, randomness },
+        rules.map(() => size),
+      )
+      for (const { from, to } of moves) assert.deepEqual(seating.seatOf(from, 1), to)
+    }),
+  )
+})
+
+test('f + 1 shares prove that a dealing is void exactly if one share under its root is wrong', () => {
+  fc.assert(
+    fc.property(sizes, hashes, fc.nat(), (size, seed, at) => {
+      const sharing = { context: OTHER, dealer: at % size, size }
+      const good = deal(sharing, seed)
+      const bad = commitShares(sharing, good.map(({ value }) => value).with(at % size, OTHER))
+      const revealed = [good, bad].map((all) => {
+        const dealing = { ...sharing, root: must(all[0], 'a share').root }
+        const shares = all
+          .map((share, member) => ({ ...share, member }))
+          .slice(-faultyMaxOf(size) - 1)
+        const twice = shares.with(0, must(shares[1], 'a share'))
+        const forged = shares.map((share) => ({ ...share, value: seed }))
+        for (const wrong of [shares.slice(1), twice, forged])
+          assert.equal(revealedBy({ kind: 'void', ...sharing, shares: wrong }, dealing), null)
+        return [
+          revealedBy({ kind: 'seeds', ...sharing, seeds: [{ ...sharing, seed }] }, dealing),
+          revealedBy({ kind: 'void', ...sharing, shares }, dealing),
+        ]
+      })
+      assert.deepEqual(revealed, [
+        [seed, null],
+        [null, ZERO_HASH],
+      ])
+    }),
+    { numRuns: 25 },
+  )
+})

@@ -1,0 +1,124 @@
+import { hash } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import {
+  commitShares,
+  Configurations,
+  deal,
+  encodeMembershipFile,
+} from '@shardnet/protocol/membership'
+import { must, type Hash } from '@shardnet/protocol/primitives'
+import {
+  proofOfLink,
+  proposerOf,
+  type ConfigurationProof,
+  type DrawStep,
+  type EpochLink,
+  type Seat,
+} from '@shardnet/protocol/wire'
+import { commitEnd, handOver } from './epochs.ts'
+import { FixtureNetwork, type WrittenNetwork } from './fixture-network.ts'
+import type { BlockPlan, FixtureShard } from './fixture-shard.ts'
+
+export const hashOf = (text: string) => hash('sha256', text) as Hash
+
+export function withStep(draw: DrawStep): BlockPlan {
+  return { bend: { body: (body) => ({ ...body, draw }) } }
+}
+
+/** Two shards whose ledgers and seats are those of the validators' code. Logs are kept by seat. */
+export class ReconfiguredNetwork extends FixtureNetwork {
+  readonly chain: Configurations
+  /** What each folder has in its file, by its place in the written network. */
+  readonly proofs: ConfigurationProof[][]
+  /** The seats that have changed hands in the last reconfiguration. */
+  newcomers: Seat[] = []
+  readonly #first = this.shards.map(({ options }) => options)
+
+  constructor() {
+    super({ reconfigureEveryMs: 100 })
+    const committees = this.#first.map(({ committee }) => committee)
+    this.chain = new Configurations({ networkId: this.networkId, committees })
+    this.proofs = this.shards.flatMap(({ logs }) => logs.map(() => []))
+  }
+
+  /** The next proposer of shard 0 deals. Returns the step that reveals its dealing. */
+  deal(isVoid = false): DrawStep {
+    const zero = this.shard(0)
+    let progress = zero.ledger.drawProgress()
+    for (; progress?.kind !== 'drawing'; progress = zero.ledger.drawProgress()) zero.extend()
+    const { context, size } = progress.draw
+    const dealer = proposerOf(zero.view + 1, size)
+    const seed = hashOf(`seed ${zero.view}`)
+    const sharing = { context, dealer, size }
+    const noise = zero.logs.map((_, member) => hashOf(`${member}`))
+    const all = isVoid ? commitShares(sharing, noise) : deal(sharing, seed)
+    const height = zero.ledger.height + 1
+    zero.logAll((member) => [{ kind: 'share', height, share: must(all[member], 'a share') }])
+    zero.extend(withStep({ kind: 'dealing', context, root: must(all[0], 'a share').root }))
+    const shares = all.map((share, member) => ({ ...share, member })).slice(2)
+    return isVoid
+      ? { kind: 'void', context, dealer, shares }
+      : { kind: 'seeds', context, seeds: [{ dealer, seed }] }
+  }
+
+  /** One draw with a void dealing, a request that ends BUSY, both epoch ends, and the report. */
+  reconfigure(): this {
+    const [zero, one] = [this.shard(0), this.shard(1)]
+    const sent = this.chain.newest
+    for (const step of [this.deal(), this.deal(true)]) zero.extend(withStep(step))
+    zero.extend({ batches: [zero.batch(0, [this.request(1, this)])] })
+    one.extend({ imports: [zero.bundle(1, sent)] })
+    one.extend()
+    const links = [commitEnd(zero), commitEnd(one)] as const
+    const proof = proofOfLink(links[0])
+    this.chain.add(proof)
+    for (const own of this.proofs) own.push(proof)
+    this.newcomers = []
+    for (const link of links) this.#changeCommittee(this.shard(link.header.shard), link)
+    one.extend()
+    one.extend()
+    zero.extend({ imports: [one.bundle(0, sent)] })
+    return this
+  }
+
+  /** Reconfigures until somebody has moved. */
+  move(): Seat {
+    do this.reconfigure()
+    while (this.newcomers.length === 0)
+    return must(this.newcomers[0], 'a newcomer')
+  }
+
+  #changeCommittee(shard: FixtureShard, link: EpochLink): void {
+    const configuration = this.chain.newest
+    const committee = must(this.chain.committeeOf(shard.index, configuration), 'a committee')
+    const [blsKeys, peerKeys] = [[...shard.options.blsKeys], [...shard.options.peerKeys]]
+    for (const [validator, member] of committee.members.entries()) {
+      if (member === shard.options.committee.members[validator]) continue
+      const seat = { shard: shard.index, validator }
+      const id = this.chain.idAt(seat, configuration)
+      blsKeys[validator] = must(this.#first[id.shard]?.blsKeys[id.validator], 'a key')
+      peerKeys[validator] = must(this.#first[id.shard]?.peerKeys[id.validator], 'a key')
+      shard.logs[validator] = [[{ kind: 'moved', configuration, ...seat, mayVote: true }]]
+      shard.snapshots[validator]?.clear()
+      shard.pruned.add(validator)
+      this.newcomers.push(seat)
+    }
+    shard.options = { ...shard.options, committee, blsKeys, peerKeys }
+    shard.configuration = configuration
+    handOver(shard, link)
+  }
+
+  override async write(directory: string, isClosed = true): Promise<WrittenNetwork> {
+    const written = await super.write(directory, isClosed)
+    for (const [at, { dataDirectory }] of written.validators.entries()) {
+      const file = { configurations: must(this.proofs[at], 'proofs'), link: null }
+      await writeFile(join(dataDirectory, 'configurations'), encodeMembershipFile(file, crc32))
+    }
+    const validators = written.validators.map((folder) => {
+      return { ...folder, ...this.chain.idAt(folder, this.chain.newest), sitsIn: folder.shard }
+    })
+    return { ...written, validators }
+  }
+}
