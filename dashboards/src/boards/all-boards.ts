@@ -2,6 +2,7 @@ import type { Board } from './board.ts'
 import { consensus } from './consensus.ts'
 import { crossShard } from './cross-shard.ts'
 import { loadTest } from './load-test.ts'
+import { membership } from './membership.ts'
 import { network } from './network.ts'
 import { operatorBoard } from './operator.ts'
 import { overview } from './overview.ts'
@@ -13,6 +14,7 @@ export const allBoards: readonly Board[] = [
   shardBoard,
   consensus,
   crossShard,
+  membership,
   network,
   loadTest,
   operatorBoard,

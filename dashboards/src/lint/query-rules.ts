@@ -39,7 +39,7 @@ export function unknownLabelProblems(queries: readonly LintedQuery[]): readonly 
     if (definition === undefined) return null
     const { labels = {} } = definition
     const wrong = matchers.filter(({ label, operator, value }) => {
-      if (value.startsWith('$')) return false
+      if (value.startsWith('$') || (label === 'id' && value === '')) return false
       if ('openLabels' in definition && definition.openLabels.includes(label)) return false
       return operator !== '=' || labels[label]?.includes(value) !== true
     })
@@ -81,8 +81,9 @@ export function kindProblems(queries: readonly LintedQuery[]): readonly string[]
     const definition = exportedSeries.get(metric)
     if (definition === undefined) return null
     const counts = definition.kind !== 'gauge'
-    // A running total that is itself an amount may be read as it is.
-    if (counts && metric.endsWith('_amount_total')) return null
+    // A running total that is itself an amount may be read as it is. So may moves: each begins
+    // another series, so no rate sees it.
+    if (counts && /_(?:amount|moves)_total$/.test(metric)) return null
     const isRate = counterFunctions.has(name ?? '')
     if (counts === isRate) return null
     return counts

@@ -23,6 +23,7 @@ export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
     reshardingAlert(pace),
     ...absenceAlerts(pace),
     ...chainAlerts(pace),
+    reconfigurationAlert(pace),
     ...dealAlerts(pace),
     ...resourceAlerts(pace),
     ...measurementAlerts(pace),
@@ -58,6 +59,26 @@ function reshardingAlert({ long }: AlertPace): Alert {
     description:
       'The drain neither ends nor is cancelled, or the successor does not start. Transactions are refused. Nothing is lost as long as the predecessor is kept.',
     page: 'resharding-stuck',
+  }
+}
+
+function reconfigurationAlert({ long }: AlertPace): Alert {
+  const byShard = byLevel('by', 'shard')
+  const { name } = validator.configuration
+  // Newcomers report the new configuration before their shard has it, but are fewer than half.
+  const applied = `floor(quantile ${byShard} (0.5, ${name}))`
+  const newest = `max ${byLevel('by', 'generation')} (${name})`
+  const behind = `${applied} < ${byLevel('on', 'generation')} group_left () ${newest}`
+  return {
+    name: 'ShardnetReconfigurationStuck',
+    severity: 'warning',
+    for: long,
+    // With the configuration as a label, a shard that is late at every scrape does not fire it.
+    expression: `count_values ${byShard} ("configuration", ${ofCurrent(behind)})`,
+    summary: `Configuration {{ $labels.configuration }} does not end in ${ofShard}`,
+    description:
+      'The next configuration is drawn, and this shard has not changed to it. Other committees lack the members that it has to release, and neither a further draw nor a resharding begins.',
+    page: 'reconfiguration-stuck',
   }
 }
 

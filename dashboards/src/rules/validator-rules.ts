@@ -7,6 +7,13 @@ const onShard = byLevel('on', 'shard')
 const middle = (by: string, expression: string): string => `quantile ${by} (0.5, ${expression})`
 
 /**
+ * The rate of a counter for each validator in its present seat. With reconfiguration, where series
+ * have an `id`, a move begins another series, and `rate` would spread each over the whole window.
+ */
+const seatRate = (name: string, window: string): string =>
+  `rate(${name}{id=""}[${window}]) or (irate(${name}{id!=""}[${window}]) and ${name}{id!=""})`
+
+/**
  * Whether a shard had no block yet at some time within the window, as a successor's in standby.
  */
 export const isYoung = (window: string): string =>
@@ -39,7 +46,7 @@ export function instanceRules({ now }: RuleWindows) {
       record: 'instance:shardnet_cpu:rate',
       unit: 'short',
       help: 'CPU cores that a validator uses.',
-      expression: `sum without (mode) (rate(${cpuSeconds.name}[${now}]))`,
+      expression: `sum without (mode) (${seatRate(cpuSeconds.name, now)})`,
     },
     turnedAway: {
       record: 'instance:shardnet_turned_away:rate',
@@ -115,20 +122,20 @@ function chainRules({ now, steady }: RuleWindows) {
       record: 'shard:shardnet_results:rate',
       unit: 'cps',
       help: 'Transactions per second that blocks of a shard order, by result.',
-      expression: middle(byLevel('by', 'shard', 'result'), `rate(${results.name}[${now}])`),
+      expression: middle(byLevel('by', 'shard', 'result'), seatRate(results.name, now)),
     },
     submitted: {
       record: 'shard:shardnet_submitted:rate',
       unit: 'cps',
       help: "Transactions per second that clients send to a shard's validators, copies included.",
-      expression: `sum ${byShard} (rate(${submitted.name}[${now}]))`,
+      expression: `sum ${byShard} (${seatRate(submitted.name, now)})`,
     },
     skipShare: {
       record: 'shard:shardnet_skips:ratio',
       unit: 'percentunit',
       help: 'Share of the views of a shard that ended without a block.',
       // Right after a standstill the two slopes are of different moments; a share is never above 1.
-      expression: `clamp_max(${middle(byShard, `sum without (proposer) (rate(${skips.name}[${steady}]))`)} / clamp_min(${middle(byShard, `deriv(${view.name}[${steady}])`)}, 0.01), 1)`,
+      expression: `clamp_max(${middle(byShard, `sum without (proposer) (${seatRate(skips.name, steady)})`)} / clamp_min(${middle(byShard, `deriv(${view.name}[${steady}])`)}, 0.01), 1)`,
     },
   } as const satisfies Record<string, RecordingRule>
 }
@@ -208,7 +215,7 @@ function outboxRules({ now }: RuleWindows) {
       record: 'shard:shardnet_imported:rate',
       unit: 'cps',
       help: 'Messages per second that a shard imports from others.',
-      expression: middle(byShard, `rate(${importedMessages.name}[${now}])`),
+      expression: middle(byShard, seatRate(importedMessages.name, now)),
     },
     sentAmount: {
       record: 'shard:shardnet_sent_amount:max',
@@ -232,7 +239,7 @@ function dealRules({ now }: RuleWindows) {
       record: 'shard:shardnet_decisions:rate',
       unit: 'cps',
       help: 'Deals per second that a shard decides, by decision.',
-      expression: middle(byLevel('by', 'shard', 'decision'), `rate(${decisions.name}[${now}])`),
+      expression: middle(byLevel('by', 'shard', 'decision'), seatRate(decisions.name, now)),
     },
     committed: {
       record: 'shard:shardnet_committed:rate',

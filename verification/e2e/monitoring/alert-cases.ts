@@ -1,5 +1,6 @@
 import { hubAlertCases } from './hub-alert-cases.ts'
 import type { AlertCase } from './promtool-tests.ts'
+import { reconfigurationAlertCases } from './reconfiguration-cases.ts'
 
 const place = (shard: number, seat: number): string =>
   `testnet="demo", cluster="local", job="shardnet-validator", shard="${shard}", instance="s${shard}-v${seat}"`
@@ -355,4 +356,5 @@ export const alertCases: readonly AlertCase[] = [
     ],
   },
   ...hubAlertCases,
+  ...reconfigurationAlertCases,
 ]

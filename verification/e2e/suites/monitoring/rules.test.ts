@@ -8,6 +8,7 @@ import { alertRuleFile, alerts, recordingGroups, recordingRuleFile } from '@shar
 import { alertCases } from '../../monitoring/alert-cases.ts'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { promtoolTestFile, ruleCaseOf } from '../../monitoring/promtool-tests.ts'
+import { movingRateCase } from '../../monitoring/reconfiguration-cases.ts'
 import { reshardingCases, ruleMutants } from '../../monitoring/resharding-cases.ts'
 
 const names = alerts().map(({ name }) => name)
@@ -47,7 +48,7 @@ describe('promtool', () => {
     })
   }
 
-  for (const [name, scenario] of Object.entries(reshardingCases))
+  for (const [name, scenario] of Object.entries({ ...reshardingCases, movingRateCase }))
     test(scenario.title, () => {
       writeFileSync(join(folder, `${name}.json`), promtoolTestFile(files, [scenario]))
       const { status, text } = run('test', 'rules', `${name}.json`)

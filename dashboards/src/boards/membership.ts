@@ -1,0 +1,97 @@
+import { validator } from '../catalogues.ts'
+import type { Board } from './board.ts'
+import { plot, stat, table } from './panel.ts'
+import { current, raw } from './select.ts'
+
+const { configuration, newestConfiguration, voting, moveSeconds } = validator
+const SHARD = 'g{{generation}} shard {{shard}}'
+
+/** Who sits where, and what the moves between shards cost. */
+export const membership: Board = {
+  uid: 'shardnet-membership',
+  title: 'Membership',
+  description:
+    'The committees and their reconfigurations. Without reconfiguration a testnet stays in configuration 0.',
+  rows: [
+    {
+      title: 'Who sits where?',
+      panels: [
+        stat(
+          {
+            title: 'Configuration',
+            description:
+              'The highest configuration under which a validator has its seat; 0 is the genesis.',
+            unit: 'none',
+          },
+          { expression: `max(${current(raw(configuration))})`, legend: 'configuration' },
+        ),
+        table(
+          {
+            title: 'Seats',
+            description:
+              'The seat (shard and validator) of each instance that answers. The value is its configuration.',
+            unit: 'none',
+          },
+          {
+            expression: `max by (generation, shard, validator, instance) (${raw(configuration)})`,
+            legend: '{{instance}}',
+          },
+        ),
+      ],
+    },
+    {
+      title: 'What does a reconfiguration wait for?',
+      panels: [
+        plot(
+          {
+            title: 'Configuration by shard',
+            description:
+              'That of most members, and the newest that is drawn. The next draw waits for a shard that stays below.',
+            unit: 'none',
+          },
+          {
+            expression: `floor(quantile by (generation, shard) (0.5, ${raw(configuration)}))`,
+            legend: SHARD,
+          },
+          {
+            expression: `max by (generation) (${raw(newestConfiguration)})`,
+            legend: 'g{{generation}} newest',
+          },
+        ),
+        plot(
+          {
+            title: 'Members that vote',
+            description:
+              'A newcomer votes once it has the state. A shard needs more than two thirds of its seats.',
+            unit: 'short',
+          },
+          { expression: `sum by (generation, shard) (${raw(voting)})`, legend: SHARD },
+        ),
+      ],
+    },
+    {
+      title: 'What do moves cost?',
+      panels: [
+        plot(
+          {
+            title: 'Time without a state',
+            description: 'The longest last move among the members of a shard.',
+            unit: 's',
+          },
+          { expression: `max by (generation, shard) (${raw(moveSeconds)})`, legend: SHARD },
+        ),
+        plot(
+          {
+            title: 'Moves',
+            description: 'The moves that each validator has completed since its process began.',
+            unit: 'short',
+          },
+          {
+            expression: `max by (generation, instance) (${raw(validator.moves)})`,
+            legend: 'g{{generation}} {{instance}}',
+          },
+        ),
+      ],
+    },
+  ],
+}
