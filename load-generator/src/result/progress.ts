@@ -139,13 +139,19 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
   const unseen = result.unseen.filter((each) => each.shard === shard)
   const pauses = result.marks.filter(({ kind }) => kind === 'pause')
   const faults = result.marks.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
+  // Where validators move, all that a fault hit may have sat in this shard.
+  const isMixed = result.configuration.facts.some(
+    ({ name, value }) => name === 'reconfigureEveryMs' && value !== '0',
+  )
+  const hitHere = (counts: readonly number[]) =>
+    isMixed ? counts.reduce((sum, count) => sum + count, 0) : (counts[shard] ?? 0)
   return timeMs.flatMap((atMs, i): Row[] => {
     if (atMs < part.fromMs || atMs >= part.toMs) return []
     const touches = (fromMs: number, untilMs: number) =>
       fromMs < atMs + intervalMs && untilMs >= atMs
     const hit = faults
       .filter((mark) => touches(mark.atMs, (mark.untilMs ?? mark.atMs) + RECOVERY_MS))
-      .reduce((sum, { hitByShard }) => sum + (hitByShard ? (hitByShard[shard] ?? 0) : Infinity), 0)
+      .reduce((sum, { hitByShard }) => sum + (hitByShard ? hitHere(hitByShard) : Infinity), 0)
     const isPaused = pauses.some((mark) => touches(mark.atMs, mark.untilMs ?? mark.atMs))
     const row = {
       atMs,

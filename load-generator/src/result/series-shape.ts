@@ -45,7 +45,9 @@ export const Mark = z
     hitByShard: z
       .array(count)
       .optional()
-      .describe('Of a fault: the validators that it hit in each shard; absent if not known.'),
+      .describe(
+        'Of a fault: the validators that it hit, by the shard of their ids; absent if not known.',
+      ),
   })
   .describe('Something that happened during the run.')
 /** An event on a run's time line, such as a fault, in milliseconds since its start. */
