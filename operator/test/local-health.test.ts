@@ -102,11 +102,60 @@ const low = (...seats: number[]) => say(seats, { disk: 'low' })
 const standing = say(SHARD_0, { blockAtMs: NOW - 60_000 })
 const relaunched = [withStatus({ createdAtMs: NOW - 500 }), are(SEATS, { upAtMs: NOW - 100 })]
 
+/** Configuration 1 exchanges v0 and v4. Those that are named have applied it. */
+function exchanged(...applied: number[]): Change[] {
+  const before = [SHARD_0, [4, 5, 6, 7]].map((seats) => seats.map(nameOf))
+  const committees = before.map((names, shard) => names.with(0, nameOf(4 - 4 * shard)))
+  const reconfiguration = { newest: 1, isDrawing: false, waitsFor: applied.includes(5) ? [] : [1] }
+  return [
+    (seen) => ({ ...seen, seats: { configuration: 1, committees, before } }),
+    ...applied.map((seat) => {
+      const shard = committees.findIndex((names) => names.includes(nameOf(seat)))
+      return say([seat], { shard, configuration: 1, reconfiguration })
+    }),
+  ]
+}
+const moving = (seat: number) =>
+  say([seat], { votesFromEpoch: null, notReady: 'joining', blockAtMs: null })
+
+test('the status says which shard a reconfiguration waits for', () => {
+  const messageOf = (...changes: Change[]) =>
+    healthOf(changes.reduce((seen, change) => change(seen), healthy())).reconfiguration?.message
+  assert.equal(messageOf(), undefined)
+  assert.match(messageOf(...exchanged(...SHARD_0), moving(0)) ?? '', /committee of shard 1\./)
+  assert.match(messageOf(...exchanged(...SEATS), dead(1, 4)) ?? '', /waits for shard 0 to commit/)
+  assert.match(messageOf(...exchanged(...SEATS), dead(1, 2, 3, 4)) ?? '', /^No member of shard 0/)
+})
+
 /** What is the case; STATUS, ready validators and the state of v0; a part of the message. */
 const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] = [
   ['all is well', [], 'Available 8 ready', /^Every shard commits, with 8 of 8 validators ready\.$/],
   ['one dead', [dead(0)], 'Degraded: ValidatorsNotReady 7 waiting', /v0 ended .* again in 1 s/],
   ['one dead in each shard', [dead(0, 4)], 'Degraded: ValidatorsNotReady 6 waiting', /6 of 8/],
+  [
+    'two dead that began in one shard',
+    [...exchanged(...SEATS), dead(0, 1)],
+    'Degraded: ValidatorsNotReady 6 waiting',
+    /Every shard/,
+  ],
+  [
+    'two dead that sit in one shard',
+    [...exchanged(...SEATS), dead(0, 5)],
+    'Unavailable: QuorumMissing 6 waiting',
+    /Shard 1 has 2 of the 3.*v0 ended/,
+  ],
+  [
+    'one dead in a shard whose leaver is still there',
+    [...exchanged(...SHARD_0), moving(0), dead(5)],
+    'Degraded: ValidatorsNotReady 6 notReady',
+    /Every shard/,
+  ],
+  [
+    'a newcomer beside an observer',
+    [...exchanged(...SEATS), moving(0), observing(5)],
+    'Unavailable: QuorumMissing 6 notReady',
+    /joining/,
+  ],
   ['one paused', paused(0), 'Degraded: FaultActive 7 paused', /f1 \(pause.*v0 and ends in 40 s/],
   ['one cut off', [cut(0)], 'Degraded: FaultActive 8 ready', /f1 \(partition/],
   ['a whole shard cut off', [cut(...SHARD_0)], 'Degraded: FaultActive 8 ready', /Every shard/],

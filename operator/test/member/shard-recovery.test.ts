@@ -59,7 +59,7 @@ function populate(server: FakeApiServer): number[] {
   return evicted
 }
 
-async function startRecovery(context: TestContext) {
+async function startRecovery(context: TestContext, reconfigureEveryMs = 0) {
   const server = await FakeApiServer.start()
   context.after(() => server.stop())
   const session = new ClusterSession({
@@ -81,7 +81,10 @@ async function startRecovery(context: TestContext) {
     ask: async (host) => reports[Number(/(\d)\./.exec(host)?.[1])] ?? null,
   })
   const { apiVersion, kind } = RESOURCES.shards
-  const shard = Shard.parse({ apiVersion, kind, metadata: { name: NAME }, spec: shardSpec({}) })
+  const plain = Shard.parse({ apiVersion, kind, metadata: { name: NAME }, spec: shardSpec({}) })
+  const protocol = { ...plain.spec.network.protocol, reconfigureEveryMs }
+  const network = { ...plain.spec.network, shards: 2, protocol }
+  const shard = { ...plain, spec: { ...plain.spec, network } }
   const object = { apiVersion, kind, metadata: { name: NAME, namespace: 'default' } }
   const advance = async (...unready: readonly string[]): Promise<void> => {
     for (const ordinal of ALL)

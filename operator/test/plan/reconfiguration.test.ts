@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import { API_VERSION, FaultPlan, Testnet } from '../../src/api/index.ts'
+import { shardChildren } from '../../src/objects/shard-children.ts'
+import { gatewaysOf } from '../../src/plan/budget.ts'
+import { type CommitWatch, commitWatchAfter } from '../../src/plan/commit-watch.ts'
+import { committeesOf, proposerName } from '../../src/plan/fault-order.ts'
+import { planFault, proposerAmong, targetName } from '../../src/plan/fault-plan.ts'
+import { networkPlanOf } from '../../src/plan/network-plan.ts'
+import { shardAvailable } from '../../src/plan/shard-health.ts'
+import { shardObject } from '../../src/plan/shard-object.ts'
+import { shardPlansOf } from '../../src/plan/shard-plan.ts'
+import { NO_FIGURES } from '../../src/plan/shard-snapshot.ts'
+
+const testnet = Testnet.parse({
+  ...{ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'demo' } },
+  spec: { shards: 3, protocol: { reconfiguration: { every: '1m30s' } } },
+})
+const network = networkPlanOf(testnet, 1)
+const sets = shardPlansOf(testnet, network)
+const first = must(sets[0], 'a set')
+
+test('validators that move have one disruption budget of f, and each is a gateway', () => {
+  assert.equal(network.protocol.reconfigureEveryMs, 90_000)
+  const budgets = sets
+    .flatMap((set) =>
+      shardChildren(shardObject(set), 'image', { namespace: 'default', owner: null }),
+    )
+    .filter(({ kind }) => kind === 'PodDisruptionBudget')
+  const matchLabels = {
+    'shardnet.dev/testnet': 'demo',
+    'shardnet.dev/generation': '1',
+    'app.kubernetes.io/component': 'validator',
+  }
+  assert.equal(budgets.length, 1)
+  assert.deepEqual(budgets[0]?.['spec'], {
+    maxUnavailable: 1,
+    unhealthyPodEvictionPolicy: 'AlwaysAllow',
+    selector: { matchLabels },
+  })
+  assert.equal(gatewaysOf(first, sets, true), 4)
+})
+
+test('a shard is judged by those who sit in it, whatever the pods of its set do', () => {
+  const availableAfter = (ready: number, ...rounds: (number | null)[][]) => {
+    const commits = rounds.reduce<CommitWatch | null>((before, heights, round) => {
+      const of = new Map(heights.map((height, seat) => [`pod-${seat}`, height]))
+      return commitWatchAfter(before, { atMs: 10_000 * round, of, ready: 4 }, 15_000)
+    }, null)
+    const snapshot = {
+      ...{ shard: shardObject(first), set: { ready, updated: 4, isCurrent: true }, commits },
+      ...{ podProblem: null, recovery: null, figures: NO_FIGURES, gateways: [], before: {} },
+      ...{ isDraining: false, defaultImage: '', seats: { configuration: 7 } },
+    }
+    const { reason, message } = shardAvailable(snapshot, true)
+    return `${reason}: ${message}`
+  }
+  assert.match(availableAfter(1, [5, 5, 5, null], [9, 9, 9, null]), /^Committing/)
+  const standing = [5, null, 5, null]
+  assert.match(availableAfter(4, standing, standing, standing), /^NotCommitting.*pod-1, pod-3\./)
+})
+
+function planned(selector: object, proposers: string[] = []) {
+  const fault = FaultPlan.parse({ action: 'kill', selector })
+  const { steps, warnings } = planFault('f1', fault, committeesOf(network, { proposers }))
+  return { hit: steps.map(({ target }) => targetName(target)), warnings }
+}
+
+test('a faulty minority is f validators of the whole network, and more get a warning', () => {
+  assert.deepEqual(planned({ role: 'FaultyMinority' }), { hit: ['0/0'], warnings: [] })
+  assert.match(planned({ validators: [2] }).warnings.join(), /^3 validators are hit/)
+})
+
+test('a fault on a proposer hits whoever has its seat', () => {
+  const reports = [0, 1, 2, 3].map((validator) => {
+    return { id: { shard: 2, validator: 3 - validator }, shard: 0, validator, view: 9 }
+  })
+  const committee = must(committeesOf(network, {})[0], 'a committee')
+  const seat = must(proposerAmong(reports, { ...committee, isReconfigured: false }), 'a seat')
+  const name = proposerName(must(proposerAmong(reports, committee), 'a proposer'), 0)
+  assert.deepEqual(planned({ role: 'Proposer', shards: [0] }, [name]).hit, [
+    `2/${3 - seat.validator}`,
+  ])
+  assert.equal(proposerAmong(reports.toSpliced(seat.validator, 1), committee), null)
+})
