@@ -185,7 +185,7 @@ spec:
                         format: int32
                     role:
                       type: string
-                      description: Selects the current proposer, or f validators, of each selected shard.
+                      description: Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.
                       enum:
                         - Proposer
                         - FaultyMinority
@@ -413,7 +413,8 @@ spec:
                                 format: int32
                     proposers:
                       type: array
-                      description: The proposers at that time, as shard/validator, if the selector asks for them.
+                      description: The proposers at that time, as shard/validator, if the selector asks for them; @ adds the shard to which
+                        one has moved.
                       maxItems: 1024
                       x-kubernetes-list-type: atomic
                       items:

@@ -675,7 +675,7 @@ spec:
                               format: int32
                           role:
                             type: string
-                            description: Selects the current proposer, or f validators, of each selected shard.
+                            description: Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.
                             enum:
                               - Proposer
                               - FaultyMinority

@@ -259,6 +259,13 @@ spec:
                           minimum: 65536
                           maximum: 1099511627776
                           format: int64
+                        reconfigureEveryMs:
+                          type: integer
+                          description: Block time between two draws of validators that change their shard; 0 is never.
+                          default: 0
+                          minimum: 0
+                          maximum: 4294967295
+                          format: int64
                         routing:
                           type: string
                           description: "How bundles reach another shard: direct (when left out), or xor, passed on from shard to shard."
@@ -1434,6 +1441,19 @@ spec:
                   description: Accounts in the shard’s state.
                   minimum: 0
                   format: int64
+                configuration:
+                  type: integer
+                  description: "With reconfiguration: the newest configuration that the operator has verified."
+                  minimum: 0
+                  format: int64
+                committee:
+                  type: array
+                  description: The pods that have the seats of this shard in that configuration, by seat.
+                  maxItems: 512
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 63
                 standby:
                   type: object
                   description: Of a successor whose validators have not all been ready yet.

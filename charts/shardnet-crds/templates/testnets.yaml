@@ -166,6 +166,9 @@ spec:
                   message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
                   fieldPath: .placement
                   reason: FieldValueForbidden
+                - rule: "!has(self.protocol.reconfiguration) || size(self.placement.clusters) <= 1"
+                  message: "at most one cluster with reconfiguration: all validators share one disruption budget"
+                  fieldPath: .placement.clusters
                 - rule: (oldSelf.hasValue() && (self.reshard != 'Recreate' || self.shards == oldSelf.value().shards)) ||
                     (int(self.genesis.balance) <= 9007199254740991 / (self.shards * self.genesis.accountsPerShard)) ||
                     !self.genesis.balance.matches('^[0-9]+$')
@@ -204,6 +207,12 @@ spec:
                     networkDelayMs: 100
                     epochBlocks: 10800
                   x-kubernetes-validations:
+                    - rule: "!has(self.reconfiguration) || self.epochBlocks > 0"
+                      message: "above 0 with reconfiguration: a committee changes at the end of an epoch"
+                      fieldPath: .epochBlocks
+                    - rule: "!has(self.reconfiguration) || !has(self.routing) || self.routing == 'direct'"
+                      message: "direct with reconfiguration: routing tables do not follow validators that move"
+                      fieldPath: .routing
                     - rule: self.viewTimeoutMs > self.idleBlockIntervalMs + 6 * self.networkDelayMs
                       message: above idleBlockIntervalMs + 6 x networkDelayMs
                       fieldPath: .viewTimeoutMs
@@ -287,6 +296,21 @@ spec:
                       enum:
                         - direct
                         - xor
+                    reconfiguration:
+                      type: object
+                      description: Moves a few validators of each committee to other shards, drawn by distributed randomness. Off by default.
+                      required:
+                        - every
+                      properties:
+                        every:
+                          type: string
+                          description: Time from one draw to the next, from 1s to 24h; also without load.
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                              message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                            - rule: (duration(self) >= duration('1s') && duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                              message: a length of time from 1s to 24h
                 genesis:
                   type: object
                   description: State at height 0; it cannot change later.
@@ -1510,6 +1534,11 @@ spec:
                   description: When the operator last observed an executed transaction.
                   format: date-time
                   maxLength: 40
+                configuration:
+                  type: integer
+                  description: "With reconfiguration: the newest configuration that the operator has verified."
+                  minimum: 0
+                  format: int64
                 resharding:
                   type: object
                   description: The resharding that is wanted or under way.

@@ -31,11 +31,11 @@ groups:
       - record: shard:shardnet_committing:bool
         expr: ((delta(shard:shardnet_height:max[1m]) > bool 0 or shard:shardnet_committing:bool) and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
       - record: shard:shardnet_results:rate
-        expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total[2m]))
+        expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total{id=""}[2m]) or (irate(shardnet_ledger_results_total{id!=""}[2m]) and shardnet_ledger_results_total{id!=""}))
       - record: shard:shardnet_submitted:rate
-        expr: sum by (namespace, testnet, generation, job, shard) (rate(shardnet_rpc_submitted_transactions_total[2m]))
+        expr: sum by (namespace, testnet, generation, job, shard) (rate(shardnet_rpc_submitted_transactions_total{id=""}[2m]) or (irate(shardnet_rpc_submitted_transactions_total{id!=""}[2m]) and shardnet_rpc_submitted_transactions_total{id!=""}))
       - record: shard:shardnet_skips:ratio
-        expr: clamp_max(quantile by (namespace, testnet, generation, job, shard) (0.5, sum without (proposer) (rate(shardnet_consensus_skips_total[10m]))) / clamp_min(quantile by (namespace, testnet, generation, job, shard) (0.5, deriv(shardnet_consensus_view[10m])), 0.01), 1)
+        expr: clamp_max(quantile by (namespace, testnet, generation, job, shard) (0.5, sum without (proposer) (rate(shardnet_consensus_skips_total{id=""}[10m]) or (irate(shardnet_consensus_skips_total{id!=""}[10m]) and shardnet_consensus_skips_total{id!=""}))) / clamp_min(quantile by (namespace, testnet, generation, job, shard) (0.5, deriv(shardnet_consensus_view[10m])), 0.01), 1)
       - record: shard:shardnet_certificate_seconds:p50
         expr: histogram_quantile(0.5, sum by (namespace, testnet, generation, job, shard, certificate, le) (rate(shardnet_consensus_certificate_seconds_bucket[10m]))) >= 0 and on (namespace, testnet, generation, job, shard) shard:shardnet_height:max
       - record: shard:shardnet_certificate_seconds:p99
@@ -53,13 +53,13 @@ groups:
       - record: shard:shardnet_outbox_lag:seconds
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_outbox_lag_heights) / on (namespace, testnet, generation, job, shard) clamp_min(shard:shardnet_height:rate, 0.2)
       - record: shard:shardnet_imported:rate
-        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, rate(shardnet_crossshard_imported_messages_total[2m]))
+        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, rate(shardnet_crossshard_imported_messages_total{id=""}[2m]) or (irate(shardnet_crossshard_imported_messages_total{id!=""}[2m]) and shardnet_crossshard_imported_messages_total{id!=""}))
       - record: shard:shardnet_sent_amount:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_sent_amount_total)
       - record: shard:shardnet_received_amount:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_received_amount_total)
       - record: shard:shardnet_decisions:rate
-        expr: quantile by (namespace, testnet, generation, job, shard, decision) (0.5, rate(shardnet_ledger_decisions_total[2m]))
+        expr: quantile by (namespace, testnet, generation, job, shard, decision) (0.5, rate(shardnet_ledger_decisions_total{id=""}[2m]) or (irate(shardnet_ledger_decisions_total{id!=""}[2m]) and shardnet_ledger_decisions_total{id!=""}))
       - record: shard:shardnet_committed:rate
         expr: sum by (namespace, testnet, generation, job, shard) (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})
       - record: shard:shardnet_oldest_escrow_age:seconds
@@ -83,7 +83,7 @@ groups:
       - record: instance:shardnet_log_used:ratio
         expr: shardnet_log_used_bytes / shardnet_log_budget_bytes
       - record: instance:shardnet_cpu:rate
-        expr: sum without (mode) (rate(shardnet_process_cpu_seconds_total[2m]))
+        expr: sum without (mode) (rate(shardnet_process_cpu_seconds_total{id=""}[2m]) or (irate(shardnet_process_cpu_seconds_total{id!=""}[2m]) and shardnet_process_cpu_seconds_total{id!=""}))
       - record: instance:shardnet_turned_away:rate
         expr: rate(shardnet_rpc_busy_transactions_total[2m])
       - record: instance:shardnet_dropped_frames:rate
