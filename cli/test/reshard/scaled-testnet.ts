@@ -33,9 +33,9 @@ export class ScaledTestnet {
   }
 
   /** Two shards of four, with a cell and a balance that no genesis has. */
-  static async up(context: TestContext): Promise<ScaledTestnet> {
+  static async up(context: TestContext, protocol: object = {}): Promise<ScaledTestnet> {
     const testnet = new ScaledTestnet(await Workplace.create(context), context)
-    const spec = { shards: 2, genesis: { accountsPerShard: ACCOUNTS_PER_SHARD } }
+    const spec = { shards: 2, protocol, genesis: { accountsPerShard: ACCOUNTS_PER_SHARD } }
     const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'local' }, spec }
     writeFileSync(join(testnet.place.home, 'testnet.json'), JSON.stringify(document))
     await testnet.expect('up testnet.json --detach', /^0 /)

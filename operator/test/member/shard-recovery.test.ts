@@ -170,3 +170,17 @@ test('a member replaces a pod that waits for a claim that is gone, and grows a s
   report(3)
   await waitUntil(() => JSON.stringify(server.get(claimPath(2))).includes('10Gi'), 'its growth')
 })
+
+test('with reconfiguration a disk is given up only while the pods of all sets vote', async (context) => {
+  const { server, evicted, advance } = await startRecovery(context, 20_000)
+  putClaim(server, 1, DELETED)
+  for (const ordinal of ALL) {
+    await advance()
+    assert.equal(evicted.length, 0)
+    const metadata = { name: `demo-g1-shard-1-${ordinal}`, namespace: 'default' }
+    const status = { conditions: [{ type: 'Ready', status: 'True' }] }
+    server.put(`${CORE}/pods/${metadata.name}`, { apiVersion: 'v1', kind: 'Pod', metadata, status })
+  }
+  await advance()
+  assert.deepEqual(evicted, [1])
+})

@@ -84,14 +84,14 @@ describe('the chart of the monitoring', () => {
 
   test('as it comes it makes one ConfigMap for each board, and nothing that a cluster may not know', async () => {
     const objects = await renderChart(renderings['as it comes'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 7 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 8 })
     for (const { data } of objects)
       for (const text of Object.values(data ?? {})) assert.ok(JSON.parse(text).panels.length > 0)
   })
 
   test('beside kube-prometheus-stack it makes monitors and rules that promtool takes', async () => {
     const objects = await renderChart(renderings['beside kube-prometheus-stack'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 7, PodMonitor: 3, PrometheusRule: 3 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 3, PrometheusRule: 3 })
     const files = objects.flatMap(({ kind, metadata, spec }) => {
       if (kind !== 'PrometheusRule') return []
       const file = join(folder, `${metadata.name}.yaml`)
