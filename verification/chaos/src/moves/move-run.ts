@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
 import { commitOfClone } from '../commit.ts'
 import {
   crashFileOf,
@@ -18,6 +19,10 @@ import { ExitWatch } from '../testnet/exit-watch.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
 import { Workload } from '../workload/workload.ts'
 
+/** Half of all configurations of two shards of four move nobody. */
+const CONFIGURATIONS_WAITED_MAX = 30
+const POLL_EVERY_MS = 500
+
 const document = Testnet.parse({
   apiVersion: 'shardnet.dev/v1alpha1',
   kind: 'Testnet',
@@ -26,7 +31,7 @@ const document = Testnet.parse({
     shards: 2,
     validatorsPerShard: 4,
     genesis: { accountsPerShard: 256 },
-    protocol: { reconfiguration: { every: '4s' } },
+    protocol: { reconfiguration: { every: '2s' } },
   },
 })
 
@@ -95,7 +100,13 @@ async function killAllAt(
   const { validators } = await testnet.status()
   const files = validators.map(({ dataDirectory }) => crashFileOf(dirname(dataDirectory)))
   for (const file of files) saveCrashPoint(file, { step, pids: [] })
-  await testnet.until(step, async () => !files.every((file) => existsSync(file)))
+  const passed = new Set<number>()
+  const isReached = async (): Promise<boolean> => {
+    const status = await testnet.askStatus(must(validators[0], 'a testnet has validators'))
+    if (status !== null && passed.size < CONFIGURATIONS_WAITED_MAX) passed.add(status.configuration)
+    return !files.every((file) => existsSync(file))
+  }
+  await testnet.until(step, isReached, () => `(${passed.size} configurations)`, POLL_EVERY_MS)
   for (const { shard, validator } of validators)
     exits.expect({ shard, validator, killsOfEach: 1, killsOfAll: 1, exitMessage: null })
   const starts = await Promise.all(validators.map((id) => testnet.hold(id)))
