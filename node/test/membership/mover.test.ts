@@ -23,6 +23,7 @@ import {
 import { nativeTrustOf } from '../../src/client/bls.ts'
 import { ChainIndex } from '../../src/host/chain/chain-index.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
+import { ConfigurationFile } from '../../src/host/membership/configuration-file.ts'
 import { Mover } from '../../src/host/membership/mover.ts'
 import { certify, ledgerOf } from '../client/certified-state.ts'
 import { genesis, keysOf, networkId } from '../wire/support/fixed-testnet.ts'
@@ -203,5 +204,17 @@ test('a membership file that is cut or changed gives the entries before that pla
         decodeMembershipFile(damaged, crc32).configurations.length,
         Math.floor(at / entryBytes),
       )
+  }
+})
+
+test('a membership file of another network ends the start', () => {
+  const file = new ConfigurationFile('data')
+  for (const content of [
+    { configurations: proofs, link: null },
+    { configurations: [], link: lastLink(1, 0) },
+  ]) {
+    file.restore(content, nativeTrustOf(genesis))
+    const other = nativeTrustOf({ ...genesis, seed: 'other' })
+    assert.throws(() => file.restore(content, other), { code: 'otherNetwork' })
   }
 })

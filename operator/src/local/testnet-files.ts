@@ -9,7 +9,7 @@ const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
 
 /** A validator's data folder, as docs/reference/testnet-files.md lists it. */
 export const DATA_FILES: OwnFiles = {
-  files: named(/join|halted|inheritance|inherited\.json|link-rules\.json/),
+  files: named(/join|configurations|halted|inheritance|inherited\.json|link-rules\.json/),
   folders: [
     [/^log$/, { files: named(/\d{8,}\.log|segment\.new|closed|lock(?:\.(?:\d+|stale)\.\w{8})?/) }],
     [/^snapshot$/, { files: /^(?:\d{8,}\.state|new)$/ }],

@@ -6,6 +6,9 @@ import {
   encodeMembershipFile,
   type MembershipFile,
 } from '@shardnet/protocol/membership'
+import type { GenesisTrust } from '@shardnet/client/proofs'
+import { LogError } from '@shardnet/protocol/log'
+import { checkEpochLink } from '@shardnet/protocol/wire'
 import { dataFoldersOf } from '../data-folders.ts'
 import { asLogError } from '../log/disk-error.ts'
 import { realFiles } from '../log/real-files.ts'
@@ -28,6 +31,23 @@ export class ConfigurationFile {
       throw asLogError(error, this.#path)
     })
     return decodeMembershipFile(bytes, crc32)
+  }
+
+  /**
+   * Adds what was loaded to a trust that has only its genesis. Each entry was verified before it
+   * was written, so the last proof and the link are enough to show that the file is this network's.
+   */
+  restore({ configurations: proofs, link }: MembershipFile, trust: GenesisTrust): void {
+    const { configurations, verifyAggregate } = trust
+    const foreign = () =>
+      new LogError('otherNetwork', `${this.#path}: this file is of another network; move it away.`)
+    for (const proof of proofs) {
+      if (!configurations.isNext(proof)) throw foreign()
+      if (proof === proofs.at(-1) && configurations.check(proof, verifyAggregate) !== null)
+        throw foreign()
+      configurations.add(proof)
+    }
+    if (link !== null && checkEpochLink(link, link.header.shard, trust) !== null) throw foreign()
   }
 
   /** Under the log's lock and before the first `append`: what was read may be torn or unsynced. */

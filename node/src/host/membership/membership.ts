@@ -44,7 +44,6 @@ export class Membership {
     const { config, genesis, networkId, keys, provenKeys } = setup
     const first = { networkId, committees: committeesOf(genesis) }
     const configurations = new Configurations(first)
-    for (const proof of loaded.configurations) configurations.add(proof)
     this.configurations = configurations
     this.#services = services
     this.#file = new ConfigurationFile(config.dataDirectory)
@@ -52,6 +51,7 @@ export class Membership {
     this.#size = genesis.validatorsPerShard
     this.#loaded = loaded
     const trust = { ...first, configurations, ...withProvenKeys(createCrypto(keys), provenKeys) }
+    this.#file.restore(loaded, trust)
     this.mover = new Mover(
       { id: { shard: config.shard, validator: config.validator }, trust, link: loaded.link },
       {
