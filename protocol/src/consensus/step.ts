@@ -178,17 +178,19 @@ function refuse(
   if (code !== null) replica.emit({ kind: 'note', note: { kind: 'refused', from, message, code } })
 }
 
-/** One peer message; returns why it is refused, NOTHING_NEW, or null. */
-function onMessage(
-  replica: Replica,
-  from: number,
-  message: PeerMessage,
-): Violation | NothingNew | null {
+/** Why a peer message is refused, NOTHING_NEW, or null. */
+type Outcome = Violation | NothingNew | null
+
+function onMessage(replica: Replica, from: number, message: PeerMessage): Outcome {
   // mutant: open-in-any-epoch
   const epoch = epochOf(message) ?? replica.parameters.epoch
   if (message.kind === 'vote') replica.logCheck.onVote([from], epoch, message.vote)
   // mutant: vote-of-any-epoch
   if (epoch !== replica.parameters.epoch) return onOtherEpoch(replica, from, message, epoch)
+  return dispatch(replica, from, message)
+}
+
+function dispatch(replica: Replica, from: number, message: PeerMessage): Outcome {
   switch (message.kind) {
     case 'link':
       return onEpochLink(replica, message.link)
