@@ -194,15 +194,24 @@ export class Checkers implements MachineWatch {
   onStepped(machine: Machine, step: Step): void {
     const { input, costMs } = step
     this.meters.onStepped(machine, step)
-    if (machine.process?.replica.logCheck.isPending && step.effects.some(beginsEpoch)) {
-      machine.world.counts.add('reconfigure: handovers before the check of the log')
-      this.logs.onUnconfirmed(machine)
-      this.clients.onWiped(machine)
-    }
+    if (step.effects.some(beginsEpoch)) this.#onHandover(machine)
     this.verdict.check(costMs <= STEP_MS_MAX, 'I15 step', () => {
       const what = input.kind === 'message' ? `${input.message.kind} of ${input.from}` : input.kind
       return `${machine.name} checks and signs for ${Math.round(costMs)} ms in one step: ${what}`
     })
+  }
+
+  #onHandover(machine: Machine): void {
+    const { canVote, logCheck } = must(machine.process, 'a process steps').replica
+    if (logCheck.isPending) {
+      machine.world.counts.add('reconfigure: handovers before the check of the log')
+      this.logs.onUnconfirmed(machine)
+      this.clients.onWiped(machine)
+    } else if (canVote && machine.configuration > 0 && this.folders.isRestored(machine))
+      this.verdict.report(
+        'I20 wiped',
+        `${machine.name} takes an old copy into a new committee unchecked`,
+      )
   }
 
   onSent(machine: Machine, frame: Frame): void {

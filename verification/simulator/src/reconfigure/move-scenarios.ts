@@ -141,6 +141,9 @@ function* restoreAfterVotes(
   const { checkers } = world
   machine.crash('power')
   const restores = [machine.disk.copy(), machine.folder.copy(), checkers.onCopied(machine)]
+  // Without it, so that no certificate of the former committee shows that the copy is old.
+  const others = world.machines[machine.seat.shard]?.filter((one) => one !== machine) ?? []
+  yield ['its committee ends', () => others.every((one) => one.configuration >= number)]
   machine.start()
   yield* votesOf(machine, number)
   const mend = cut(world, drawers, drawers)
