@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { decodeMembershipFile } from '@shardnet/protocol/membership'
+import { decodeMembershipFile } from '@shardnet/protocol/membership-file'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type ConfigurationProof, type ValidatorId } from '@shardnet/protocol/wire'
 import type { FindingLog } from './finding-log.ts'

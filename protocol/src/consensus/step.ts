@@ -1,3 +1,4 @@
+import type { ImportReference } from '../wire/block.ts'
 import { type PeerMessage, epochOf } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
 import type { Effect } from './effect.ts'
@@ -239,22 +240,22 @@ function dispatch(replica: Replica, from: number, message: PeerMessage): Outcome
     case 'import':
       return onImport(replica, from, message.bundle)
     case 'importAck':
-      return (
-        onImportAck(replica, from, message.reference) ?? onOffer(replica, from, message.reference)
-      )
+      return onOfferingAck(replica, from, message.reference)
     case 'certificates':
       return onCertificates(replica, message.certificates)
     case 'blocks':
       return onBlocks(replica, from, message)
     case 'fetchCertificates':
-      serveCertificates(replica, from, message.first, message.last)
-      return null
     case 'fetchBatch':
     case 'fetchImport':
     case 'fetchProposal':
     case 'fetchBlocks':
       return serve(replica, from, message)
   }
+}
+
+function onOfferingAck(replica: Replica, from: number, reference: ImportReference) {
+  return onImportAck(replica, from, reference) ?? onOffer(replica, from, reference)
 }
 
 /** As if each came alone; the first refusal ends the message. */
@@ -284,11 +285,14 @@ function onOtherEpoch(
 
 type FetchMessage = Extract<
   PeerMessage,
-  { kind: 'fetchBatch' | 'fetchImport' | 'fetchProposal' | 'fetchBlocks' }
+  { kind: 'fetchCertificates' | 'fetchBatch' | 'fetchImport' | 'fetchProposal' | 'fetchBlocks' }
 >
 
 function serve(replica: Replica, to: number, message: FetchMessage): RequestViolation | null {
   switch (message.kind) {
+    case 'fetchCertificates':
+      serveCertificates(replica, to, message.first, message.last)
+      return null
     case 'fetchBatch':
       replica.emit({ kind: 'serve', to, request: { kind: 'batch', digest: message.digest } })
       return null

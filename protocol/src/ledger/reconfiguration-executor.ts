@@ -83,7 +83,7 @@ export class ReconfigurationExecutor {
     return { kind, waitsFor: this.#unreported() }
   }
 
-  /** An announcement or a report. One out of turn, which only a captured shard sends, is ignored. */
+  /** An announcement or a report. One out of turn, from a captured shard, is ignored. */
   onMessage({ kind, source, deadline: number, from }: OutboxMessage): void {
     if (this.#rules.everyMs === 0) return
     if (kind === outboxMessageKind.report) return this.#onReport(source, number)

@@ -40,7 +40,7 @@ export function drawContextOf(previous: Hash, attempt: number): Hash {
   )
 }
 
-/** Whether the draw has all its dealings. From then on its result is fixed, and shares may leave. */
+/** Whether the draw has all its dealings. Only then may shares be revealed. */
 export function isFixed({ dealings, size }: Draw): boolean {
   // mutant: few-dealers
   return dealings.length >= thresholdOf(size)
@@ -85,7 +85,7 @@ export function randomnessOf(draw: Draw): Hash | null {
 
 /** Where shard 0 stands on the way to the next configuration. */
 export type DrawProgress =
-  /** The next draw begins with the first block at or after this time, in milliseconds since 1970. */
+  /** The next draw begins at this block time, in milliseconds since 1970. */
   | { readonly kind: 'waiting'; readonly dueAtMs: number }
   | { readonly kind: 'drawing'; readonly draw: Draw }
   /** These shards have yet to report that they run under the newest configuration. */

@@ -27,7 +27,7 @@ export const outboxMessageKind = {
   return: 4,
   /** A round of a drain; `marker.ts` has its fields. */
   marker: 5,
-  /** From shard 0: the next configuration, its number as `deadline` and its randomness as `from`. */
+  /** From shard 0: a configuration, its number as `deadline` and its randomness as `from`. */
   announcement: 6,
   /** To shard 0, with the same fields: the source runs under that configuration. */
   report: 7,

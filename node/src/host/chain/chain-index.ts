@@ -72,6 +72,7 @@ export class ChainIndex {
       case 'link':
       case 'activation':
       case 'deactivation':
+      case 'share':
       case 'vote':
       case 'evidence':
         return

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { TransactionProof } from '@shardnet/client/proofs'
-import type { AccountProof } from '@shardnet/protocol/ledger'
 import { lock } from './lock-codec.ts'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
@@ -26,8 +25,9 @@ import {
 } from '@shardnet/protocol/wire'
 import type { FormatName, FormatValues } from './codecs.ts'
 import type { SignedTransfer } from './transfer-codec.ts'
+import { accountProof } from './account-arbitraries.ts'
 import { cellProof, cellTransaction, effectsOf } from './cell-arbitraries.ts'
-import { bytesOf, bytesUpTo, hash, LARGEST, u8, u16, u32, u64 } from './field-arbitraries.ts'
+import { bytesOf, bytesUpTo, hash, LARGEST, u16, u32, u64 } from './field-arbitraries.ts'
 import { reshardRequest, withDrain } from './reshard-codec.ts'
 import { clientKinds, frameKinds } from './stream-arbitraries.ts'
 
@@ -343,24 +343,6 @@ const transaction: Arbitrary<SignedTransfer> = fc.record({
   payload: bytesUpTo(40),
   signature: bytesOf(64),
 })
-
-const found = fc.record({
-  address: bytesOf(32),
-  account: fc.record({
-    balance: u64.map(BigInt),
-    nonceBase: u64,
-    nonceBitmap: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
-  }),
-})
-const accountProof: Arbitrary<AccountProof> = fc
-  .record({
-    address: bytesOf(32),
-    found: fc.option(found),
-    branches: fc.array(fc.record({ bit: u8, sibling: hash }), { maxLength: 3 }),
-    slotPath: fc.array(hash, { minLength: 16, maxLength: 16 }),
-    cellsRoot: hash,
-  })
-  .map((each) => (each.found === null ? { ...each, branches: [] } : each))
 
 const transactionProof: Arbitrary<TransactionProof> = fc.record({
   header: blockHeader,

@@ -37,12 +37,12 @@ export function followDraw(replica: Replica, executed: Executed): void {
   if (shares.draw === null || !isFixed(shares.draw)) return
   const own = nextToReveal(shares.draw).flatMap(({ dealer, root }) => {
     // The others may have certified the block before we could vote.
-    const share = shares.held.get(root)?.share ?? shares.offered.get(dealer)
+    const share = shares.held.get(root)?.share ?? shares.offeredBy(dealer, root)
     const sharing = { ...must(shares.draw, 'a draw runs'), dealer }
     return share && isShareOf(sharing, root, { ...share, member: parameters.self }) ? [share] : []
   })
   if (own.length === 0) return
-  shares.revealed.set(parameters.self, own)
+  shares.onRevealed(parameters.self, own)
   const proposers = TURNS.map((turn) => proposerOf(view + turn, parameters.size))
   const others = proposers.filter((member) => member !== parameters.self)
   replica.send(others, 'consensus', { kind: 'revealedShares', shares: own })
@@ -64,8 +64,8 @@ export function onShares(
   from: number,
   message: Extract<PeerMessage, { kind: 'share' | 'revealedShares' }>,
 ): null {
-  if (message.kind === 'share') shares.offered.set(from, message.share)
-  else shares.revealed.set(from, message.shares)
+  if (message.kind === 'share') shares.onOffered(from, message.share)
+  else shares.onRevealed(from, message.shares)
   return null
 }
 
@@ -113,7 +113,7 @@ function chooseReveals(replica: Replica, draw: Draw): DrawStep | null {
 function revealedSharesOf(replica: Replica, draw: Draw, { dealer, root }: Dealing): MemberShare[] {
   const valid: MemberShare[] = []
   for (let member = 0; member < draw.size && valid.length < thresholdOf(draw.size); member++) {
-    const sent = replica.shares.revealed.get(member)?.find((share) => share.root === root)
+    const sent = replica.shares.revealedBy(member, root)
     const share = sent && { member, value: sent.value, path: sent.path }
     if (share && isShareOf({ ...draw, dealer }, root, share)) valid.push(share)
   }
@@ -129,11 +129,10 @@ function ownSeedOf({ parameters }: Replica, context: Hash): Hash {
 
 function ownDealingOf(replica: Replica, context: Hash): readonly RootedShare[] {
   const { self: dealer, size } = replica.parameters
-  if (replica.shares.dealt?.context !== context) {
-    const shares = deal({ context, dealer, size }, ownSeedOf(replica, context))
-    replica.shares.dealt = { context, shares }
-  }
-  return replica.shares.dealt.shares
+  if (replica.shares.dealt?.context === context) return replica.shares.dealt.shares
+  const shares = deal({ context, dealer, size }, ownSeedOf(replica, context))
+  replica.shares.onDealt({ context, shares })
+  return shares
 }
 
 /** Sends a block of our own, and in front of it each receiver's share of its dealing. */
@@ -155,15 +154,16 @@ export function keepShare(replica: Replica, { header, body: { draw } }: Proposal
   const { self: member, size } = replica.parameters
   const { proposer: dealer, height } = header
   const { context, root } = draw
-  const { offered } = replica.shares
-  const share = dealer === member ? ownDealingOf(replica, context)[member] : offered.get(dealer)
+  const { shares } = replica
+  const share =
+    dealer === member ? ownDealingOf(replica, context)[member] : shares.offeredBy(dealer, root)
   if (share?.root !== root) return false
   if (!isShareOf({ context, dealer, size }, root, { ...share, member })) {
-    offered.delete(dealer)
+    shares.dropOffer(dealer)
     return false
   }
   const record = { kind: 'share', height, share } as const
-  replica.shares.hold(record)
+  shares.hold(record)
   // mutant: unlogged-share
   replica.log(record)
   return true

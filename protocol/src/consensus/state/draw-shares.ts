@@ -5,14 +5,17 @@ import type { LogRecord } from '../../wire/log-record.ts'
 
 type ShareRecord = Extract<LogRecord, { kind: 'share' }>
 
+interface OwnDealing {
+  readonly context: Hash
+  /** By seat. */
+  readonly shares: readonly RootedShare[]
+}
+
 /** A replica's part in the draws of shard 0. It outlasts epochs, as a draw may. */
 export class DrawShares {
-  /** By dealer: the latest share that it sent us, unchecked until a block names its root. */
-  readonly offered = new Map<number, RootedShare>()
-  /** By member: the latest shares that it revealed to us, unchecked until we propose. */
-  readonly revealed = new Map<number, readonly RootedShare[]>()
-  /** Our latest dealing, by seat. */
-  dealt: { readonly context: Hash; readonly shares: readonly RootedShare[] } | null = null
+  readonly #offered = new Map<number, RootedShare>()
+  readonly #revealed = new Map<number, readonly RootedShare[]>()
+  #dealt: OwnDealing | null = null
   readonly #held = new Map<Hash, ShareRecord>()
   #draw: Draw | null = null
 
@@ -24,6 +27,38 @@ export class DrawShares {
   /** The shares that our votes have promised, by root. */
   get held(): ReadonlyMap<Hash, ShareRecord> {
     return this.#held
+  }
+
+  /** Our latest dealing. */
+  get dealt(): OwnDealing | null {
+    return this.#dealt
+  }
+
+  onDealt(dealing: OwnDealing): void {
+    this.#dealt = dealing
+  }
+
+  /** The latest share that a dealer sent us, if it claims this root. It is not checked. */
+  offeredBy(dealer: number, root: Hash): RootedShare | undefined {
+    const share = this.#offered.get(dealer)
+    return share?.root === root ? share : undefined
+  }
+
+  onOffered(dealer: number, share: RootedShare): void {
+    this.#offered.set(dealer, share)
+  }
+
+  dropOffer(dealer: number): void {
+    this.#offered.delete(dealer)
+  }
+
+  /** The same among the latest shares that a member revealed to us. */
+  revealedBy(member: number, root: Hash): RootedShare | undefined {
+    return this.#revealed.get(member)?.find((share) => share.root === root)
+  }
+
+  onRevealed(member: number, shares: readonly RootedShare[]): void {
+    this.#revealed.set(member, shares)
   }
 
   hold(record: ShareRecord): void {

@@ -1,11 +1,11 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import { commitShares, deal } from '@shardnet/protocol/membership'
-import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
+import { hashOfBytes, Random, ZERO_HASH } from '@shardnet/protocol/primitives'
 
 /**
  * Gives a Byzantine replica its dealing for the running draw, before it makes one itself: of a seed
- * that it will not reveal, with a false share under the root or beside it, or that of an
- * earlier draw.
+ * that it will not reveal, with a false share under the root or beside it, or that of
+ * another draw.
  */
 export function spoilDealing(replica: Replica | undefined): void {
   if (replica === undefined) return
@@ -13,8 +13,8 @@ export function spoilDealing(replica: Replica | undefined): void {
   const { draw } = shares
   if (draw === null || shares.dealt?.context === draw.context) return
   const random = new Random(parameters.self, `dealer in ${draw.context}`)
-  if (shares.dealt !== null && random.chance(0.25))
-    return shares.onExecuted(0, { ...draw, context: shares.dealt.context }, false)
+  if (random.chance(0.25))
+    return shares.onExecuted(0, { ...draw, context: shares.dealt?.context ?? ZERO_HASH }, false)
   const hash = () => hashOfBytes(random.bytes(32))
   const sharing = { ...draw, dealer: parameters.self }
   const [honest, victim] = [deal(sharing, hash()), random.below(draw.size)]
@@ -23,5 +23,5 @@ export function spoilDealing(replica: Replica | undefined): void {
     sharing,
     beside.map(({ value }) => value),
   )
-  shares.dealt = { context: draw.context, shares: random.pick([honest, under, beside]) }
+  shares.onDealt({ context: draw.context, shares: random.pick([honest, under, beside]) })
 }

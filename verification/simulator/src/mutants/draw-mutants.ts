@@ -9,7 +9,7 @@ const HONEST: PlanChanges = {
   epochs: { ...NO_EPOCHS, epochBlocks: 3 },
   targetHeight: 10,
 }
-const LYING: PlanChanges = { ...HONEST, byzantine: 'forgers' }
+const LYING: PlanChanges = { ...HONEST, byzantine: 'forgers', kind: 'liveness', targetHeight: 60 }
 const RESHARD = { shards: [2, 1], world: { reconfigureEveryMs: 1_000 } } as const
 
 /** Bugs of distributed randomness, and of the ledger's way from one configuration to the next. */
@@ -42,7 +42,7 @@ export const DRAW_MUTANTS: readonly Mutant[] = [
     edits: { 'unchecked-share': 'return true' },
   },
   {
-    name: 'draw: a dealing counts for the next configuration',
+    name: 'draw: a dealing counts for any configuration',
     drawing: LYING,
     edits: { 'dealing-of-any-draw': '' },
   },
