@@ -42,7 +42,7 @@ export class Moves {
   readonly #voted = new Set<string>()
   /** By shard: the last executed block, and the configuration that its ledger knows. */
   readonly #tips: ({ readonly header: BlockHeader; readonly next: number } | undefined)[] = []
-  /** By pair of shards: all messages, and those up to the last that is no announcement or report. */
+  /** By pair: all messages, and those through the last that is no announcement or report. */
   readonly #sent = new Map<string, { readonly all: number; readonly ofClients: number }>()
 
   constructor(
@@ -75,7 +75,7 @@ export class Moves {
     return reconfigureEveryMs === undefined || reshard ? 0 : this.configurations.newest + draws
   }
 
-  /** Messages that have to arrive before a world is at rest: announcements and reports never end. */
+  /** What has to arrive before a world is at rest: announcements and reports never end. */
   clientMessagesOf(source: number, destination: number): number {
     return this.#sent.get(`${source} ${destination}`)?.ofClients ?? 0
   }
