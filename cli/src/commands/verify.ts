@@ -38,7 +38,7 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
   verify
     .command('randomness')
     .description('prove the distributed randomness of a configuration, and the seats that it drew')
-    .argument('[CONFIGURATION]', 'its number, from 1 (default: the newest)')
+    .argument('[N]', 'the number of the configuration, from 1 (default: the newest)')
     .action(async (number: string | undefined, flags: VerifyFlags) =>
       end(await (await load()).runRandomness(number, flags)),
     )

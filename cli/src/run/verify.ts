@@ -84,7 +84,7 @@ export function runTransaction(typed: string, flags: VerifyFlags): Promise<ExitC
 /** `shardnet verify randomness`. */
 export function runRandomness(typed: string | undefined, flags: VerifyFlags): Promise<ExitCode> {
   const problems: string[] = []
-  const wanted = parseWhole('CONFIGURATION', typed, [1, 2 ** 32 - 1], problems)
+  const wanted = parseWhole('N', typed, [1, 2 ** 32 - 1], problems)
   return verify(flags, problems, async ({ testnet, timeoutMs }) => {
     const proved = await testnet.proveRandomness(wanted, { timeoutMs })
     if (proved.kind === 'invalid') return proved

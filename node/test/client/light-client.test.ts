@@ -94,7 +94,9 @@ for (const [kind, verify] of [
     }
     const codeBy = (reply: object) => {
       // Without a socket, for a thousand answers; each keeps the shape of the method's result.
-      const client = { call: () => Promise.resolve(reply) } as unknown as RpcClient
+      const call = (method: string) =>
+        Promise.resolve(method === 'shardnet_getProof' ? reply : { newest: 0, configurations: [] })
+      const client = { call } as unknown as RpcClient
       return codeOf(verify(address, { ...trust, verifyAggregate }, { client, ageMsMax: HOUR_MS }))
     }
     assert.equal(await codeBy(answer), 'proved')
@@ -105,7 +107,7 @@ for (const [kind, verify] of [
           const code = await codeBy({ ...answer, [field]: hexOf(bytes.with(at, byte ^ flip)) })
           assert.match(
             code,
-            /^(malformed|wrongRoot|wrongCommittee|badCertificate)$/,
+            /^(malformed|wrongRoot|wrongCommittee|badCertificate|noProof)$/,
             `${field} ${at}`,
           )
         }
