@@ -86,7 +86,7 @@ export class ShardScraper {
   }
 }
 
-/** A member that is still in its former shard, or has no state of this one, says nothing of it. */
+/** A member that is in its former shard, or has no state of this one, says nothing of it. */
 function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: SeatsReport): boolean {
   if (scrape === undefined) return false
   return (

@@ -6,7 +6,7 @@ import type { FaultPlan } from '../api/fault.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { faultyMax, type Part } from './placement.ts'
 
-/** One shard at the moment of a fault. Its validators are those of the genesis, wherever they sit. */
+/** One shard at the moment of a fault. Its validators are those that began in it. */
 export interface ObservedCommittee {
   readonly shard: number
   /** Validators of the committee, running or not. */
