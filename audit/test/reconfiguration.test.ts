@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { commitShares, deal, drawMoves } from '@shardnet/protocol/membership'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { blockHashOf, faultyMaxOf, type BlockHeader, type Seat } from '@shardnet/protocol/wire'
