@@ -64,7 +64,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'an import that waits for everybody',
-    isRare: true,
+    changes: { kind: 'liveness', byzantine: 'none', shards: 2, size: 4, isFrozen: true },
     edits: { 'imports-of-all': ['.quorum', '.size'] },
   },
   {

@@ -1,10 +1,10 @@
+import { NO_DEALS } from '../world/deal-plan.ts'
 import type { Mutant } from './mutant.ts'
 
 /** Bugs in the ledger, its proofs and its checkpoint. */
 export const EXECUTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'nonce window off by one',
-    isRare: true,
     edits: { 'wide-nonce-window': ['>=', '>'] },
   },
   {
@@ -21,7 +21,6 @@ export const EXECUTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'an outbox message dropped before its acknowledgement',
-    isRare: true,
     edits: { 'early-acknowledgement': 'outbox.acknowledge(outbox.outSequence)' },
   },
   {
@@ -59,7 +58,7 @@ export const EXECUTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'an outbox with one place too many',
-    isRare: true,
+    changes: { shards: 2, size: 4, deals: { ...NO_DEALS, outboxWindow: 2 } },
     edits: { 'long-outbox': ['>', '> 1 +'] },
   },
   {
