@@ -6,6 +6,7 @@ import {
   readLogRecord,
   type LogRecord,
   BLOCKS_PER_REPLY_MAX,
+  FRAME_BYTES_MAX,
   type PeerMessage,
   type Proposal,
   stamped,
@@ -22,6 +23,8 @@ export type Lookup<Result> = Generator<number, Result, Uint8Array>
  * Bytes of blocks in one answer: who asked reads and hashes them at once, and votes wait meanwhile.
  */
 const REPLY_BYTES_MAX = 262_144
+/** Blocks without a commit certificate may exceed that, as far as a frame holds them. */
+const UNCERTIFIED_BYTES_MAX = FRAME_BYTES_MAX - 1_024
 
 export function* findBatch(
   index: ChainIndex,
@@ -90,7 +93,7 @@ function* findRange(index: ChainIndex, fromHeight: number): Lookup<PeerMessage |
     if (hash === undefined || position === undefined) break
     const raw = yield position
     bytes += raw.length
-    if (bytes > REPLY_BYTES_MAX && certified > 0) break
+    if (bytes > (certified > 0 ? REPLY_BYTES_MAX : UNCERTIFIED_BYTES_MAX)) break
     const record = decode(raw)
     if (record.kind !== 'proposal') break
     proposals.push(record.proposal)

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  blockHashOf,
+  encodeLogRecord,
+  encodePeerMessage,
+  FRAME_BYTES_MAX,
+  type LogRecord,
+} from '@shardnet/protocol/wire'
+import fc from 'fast-check'
+import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import { findAnswer } from '../../src/host/chain/log-lookup.ts'
+import { arbitraries } from '../wire/support/arbitraries.ts'
+
+const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>
+  must(fc.sample(arbitrary, { seed: 1, numRuns: 1 })[0], 'a sample')
+
+test('long blocks without a commit certificate are served only as far as a frame holds them', () => {
+  const [proposal, certificate] = [
+    sampleOf(arbitraries.proposal),
+    sampleOf(arbitraries.certificate),
+  ]
+  const path = Array.from({ length: 9 }, () => ZERO_HASH)
+  const shares = Array.from({ length: 171 }, (_, member) => ({ member, value: ZERO_HASH, path }))
+  const draw = { context: ZERO_HASH, kind: 'void', dealer: 0, shares } as const
+  const index = new ChainIndex()
+  const log: Uint8Array[] = []
+  const append = (record: LogRecord) => index.add(record, log.push(encodeLogRecord(record)) - 1)
+  const heights = Array.from({ length: 50 }, (_, at) => at + 1)
+  for (const height of heights) {
+    const header = { ...proposal.header, height }
+    const body = { imports: [], batches: [], draw }
+    append({ kind: 'proposal', proposal: { ...proposal, header, body } })
+    index.addFinal({ height, hash: blockHashOf(header) })
+  }
+  const value = must(index.hashAt(50), 'the last block')
+  append({ kind: 'certificate', certificate: { ...certificate, kind: 'commit', value } })
+
+  const lengths = [1, 13, 15].map((fromHeight) => {
+    const lookup = findAnswer(index, { kind: 'blocks', fromHeight })
+    let step = lookup.next()
+    while (step.done !== true) step = lookup.next(must(log[step.value], 'a record'))
+    return step.value === null ? 0 : encodePeerMessage(step.value).length
+  })
+  const longest = Math.max(...lengths)
+  assert.ok(longest > 0.9 * FRAME_BYTES_MAX && longest <= FRAME_BYTES_MAX, `${longest} bytes`)
+})
