@@ -8,6 +8,7 @@ import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { RootedShare } from '../../src/wire/draw-step.ts'
 import { NETWORK } from '../ledger/support/world.ts'
 import { ByzantineMember } from './byzantine-member.ts'
+import { Cluster } from './cluster.ts'
 import { DrawingCluster } from './drawing-cluster.ts'
 
 const DEALER = 3
@@ -69,6 +70,18 @@ test('draws go on with f members silent, lost messages and epochs of three block
   for (const seat of [2, 3]) cluster.kill(seat)
   for (const count of [1, 2, 3]) cluster.until(() => cluster.drawn === count)
   cluster.checkAgreement()
+})
+
+test('only a network that reconfigures takes a block with a step of a draw', () => {
+  const prepared = [new Cluster(4, 1), new DrawingCluster(4, 1)].map((cluster) => {
+    const member = new ByzantineMember(cluster, DEALER)
+    member.awaitTurn()
+    const { view } = cluster.machine(0).replica
+    member.propose(member.honest, { draw: { context: SEED, kind: 'seeds', seeds: [] } })
+    cluster.run(200)
+    return cluster.ownVotesOf(0).some((vote) => vote.kind === 'prepare' && vote.view === view)
+  })
+  assert.deepEqual(prepared, [false, true])
 })
 
 test('a shard that sleeps draws on time', () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
 import type { Ledger } from '../../src/ledger/ledger.ts'
+import { Configurations } from '../../src/membership/configurations.ts'
 import type { Draw, DrawProgress } from '../../src/membership/draw.ts'
 import { must } from '../../src/primitives/errors.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
@@ -28,6 +30,11 @@ export class DrawingCluster extends Cluster {
         feed({ ...input, drawProgress: this.#progress.get(input.height) ?? null })
       }
     }
+  }
+
+  override optionsOf(self: number): ReplicaOptions {
+    const options = super.optionsOf(self)
+    return { ...options, configurations: new Configurations(options) }
   }
 
   /** Draws that have ended. */

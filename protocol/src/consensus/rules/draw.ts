@@ -77,7 +77,7 @@ function nextToReveal({ dealings }: Draw): Dealing[] {
 export function isStepAllowed({ parameters }: Replica, step: DrawStep | undefined): boolean {
   if (step === undefined) return true
   if (step.kind === 'void' && step.shares.length !== thresholdOf(parameters.size)) return false
-  return parameters.shard === 0
+  return parameters.shard === 0 && parameters.configurations !== undefined
 }
 
 /** What our block can add to the running draw. */
