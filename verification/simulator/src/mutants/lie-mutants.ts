@@ -35,7 +35,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a member may announce without end',
-    changes: { kind: 'liveness', byzantine: 'none', shards: 1, size: 4, hasTableFilling: true },
+    changes: { kind: 'liveness', byzantine: 'forgers', shards: 1, size: 4, hasTableFilling: true },
     edits: { 'endless-announcements-1': '', 'endless-announcements-2': ['>', '> 1000 *'] },
   },
   {
