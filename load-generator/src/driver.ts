@@ -1,6 +1,7 @@
 import type { Tally } from './counting/tally.ts'
 import type { NetworkFacts, Target } from './network.ts'
 import type { Reconfiguration } from './result/reconfiguration-shape.ts'
+import type { ChainObservation } from './result/chain-shape.ts'
 import type { ScenarioResult } from './result/scenario-shape.ts'
 import type { Unseen } from './result/unseen-shape.ts'
 import type { Arrivals } from './workload/arrivals.ts'
@@ -16,6 +17,8 @@ import type { Workload } from './workload/workload.ts'
  * the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly once.
  */
 export interface Driver {
+  /** For the live view, where the tally hears of a commit only once it cannot be taken back. */
+  readonly provisional?: Pick<Tally, 'committed' | 'latency'>
   /** Connects, and signs what has to be signed before the clock starts. */
   prepare(): Promise<void>
   /**
@@ -129,6 +132,8 @@ export interface InFlight {
 
 /** What a driver reports at the end of a run, beside the tally. */
 export interface DriverEnd {
+  /** Of a chain that is not shardnet's. */
+  readonly chain?: ChainObservation | undefined
   /** The confirmed height of each shard when the driver had connected. */
   readonly heightsFirst: readonly number[]
   readonly connectionsLost: number

@@ -102,6 +102,7 @@ function isNeeded(path: string, { nodeArchitecture }: Platform): boolean {
   if (parts.slice(2, -1).some((part) => UNUSED_FOLDER.has(part))) return false
   const isClassicLevel = parts[1] === 'classic-level'
   if (isClassicLevel && parts[2] === 'deps') return false
+  if (parts[1] === 'secp256k1' && parts[2] === 'src' && name !== 'COPYING') return false
   if (!path.includes('/prebuilds/')) return true
   return path.includes(`/linux-${nodeArchitecture}/`) && !name.includes('musl')
 }

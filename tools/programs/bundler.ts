@@ -4,7 +4,12 @@ import { dirname, relative, resolve } from 'node:path'
 import { projectRoot } from '../run.ts'
 
 /** Packages with a binary for each platform. */
-export const ADD_ONS = ['@chainsafe/blst', '@chainsafe/hashtree', 'classic-level'] as const
+export const ADD_ONS = [
+  '@chainsafe/blst',
+  '@chainsafe/hashtree',
+  'classic-level',
+  'secp256k1',
+] as const
 
 /** Packages of JavaScript that are read or started as files, or loaded on first use. */
 export const LOADED_AS_FILES = ['@marcbachmann/cel-js', 'tinypool', 'uplot'] as const

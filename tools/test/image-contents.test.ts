@@ -22,6 +22,7 @@ const facts = {
       'app/node_modules/@chainsafe/blst-linux-x64-gnu/blst.linux-x64-gnu.node',
       'app/node_modules/@chainsafe/hashtree-linux-x64-gnu/hashtree.linux-x64-gnu.node',
       'app/node_modules/classic-level/prebuilds/linux-x64/classic-level.node',
+      'app/node_modules/secp256k1/prebuilds/linux-x64/secp256k1.glibc.node',
     ],
   },
   'linux/arm64': {

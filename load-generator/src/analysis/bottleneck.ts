@@ -35,7 +35,7 @@ export interface BottleneckFacts {
   readonly unsentLimit: number
 }
 
-type Load = Bottleneck['loads'][number]
+type Load = Bottleneck['loads'][number] & { readonly kind: ResourceKind }
 
 /**
  * Names the resource that was full, by rules: the generator first, because everything behind it is

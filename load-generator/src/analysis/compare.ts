@@ -259,6 +259,11 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
   differing('kind: some are simulated', ({ simulated = false }) => simulated)
   differing('mode: some are dense', ({ configuration }) => configuration.mode === 'dense')
+  differing('chain, or when a block counts', ({ chain }) => [
+    chain?.kind,
+    chain?.finality,
+    chain?.quorum,
+  ])
   differing('arrivals', ({ configuration }) => configuration.arrivals)
   return warnings
 }

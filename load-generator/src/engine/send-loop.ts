@@ -70,7 +70,7 @@ export interface SendLoopParts {
 }
 
 /** What a finished run knows beside its tally. */
-export interface LoadRunEnd {
+export interface LoadRunEnd extends Pick<DriverEnd, 'chain'> {
   readonly startedAt: Date
   readonly elapsedMs: number
   /** When the sending stopped. */
@@ -200,8 +200,9 @@ export class SendLoop {
   }
 
   #progress(now: number, inFlight: InFlight, heights: readonly number[]): LoadProgress {
-    const { tally, pace } = this.#parts
-    this.#recent.push({ atMs: now, committed: tally.committed })
+    const { driver, tally, pace } = this.#parts
+    const { committed, latency } = driver.provisional ?? tally
+    this.#recent.push({ atMs: now, committed })
     const oldestOf = () => must(this.#recent[0], 'the newest count is kept')
     while (now - oldestOf().atMs > 2_000) this.#recent.shift()
     const oldest = oldestOf()
@@ -210,16 +211,17 @@ export class SendLoop {
       elapsedMs: now,
       scheduled: tally.scheduled + pace.waiting,
       sent: tally.sent,
-      committed: tally.committed,
-      committedPerSecond: spanMs > 0 ? ((tally.committed - oldest.committed) * 1_000) / spanMs : 0,
-      failed: tally.sent - tally.committed - inFlight.count,
+      committed,
+      committedPerSecond:
+        spanMs > 0 ? (Math.max(0, committed - oldest.committed) * 1_000) / spanMs : 0,
+      failed: tally.sent - committed - inFlight.count,
       dealsRefused: tally.failedByCode.get('REFUSED') ?? 0,
       dealsTimedOut: tally.failedByCode.get('TIMED_OUT') ?? 0,
       inFlight: inFlight.count,
       acknowledgedInFlight: inFlight.acknowledged,
       receiptsInFlight: inFlight.receipts,
-      p50Ms: tally.latency.percentileMs(50),
-      p99Ms: tally.latency.percentileMs(99),
+      p50Ms: latency.percentileMs(50),
+      p99Ms: latency.percentileMs(99),
       latenessP99Ms: tally.lateness.percentileMs(99),
       isLimited: generatorReasons(tally).length > 0,
       isPaused: pace.isPaused,

@@ -12,6 +12,10 @@ const RESOURCE_WORDS: Readonly<Record<Load['kind'], string>> = {
   signatures: 'Signatures',
   network: 'Network',
   disk: 'Disk',
+  rpc: 'RPC',
+  pool: 'Pool',
+  gasLimit: 'Gas limit',
+  baseFee: 'Base fee',
 }
 
 /** What held the rate down, resource by resource. */

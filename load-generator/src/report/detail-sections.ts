@@ -6,6 +6,13 @@ import { countText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
 
+/** Rows that mean nothing on another chain. */
+const OF_SHARDNET = /^(?:Shards|.* per shard|Mode|Fee|Valid for|Network id|Payers substituted.*)$/
+
+function rowsFor(chain: LoadResult['chain'], rows: readonly Row[]): readonly Row[] {
+  return rows.filter(([name]) => chain === undefined || !OF_SHARDNET.test(name))
+}
+
 /** What became of the transactions, by final status and by code. */
 export function transactionsSection(result: LoadResult): Markup {
   const { counts, admission: api } = result
@@ -96,7 +103,7 @@ export function safetySection({ safety }: LoadResult): Markup {
 }
 
 /** Whether the generator itself can be trusted with the figures. */
-export function generatorSection({ generator }: LoadResult): Markup {
+export function generatorSection({ generator, chain }: LoadResult): Markup {
   const { lateness, clockJumps } = generator
   const jumps = clockJumps.map(({ atMs, byMs }): Row => [
     'Clock jumped',
@@ -110,7 +117,7 @@ export function generatorSection({ generator }: LoadResult): Markup {
     ['Payers substituted (64 in flight)', countText(generator.substitutions)],
     ...(jumps.length > 0 ? jumps : [['Clock', 'did not jump'] satisfies Row]),
   ]
-  return section('generator', 'Load generator', pairTable('Load generator', rows))
+  return section('generator', 'Load generator', pairTable('Load generator', rowsFor(chain, rows)))
 }
 
 function signedTime(ms: number): string {
@@ -177,7 +184,11 @@ export function configurationSection(result: LoadResult): Markup {
     ...configuration.facts.map((fact): Row => [fact.name, fact.value]),
     ['Network id', configuration.networkId],
   ]
-  return section('configuration', 'Configuration', pairTable('Configuration', rows))
+  return section(
+    'configuration',
+    'Configuration',
+    pairTable('Configuration', rowsFor(result.chain, rows)),
+  )
 }
 
 /** What to type to do it again. */

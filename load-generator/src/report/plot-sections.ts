@@ -153,7 +153,7 @@ function backlogPlot({ series }: LoadResult): Plot {
   return {
     id: 'backlog',
     title: 'Backlog',
-    sentence: `Scheduled and without a final status: at most ${countText(Math.max(0, ...series.backlog))} at once. A backlog that grows means that more was offered than the testnet takes.`,
+    sentence: `Scheduled and without a final status: at most ${countText(Math.max(0, ...series.backlog))} at once. A backlog that grows means that more was offered than commits.`,
     heads: ['Time', 'Backlog', 'In flight'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
@@ -174,8 +174,10 @@ function heightsPlot(result: LoadResult): Plot {
   return {
     id: 'heights',
     title: 'Heights',
-    sentence: `Blocks that f + 1 validators reported. ${blocks}.`,
-    heads: ['Time', ...shards.map((shard) => `Shard ${shard}`)],
+    sentence: result.chain
+      ? 'The newest block that counts.'
+      : `Blocks that f + 1 validators reported. ${blocks}.`,
+    heads: ['Time', ...shards.map((shard) => (result.chain ? 'Height' : `Shard ${shard}`))],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
       ...shards.map((shard) => heightText(series.heights[i]?.[shard])),

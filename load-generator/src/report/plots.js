@@ -159,7 +159,11 @@
     heights: () =>
       timePlot(
         shards.map((shard, i) =>
-          line(`Shard ${shard}`, color(SHARD_COLORS[i % SHARD_COLORS.length]), rate),
+          line(
+            data.isChain ? 'Height' : `Shard ${shard}`,
+            color(SHARD_COLORS[i % SHARD_COLORS.length]),
+            rate,
+          ),
         ),
         shards.map((_, i) => series.heights.map((heights) => heights[i] ?? null)),
         rate,

@@ -1,5 +1,6 @@
 import type { LoadResult } from '../result/result.ts'
 import { bottleneckSection } from './bottleneck-section.ts'
+import { chainSectionsOf } from './chain-sections.ts'
 import { costSection } from './cost-section.ts'
 import { countingSection } from './counting-section.ts'
 import {
@@ -24,7 +25,7 @@ import { criteriaSection, figuresSection, verdictSection } from './summary-secti
 
 /** Renders `report.html`: one page that loads nothing else. Every text of the result is escaped. */
 export function renderReport(result: LoadResult): string {
-  const sections = sectionsOf(result)
+  const sections = result.chain ? chainSectionsOf(result, result.chain) : sectionsOf(result)
   const body = markup`${verdictSection(result)}
 ${contents(sections)}
 <main id="main" tabindex="-1">
@@ -90,6 +91,7 @@ function plottedPartOf(result: LoadResult): unknown {
     windows: stagesOf(result).map(({ window }) => window),
     marks: marks.toSorted((a, b) => a.atMs - b.atMs),
     shards: shardNumbersOf(result),
+    isChain: result.chain !== undefined,
     bins: latency.bins,
     summary: latency.summary,
     knee: search?.knee ?? null,

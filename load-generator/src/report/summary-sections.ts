@@ -19,6 +19,7 @@ import { VERDICT_WORDS } from './verdict-words.ts'
 const OUTCOME_WORDS = { met: 'met', missed: 'missed', unknown: 'unknown' } as const
 const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   safety: 'Safety check',
+  agreement: 'Agreement of the endpoints',
   failed: 'Unplanned failures',
   lost: 'Lost transactions',
   progress: 'Progress',
@@ -60,6 +61,7 @@ function subtitleOf(result: LoadResult): string {
   const { configuration, resharding, startedAt, elapsedMs, interrupted } = result
   const { shards, validatorsPerShard } = configuration
   const size =
+    result.chain?.endpoints[0]?.client ??
     resharding?.stages.map(layoutText).join(' → ') ??
     `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`
   return `${size} · ${momentText(startedAt)} · ${timeText(elapsedMs)}${interrupted ? ', interrupted' : ''}`
@@ -70,11 +72,16 @@ export function figuresSection(result: LoadResult): Markup {
   const { counts, resharding, cost } = result
   const share = counts.committed > 0 ? counts.committedCrossShard / counts.committed : 0
   const perMillion = cost?.actual?.perMillionCommitted ?? cost?.estimate?.perMillionCommitted
+  const finality = result.chain?.isFinal ? 'final' : 'included, not final'
   const figures = [
     ...(resharding !== null && resharding.stages.length > 1
       ? stageFigures(resharding)
       : windowFigures(result)),
-    figure('Committed', countText(counts.committed), `${percentText(share)} cross-shard`),
+    figure(
+      'Committed',
+      countText(counts.committed),
+      result.chain ? finality : `${percentText(share)} cross-shard`,
+    ),
     figure(
       'Not committed',
       countText(counts.sent - counts.committed),

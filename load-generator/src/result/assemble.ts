@@ -3,6 +3,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { style2018Of } from '../analysis/block-count.ts'
 import { countingOf } from '../analysis/counting.ts'
 import type { Arrivals, Phase } from '../workload/arrivals.ts'
+import { withChain } from './chain.ts'
+import { inChainWords } from './chain-text.ts'
 import type { Criteria } from './criteria.ts'
 import { adherenceOf, type ScheduleAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
@@ -119,17 +121,19 @@ export function assembleResult(
     marks: epochMarksOfStages(stages, readings, series),
     configuration: { ...configurationOf(request, stage), ...modeOf(readings) },
   }
-  return withMarks(result, [
+  const whole = withChain(result, end.chain)
+  return withMarks(whole, [
     ...pauseMarksOf(resharding),
-    ...unseenMarksOf(result),
+    ...unseenMarksOf(whole),
     ...reconfigurations.map(reconfigurationMarkOf),
   ])
 }
 
-function unseenMarksOf({ unseen, elapsedMs }: LoadResult): ResultMark[] {
+function unseenMarksOf({ unseen, elapsedMs, chain }: LoadResult): ResultMark[] {
   return unseen.map((each) => {
     const untilMs = each.untilMs ?? elapsedMs
-    return { atMs: each.fromMs, untilMs, kind: 'connection', text: unseenText(each) }
+    const text = chain === undefined ? unseenText(each) : inChainWords(unseenText(each))
+    return { atMs: each.fromMs, untilMs, kind: 'connection', text }
   })
 }
 

@@ -62,7 +62,9 @@ export function failuresOf(result: LoadResult): readonly Failure[] {
     ['expired', null, expired] as const,
   ]
   return ends
-    .flatMap(([status, code, count]) => {
+    .flatMap(([status, code, count]): readonly Failure[] => {
+      if (result.chain !== undefined && status === 'refused')
+        return [{ status, code, count, kind: 'unplanned', why: 'no node took them' } as const]
       const name = code ?? 'expired'
       const explained = status === 'refused' ? [] : explanationsOf(result, name, count)
       const rest = explained.reduce((left, each) => left - each.count, count)

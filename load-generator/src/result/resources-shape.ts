@@ -48,17 +48,20 @@ export const resourceKinds = [
 ] as const
 export type ResourceKind = (typeof resourceKinds)[number]
 
+/** Those of a chain that is known only by its RPC. */
+const chainKinds = ['rpc', 'pool', 'gasLimit', 'baseFee'] as const
+
 /** What held the rate down. */
 export const Bottleneck = z
   .strictObject({
     kind: z
-      .enum([...resourceKinds, 'none', 'unknown'])
+      .enum([...resourceKinds, ...chainKinds, 'none', 'unknown'])
       .describe('None: every resource had capacity left. Unknown: it was not measured.'),
     text: z.string(),
     loads: z
       .array(
         z.strictObject({
-          kind: z.enum(resourceKinds),
+          kind: z.enum([...resourceKinds, ...chainKinds]),
           load: amount.nullable().describe('Share of what it can do; above the limit it is full.'),
           limit: amount.describe('Load from which it counts as full.'),
           text: z.string().describe('What was measured, in words.'),

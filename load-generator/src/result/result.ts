@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { OVERDUE_STRETCHES, overdueResults } from '../counting/overdue-log.ts'
+import { ChainResult } from './chain-shape.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
@@ -120,6 +121,7 @@ export const LoadResult = z.strictObject({
     .describe(
       'A large-scale simulation: real code of validators on modelled machines, in simulated time.',
     ),
+  chain: ChainResult.optional(),
   verdict: Verdict,
   deviations: z
     .array(z.string())

@@ -26,6 +26,7 @@ export const SteadyState = z
           'backlogGrows',
           'backlogShrinks',
           'rateDrifts',
+          'baseFeeRises',
           'warmUpNeverEnds',
           'generatorLimit',
           'tooShort',

@@ -4,6 +4,7 @@ import { z } from 'zod'
 export const Criterion = z.strictObject({
   name: z.enum([
     'safety',
+    'agreement',
     'failed',
     'lost',
     'progress',

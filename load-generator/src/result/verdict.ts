@@ -1,3 +1,4 @@
+import { chainVerdictOf } from './chain-text.ts'
 import { verdictOf } from './decision.ts'
 import { evidenceOf, isMarked } from './evidence.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
@@ -63,7 +64,8 @@ const WITHOUT_VALIDATORS = {
 
 /** Recomputes a result's verdict from its figures, as is needed after any change to them. */
 export function withVerdict(result: LoadResult): LoadResult {
-  return { ...result, verdict: verdictOf(evidenceOf(result)) }
+  const [{ chain }, evidence] = [result, evidenceOf(result)]
+  return { ...result, verdict: chain ? chainVerdictOf(evidence, chain) : verdictOf(evidence) }
 }
 
 /** The exit code for a verdict: 0 passed, 1 failed, and 3 for a run without a valid figure. */

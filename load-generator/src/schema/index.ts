@@ -1,5 +1,14 @@
 /** The schemas of a `LoadTest` alone: light enough for a command line and a supervisor. */
 export { ArrivalsSpec, arrivalsOf } from '../workload/arrivals.ts'
+export {
+  ChainInputError,
+  type ChainInputs,
+  chainProfiles,
+  ChainSpec,
+  endpointUrlOf,
+  problemsOfChain,
+} from '../chain/spec.ts'
+export { chainRows, moneyText } from '../result/chain-text.ts'
 export { CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
@@ -21,6 +30,7 @@ export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'
 export {
   P99_MAX,
+  searchDefaultsOf,
   type SearchRequest,
   searchRequestOf,
   SearchSpec,

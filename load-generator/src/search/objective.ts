@@ -22,6 +22,8 @@ export interface TrialFigures {
   readonly lost: number
   /** Part of what was sent that could not commit at any rate, such as the losers of races. */
   readonly futileShare?: number
+  /** Of a chain with a base fee: whether it rose, and the share of the blocks that raised it. */
+  readonly fee?: { readonly rises: boolean; readonly raisingShare: number; readonly text: string }
 }
 
 /** The answer of a trial, and how likely it would come out the same again. */
@@ -80,6 +82,12 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
       missed: `${(100 * share).toFixed(1)} % of what is offered commits`,
     },
   ]
+  if (figures.fee !== undefined) {
+    // At the highest rate with a level fee, every second block raises it.
+    const { rises, raisingShare, text } = figures.fee
+    const sign = rises ? -1 : 1
+    margins.push({ margin: sign * Math.max(0.01, sign * (0.5 - raisingShare)), missed: text })
+  }
   if (lost > 0) margins.push({ margin: -MARGIN_FULL, missed: `${lost} transactions were lost` })
   margins.push(...latencyMargins('p50', objective.p50MaxMs, figures.p50Ms))
   margins.push(...latencyMargins('p99', objective.p99MaxMs, figures.p99Ms))

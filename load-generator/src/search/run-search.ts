@@ -25,9 +25,11 @@ export interface KneeSearchOptions extends EngineOptions {
   readonly search: SearchOptions
   /** Null leaves the overload out. */
   readonly overload?: OverloadPlan | null
+  /** Of the trials; Poisson by default. */
+  readonly process?: 'poisson' | 'constant'
   /** Called before each trial, with how long it lasts. */
   readonly onTrialStart?: (forMs: number) => void
-  readonly onTrial?: (trial: Trial) => void
+  readonly onTrial?: (trial: Trial, run: LoadResult) => void
   readonly onPhase?: (text: string) => void
 }
 
@@ -101,7 +103,7 @@ export async function findKnee(
       drainMsMax: drainMsOf(forMs),
       ...options,
       workload: { ...options.workload, seed: options.workload.seed + state.trials.length },
-      arrivals: { process: 'poisson', schedule: [{ rate, forMs }] },
+      arrivals: { process: options.process ?? 'poisson', schedule: [{ rate, forMs }] },
     })
     if (last.resharding !== null) return abortedBy(last, last.resharding, state)
     if (last.interrupted) continue
@@ -110,7 +112,7 @@ export async function findKnee(
     state = afterTrial(state, { rate, purpose, fromMs }, trialFiguresOf(last))
     const trial = state.trials.at(-1)
     if (trial?.outcome === 'met') best = last
-    if (trial !== undefined) options.onTrial?.(trial)
+    if (trial !== undefined) options.onTrial?.(trial, last)
   }
 }
 
@@ -137,10 +139,12 @@ function spoiltBy(run: LoadResult, state: SearchState, knee: Search['knee']): Lo
     ...run,
     search: searchResult(state, { limit: 'spoilt', knee, endedBecause }, null),
   })
+  if (run.chain?.agreement.findings.length) return withVerdict(endedBy('The endpoints disagree.'))
   const failed = endedBy('Transactions failed for another cause than their rate.')
   if (isBeyond(failuresOf(failed), counts.sent, configuration.criteria.failedShareMax))
     return withVerdict(failed)
-  return counts.unobserved > 0 ? withVerdict(endedBy('A shard was not observed.')) : null
+  const unseen = `${run.chain === undefined ? 'A shard' : 'The chain'} was not observed.`
+  return counts.unobserved > 0 ? withVerdict(endedBy(unseen)) : null
 }
 
 async function overloadAfter(

@@ -79,3 +79,10 @@ export function searchPlanOf({ limits, rateMin, rateMax, trialMs, hasOverload }:
     overload: hasOverload ? DEFAULT_OVERLOAD : null,
   }
 }
+
+/** The settings of a request that `spec.search` leaves at their defaults. */
+export function searchDefaultsOf(spec: SearchSpec): readonly ('limits' | 'rateMin' | 'rateMax')[] {
+  const defaults = SearchSpec.parse({})
+  const rates = (['rateMin', 'rateMax'] as const).filter((name) => spec[name] === defaults[name])
+  return (spec.p50Max ?? spec.p99Max) === undefined ? ['limits', ...rates] : rates
+}

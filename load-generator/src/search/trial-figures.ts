@@ -1,3 +1,4 @@
+import { baseFeeText } from '../analysis/chain-limit.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
 
@@ -16,5 +17,12 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
     generatorReasons: result.generator.reasons,
     lost: result.counts.lost,
     futileShare: futile / Math.max(1, sent),
+    ...feeOf(result),
   }
+}
+
+function feeOf({ chain }: LoadResult): Pick<TrialFigures, 'fee'> {
+  if (!chain?.gas?.baseFee) return {}
+  const { trend, raisingShare } = chain.gas.baseFee
+  return { fee: { rises: trend !== 'level', raisingShare, text: baseFeeText(chain.gas) } }
 }

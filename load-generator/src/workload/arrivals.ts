@@ -123,6 +123,12 @@ export function expectedCount(arrivals: Arrivals): number {
   return arrivals.timesMs?.length ?? curveOf(arrivals.schedule).totalCount
 }
 
+/** A bound on that number: six standard deviations above the average are never seen. */
+export function countMaxOf(arrivals: Arrivals): number {
+  const average = expectedCount(arrivals)
+  return Math.ceil(average + (arrivals.process === 'poisson' ? 6 * Math.sqrt(average) : 0))
+}
+
 function segmentsOf({ rate: from, forMs, toRate, steps, burst }: Phase): RateSegment[] {
   if (burst !== undefined) return burstSegments(from, forMs, burst)
   if (toRate === undefined) return [{ forMs, from, to: from }]

@@ -1,6 +1,6 @@
 import type { NetworkFacts } from '../../network.ts'
 import type { Arrivals } from '../../workload/arrivals.ts'
-import { expectedCount, peakRate } from '../../workload/arrivals.ts'
+import { countMaxOf, peakRate } from '../../workload/arrivals.ts'
 
 /** The account window, less a reserve for retries. */
 const NONCES_PER_ACCOUNT = 60
@@ -61,10 +61,7 @@ export function signingPlanOf(
   const signatures = rate * (1 + dealShare)
   const workers = Math.max(1, Math.min(cores, Math.ceil(signatures / SIGNATURES_PER_WORKER)))
   const isBefore = !isInTime && (wantsBefore || rate > workers * SIGNATURES_PER_WORKER)
-  // A Poisson schedule has more arrivals than its average now and then: six standard deviations
-  // more are never seen.
-  const average = expectedCount(arrivals)
-  const most = average + (arrivals.process === 'poisson' ? 6 * Math.sqrt(average) : 0)
+  const most = countMaxOf(arrivals)
   const wanted = isBefore ? most : Math.max(AHEAD_COUNT_MIN, (rate * AHEAD_MS) / 1_000)
   return {
     isBefore,

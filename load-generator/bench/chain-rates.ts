@@ -1,0 +1,65 @@
+import { randomBytes } from 'node:crypto'
+import { type ChainTarget, withNetwork } from '../src/chain/connect.ts'
+import { driverOf, engineOptionsOf } from '../src/chain/session.ts'
+import { cometbftChain, includedIn, kvstoreSource } from '../src/drivers/cometbft/cometbft-chain.ts'
+import { type ClosedLoopOptions, runClosedLoop } from '../src/engine/run.ts'
+import type { LoadResult } from '../src/result/result.ts'
+
+/** Enough that HTTP costs neither end much; the nodes have to allow it. */
+const CALLS_MAX = 250
+const POLL_MS = 50
+const SIGNATURES = 10_000
+
+const loadSigning = () => import('../src/drivers/evm/signing.ts')
+
+/** The address of a private key in hexadecimal. */
+export async function evmAddressOf(key: string): Promise<string> {
+  const { Key, parseSecret } = await loadSigning()
+  return new Key(parseSecret(key), 1).address
+}
+
+/** EIP-1559 transfers that are encoded, signed and hashed in a second of processor time. */
+export async function measureEvmSigning(): Promise<{ perSecond: number; signer: string }> {
+  const { Key, signerName } = await loadSigning()
+  const key = new Key(randomBytes(32), 1)
+  const draft = {
+    to: key.address,
+    value: 1n,
+    gas: 21_000n,
+    fee: { cap: 10n ** 10n, tip: 10n ** 9n },
+  }
+  const signAll = (): number => {
+    const before = process.cpuUsage()
+    for (let nonce = 0; nonce < SIGNATURES; nonce++) key.sign(draft, nonce)
+    const { user, system } = process.cpuUsage(before)
+    return (SIGNATURES * 1e6) / (user + system)
+  }
+  signAll() // V8 compiles meanwhile.
+  return { perSecond: signAll(), signer: signerName }
+}
+
+/**
+ * A closed loop on CometBFT's kvstore with transactions of so many bytes, through the driver of
+ * `--chain cometbft`. It reads no results: kvstore has no failures, and encoding its events would
+ * take from the cores of the nodes.
+ * @throws LoadError when a node does not answer.
+ */
+export function saturateCometbft(
+  endpoints: readonly string[],
+  bytes: number,
+  loop: Omit<ClosedLoopOptions, 'network' | 'targets' | 'workload' | 'transactions'>,
+): Promise<LoadResult> {
+  const load = { spec: { kind: 'cometbft' }, seed: 1 } as const
+  const target: ChainTarget = { ...load, inputs: { endpoints }, signal: loop.signal, say() {} }
+  const chain = { ...cometbftChain, callsMax: CALLS_MAX, outcomes: includedIn }
+  return withNetwork(target, chain, (found) => {
+    const network = { ...found, pollMs: POLL_MS }
+    const session = { network, source: kvstoreSource(bytes), senders: null }
+    const endless = { transactions: 0, signsMore: true }
+    return runClosedLoop(driverOf(load, session), {
+      ...loop,
+      ...endless,
+      ...engineOptionsOf(load, session),
+    })
+  })
+}

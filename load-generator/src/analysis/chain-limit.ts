@@ -1,0 +1,132 @@
+import { amountText } from '../chain/amount.ts'
+import { countText, percentText, timeText } from '../report/figures.ts'
+import type { BlockSample, ChainResult, Gas } from '../result/chain-shape.ts'
+import type { Bottleneck } from '../result/resources-shape.ts'
+import type { LoadResult } from '../result/result.ts'
+import { meanOf } from './moments.ts'
+
+const FULL_SHARE = 0.95
+/** Fewer blocks, or less growth, show no trend of the base fee. */
+const TREND = { blocks: 5, factor: 1.02 }
+/** Shares from which a part counts as the limit. */
+const LIMITS = { fullBlocks: 0.8, raisingBlocks: 0.5, turnedAway: 0.02 }
+const SLOW_ANSWER_MS_MIN = 500
+
+/** Whether a block had no room for one more transaction like its own. */
+export function isFull({
+  used,
+  limit,
+  transactions,
+}: Pick<BlockSample, 'used' | 'limit' | 'transactions'>): boolean {
+  return transactions > 0 && (used >= FULL_SHARE * limit || limit - used < used / transactions)
+}
+
+/** Null without blocks. Pure. */
+export function gasOf(
+  blocks: readonly BlockSample[],
+  blockMs: number | null,
+  feeCapWei: number,
+): Gas | null {
+  const [first, last] = [blocks[0], blocks.at(-1)]
+  if (first === undefined || last === undefined || blockMs === null || blockMs <= 0) return null
+  const mean = (of: (block: BlockSample) => number): number => meanOf(blocks.map(of))
+  const [used, limit] = [mean((each) => each.used), mean((each) => each.limit)]
+  const transactions = mean((each) => each.transactions)
+  const perTransaction =
+    used > 0 && transactions > 0 ? Math.ceil(used / transactions - 0.001) : null
+  // Unlike the usual interval, this one includes stalls.
+  const spanMs = last.atMs - first.atMs
+  const meanMs = spanMs > blockMs ? spanMs / (last.height - first.height) : blockMs
+  return {
+    perSecond: (used * 1_000) / meanMs,
+    perTransaction,
+    limit,
+    usedShare: limit > 0 ? used / limit : 0,
+    fullShare: mean((each) => Number(isFull(each))),
+    fullBlocksPerSecond: perTransaction && (Math.floor(limit / perTransaction) * 1_000) / blockMs,
+    baseFee: baseFeeOf(blocks, feeCapWei),
+  }
+}
+
+/**
+ * Under EIP-1559 the base fee grows without bound while blocks are fuller than their target on
+ * average. The target is a setting that no RPC tells, but it lies below every block that raised the
+ * fee. Growth alone would not do: a fee of a few wei, as on an idle chain, drifts up by rounding.
+ */
+function baseFeeOf(blocks: readonly BlockSample[], feeCapWei: number): Gas['baseFee'] {
+  if (blocks.every(({ baseFee }) => baseFee === 0)) return null
+  const [first, last] = [blocks[0], blocks.at(-1)]
+  const [firstWei, lastWei] = [first?.baseFee ?? 0, last?.nextBaseFee ?? last?.baseFee ?? 0]
+  const raising = blocks.filter(({ baseFee, nextBaseFee }) => (nextBaseFee ?? 0) > baseFee)
+  const shareOf = ({ used, limit }: BlockSample): number => used / limit
+  const isAboveTarget = meanOf(blocks.map(shareOf)) >= Math.min(...raising.map(shareOf)) - 1e-9
+  const isRising =
+    blocks.length >= TREND.blocks && isAboveTarget && lastWei > TREND.factor * firstWei
+  const isAtCap = blocks.some(({ baseFee }) => baseFee > feeCapWei)
+  const trend = isAtCap ? 'atCap' : isRising ? 'rising' : 'level'
+  return { firstWei, lastWei, raisingShare: raising.length / blocks.length, trend }
+}
+
+/** Such as `the base fee rises from 1gwei to 9gwei, with blocks 90 % full`. */
+export function baseFeeText({ baseFee, usedShare }: Gas): string {
+  if (baseFee === null) return 'there is no base fee'
+  const [from, to] = [baseFee.firstWei, baseFee.lastWei].map((wei) =>
+    amountText(BigInt(Math.round(wei))),
+  )
+  const verb = { level: 'goes', rising: 'rises', atCap: 'passes the fee cap on its way' }
+  return `the base fee ${verb[baseFee.trend]} from ${from} to ${to}, with blocks ${percentText(usedShare)} full`
+}
+
+type Load = Bottleneck['loads'][number]
+
+/**
+ * What held a chain's rate down, as far as a client sees. Causes come before their effects. Pure.
+ */
+export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
+  const loads = [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]
+  const { generator, steadyState, counts } = result
+  if (generator.wasLimit)
+    return {
+      kind: 'generator',
+      text: `The load generator: ${generator.reasons.join('; ')}.`,
+      loads,
+    }
+  const full = loads.find(({ kind, load, limit }) =>
+    kind === 'baseFee' ? chain.gas?.baseFee?.trend !== 'level' : (load ?? 0) >= limit,
+  )
+  if (full !== undefined) return { kind: full.kind, text: `${full.text}.`, loads }
+  if (counts.unobserved > 0) return { kind: 'unknown', text: 'Not all was observed.', loads }
+  if (counts.committed === 0) return { kind: 'unknown', text: 'Nothing committed.', loads }
+  if (!steadyState.causes.includes('backlogGrows') && counts.lost === 0)
+    return { kind: 'none', text: 'None that a client can see.', loads }
+  const text = `The nodes took more than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
+  return { kind: 'unknown', text, loads }
+}
+
+function gasLoadsOf({ gas }: ChainResult): Load[] {
+  if (gas === null) return []
+  const text = `The gas limit: ${percentText(gas.fullShare)} of the blocks were full at ${countText(gas.limit)} gas`
+  const limit: Load = { kind: 'gasLimit', load: gas.fullShare, limit: LIMITS.fullBlocks, text }
+  if (gas.baseFee === null) return [limit]
+  const fee = { load: gas.baseFee.raisingShare, text: baseFeeText(gas).replace('the', 'The') }
+  return [limit, { kind: 'baseFee', ...fee, limit: LIMITS.raisingBlocks }]
+}
+
+function nodeLoadsOf({ admission, counts, steadyState }: LoadResult, chain: ChainResult): Load[] {
+  const { dropped, answerP90Ms } = chain
+  const slowMs = Math.max(SLOW_ANSWER_MS_MIN, steadyState.blockIntervalMs ?? 0)
+  return [
+    {
+      kind: 'pool',
+      load: Math.min(1, (admission.busy + dropped) / Math.max(1, counts.sent)),
+      limit: LIMITS.turnedAway,
+      text: `The pool: it was full ${countText(admission.busy)} times, and ${countText(dropped)} times it had dropped what it took`,
+    },
+    {
+      kind: 'rpc',
+      load: answerP90Ms && answerP90Ms / slowMs,
+      limit: 1,
+      text: `The RPC: a tenth of the transactions waited more than ${timeText(answerP90Ms)} for an answer`,
+    },
+  ]
+}

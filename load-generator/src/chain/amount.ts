@@ -1,0 +1,29 @@
+import { z } from 'zod'
+
+const DECIMALS = { ether: 18, gwei: 9, wei: 0 } as const
+const FORM = 'an amount such as 10ether, 0.5ether, 30gwei or 100wei'
+const DIGITS_SHOWN = 4
+
+/** An amount of an EVM chain's coin as people write it. */
+export const Amount = z
+  .string()
+  .max(64)
+  .regex(/^\d+((\.\d{1,18})?ether|(\.\d{1,9})?gwei|wei)$/, { error: `expected ${FORM}` })
+  .meta({ patternErrorMessage: FORM })
+
+/** Of a text that the schema {@link Amount} let through. */
+export function weiOf(amount: string): bigint {
+  const [, whole = '', fraction = '', unit] = /^(\d+)\.?(\d*)(\w+)$/.exec(amount) ?? []
+  return BigInt(whole + fraction.padEnd(DECIMALS[unit as keyof typeof DECIMALS], '0'))
+}
+
+/** As an {@link Amount}, rounded up: a sum that an error asks for can be typed back. */
+export function amountText(wei: bigint): string {
+  if (wei < 0n) return `-${amountText(-wei)}`
+  const unit = wei >= 10n ** 15n ? 'ether' : wei >= 10n ** 6n ? 'gwei' : 'wei'
+  const one = 10n ** BigInt(DECIMALS[unit])
+  const step = 10n ** BigInt(Math.max(0, Math.min(DECIMALS[unit], `${wei}`.length - DIGITS_SHOWN)))
+  const rounded = ((wei + step - 1n) / step) * step
+  const fraction = `.${`${one + (rounded % one)}`.slice(1)}`.replace(/\.?0*$/, '')
+  return `${rounded / one}${fraction}${unit}`
+}

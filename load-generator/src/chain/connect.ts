@@ -1,0 +1,61 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { Chain } from '../drivers/chain/chain.ts'
+import { Endpoint, rpcErrorOf } from '../drivers/chain/endpoint.ts'
+import { identify, type Network, networkOf, timeBlocks } from '../drivers/chain/network.ts'
+import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-chain.ts'
+import { timeText } from '../report/figures.ts'
+import { ChainInputError, type ChainInputs, type ChainSpec, endpointUrlOf } from './spec.ts'
+
+/** A running chain that is not shardnet's, and who is told of the work on it. */
+export interface ChainTarget {
+  readonly spec: ChainSpec
+  readonly inputs: ChainInputs
+  readonly signal: AbortSignal
+  /** Gets a sentence for each step, the plan's cost and warnings. None has a secret. */
+  readonly say: (text: string) => void
+}
+
+export async function chainOf({ kind }: ChainSpec): Promise<Chain> {
+  return kind === 'evm' ? (await import('../drivers/evm/index.ts')).evmChain : cometbftChain
+}
+
+/**
+ * Checks the endpoints, times their blocks, and closes the connections after `work`.
+ * @throws {ChainInputError} for another chain than is described; {LoadError} without an answer.
+ */
+export async function withNetwork<Result>(
+  { spec, inputs, signal, say }: ChainTarget,
+  chain: Chain,
+  work: (network: Network) => Promise<Result>,
+): Promise<Result> {
+  const endpoints = inputs.endpoints.map(
+    (text) => new Endpoint(must(endpointUrlOf(text), 'URLs were checked'), chain.callsMax),
+  )
+  const { finality: tag = 'latest', confirmations = 0 } = spec
+  const access = { chain, endpoints, tag, confirmations }
+  try {
+    const identities = await identify(access, spec)
+    if (chain === cometbftChain) await mustKeepResults(endpoints)
+    say(tag === 'latest' ? 'Timing the blocks of the chain.' : `Waiting for ${tag} to advance.`)
+    const network = networkOf(
+      { ...access, identities, ...(await timeBlocks(access, signal)) },
+      spec,
+    )
+    say(
+      network.isIdle
+        ? 'Warning: the chain made no block for 15 s. If it makes them on demand, the last transactions may stay in its pool: give it a block time (anvil --block-time 1).'
+        : `Chain ${network.chainId} makes a block every ${timeText(network.blockMs)}.`,
+    )
+    return await work(network)
+  } finally {
+    for (const endpoint of endpoints) endpoint.close()
+  }
+}
+
+async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
+  for (const endpoint of endpoints) {
+    if ((await discardsResults(endpoint).catch(rpcErrorOf)) !== true) continue
+    const expected = 'nodes that keep results (set storage.discard_abci_responses to false)'
+    throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)
+  }
+}

@@ -1,0 +1,113 @@
+import type { Network } from '../drivers/chain/network.ts'
+import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
+import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
+import type { Prices } from '../drivers/evm/plan.ts'
+import { countText, timeText } from '../report/figures.ts'
+import type { Money } from '../result/chain-shape.ts'
+import { moneyText } from '../result/chain-text.ts'
+import type { LoadResult } from '../result/result.ts'
+import { withVerdict } from '../result/verdict.ts'
+import { WHOLE } from '../workload/share.ts'
+import { amountText } from './amount.ts'
+import { chainOf, type ChainTarget, withNetwork } from './connect.ts'
+import { type ChainLoadOptions, runSession } from './session.ts'
+import { mustCover, mustSpanBlocks, searchFor, trialAt, volumeOf } from './sizing.ts'
+import { ChainInputError, problemsOfChain } from './spec.ts'
+
+const KVSTORE_BYTES = 100
+
+const loadEvm = () => import('../drivers/evm/index.ts')
+
+/**
+ * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
+ * With a funder it pays senders first, and pays back what they have left, also after an aborted
+ * `signal` or an error. The result has `chain`, and no key or part of a URL behind the port.
+ * @throws {ChainInputError} before any money moves; {LoadError} when the chain does not answer or
+ * takes no payment.
+ */
+export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
+  const { spec, inputs, arrivals, criteria, seed } = options
+  mustBeValid(options, true)
+  const chain = await chainOf(spec)
+  const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
+  const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
+  return withNetwork(options, chain, (network) => {
+    if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
+    if (secret !== null) return runFunded(options, network, secret)
+    const search = options.search && searchFor(options.search, network)
+    if (signed !== null)
+      mustCover(signed.length, search === null ? arrivals : trialAt(search.rateMin, search), seed)
+    const source = signed === null ? kvstoreSource(KVSTORE_BYTES) : fileSource(signed)
+    return runSession(options, { network, source, senders: null }, search)
+  })
+}
+
+/**
+ * Pays back what the senders of earlier loads on an EVM chain have left, as after a crash.
+ * @throws as {@link runChainLoad}.
+ */
+export async function refundSenders(target: ChainTarget): Promise<Money | null> {
+  mustBeValid(target, false)
+  const { evmChain, Funder, Key, parseSecret } = await loadEvm()
+  const secret = parseSecret(target.inputs.funder ?? '')
+  return withNetwork(target, evmChain, async (network) => {
+    const funder = new Funder(network, new Key(secret, Number(network.chainId)))
+    await funder.findSenders(target.signal)
+    return funder.refund()
+  })
+}
+
+function mustBeValid({ spec, inputs }: ChainTarget, spends: boolean): void {
+  const problems = problemsOfChain(spec, inputs, spends)
+  if (problems.length > 0) throw new ChainInputError(problems)
+}
+
+async function runFunded(options: ChainLoadOptions, network: Network, secret: Uint8Array) {
+  const { spec, signal, say } = options
+  const evm = await loadEvm()
+  const key = new evm.Key(secret, Number(network.chainId))
+  const prices = await evm.pricesOf(network, key, spec)
+  const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
+  const volume = volumeOf(options.arrivals, search, 1)
+  const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
+  if (search === null) warnOfCapacity(volume.peakRate, prices, network, say)
+  say(
+    `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} of ${key.address}.`,
+  )
+  const funder = new evm.Funder(network, key)
+  let settle: (() => Promise<unknown>) | undefined
+  let result: LoadResult
+  try {
+    const plan = await funder.fund(prices, budget, signal)
+    const source = new evm.Senders(network, key, plan, WHOLE)
+    settle = () => source.settle()
+    result = await runSession(options, { network, source, senders: source.facts }, search)
+  } catch (error) {
+    const money = await funder.refund(settle)
+    if (money !== null) say(`${moneyText(money)}.`)
+    throw error
+  }
+  say('Paying back what the senders have left.')
+  const money = await funder.refund(settle)
+  return withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
+}
+
+function capacityOf({ gasLimit, gasUsed, draft }: Prices, { blockMs, isIdle }: Network) {
+  const perSecond = (gas: bigint) =>
+    isIdle ? Infinity : (Math.max(1, Math.floor(gasLimit / Number(gas))) * 1_000) / blockMs
+  return [perSecond(draft.gas), perSecond(gasUsed)] as const
+}
+
+function warnOfCapacity(
+  rate: number,
+  prices: Prices,
+  network: Network,
+  say: ChainTarget['say'],
+): void {
+  const [, most] = capacityOf(prices, network)
+  if (rate <= most) return
+  const arithmetic = `${countText(prices.gasLimit)} gas a block ÷ ${countText(Number(prices.gasUsed))} a transaction ÷ ${timeText(network.blockMs)}`
+  say(
+    `Warning: ${countText(rate)}/s is more than blocks hold: ${arithmetic} = ${countText(most)}/s.`,
+  )
+}

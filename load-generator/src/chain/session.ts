@@ -1,0 +1,135 @@
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import { hash } from 'node:crypto'
+import type { OpenDriver } from '../driver.ts'
+import type { Source } from '../drivers/chain/chain.ts'
+import { ChainDriver } from '../drivers/chain/driver.ts'
+import type { Network } from '../drivers/chain/network.ts'
+import { DRAIN_MS_MAX } from '../engine/measure.ts'
+import { type EngineOptions, type OpenLoopOptions, runOpenLoop } from '../engine/run.ts'
+import { LoadError } from '../network.ts'
+import { countText } from '../report/figures.ts'
+import type { ChainSetting } from '../result/chain-shape.ts'
+import type { LoadResult } from '../result/result.ts'
+import { withVerdict } from '../result/verdict.ts'
+import { findKnee, type KneeSearchOptions } from '../search/run-search.ts'
+import { searchCriteria, searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
+import { WorkloadSpec, workloadOf } from '../workload/workload.ts'
+import type { ChainTarget } from './connect.ts'
+import type { ChainSearch } from './sizing.ts'
+import { profileOf } from './spec.ts'
+
+/** A load on a chain that is not shardnet's. A `search` takes the place of `arrivals`. */
+export interface ChainLoadOptions
+  extends
+    ChainTarget,
+    Omit<OpenLoopOptions, 'network' | 'targets' | 'workload'>,
+    Pick<KneeSearchOptions, 'onTrialStart' | 'onTrial' | 'onPhase'> {
+  /** Of the arrivals. */
+  readonly seed: number
+  readonly search: ChainSearch | null
+}
+
+/** A chain with transactions that are ready to be sent. */
+export interface Session {
+  readonly network: Network
+  readonly source: Source
+  readonly senders: ChainSetting['senders']
+}
+
+type Described = Pick<ChainLoadOptions, 'spec' | 'seed'>
+
+/** To the engine a chain is one shard, and of a workload it reads only the seed. */
+export function engineOptionsOf(
+  { spec, seed }: Described,
+  { network: { chainId, identities }, senders }: Session,
+): Pick<EngineOptions, 'network' | 'targets' | 'workload'> {
+  const identity = `${spec.kind}/${chainId}/${identities[0]?.genesis}`
+  const network = {
+    name: `${spec.kind} chain ${chainId}`,
+    networkId: hashOfBytes(hash('sha256', identity, 'buffer')),
+    shards: 1,
+    validatorsPerShard: identities.length,
+    accounts: { shards: 1, perShard: senders?.accounts ?? 0 },
+  }
+  return { network, targets: [], workload: workloadOf(WorkloadSpec.parse({ seed })) }
+}
+
+/** @param onObstacle throws {@link LoadError} by default. */
+export function driverOf({ spec }: Described, session: Session, onObstacle = fail): OpenDriver {
+  const { network, source, senders } = session
+  const { chainId, quorum, isFinal, pollMs, tag, confirmations, isIdle } = network
+  const setting: ChainSetting = {
+    ...{ kind: spec.kind, chainId, quorum, isFinal, pollMs, isIdle, senders },
+    endpoints: network.endpoints.map(({ name }, index) => {
+      return { name, client: network.identities[index]?.client ?? 'unknown' }
+    }),
+    finality: confirmations > 0 ? `${confirmations} confirmations` : tag,
+    profile: profileOf(spec),
+    call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
+  }
+  return (context) => new ChainDriver({ network, source, setting, onObstacle }, context)
+}
+
+function fail(reason: string): void {
+  throw new LoadError('accounts', reason)
+}
+
+/** Follows the schedule, or else the search. */
+export function runSession(
+  options: ChainLoadOptions,
+  session: Session,
+  search: SearchRequest | null,
+): Promise<LoadResult> {
+  if (search !== null) return runTrials(options, session, search)
+  const lagMs = session.network.lagBlocks * session.network.blockMs
+  const wait = lagMs === 0 ? {} : { drainMsMax: DRAIN_MS_MAX + 2 * lagMs }
+  const engine = { ...wait, ...options, ...engineOptionsOf(options, session) }
+  return runOpenLoop(driverOf(options, session), engine)
+}
+
+/** What keeps a trial from beginning ends the search, with the trials that it has. */
+async function runTrials(options: ChainLoadOptions, session: Session, request: SearchRequest) {
+  const stop = new AbortController()
+  const missed: { readonly rate: number; readonly limit: LoadResult['bottleneck'] }[] = []
+  const result = await findKnee(
+    driverOf(options, session, (reason) => stop.abort(reason)),
+    {
+      ...options,
+      ...engineOptionsOf(options, session),
+      ...searchPlanOf(request),
+      // A base fee follows the count of a trial, which chance would move by some percent.
+      process: options.spec.kind === 'evm' ? 'constant' : 'poisson',
+      criteria: searchCriteria(options.criteria, request),
+      signal: AbortSignal.any([options.signal, stop.signal]),
+      onTrial(trial, run) {
+        if (trial.outcome === 'missed') missed.push({ rate: trial.rate, limit: run.bottleneck })
+        options.onTrial?.(trial, run)
+      },
+    },
+  )
+  const { search } = result
+  // The trial that a result shows was met, so the limit is that of the first rate above it.
+  const [above] = missed
+    .filter(({ rate, limit }) => rate >= (search?.knee?.low ?? 0) && limit.kind !== 'none')
+    .sort((a, b) => a.rate - b.rate)
+  const limited =
+    above === undefined
+      ? result
+      : {
+          ...result,
+          bottleneck: {
+            ...above.limit,
+            text: `At ${countText(above.rate)}/s: ${above.limit.text}`,
+          },
+        }
+  if (search === null || (!stop.signal.aborted && !options.signal.aborted)) return limited
+  const cut = {
+    ...limited,
+    interrupted: options.signal.aborted,
+    search: { ...search, overload: null },
+  }
+  const deviations = stop.signal.aborted
+    ? [`The search could not go on. ${stop.signal.reason}`]
+    : []
+  return withVerdict({ ...cut, deviations })
+}

@@ -1,0 +1,93 @@
+import { advisedRunMs } from '../analysis/steady-state.ts'
+import type { BlockTiming } from '../drivers/chain/network.ts'
+import type { Volume } from '../drivers/evm/plan.ts'
+import { durationText } from '../duration.ts'
+import { timeText } from '../report/figures.ts'
+import type { Criteria } from '../result/criteria.ts'
+import { searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
+import { ArrivalClock } from '../workload/arrival-clock.ts'
+import { type Arrivals, countMaxOf, peakRate, scheduleMs } from '../workload/arrivals.ts'
+import { ChainInputError } from './spec.ts'
+
+const OBJECTIVE = { blocks: 5, msMin: 1_000 }
+/** More than one generator sends. */
+const RATE_MAX = 20_000
+/** Nothing counts while finality lags, and a warm-up may be a fifth of a run. */
+const LAGS_PER_RUN = 5
+/** Timing a few blocks is not exact. */
+const TIMING_TOLERANCE = 0.9
+
+/** A search, and which of its settings are defaults that a chain's own may replace. */
+export interface ChainSearch extends SearchRequest {
+  readonly defaults: readonly ('limits' | 'rateMin' | 'rateMax')[]
+}
+
+/**
+ * The search that fits a chain. Pure.
+ * @param capacity transactions a second that full blocks hold, at least and at most.
+ */
+export function searchFor(
+  search: ChainSearch,
+  timing: BlockTiming,
+  [least, most]: readonly [number, number] = [Infinity, Infinity],
+): SearchRequest {
+  const { defaults } = search
+  const latencyMs = (OBJECTIVE.blocks + timing.lagBlocks) * timing.blockMs
+  const p99MaxMs = Math.max(OBJECTIVE.msMin, 100 * Math.round(latencyMs / 100))
+  // A fee market may sustain only a part of full blocks, and the first trial should be met.
+  const rateMin = defaults.includes('rateMin')
+    ? Math.min(search.rateMin, Math.ceil(least / 4))
+    : search.rateMin
+  const rateMax = Math.max(2 * rateMin, Math.min(RATE_MAX, Math.ceil(1.5 * most)))
+  return {
+    limits: defaults.includes('limits') ? { p50MaxMs: null, p99MaxMs } : search.limits,
+    rateMin,
+    rateMax: defaults.includes('rateMax') ? rateMax : search.rateMax,
+    trialMs: Math.max(search.trialMs, shortestRunMs(timing)),
+    hasOverload: search.hasOverload,
+  }
+}
+
+export function volumeOf(
+  arrivals: Arrivals,
+  search: SearchRequest | null,
+  generators: number,
+): Volume {
+  const largest = search === null ? arrivals : trialAt(search.rateMax, search)
+  const runs = search === null ? 1 : searchPlanOf(search).search.trialsMax
+  return { peakRate: peakRate(largest), count: countMaxOf(largest), runs, generators }
+}
+
+export function trialAt(rate: number, { trialMs: forMs }: SearchRequest): Arrivals {
+  return { process: 'poisson', schedule: [{ rate, forMs }] }
+}
+
+/** @throws {ChainInputError} when criteria ask for figures that so few blocks cannot give. */
+export function mustSpanBlocks(arrivals: Arrivals, criteria: Criteria, timing: BlockTiming): void {
+  const { steady, committedPerSecondMin, p99MaxMs } = criteria
+  if (!steady && committedPerSecondMin === null && p99MaxMs === null) return
+  const [neededMs, runMs] = [shortestRunMs(timing), scheduleMs(arrivals)]
+  if (runMs >= TIMING_TOLERANCE * neededMs) return
+  const lag =
+    timing.lagBlocks === 0 ? '' : `, and five times the ${timing.lagBlocks} until one counts`
+  const expected = `at least ${durationText(neededMs)}: criteria need 20 blocks of ${timeText(timing.blockMs)}${lag}`
+  throw ChainInputError.of('duration', expected, durationText(runMs))
+}
+
+/** @throws {ChainInputError} when the schedule has more arrivals than the file has transactions. */
+export function mustCover(transactions: number, arrivals: Arrivals, seed: number): void {
+  const clock = new ArrivalClock(arrivals, seed)
+  for (let taken = 0; taken < transactions; taken++) clock.take()
+  if (clock.nextMs === Number.POSITIVE_INFINITY) return
+  const expected = `up to ${countMaxOf(arrivals)} transactions for this schedule (or lower rate or duration)`
+  throw ChainInputError.of(
+    'file',
+    expected,
+    `${transactions}, which end at ${timeText(clock.nextMs)}`,
+  )
+}
+
+function shortestRunMs({ blockMs, lagBlocks, isIdle }: BlockTiming): number {
+  const lagSeconds = Math.ceil((LAGS_PER_RUN * lagBlocks * blockMs) / 1_000)
+  return isIdle ? 0 : advisedRunMs(blockMs) + 1_000 * lagSeconds
+}

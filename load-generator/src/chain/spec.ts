@@ -1,0 +1,170 @@
+import { z } from 'zod'
+import type { LoadProblem } from '../network.ts'
+import { Amount } from './amount.ts'
+
+/** The most senders of a load on an EVM chain. */
+export const ACCOUNTS_MAX = 20_000
+const ENDPOINTS_MAX = 32
+
+/** The profiles of each kind of chain; the first is its default. */
+export const chainProfiles = {
+  evm: ['transfer', 'erc20', 'call', 'signed'],
+  cometbft: ['kvstore', 'signed'],
+} as const
+
+function matching(pattern: RegExp, lengthMax: number, form: string) {
+  const text = z.string().max(lengthMax)
+  return text.regex(pattern, { error: `expected ${form}` }).meta({ patternErrorMessage: form })
+}
+
+function whole(min: number, max: number) {
+  const error = `expected a whole number from ${min} to ${max}`
+  return z.int({ error }).min(min, { error }).max(max, { error })
+}
+
+/** Schema of what a load needs to know of a chain that is not shardnet's. It holds no secret. */
+export const ChainSpec = z.strictObject({
+  kind: z.enum(['evm', 'cometbft']).describe('The RPC that the endpoints speak.'),
+  chainId: z
+    .string()
+    .min(1)
+    .max(64)
+    .optional()
+    .describe('The id that the endpoints must report; required unless all are on loopback.'),
+  finality: z
+    .enum(['latest', 'safe', 'finalized'])
+    .optional()
+    .describe('EVM: the newest block that counts; latest if left out.'),
+  confirmations: whole(1, 1_000)
+    .optional()
+    .describe('EVM, in place of finality: blocks that must be built on a block before it counts.'),
+  quorum: whole(1, ENDPOINTS_MAX)
+    .optional()
+    .describe('Endpoints that must show a block; f + 1 of 3f + 1 if left out.'),
+  profile: z
+    .enum([...chainProfiles.evm, 'kvstore'])
+    .optional()
+    .describe(
+      'What is sent. EVM: transfer (if left out), erc20, call or signed. CometBFT: kvstore (if left out) or signed.',
+    ),
+  contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
+    .optional()
+    .describe('Profile call: the contract.'),
+  data: matching(/^0x([0-9a-fA-F]{2})*$/, 65_536, '0x and pairs of hexadecimal digits')
+    .optional()
+    .describe('Profile call: the input, encoded.'),
+  gas: whole(21_000, 2_000_000_000)
+    .optional()
+    .describe('Profile call: the gas limit; the estimate of the node and a fifth if left out.'),
+  accounts: whole(1, ACCOUNTS_MAX)
+    .optional()
+    .describe('Senders; as many as a block gets transactions, from 10 to 2,000, if left out.'),
+  spendMax: Amount.optional().describe(
+    'The most that may leave the funder; required unless all endpoints are on loopback.',
+  ),
+  feeCap: Amount.optional().describe(
+    'The most that a unit of gas may cost; 32 base fees and two tips if left out.',
+  ),
+})
+export type ChainSpec = z.infer<typeof ChainSpec>
+
+/** A load cannot be made on a chain as it is described. No money has moved. */
+export class ChainInputError extends Error {
+  override readonly name = 'ChainInputError'
+  /** A path is a field of {@link ChainSpec}, or `endpoints`, `funder`, `file` or `duration`. */
+  readonly problems: readonly LoadProblem[]
+
+  constructor(problems: readonly LoadProblem[]) {
+    super(
+      problems.map((each) => `${each.path}: expected ${each.expected}, got ${each.got}`).join('\n'),
+    )
+    this.problems = problems
+  }
+
+  static of(path: string, expected: string, got: string): ChainInputError {
+    return new ChainInputError([{ path, expected, got }])
+  }
+}
+
+/** What comes with a {@link ChainSpec} and may be secret. */
+export interface ChainInputs {
+  readonly endpoints: readonly string[]
+  /** The funder's private key, in hexadecimal. */
+  readonly funder?: string | undefined
+  /** The text of a file of signed transactions. */
+  readonly file?: string | undefined
+}
+
+export function profileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['profile']> {
+  return profile ?? chainProfiles[kind][0]
+}
+
+/** An http or https URL, or `host:port`; null for any other text. */
+export function endpointUrlOf(text: string): URL | null {
+  const url = URL.parse(/^[^/]+:\d+(?:\/|$)/.test(text) ? `http://${text}` : text)
+  if (url === null || !/^https?:$/.test(url.protocol)) return null
+  try {
+    decodeURIComponent(`${url.username}:${url.password}`)
+    return url
+  } catch {
+    return null
+  }
+}
+
+/**
+ * What is wrong with a load before any node is asked. No problem repeats a URL or a key. Pure.
+ * @param spends false for a refund, which needs no bound.
+ */
+export function problemsOfChain(
+  spec: ChainSpec,
+  inputs: ChainInputs,
+  spends = true,
+): LoadProblem[] {
+  const [{ kind }, profile] = [spec, profileOf(spec)]
+  if (!chainProfiles[kind].some((each) => each === profile))
+    return [{ path: 'profile', expected: `one of ${chainProfiles[kind].join(', ')}`, got: profile }]
+  const given = { ...spec, ...inputs }
+  const urls = inputs.endpoints.map(endpointUrlOf)
+  const isRemote = urls.some((url) => url !== null && !isLoopback(url))
+  const isFunded = kind === 'evm' && profile !== 'signed'
+  const needs = (applies: boolean, path: keyof typeof given, expected: string) =>
+    applies && given[path] === undefined ? [{ path, expected, got: 'none' }] : []
+  const refuses = (applies: boolean, paths: readonly (keyof typeof given)[], beside: string) =>
+    paths
+      .filter((path) => applies && given[path] !== undefined)
+      .map((path) => ({ path, expected: `none with ${beside}`, got: 'one' }))
+  const remote = 'since an endpoint is on another machine'
+  return [
+    ...endpointProblems(urls, spec),
+    ...needs(isRemote, 'chainId', `the id of the chain that you mean, ${remote}`),
+    ...needs(isRemote && isFunded && spends, 'spendMax', `an amount such as 10ether, ${remote}`),
+    ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
+    ...needs(profile === 'call', 'contract', 'the address of the contract to call'),
+    ...needs(profile === 'signed', 'file', 'a file of signed transactions'),
+    ...refuses(!isFunded, ['funder', 'accounts', 'spendMax', 'feeCap'], `profile ${profile}`),
+    ...refuses(profile !== 'call', ['contract', 'data', 'gas'], `profile ${profile}`),
+    ...refuses(profile !== 'signed', ['file'], `profile ${profile}`),
+    ...refuses(kind !== 'evm', ['finality', 'confirmations'], 'cometbft, whose blocks are final'),
+    ...refuses(spec.finality !== undefined, ['confirmations'], 'a finality tag'),
+  ]
+}
+
+function endpointProblems(urls: readonly (URL | null)[], { quorum = 1 }: ChainSpec): LoadProblem[] {
+  const [path, { length }] = ['endpoints', urls]
+  if (length === 0 || length > ENDPOINTS_MAX)
+    return [{ path, expected: `1 to ${ENDPOINTS_MAX} URLs of nodes`, got: String(length) }]
+  const problems = urls.flatMap((url, index) => {
+    const expected = 'an HTTP URL such as http://10.0.0.7:8545 or https://host/path'
+    if (url === null) return { path, expected, got: `something else in place ${index + 1}` }
+    const isNew = urls.findIndex((each) => each?.href === url.href) === index
+    return isNew ? [] : { path, expected: 'each URL once', got: `${url.origin} again` }
+  })
+  const expected = `at most ${length}, the number of endpoints`
+  return quorum > length
+    ? [...problems, { path: 'quorum', expected, got: String(quorum) }]
+    : problems
+}
+
+function isLoopback({ hostname }: URL): boolean {
+  return /^(?:127(?:\.\d+){3}|localhost|\[::1\])$/.test(hostname)
+}

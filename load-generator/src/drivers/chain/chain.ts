@@ -1,0 +1,94 @@
+import type { Endpoint } from './endpoint.ts'
+
+/**
+ * The RPC of a chain with numbered blocks. It holds no state of a run, and every method that asks
+ * an endpoint throws `RpcError`.
+ */
+export interface Chain {
+  /** Calls in one request that nodes take by default. */
+  readonly callsMax: number
+  readonly firstHeight: number
+  identify(endpoint: Endpoint): Promise<Identity>
+  /** The height of the newest block with that tag. */
+  head(endpoint: Endpoint, tag: 'latest' | 'safe' | 'finalized'): Promise<number>
+  header(endpoint: Endpoint, height: number): Promise<Header>
+  /** Exactly the transactions of that block. */
+  outcomes(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]>
+  submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]>
+  encode(bytes: Buffer): Encoded
+}
+
+export interface Identity {
+  readonly chainId: string
+  /** The hash of the first block; null if the node has pruned it. */
+  readonly genesis: string | null
+  /** As the node names itself. */
+  readonly client: string
+}
+
+export interface Header {
+  readonly height: number
+  readonly hash: string
+  readonly parent: string
+  readonly transactions: number
+  /** Null on a chain whose headers have no gas; `baseFee` is in wei. */
+  readonly gas: {
+    readonly used: number
+    readonly limit: number
+    readonly baseFee: bigint | null
+  } | null
+}
+
+/** A transaction of a block; `failure` is null if it succeeded. */
+export interface Outcome {
+  readonly id: string
+  readonly failure: string | null
+}
+
+/**
+ * What a node says to a transaction. Only `invalid` and `nonceUsed` can end it, and only if no node
+ * may hold it; everything else is for blocks to say.
+ *
+ * - `full`: the pool has no room. `fee`: its fee is too low for now. `other`: an unknown error.
+ */
+export type Answer =
+  | { readonly kind: 'accepted' }
+  | {
+      readonly kind: 'known' | 'nonceUsed' | 'invalid' | 'full' | 'fee' | 'other'
+      readonly text: string
+    }
+
+/** A transaction as the RPC takes it (`wire`), with its hash and its length. */
+export interface Encoded {
+  readonly id: string
+  readonly wire: string
+  readonly bytes: number
+}
+
+/** Those of one `sender` go to one endpoint, in the order of `nonce`. */
+export interface Signed extends Encoded {
+  readonly sender: number
+  readonly nonce: number
+}
+
+/** Where the transactions of consecutive runs come from. */
+export interface Source {
+  /**
+   * Prepares a run of at most `count` transactions.
+   * @returns why there can be no such run, as a sentence; null if there can.
+   */
+  begin(count: number, signal: AbortSignal): Promise<string | null>
+  /** Null when there are no more. */
+  next(): Signed | null
+  /** No node holds this transaction, so its nonce is free. */
+  giveBack(transaction: Signed): void
+}
+
+/** The kinds of a node's errors by their words; the first pattern that matches decides. */
+export type ErrorWords = readonly (readonly [Exclude<Answer['kind'], 'accepted'>, RegExp])[]
+
+/** Numbers and hashes are left out of the text, so that errors can be counted by it. */
+export function answerOfError(error: string, words: ErrorWords): Answer {
+  const kind = words.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'
+  return { kind, text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N') }
+}

@@ -1,0 +1,276 @@
+import { must } from '@shardnet/protocol/primitives'
+import { isFull } from '../../analysis/chain-limit.ts'
+import type { FinalStatus } from '../../counting/final-status.ts'
+import { LatencyHistogram } from '../../counting/latency-histogram.ts'
+import {
+  type Driver,
+  type DriverContext,
+  type DriverEnd,
+  type DueArrivals,
+  type InFlight,
+  NOTHING_DUE,
+} from '../../driver.ts'
+import { LoadError } from '../../network.ts'
+import type { ChainSetting } from '../../result/chain-shape.ts'
+import { countMaxOf } from '../../workload/arrivals.ts'
+import { DEPTH_MAX, type Sighting } from './agreement.ts'
+import type { Outcome, Signed, Source } from './chain.ts'
+import { Follower } from './follower.ts'
+import type { Network } from './network.ts'
+import { type Flight, Outbox } from './outbox.ts'
+import { Submitter } from './submitter.ts'
+import { TimeLine } from './time-line.ts'
+
+/** Signing leaves the thread to answers and blocks after this time. */
+const SIGN_MS_MAX = 20
+/** However quick blocks are, or however many are read at once, a retry waits for this long. */
+const WAIT_MS_MIN = 200
+/** A reader that is further behind at the end cannot call a transaction lost. */
+const UNREAD = { blocks: 2, ms: 2_000 }
+
+/** What the runs on one chain have in common. */
+export interface ChainDriverOptions {
+  readonly network: Network
+  readonly source: Source
+  readonly setting: ChainSetting
+  /** A run cannot begin, for the reason in this sentence. It then sends nothing. */
+  readonly onObstacle: (reason: string) => void
+}
+
+/** The transactions of the load in one block. */
+interface Included {
+  readonly height: number
+  readonly seenMs: number
+  readonly entries: readonly { readonly flight: Flight; readonly failure: string | null }[]
+}
+
+/**
+ * The driver of every chain with numbered blocks. Only blocks say that a transaction committed, and
+ * only the generator's clock says when. The tally cannot take a status back, so it hears of a block
+ * that is not final once no reorganisation can reach it, with the time at which it was seen.
+ */
+export class ChainDriver implements Driver {
+  readonly provisional = { committed: 0, latency: new LatencyHistogram() }
+  readonly #options: ChainDriverOptions
+  readonly #context: DriverContext
+  readonly #outbox: Outbox
+  readonly #submitter: Submitter
+  readonly #timeLine: TimeLine
+  readonly #included: Included[] = []
+  /** Null if the run could not begin. */
+  #follower: Follower | null = null
+  /** Signed, and waiting for its arrival. */
+  #next: Signed | null = null
+  #heightFirst = 0
+  #roundMs = 0
+  #wokenMs = 0
+
+  constructor(options: ChainDriverOptions, context: DriverContext) {
+    const { network } = options
+    this.#options = options
+    this.#context = context
+    this.#outbox = new Outbox(network.endpoints.length, network.lagBlocks)
+    this.#submitter = new Submitter(network, context, this.#outbox, (each) => this.#refuse(each))
+    this.#timeLine = new TimeLine(network)
+  }
+
+  async prepare(): Promise<void> {
+    const { network, source, onObstacle } = this.#options
+    const { demand, clock, signal } = this.#context
+    const count =
+      demand.mode === 'open' ? countMaxOf(demand.arrivals) / demand.share.of : demand.signedCount
+    try {
+      const obstacle = await source.begin(count, signal)
+      if (signal.aborted) return
+      if (obstacle !== null) return onObstacle(obstacle)
+      this.#follower = await Follower.start(network, () => clock.nowMs(), {
+        onBlock: (block, outcomes) => this.#onBlock(block, outcomes),
+        onRewind: (height, depth) => this.#onRewind(height, depth),
+      })
+      this.#heightFirst = this.#follower.height
+    } catch (error) {
+      if (!(error instanceof LoadError)) throw error
+      onObstacle(error.message)
+    }
+  }
+
+  send(due: DueArrivals): boolean {
+    if (this.#isOver()) return false
+    const { tally, clock, inFlightMax } = this.#context
+    const untilMs = clock.nowMs() + SIGN_MS_MAX
+    let hasMore = true
+    while (this.#outbox.flights.size < inFlightMax) {
+      const signed = (this.#next ??= this.#options.source.next())
+      hasMore = signed !== null
+      const nowMs = clock.nowMs()
+      const scheduledMs = hasMore && nowMs < untilMs ? due.take(nowMs) : NOTHING_DUE
+      if (signed === null || scheduledMs === NOTHING_DUE) break
+      this.#next = null
+      // From here on it waits for the node, and not for the generator.
+      tally.onScheduled(scheduledMs)
+      tally.onSent(0, scheduledMs, nowMs)
+      this.#outbox.add(signed, scheduledMs, nowMs)
+    }
+    this.#submitter.flush()
+    return hasMore
+  }
+
+  sweep(): void {
+    const [follower, nowMs] = [this.#follower, this.#context.clock.nowMs()]
+    if (follower === null) return
+    this.#timeLine.onEndpoints(nowMs, follower.problems())
+    this.#submitter.reroute((endpoint) => follower.isCurrent(endpoint))
+    // A chain that makes blocks on demand makes none for what it has dropped.
+    if (nowMs - this.#roundMs > this.#timeLine.stallMs) {
+      this.#roundMs = nowMs
+      this.#outbox.onRound()
+    }
+    if (nowMs - this.#wokenMs > Math.max(WAIT_MS_MIN, this.#options.network.blockMs / 2)) {
+      this.#wokenMs = nowMs
+      this.#outbox.wake()
+    }
+  }
+
+  drain(): boolean {
+    this.#submitter.flush()
+    return this.#outbox.flights.size === 0 || this.#isOver()
+  }
+
+  heights(): readonly number[] {
+    return [this.#follower?.height ?? 0]
+  }
+
+  inFlight(): InFlight {
+    return { count: this.#outbox.flights.size, acknowledged: 0, receipts: 0 }
+  }
+
+  end(sentByMs: number): DriverEnd {
+    const [follower, timeLine] = [this.#follower, this.#timeLine]
+    void this.close()
+    this.#countUpTo(Number.POSITIVE_INFINITY)
+    if (this.#next !== null) this.#options.source.giveBack(this.#next)
+    const lostByCause = this.#endOpen(this.#hasSeenAll() ? sentByMs : -1)
+    const { blocks, marks, reorganisations, connectionsLost, unseen } = timeLine
+    const { findings = [], compared = 0 } = follower?.agreement ?? {}
+    const chain = {
+      ...{ blocks, marks, reorganisations, findings, compared, lostByCause },
+      setting: this.#options.setting,
+      openFork: follower?.doubt() ?? null,
+      dropped: this.#outbox.dropped,
+      answerP90Ms: this.#submitter.answerTimes.percentileMs(90),
+    }
+    const none = { contradictions: 0, substitutions: 0, scenario: null }
+    return { ...none, heightsFirst: [this.#heightFirst], connectionsLost, unseen, chain }
+  }
+
+  close(): Promise<void> {
+    this.#follower?.close()
+    this.#submitter.close()
+    return Promise.resolve()
+  }
+
+  /** Once endpoints disagree, there is no one chain to count on. */
+  #isOver(): boolean {
+    return this.#follower === null || this.#follower.agreement.findings.length > 0
+  }
+
+  #hasSeenAll(): boolean {
+    if (this.#isOver() || this.#timeLine.unseen.at(-1)?.untilMs === null) return false
+    const { unread, readProblem } = must(this.#follower, 'a run that goes on has begun')
+    const { lagBlocks, blockMs } = this.#options.network
+    const isBehind = unread > lagBlocks + UNREAD.blocks + UNREAD.ms / blockMs
+    if (this.#outbox.flights.size === 0 || (!isBehind && readProblem === null)) return true
+    this.#timeLine.onUnread(readProblem)
+    return false
+  }
+
+  #onBlock(block: Sighting, outcomes: readonly Outcome[]): void {
+    const { seenMs, header } = block
+    const { height, gas, transactions } = header
+    const entries = outcomes.flatMap(({ id, failure }) => {
+      const flight = this.#outbox.remove(id)
+      return flight === null ? [] : { flight, failure }
+    })
+    for (const { flight, failure } of entries) {
+      flight.mayBeHeld = true
+      if (failure !== null) continue
+      this.provisional.committed += 1
+      this.provisional.latency.recordMs(Math.max(0, seenMs - flight.scheduledMs))
+    }
+    this.#included.push({ height, seenMs, entries })
+    this.#countUpTo(this.#options.network.isFinal ? height : height - DEPTH_MAX)
+    this.#timeLine.onBlock(block)
+    const nowMs = this.#context.clock.nowMs()
+    if (nowMs - this.#roundMs < WAIT_MS_MIN) return
+    this.#roundMs = nowMs
+    const hasRoom = gas === null ? transactions === 0 : !isFull({ ...gas, transactions })
+    if (hasRoom) this.#outbox.onRound()
+  }
+
+  #onRewind(height: number, depth: number): void {
+    const kept = this.#included.findLastIndex((block) => block.height <= height)
+    const entries = this.#included.splice(kept + 1).flatMap((block) => block.entries)
+    for (const { flight, failure } of entries) {
+      if (failure === null) this.provisional.committed -= 1
+      this.#outbox.reopen(flight)
+    }
+    this.#timeLine.onRewind(this.#context.clock.nowMs(), height, depth, entries.length)
+  }
+
+  #countUpTo(height: number): void {
+    const last = this.#included.findLastIndex((block) => block.height <= height)
+    for (const { entries, seenMs } of this.#included.splice(0, last + 1)) {
+      for (const { flight, failure } of entries) {
+        const code = failure === null ? null : this.#submitter.codeOf(failure)
+        this.#count(
+          flight,
+          code === null ? { kind: 'committed' } : { kind: 'failed', code },
+          seenMs,
+        )
+      }
+    }
+  }
+
+  #refuse(flight: Flight): void {
+    const { answer, signed } = flight
+    const text = must(answer?.kind === 'accepted' ? null : answer?.text, 'a refusal has a text')
+    if (answer?.kind !== 'nonceUsed') this.#options.source.giveBack(signed)
+    this.#count(flight, { kind: 'refused', code: this.#submitter.codeOf(text) })
+  }
+
+  /** Ends what is in no block, and counts those that are lost by what is known of them. */
+  #endOpen(sentByMs: number): Record<string, number> {
+    const causes: Record<string, number> = {}
+    for (const flight of this.#outbox.flights.values()) {
+      if (!flight.mayBeHeld && flight.answer?.kind === 'other') {
+        this.#refuse(flight)
+        continue
+      }
+      if (!flight.mayBeHeld) this.#options.source.giveBack(flight.signed)
+      const isLost = flight.queuedMs <= sentByMs
+      this.#count(flight, { kind: isLost ? 'lost' : 'unobserved' })
+      const cause = causeOf(flight, this.#outbox.isBehind(flight))
+      if (isLost) causes[cause] = (causes[cause] ?? 0) + 1
+    }
+    return causes
+  }
+
+  #count({ scheduledMs }: Flight, status: FinalStatus, atMs = this.#context.clock.nowMs()): void {
+    const nowMs = Math.max(atMs, scheduledMs)
+    this.#context.tally.onFinalStatus({
+      status,
+      payerShard: 0,
+      crossShard: false,
+      scheduledMs,
+      nowMs,
+    })
+  }
+}
+
+/** A node that does not know a transaction may still mine it, so nothing is called dropped. */
+function causeOf({ answer, mayBeHeld }: Flight, isBehind: boolean): string {
+  if (answer?.kind === 'nonceUsed') return 'their nonces are used, says the node'
+  if (answer?.kind === 'fee') return 'their fee was too low for the node'
+  if (!mayBeHeld) return 'no node took them'
+  return isBehind ? 'behind an earlier nonce' : 'a node took them, and may still include them'
+}

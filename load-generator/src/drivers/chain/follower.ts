@@ -1,0 +1,199 @@
+import { must } from '@shardnet/protocol/primitives'
+import { setTimeout as delay } from 'node:timers/promises'
+import { Agreement, DEPTH_MAX, type Sighting, type Step } from './agreement.ts'
+import type { Outcome } from './chain.ts'
+import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
+import { ask, finalHead, type Network } from './network.ts'
+
+/** Blocks before the start that are read too: a reorganisation may put the load into them. */
+const HISTORY_BLOCKS = 8
+const HEADERS_AT_ONCE = 6
+/** An endpoint is down when it has failed twice and has not answered for this long. */
+const DOWN_AFTER_MS = 500
+/** An endpoint whose head is this much older than the confirmed one gets no transactions. */
+const BEHIND_MS = 10_000
+/** Behind a load balancer, a head goes back and forth by a block or two. */
+const FALL_BLOCKS = 2
+/** Bounds what is kept of an endpoint that runs ahead of the quorum. */
+const AHEAD_BLOCKS_MAX = 1_024
+
+export interface FollowerEvents {
+  onBlock(block: Sighting, outcomes: readonly Outcome[]): void
+  onRewind(height: number, depth: number): void
+}
+
+interface Watched {
+  readonly endpoint: Endpoint
+  /** The heads that were seen and are not read yet, rising. */
+  readonly heads: { readonly height: number; readonly seenMs: number }[]
+  head: number
+  failures: number
+  answeredMs: number
+  /** Why it counts as down; null while it is up. */
+  problem: string | null
+}
+
+/**
+ * Polls the head of every endpoint and reads blocks by number, without gaps. A block's time is when
+ * its height was seen, so the time that its reading takes is in no latency.
+ */
+export class Follower {
+  readonly agreement: Agreement
+  /** Why the next confirmed block cannot be read; null while blocks can. */
+  readProblem: string | null = null
+  readonly #network: Network
+  readonly #nowMs: () => number
+  readonly #events: FollowerEvents
+  readonly #watched: readonly Watched[]
+  /** Blocks up to here were there before the load. */
+  #historyHeight: number
+  #isConfirming = false
+  #isClosed = false
+
+  /** @throws {LoadError} when no endpoint answers. */
+  static async start(network: Network, nowMs: () => number, events: FollowerEvents) {
+    const heads = network.endpoints.map((each) => finalHead(network, each).catch(rpcErrorOf))
+    const known = (await Promise.all(heads)).filter((head) => typeof head === 'number')
+    const head =
+      known.sort((a, b) => b - a)[network.quorum - 1] ??
+      (await ask(network, (each) => finalHead(network, each)))
+    return new Follower(network, nowMs, events, head)
+  }
+
+  private constructor(network: Network, nowMs: () => number, events: FollowerEvents, head: number) {
+    const { endpoints, quorum, chain, isFinal } = network
+    const firstHeight = Math.max(chain.firstHeight, head - (isFinal ? 0 : HISTORY_BLOCKS))
+    const names = endpoints.map(({ name }) => name)
+    this.agreement = new Agreement({ names, quorum, isFinal, firstHeight })
+    this.#network = network
+    this.#nowMs = nowMs
+    this.#events = events
+    this.#historyHeight = head
+    this.#watched = endpoints.map((endpoint) => {
+      return {
+        endpoint,
+        heads: [],
+        head,
+        failures: 0,
+        answeredMs: performance.now(),
+        problem: null,
+      }
+    })
+    for (const [index, watched] of this.#watched.entries()) void this.#watch(watched, index)
+  }
+
+  get height(): number {
+    return Math.max(this.#historyHeight, this.agreement.height)
+  }
+
+  /** Blocks that a quorum of endpoints has, and that are not read yet. */
+  get unread(): number {
+    const heads = this.#watched.map(({ head }) => head).sort((a, b) => b - a)
+    return Math.max(0, (heads[this.#network.quorum - 1] ?? 0) - this.agreement.height)
+  }
+
+  /** Why the last blocks that counted may not be the chain's, in words; null if nothing says so. */
+  doubt(): string | null {
+    const heads = this.#watched.flatMap(({ head, problem }) => (problem === null ? head : []))
+    const [head, { height }] = [Math.max(...heads), this.agreement]
+    if (heads.length === 0 || head >= height - FALL_BLOCKS)
+      return this.agreement.openFork(this.isUp)
+    return `the head had fallen to ${head}, below block ${height} that counted`
+  }
+
+  /** By endpoint, why it is down or null. */
+  problems(): readonly (string | null)[] {
+    return this.#watched.map(({ problem }) => problem)
+  }
+
+  readonly isUp = (endpoint: number): boolean => this.#watched[endpoint]?.problem === null
+
+  /** Whether transactions should go to an endpoint. */
+  isCurrent(endpoint: number): boolean {
+    const { blockMs, lagBlocks } = this.#network
+    const behind = this.height - (this.#watched[endpoint]?.head ?? 0)
+    return this.isUp(endpoint) && behind <= lagBlocks + 2 + BEHIND_MS / blockMs
+  }
+
+  close(): void {
+    this.#isClosed = true
+  }
+
+  async #watch(watched: Watched, index: number): Promise<void> {
+    while (!this.#isClosed) {
+      const [startMs, next, wasUp] = [
+        performance.now(),
+        this.agreement.nextOf(index),
+        this.isUp(index),
+      ]
+      const error = await this.#poll(watched, index).catch(rpcErrorOf)
+      if (error === undefined) {
+        watched.failures = 0
+        watched.answeredMs = performance.now()
+        watched.problem = null
+      } else if (++watched.failures > 1 && performance.now() - watched.answeredMs > DOWN_AFTER_MS)
+        watched.problem = error.message
+      if (next <= watched.head || wasUp !== this.isUp(index) || this.readProblem !== null)
+        void this.#confirm()
+      const after = this.agreement.nextOf(index)
+      const isCatchingUp = after > next && after <= watched.head
+      if (!isCatchingUp)
+        await delay(Math.max(1, startMs + this.#network.pollMs - performance.now()))
+    }
+  }
+
+  async #poll(watched: Watched, index: number): Promise<undefined> {
+    const { endpoint, heads } = watched
+    const { agreement } = this
+    const head = await finalHead(this.#network, endpoint)
+    const seenMs = this.#nowMs()
+    const next = agreement.nextOf(index)
+    while ((heads[0]?.height ?? next) < next) heads.shift()
+    while ((heads.at(-1)?.height ?? head) > head) heads.pop()
+    if (head !== heads.at(-1)?.height && heads.length < AHEAD_BLOCKS_MAX)
+      heads.push({ height: head, seenMs })
+    // After a restart or a rollback, a height that was read may have another block.
+    const isInDoubt = head !== watched.head || watched.failures > 0
+    const first = head < next && isInDoubt && next - head <= DEPTH_MAX ? head : next
+    const last = Math.min(head, first + HEADERS_AT_ONCE - 1, agreement.height + AHEAD_BLOCKS_MAX)
+    watched.head = head
+    const headers = Array.from({ length: last - first + 1 }, (_, i) =>
+      this.#network.chain.header(endpoint, first + i),
+    )
+    for (const header of await Promise.all(headers)) {
+      const seen = heads.find(({ height }) => height >= header.height)
+      agreement.report(index, { header, seenMs: seen?.seenMs ?? seenMs })
+    }
+    return undefined
+  }
+
+  async #confirm(): Promise<void> {
+    if (this.#isConfirming) return
+    this.#isConfirming = true
+    const { agreement, isUp } = this
+    for (let step = agreement.step(isUp); step !== null; step = agreement.step(isUp)) {
+      const isNew = step.kind === 'confirm' && step.header.height > this.#historyHeight
+      const outcomes = isNew ? await this.#outcomesOf(step) : []
+      this.readProblem = outcomes instanceof RpcError ? outcomes.message : null
+      if (outcomes instanceof RpcError || this.#isClosed) break
+      if (step.kind === 'rewind') {
+        this.#historyHeight = Math.min(this.#historyHeight, step.height)
+        this.#events.onRewind(step.height, agreement.height - step.height)
+      } else if (isNew) this.#events.onBlock(step, outcomes)
+      agreement.apply(step)
+    }
+    this.#isConfirming = false
+  }
+
+  /** Results may come later than the header: after an error the next poll asks again. */
+  async #outcomesOf(step: Step): Promise<readonly Outcome[] | RpcError> {
+    let read: readonly Outcome[] | RpcError = []
+    if (step.kind === 'rewind' || step.header.transactions === 0) return read
+    for (const index of step.endpoints) {
+      const { endpoint } = must(this.#watched[index], 'an endpoint of the run')
+      read = await this.#network.chain.outcomes(endpoint, step.header).catch(rpcErrorOf)
+      if (!(read instanceof RpcError)) break
+    }
+    return read
+  }
+}

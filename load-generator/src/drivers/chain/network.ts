@@ -1,0 +1,174 @@
+import { must } from '@shardnet/protocol/primitives'
+import { setTimeout as delay } from 'node:timers/promises'
+import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
+import { LoadError } from '../../network.ts'
+import type { Chain, Identity } from './chain.ts'
+import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
+
+const ASK_MS = 15_000
+const ASK_AGAIN_MS = 250
+const WATCH_EVERY_MS = 20
+/** A chain without a block in this time makes them on demand, or stands still. */
+const IDLE_MS = 15_000
+/** Blocks are timed for at least this long, and over one interval. */
+const TIMED_MS = 1_500
+const ASSUMED_BLOCK_MS = 1_000
+/** Ethereum finalizes within three epochs of 32 blocks. */
+const TAG_BLOCKS_MAX = 100
+const POLLS_PER_BLOCK = 40
+const POLL_MS = { min: 10, max: 250, ofTag: 100 }
+
+/** Endpoints, and how their blocks count. */
+export interface Access {
+  readonly chain: Chain
+  readonly endpoints: readonly Endpoint[]
+  readonly tag: 'latest' | 'safe' | 'finalized'
+  /** Blocks that have to be built on a block. */
+  readonly confirmations: number
+}
+
+/** How a chain made blocks before the load. */
+export interface BlockTiming {
+  /** Assumed if `isIdle`. */
+  readonly blockMs: number
+  /** No block was seen. */
+  readonly isIdle: boolean
+  /** From the head to the newest block that counts, at most. */
+  readonly lagBlocks: number
+}
+
+/** A running chain, as it was found before the load. */
+export interface Network extends Access, BlockTiming {
+  /** By endpoint. */
+  readonly identities: readonly Identity[]
+  readonly chainId: string
+  readonly quorum: number
+  /** Blocks that count must never change. */
+  readonly isFinal: boolean
+  readonly pollMs: number
+}
+
+/** The height of the newest block that counts. @throws {RpcError} */
+export async function finalHead(access: Access, endpoint: Endpoint): Promise<number> {
+  return Math.max(0, (await access.chain.head(endpoint, access.tag)) - access.confirmations)
+}
+
+/** The endpoint of a list that answered last: one that hangs is waited for only once. */
+const preferred = new WeakMap<readonly Endpoint[], number>()
+
+/**
+ * Asks one endpoint after the other, until one answers.
+ * @throws {LoadError} when none has for 15 seconds.
+ */
+export async function ask<Result>(
+  { endpoints }: Pick<Access, 'endpoints'>,
+  question: (endpoint: Endpoint) => Promise<Result>,
+): Promise<Result> {
+  const [untilMs, first] = [performance.now() + ASK_MS, preferred.get(endpoints) ?? 0]
+  for (let tries = 0; ; tries++) {
+    const index = (first + tries) % endpoints.length
+    const endpoint = must(endpoints[index], 'a chain has endpoints')
+    try {
+      const result = await question(endpoint)
+      preferred.set(endpoints, index)
+      return result
+    } catch (error) {
+      const { message } = rpcErrorOf(error)
+      if (performance.now() > untilMs && tries + 1 >= endpoints.length)
+        throw new LoadError('unreachable', `${endpoint.name} gives no answer (${message}).`)
+      await delay(ASK_AGAIN_MS)
+    }
+  }
+}
+
+/**
+ * Checks that all endpoints are of the chain that is meant.
+ * @throws {ChainInputError} when they are not; {LoadError} when one cannot be reached.
+ */
+export async function identify({ chain, endpoints }: Access, spec: ChainSpec): Promise<Identity[]> {
+  const found = await Promise.all(
+    endpoints.map(async (endpoint) => {
+      const { name } = endpoint
+      const identity = await chain.identify(endpoint).catch(rpcErrorOf)
+      if (!(identity instanceof RpcError)) return { ...identity, name }
+      if (identity.code === 'silent')
+        throw new LoadError('unreachable', `${name} gives no answer (${identity.message}).`)
+      const expected = `the JSON-RPC of a node of kind ${spec.kind} (check kind, port and token)`
+      throw ChainInputError.of('endpoints', expected, `${name}, which gives ${identity.message}`)
+    }),
+  )
+  for (const field of ['chainId', 'genesis'] as const) {
+    const known = found.filter((each) => each[field] !== null)
+    if (new Set(known.map((each) => each[field])).size <= 1) continue
+    const got = known.map((each) => `${field} ${each[field]} at ${each.name}`).join(', ')
+    throw ChainInputError.of('endpoints', 'nodes of one chain (leave the others out)', got)
+  }
+  const { chainId, name } = must(found[0], 'a chain has endpoints')
+  if ((spec.chainId ?? chainId) === chainId) return found
+  const expected = `${chainId}, the id of ${name} (or the endpoints of the chain that you mean)`
+  throw ChainInputError.of('chainId', expected, String(spec.chainId))
+}
+
+/**
+ * Times blocks by this machine's clock, since their timestamps may be whole seconds or made up, and
+ * waits for the finality tag to advance.
+ * @throws {ChainInputError} for a tag that a node lacks or that stands still.
+ */
+export async function timeBlocks(access: Access, signal: AbortSignal): Promise<BlockTiming> {
+  const { chain, tag, confirmations } = access
+  const headOf = (wanted: Access['tag']) => ask(access, (each) => chain.head(each, wanted))
+  await mustKnowTag(access)
+  const start = {
+    height: await headOf('latest'),
+    final: await headOf(tag),
+    atMs: performance.now(),
+  }
+  const seen: (typeof start)[] = []
+  for (let last = start; performance.now() - last.atMs < IDLE_MS;) {
+    await delay(WATCH_EVERY_MS, undefined, { signal })
+    const height = await headOf('latest')
+    if (height <= last.height) continue
+    last = { height, atMs: performance.now(), final: tag === 'latest' ? height : await headOf(tag) }
+    seen.push(last)
+    const [first = last] = seen
+    if (last.final <= start.final && height - start.height > TAG_BLOCKS_MAX) break
+    if (last.final <= start.final || last.atMs - first.atMs < TIMED_MS) continue
+    const lags = tag === 'latest' ? [] : [start, ...seen].map((each) => each.height - each.final)
+    const blockMs = (last.atMs - first.atMs) / (height - first.height)
+    return { blockMs, isIdle: false, lagBlocks: Math.max(confirmations, ...lags) }
+  }
+  const blocks = (seen.at(-1) ?? start).height - start.height
+  if (tag !== 'latest') {
+    const got = `${tag}, which stayed at block ${start.final} while the chain made ${blocks} blocks`
+    throw ChainInputError.of('finality', 'a tag that advances (try latest)', got)
+  }
+  if (confirmations === 0) return { blockMs: ASSUMED_BLOCK_MS, isIdle: true, lagBlocks: 0 }
+  const expected = 'none on a chain that makes no empty blocks (give it a block time)'
+  throw ChainInputError.of('confirmations', expected, String(confirmations))
+}
+
+async function mustKnowTag({ chain, endpoints, tag }: Access): Promise<void> {
+  for (const endpoint of tag === 'latest' ? [] : endpoints) {
+    const head = await chain.head(endpoint, tag).catch(rpcErrorOf)
+    if (!(head instanceof RpcError) || head.code === 'silent') continue
+    const got = `${tag}, for which ${endpoint.name} gives ${head.message}`
+    throw ChainInputError.of('finality', 'a tag that the node has (try latest)', got)
+  }
+}
+
+/** By default a block counts at f + 1 of 3f + 1 endpoints. */
+export function networkOf(
+  found: Access & BlockTiming & Pick<Network, 'identities'>,
+  spec: ChainSpec,
+): Network {
+  const { endpoints, identities, tag, confirmations, blockMs } = found
+  // The answer for a tag is a whole block.
+  const pollMsMin = tag === 'latest' ? POLL_MS.min : POLL_MS.ofTag
+  return {
+    ...found,
+    chainId: must(identities[0], 'a chain has endpoints').chainId,
+    quorum: spec.quorum ?? Math.floor((endpoints.length - 1) / 3) + 1,
+    isFinal: spec.kind === 'cometbft' || tag !== 'latest' || confirmations > 0,
+    pollMs: Math.round(Math.min(POLL_MS.max, Math.max(pollMsMin, blockMs / POLLS_PER_BLOCK))),
+  }
+}

@@ -1,0 +1,210 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { Answer, Signed } from './chain.ts'
+
+/** Blocks with room that may pass over a sender before its oldest transaction is sent again. */
+const PATIENCE = { first: 3, max: 12 }
+/** Half of the body that CometBFT takes. */
+const REQUEST_BYTES_MAX = 500_000
+
+/** A transaction of the load, from its arrival until its final status. */
+export interface Flight {
+  readonly signed: Signed
+  readonly scheduledMs: number
+  readonly queuedMs: number
+  /** `probe`: it waits to be sent again, to see whether the node still has it. */
+  state: 'waiting' | 'probe' | 'submitted'
+  attempts: number
+  /** A node took it, or did not answer. */
+  mayBeHeld: boolean
+  answer: Answer | null
+  /** The count of rounds when it was last answered. */
+  round: number
+}
+
+interface Sender {
+  readonly home: number
+  /** By nonce. */
+  readonly open: Flight[]
+  isBusy: boolean
+  /** The round of its last transaction in a block. */
+  round: number
+  patience: number
+}
+
+/** Transactions that leave in one request. */
+export interface Request {
+  readonly flights: readonly Flight[]
+  readonly senders: readonly Sender[]
+}
+
+/**
+ * The transactions that are in no block, and which of them leave next. A sender has one request
+ * under way, so its nonces arrive in order. Only the same bytes are sent again, never a
+ * replacement. It has no clock and no connection.
+ */
+export class Outbox {
+  readonly flights = new Map<string, Flight>()
+  /** Times that a node took as new what it had taken before. */
+  dropped = 0
+  readonly #senders = new Map<number, Sender>()
+  /** By endpoint, the senders that have something to send, in the order of their turns. */
+  readonly #ready: readonly Set<Sender>[]
+  /** Senders that were refused, and wait for `wake`. */
+  readonly #resting = new Set<Sender>()
+  readonly #lagBlocks: number
+  #round = 0
+
+  constructor(endpoints: number, lagBlocks: number) {
+    this.#ready = Array.from({ length: endpoints }, () => new Set())
+    this.#lagBlocks = lagBlocks
+  }
+
+  add(signed: Signed, scheduledMs: number, queuedMs: number): void {
+    const times = { scheduledMs, queuedMs, round: this.#round }
+    this.reopen({ signed, ...times, state: 'waiting', attempts: 0, mayBeHeld: false, answer: null })
+  }
+
+  /** Sends a transaction again whose block is no longer the chain's. */
+  reopen(flight: Flight): void {
+    const { id, sender: number, nonce } = flight.signed
+    const sender = this.#senders.get(number) ?? {
+      home: number % this.#ready.length,
+      open: [],
+      isBusy: false,
+      round: this.#round,
+      patience: PATIENCE.first,
+    }
+    flight.state = 'waiting'
+    sender.open.splice(
+      sender.open.findLastIndex((each) => each.signed.nonce < nonce) + 1,
+      0,
+      flight,
+    )
+    this.#senders.set(number, sender)
+    this.flights.set(id, flight)
+    this.#enqueue(sender)
+  }
+
+  /** Null for a transaction of somebody else, or one that was removed before. */
+  remove(id: string): Flight | null {
+    const flight = this.flights.get(id)
+    if (flight === undefined) return null
+    const sender = this.#senderOf(flight)
+    this.flights.delete(id)
+    sender.open.splice(sender.open.indexOf(flight), 1)
+    sender.round = this.#round
+    sender.patience = Math.min(sender.patience, PATIENCE.first)
+    if (sender.open.length === 0) this.#senders.delete(flight.signed.sender)
+    return flight
+  }
+
+  /** The next request for an endpoint; null if nothing waits. `onAnswers` has to follow. */
+  take(home: number, callsMax: number): Request | null {
+    const request = { flights: [] as Flight[], senders: [] as Sender[] }
+    let bytes = 0
+    const isFull = () => request.flights.length >= callsMax || bytes >= REQUEST_BYTES_MAX
+    const ready = must(this.#ready[home], 'an endpoint of the run')
+    for (const sender of ready) {
+      if (isFull()) break
+      ready.delete(sender)
+      for (const flight of sender.open) {
+        if (flight.state === 'submitted') continue
+        sender.isBusy = true
+        flight.attempts += 1
+        bytes += flight.signed.wire.length
+        request.flights.push(flight)
+        // What was refused tries alone: the nonces behind it are of no use without it.
+        if (isFull() || isDeferred(flight.answer)) break
+      }
+      if (sender.isBusy) request.senders.push(sender)
+    }
+    return request.flights.length === 0 ? null : request
+  }
+
+  /**
+   * @param answers none if the request failed.
+   * @returns the transactions that are refused for good, which are removed.
+   */
+  onAnswers({ flights, senders }: Request, answers: readonly Answer[]): readonly Flight[] {
+    const refused = flights.filter((flight, index) => !this.#onAnswer(flight, answers[index]))
+    for (const { signed } of refused) this.remove(signed.id)
+    for (const sender of senders) {
+      sender.isBusy = false
+      if (sender.open.some(({ state }) => state !== 'submitted')) this.#enqueue(sender)
+    }
+    return refused
+  }
+
+  /** Lets the senders that were refused try again. */
+  wake(): void {
+    for (const sender of this.#resting) {
+      this.#resting.delete(sender)
+      this.#enqueue(sender)
+    }
+  }
+
+  /** A block had room, or none came in time: who is passed over too often may have been dropped. */
+  onRound(): void {
+    this.#round += 1
+    for (const sender of this.#senders.values()) {
+      const since = Math.max(sender.round, sender.open[0]?.round ?? 0)
+      if (sender.isBusy || this.#round - since < sender.patience + this.#lagBlocks) continue
+      sender.patience = Math.min(PATIENCE.max, 2 * sender.patience)
+      for (const flight of sender.open) {
+        if (flight.state === 'submitted') flight.state = 'probe'
+        if (flight.answer?.kind !== 'nonceUsed') break
+      }
+      this.#enqueue(sender)
+    }
+  }
+
+  /** The pool of an endpoint may be gone with it. */
+  resendAllOf(home: number): void {
+    for (const sender of this.#senders.values()) if (sender.home === home) this.#resend(sender)
+  }
+
+  /** Whether an earlier nonce of its sender is in no block either. */
+  isBehind(flight: Flight): boolean {
+    return this.#senderOf(flight).open[0] !== flight
+  }
+
+  /** False if the transaction is refused for good. */
+  #onAnswer(flight: Flight, answer: Answer | undefined): boolean {
+    const wasHeld = flight.mayBeHeld
+    flight.mayBeHeld ||= answer === undefined || ['accepted', 'known'].includes(answer.kind)
+    flight.answer = answer ?? flight.answer
+    if (answer === undefined || this.flights.get(flight.signed.id) !== flight) return true
+    if (!wasHeld && (answer.kind === 'invalid' || answer.kind === 'nonceUsed')) return false
+    const sender = this.#senderOf(flight)
+    flight.round = this.#round
+    if (isDeferred(answer)) {
+      this.#resting.add(sender)
+      return true
+    }
+    if (flight.state === 'probe' && answer.kind === 'accepted') {
+      // Nodes drop the later nonces of a sender with it.
+      this.dropped += 1
+      sender.patience = 1
+      this.#resend(sender)
+    }
+    flight.state = 'submitted'
+    return true
+  }
+
+  #resend(sender: Sender): void {
+    for (const flight of sender.open) flight.state = 'waiting'
+    this.#enqueue(sender)
+  }
+
+  #enqueue(sender: Sender): void {
+    if (!sender.isBusy && !this.#resting.has(sender)) this.#ready[sender.home]?.add(sender)
+  }
+
+  #senderOf({ signed }: Flight): Sender {
+    return must(this.#senders.get(signed.sender), 'an open transaction has a sender')
+  }
+}
+
+function isDeferred(answer: Answer | null): boolean {
+  return answer !== null && !['accepted', 'known', 'nonceUsed'].includes(answer.kind)
+}

@@ -1,0 +1,64 @@
+import { z } from 'zod'
+import { ChainInputError } from '../../chain/spec.ts'
+import { parsedJson } from '../../pod/request-body.ts'
+import type { Chain, Signed, Source } from './chain.ts'
+
+const Line = z.object({ raw: z.string().min(1), sender: z.string().nullish() })
+const FORM =
+  'a JSON object on each line, with raw as 0x and hex or as base64, and optionally sender'
+
+/**
+ * The transactions of a file with one JSON object a line. Those of one sender keep their order.
+ * @throws {ChainInputError} with the number of the first bad line, and nothing of its text: a key
+ * may have been given by mistake.
+ */
+export function parseSigned(text: string, chain: Pick<Chain, 'encode'>): readonly Signed[] {
+  const senders = new Map<string | number, number>()
+  const lineOf = new Map<string, number>()
+  return text.split('\n').flatMap((line, index) => {
+    if (line.trim() === '') return []
+    const { data } = Line.safeParse(parsedJson(line))
+    const bytes = data === undefined ? null : bytesOf(data.raw)
+    if (bytes === null)
+      throw ChainInputError.of('file', FORM, `something else in line ${index + 1}`)
+    const encoded = chain.encode(bytes)
+    if (lineOf.has(encoded.id)) {
+      const got = `that of line ${lineOf.get(encoded.id)} again in line ${index + 1}`
+      throw ChainInputError.of('file', 'each transaction once', got)
+    }
+    lineOf.set(encoded.id, index + 1)
+    const name = data?.sender?.toLowerCase() ?? index
+    const sender = senders.get(name) ?? senders.size
+    senders.set(name, sender)
+    return { ...encoded, sender, nonce: index }
+  })
+}
+
+/** Node decodes as much as it understands, so only the way back shows that it was all. */
+function bytesOf(raw: string): Buffer | null {
+  const isHex = raw.startsWith('0x')
+  const [text, encoding] = isHex
+    ? [raw.slice(2).toLowerCase(), 'hex' as const]
+    : [raw, 'base64' as const]
+  const bytes = Buffer.from(text, encoding)
+  return bytes.length > 0 && bytes.toString(encoding) === text ? bytes : null
+}
+
+/** Gives the transactions in their order. A later run begins with those that no node took. */
+export function fileSource(transactions: readonly Signed[]): Source {
+  let left = transactions.toReversed()
+  const unsent: Signed[] = []
+  let isFirst = true
+  return {
+    begin(count) {
+      left = [...left, ...unsent.splice(0).sort((a, b) => b.nonce - a.nonce)]
+      // The first run was held against the file exactly, and `count` is only a bound.
+      const isEnough = isFirst || left.length >= count
+      isFirst = false
+      const reason = `The file has ${left.length} transactions left, and the next run may need ${count}.`
+      return Promise.resolve(isEnough ? null : reason)
+    },
+    next: () => left.pop() ?? null,
+    giveBack: (transaction) => void unsent.push(transaction),
+  }
+}

@@ -1,0 +1,118 @@
+import { must } from '@shardnet/protocol/primitives'
+import { LatencyHistogram } from '../../counting/latency-histogram.ts'
+import type { DriverContext } from '../../driver.ts'
+import type { Answer } from './chain.ts'
+import { type Endpoint, RpcError, rpcErrorOf, SENDS_MAX } from './endpoint.ts'
+import type { Network } from './network.ts'
+import type { Flight, Outbox, Request } from './outbox.ts'
+
+/** How long an endpoint is left alone after a failed request or with a full pool. */
+const PAUSE_MS = 200
+/** Different texts of nodes that a result counts apart. */
+const CODES_MAX = 32
+
+interface Link {
+  readonly endpoint: Endpoint
+  requests: number
+  /** One after a refusal, and one more with each request that goes through. */
+  requestsMax: number
+  pausedUntilMs: number
+  /** The endpoint that this one's senders use. */
+  route: number
+}
+
+/** Carries the requests of an outbox to the endpoints, and counts their answers. */
+export class Submitter {
+  /** From the arrival of a transaction to the first answer of a node. */
+  readonly answerTimes = new LatencyHistogram()
+  readonly #network: Network
+  readonly #context: DriverContext
+  readonly #outbox: Outbox
+  readonly #onRefused: (flight: Flight) => void
+  readonly #links: readonly Link[]
+  readonly #codes = new Set<string>()
+  readonly #underWay = new Set<Request>()
+  #isClosed = false
+
+  constructor(
+    network: Network,
+    context: DriverContext,
+    outbox: Outbox,
+    onRefused: (flight: Flight) => void,
+  ) {
+    this.#network = network
+    this.#context = context
+    this.#outbox = outbox
+    this.#onRefused = onRefused
+    this.#links = network.endpoints.map((endpoint, route) => {
+      return { endpoint, route, requests: 0, requestsMax: SENDS_MAX, pausedUntilMs: 0 }
+    })
+  }
+
+  /** Moves the senders of an endpoint that is not usable to another, and back. */
+  reroute(isUsable: (endpoint: number) => boolean): void {
+    const usable = [...this.#links.keys()].filter(isUsable)
+    for (const [home, link] of this.#links.entries()) {
+      const route = [home, link.route].find(isUsable) ?? usable[home % usable.length] ?? link.route
+      if (route !== link.route) this.#outbox.resendAllOf(home)
+      link.route = route
+    }
+  }
+
+  /** Starts as many requests as wait and have a connection; endpoints take turns. */
+  flush(): void {
+    const nowMs = this.#context.clock.nowMs()
+    for (let hasMore = !this.#isClosed; hasMore;) {
+      hasMore = false
+      for (const [home, { route }] of this.#links.entries()) {
+        const link = must(this.#links[route], 'a route leads to an endpoint')
+        if (link.requests >= link.requestsMax || nowMs < link.pausedUntilMs) continue
+        const request = this.#outbox.take(home, link.endpoint.callsMax)
+        if (request !== null) void this.#submit(link, request)
+        hasMore ||= request !== null
+      }
+    }
+  }
+
+  /** A node's text as the key of a counter, of which a node cannot make many. */
+  codeOf(text: string): string {
+    if (this.#codes.size < CODES_MAX) this.#codes.add(text)
+    return this.#codes.has(text) ? text : 'other errors'
+  }
+
+  /** What is under way stays without an answer. */
+  close(): void {
+    if (!this.#isClosed) for (const request of this.#underWay) this.#outbox.onAnswers(request, [])
+    this.#isClosed = true
+  }
+
+  async #submit(link: Link, request: Request): Promise<void> {
+    const { tally, clock } = this.#context
+    const transactions = request.flights.map(({ signed }) => signed)
+    link.requests += 1
+    this.#underWay.add(request)
+    const reply = await this.#network.chain.submit(link.endpoint, transactions).catch(rpcErrorOf)
+    this.#underWay.delete(request)
+    link.requests -= 1
+    if (this.#isClosed) return
+    const answers = reply instanceof RpcError ? [] : reply
+    if (reply instanceof RpcError) tally.onRefusal(this.codeOf(`request failed: ${reply.message}`))
+    const isHeldUp = answers.every(({ kind }) => ['full', 'fee', 'other'].includes(kind))
+    link.requestsMax = isHeldUp ? 1 : Math.min(SENDS_MAX, link.requestsMax + 1)
+    if (answers.every(({ kind }) => kind === 'full')) link.pausedUntilMs = clock.nowMs() + PAUSE_MS
+    for (const [index, flight] of request.flights.entries()) this.#count(flight, answers[index])
+    for (const flight of this.#outbox.onAnswers(request, answers)) this.#onRefused(flight)
+    if (!isHeldUp) this.flush()
+  }
+
+  #count(flight: Flight, answer: Answer | undefined): void {
+    const { tally, clock } = this.#context
+    tally.clientBytes += flight.signed.bytes
+    if (flight.attempts > 1) tally.resent += 1
+    if (answer === undefined) return
+    if (flight.answer === null) this.answerTimes.recordMs(clock.nowMs() - flight.queuedMs)
+    if (answer.kind === 'full') tally.busy += 1
+    else if (answer.kind === 'accepted') tally.acknowledged += flight.mayBeHeld ? 0 : 1
+    else if (answer.kind !== 'known') tally.onRefusal(this.codeOf(answer.text))
+  }
+}

@@ -1,0 +1,102 @@
+import { timeText } from '../../report/figures.ts'
+import type { BlockSample } from '../../result/chain-shape.ts'
+import type { ResultMark } from '../../result/series-shape.ts'
+import type { Unseen } from '../../result/unseen-shape.ts'
+import type { Sighting } from './agreement.ts'
+import type { Network } from './network.ts'
+
+const EVENTS_MAX = 200
+const SAMPLES_MAX = 4_096
+/** A gap between blocks is a stall from this time on, and from so many usual intervals. */
+const STALL = { ms: 2_000, blocks: 3 }
+
+/**
+ * What happened to a chain and its endpoints during one run, in bounded memory. It has no clock.
+ */
+export class TimeLine {
+  readonly marks: ResultMark[] = []
+  readonly unseen: Unseen[] = []
+  readonly stallMs: number
+  /** Every block, or every second, fourth and so on of a long run. */
+  blocks: BlockSample[] = []
+  reorganisations = 0
+  connectionsLost = 0
+  readonly #network: Network
+  readonly #outages = new Map<number, ResultMark>()
+  #stride = 1
+  #blockMs = 0
+
+  constructor(network: Network) {
+    this.#network = network
+    this.stallMs = Math.max(STALL.ms, (STALL.blocks + network.lagBlocks) * network.blockMs)
+  }
+
+  onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
+    if (seenMs - this.#blockMs > this.stallMs && !this.#network.isIdle) {
+      const text = `No block was seen for ${timeText(seenMs - this.#blockMs)}`
+      this.#mark({ kind: 'note', atMs: this.#blockMs, untilMs: seenMs, text })
+    }
+    this.#blockMs = seenMs
+    if (gas === null) return
+    const baseFee = Number(gas.baseFee ?? 0)
+    const parent = this.blocks.at(-1)
+    if (parent?.height === height - 1) parent.nextBaseFee = baseFee
+    if (height % this.#stride !== 0) return
+    const { used, limit } = gas
+    this.blocks.push({
+      height,
+      atMs: seenMs,
+      transactions,
+      used,
+      limit,
+      baseFee,
+      nextBaseFee: null,
+    })
+    if (this.blocks.length < SAMPLES_MAX) return
+    this.#stride *= 2
+    this.blocks = this.blocks.filter((block) => block.height % this.#stride === 0)
+  }
+
+  onRewind(atMs: number, height: number, depth: number, transactions: number): void {
+    this.reorganisations += 1
+    this.blocks = this.blocks.filter((block) => block.height <= height)
+    const text = `A reorganisation of depth ${depth} above block ${height} took back ${transactions} transactions`
+    this.#mark({ kind: 'note', atMs, text })
+  }
+
+  /** @param problems by endpoint, why it is down or null. */
+  onEndpoints(nowMs: number, problems: readonly (string | null)[]): void {
+    const { endpoints, quorum } = this.#network
+    for (const [index, problem] of problems.entries()) {
+      const outage = this.#outages.get(index)
+      if (problem === null) this.#outages.delete(index)
+      else if (outage === undefined) {
+        const text = `${endpoints[index]?.name} stopped answering (${problem})`
+        this.#outages.set(index, this.#mark({ kind: 'note', atMs: nowMs, text }))
+        this.connectionsLost += 1
+      } else outage.untilMs = nowMs
+    }
+    const [given, answered] = [problems.length, problems.length - this.#outages.size]
+    const last = this.unseen.at(-1)
+    if (last?.untilMs === null) last.untilMs = answered >= quorum ? nowMs : null
+    else if (answered >= quorum) return
+    else if (last !== undefined && this.unseen.length >= EVENTS_MAX) last.untilMs = null
+    else
+      this.unseen.push({ shard: 0, fromMs: nowMs, untilMs: null, given, answered, needed: quorum })
+  }
+
+  /** The run ends with blocks that it has not read. */
+  onUnread(problem: string | null): void {
+    const { endpoints, quorum: needed } = this.#network
+    const [given, fromMs] = [endpoints.length, this.#blockMs]
+    const text = `Blocks were not read: ${problem ?? 'they came faster than their answers'}`
+    this.#mark({ kind: 'note', atMs: fromMs, text })
+    const answered = given - this.#outages.size
+    this.unseen.push({ shard: 0, fromMs, untilMs: null, given, answered, needed })
+  }
+
+  #mark(mark: ResultMark): ResultMark {
+    if (this.marks.length < EVENTS_MAX) this.marks.push(mark)
+    return mark
+  }
+}

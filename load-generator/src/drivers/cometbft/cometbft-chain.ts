@@ -1,0 +1,133 @@
+import { hash, randomBytes } from 'node:crypto'
+import { z } from 'zod'
+import {
+  type Answer,
+  answerOfError,
+  type Chain,
+  type Encoded,
+  type ErrorWords,
+  type Header,
+  type Outcome,
+  type Source,
+} from '../chain/chain.ts'
+import { type Endpoint, type Reply, RpcError } from '../chain/endpoint.ts'
+
+/** The state of kvstore stays this small, however long a load lasts. */
+const KEYS = 10_000
+
+const Decimal = z
+  .string()
+  .regex(/^\d{1,15}$/)
+  .transform(Number)
+const Hash = z.string().regex(/^[\dA-F]{0,64}$/)
+const BlockId = z.object({ hash: Hash })
+const Status = z.object({
+  node_info: z.object({ network: z.string(), version: z.string() }),
+  sync_info: z.object({
+    latest_block_height: Decimal,
+    earliest_block_height: Decimal,
+    earliest_block_hash: Hash,
+  }),
+})
+const Metas = z.object({
+  block_metas: z.tuple([
+    z.object({ block_id: BlockId, num_txs: Decimal, header: z.object({ last_block_id: BlockId }) }),
+  ]),
+})
+const Block = z.object({
+  block_id: BlockId,
+  block: z.object({ data: z.object({ txs: z.array(z.string()) }) }),
+})
+const Result = z.object({ code: z.int().default(0), codespace: z.string().default('') })
+const Results = z.object({ txs_results: z.array(Result) })
+
+const ERRORS: ErrorWords = [
+  ['known', /already exists in cache/i],
+  ['full', /mempool is full|rechecking/i],
+  ['invalid', /too large|too big/i],
+]
+
+/** The JSON-RPC of CometBFT, whose newest block is final. */
+export const cometbftChain: Chain = {
+  callsMax: 10,
+  firstHeight: 1,
+  encode,
+  async identify(endpoint) {
+    const { node_info: node, sync_info: sync } = await endpoint.read(Status, 'status', {})
+    return {
+      chainId: endpoint.printable(node.network),
+      genesis: sync.earliest_block_height === 1 ? sync.earliest_block_hash : null,
+      client: endpoint.printable(`CometBFT, which calls itself ${node.version}`),
+    }
+  },
+  async head(endpoint) {
+    return (await endpoint.read(Status, 'status', {})).sync_info.latest_block_height
+  },
+  async header(endpoint, height) {
+    const range = { minHeight: String(height), maxHeight: String(height) }
+    const [meta] = (await endpoint.read(Metas, 'blockchain', range)).block_metas
+    const parent = meta.header.last_block_id.hash
+    return { height, hash: meta.block_id.hash, parent, transactions: meta.num_txs, gas: null }
+  },
+  async outcomes(endpoint, header) {
+    // First, because they may be stored later than the block.
+    const results = await endpoint.read(Results, 'block_results', { height: String(header.height) })
+    return (await includedIn(endpoint, header)).map(({ id }, index) => {
+      const result = results.txs_results[index]
+      if (result === undefined) throw new RpcError('malformed', 'block_results: too few results')
+      return { id, failure: failureOf(endpoint, result) }
+    })
+  },
+  async submit(endpoint, transactions) {
+    // broadcast_tx_async would answer code 0 for what the application refuses.
+    const calls = transactions.map(({ wire }) => ['broadcast_tx_sync', { tx: wire }] as const)
+    return (await endpoint.send(calls)).map((reply) => answerOf(endpoint, reply))
+  },
+}
+
+/** The transactions of a block, each as a success. @throws {RpcError} */
+export async function includedIn(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]> {
+  const { block, block_id } = await endpoint.read(Block, 'block', { height: String(header.height) })
+  if (block_id.hash !== header.hash) throw new RpcError('malformed', 'block: another hash')
+  return block.data.txs.map((tx) => ({ id: idOf(Buffer.from(tx, 'base64')), failure: null }))
+}
+
+/** Whether a node is configured to keep no results of its blocks. */
+export async function discardsResults(endpoint: Endpoint): Promise<boolean> {
+  const [reply] = await endpoint.send([['block_results', {}]])
+  return reply !== undefined && 'error' in reply && reply.error.includes('not persisting')
+}
+
+/** `key=value` for CometBFT's example application; no two are equal, in this run or another. */
+export function kvstoreSource(bytes: number): Source {
+  const run = randomBytes(8).toString('hex')
+  let made = 0
+  return {
+    begin: () => Promise.resolve(null),
+    next() {
+      const text = `${made % KEYS}=${run}-${made}`.padEnd(bytes, '.')
+      return { ...encode(Buffer.from(text)), sender: made++, nonce: 0 }
+    },
+    giveBack: () => undefined,
+  }
+}
+
+function encode(bytes: Buffer): Encoded {
+  return { id: idOf(bytes), wire: bytes.toString('base64'), bytes: bytes.length }
+}
+
+function idOf(bytes: Buffer): string {
+  return hash('sha256', bytes, 'base64')
+}
+
+function failureOf(endpoint: Endpoint, { code, codespace }: z.infer<typeof Result>): string | null {
+  return code === 0 ? null : endpoint.printable(`${codespace} code ${code}`.trim())
+}
+
+function answerOf(endpoint: Endpoint, reply: Reply): Answer {
+  if ('error' in reply) return answerOfError(reply.error, ERRORS)
+  const { data } = Result.safeParse(reply.result)
+  if (data === undefined) throw new RpcError('malformed', 'broadcast_tx_sync: no result')
+  const text = failureOf(endpoint, data)
+  return text === null ? { kind: 'accepted' } : { kind: 'invalid', text }
+}

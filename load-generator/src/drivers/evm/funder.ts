@@ -1,0 +1,208 @@
+import { must } from '@shardnet/protocol/primitives'
+import * as ContractAddress from 'ox/ContractAddress'
+import { z } from 'zod'
+import { ACCOUNTS_MAX, ChainInputError } from '../../chain/spec.ts'
+import { LoadError } from '../../network.ts'
+import type { Money } from '../../result/chain-shape.ts'
+import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
+import { ask, type Network } from '../chain/network.ts'
+import {
+  balancesOf,
+  deliver,
+  estimate,
+  feeOf,
+  marketOf,
+  noncesOf,
+  sumOf,
+  waitFor,
+} from './accounts.ts'
+import { type Budget, leastOf, type Prices, TRANSFER_GAS, withMargin } from './plan.ts'
+import { type SendingPlan, tokenTransfer } from './senders.ts'
+import type { Draft, Hex, Key } from './signing.ts'
+import { TOKEN_CODE } from './token-code.ts'
+
+const TOKENS_PER_SENDER = 2n ** 64n
+/** Senders are funded in order, so this many unused ones in a row are the end. */
+const SCAN_STEP = 200
+/** A transaction of an earlier run may take a refund's nonce. */
+const REFUND_ROUNDS = 3
+/** What a refund reserves for its fee and does not use stays with the sender, so this is small. */
+const REFUND_FEE_FACTOR = 4n
+
+/** Pays the senders, and takes back what they have left. Nothing else spends the funder's money. */
+export class Funder {
+  readonly #network: Network
+  readonly #key: Key
+  #senders: readonly Key[] = []
+  /** What funder and senders had together; null until money may have moved. */
+  #before: bigint | null = null
+  /** Why a payment of the funder may still be in a pool. */
+  #unsettled: string | null = null
+
+  constructor(network: Network, key: Key) {
+    this.#network = network
+    this.#key = key
+  }
+
+  /**
+   * Tops the senders up to the budget; for `erc20` it also deploys the token and hands it out.
+   * `refund` has to follow, also after an error.
+   * @throws {ChainInputError} while the key is in use; {LoadError} when the chain takes no payment.
+   */
+  async fund(
+    prices: Prices,
+    { accounts, perSender }: Budget,
+    signal: AbortSignal,
+  ): Promise<SendingPlan> {
+    const { profile, fundingGas: gas, draft } = prices
+    const senders = this.#derive(0, accounts)
+    const balances = await this.#begin(senders, signal)
+    const payments = senders.flatMap(({ address: to }, index) => {
+      const value = perSender - (balances[index] ?? 0n)
+      return value > 0n ? { to, value, gas, fee: draft.fee } : []
+    })
+    await this.#pay(payments, signal)
+    const token = profile === 'erc20' ? await this.#issueToken(prices, signal) : {}
+    await this.#letEndpointsFollow()
+    return { profile, accounts, draft: { ...draft, ...token } }
+  }
+
+  /** Finds the senders of earlier runs, for `refund`. @throws as `fund`. */
+  async findSenders(signal: AbortSignal): Promise<void> {
+    const senders: Key[] = []
+    while (senders.length < ACCOUNTS_MAX + SCAN_STEP) {
+      const keys = this.#derive(senders.length, SCAN_STEP)
+      const nonces = await noncesOf(this.#network, keys)
+      if (Math.max(...nonces) === 0 && sumOf(await balancesOf(this.#network, keys)) === 0n) break
+      senders.push(...keys)
+    }
+    await this.#begin(senders, signal)
+  }
+
+  /**
+   * Null if no money has moved. A chain that does not answer is a `problem`, and no error.
+   * @param settle gets the last transactions of the load into blocks.
+   */
+  async refund(settle?: () => Promise<unknown>): Promise<Money | null> {
+    if (this.#before === null) return null
+    const funder = this.#key.address
+    try {
+      await settle?.()
+      const [had = 0n] = await balancesOf(this.#network, [this.#key])
+      const problem = (await this.#sweep()) ?? this.#unsettled
+      const [has = 0n, ...left] = await balancesOf(this.#network, [this.#key, ...this.#senders])
+      const spent = String(this.#before - has - sumOf(left))
+      return {
+        funder,
+        problem,
+        wei: { spent, refunded: String(has - had), left: String(sumOf(left)) },
+      }
+    } catch (error) {
+      if (!(error instanceof LoadError)) throw error
+      return { funder, problem: error.message.replace(/\.$/, ''), wei: null }
+    }
+  }
+
+  #derive(first: number, length: number): readonly Key[] {
+    return Array.from({ length }, (_, index) => this.#key.derive(first + index))
+  }
+
+  /** Waits until no account has a transaction in the pool, and returns the senders' balances. */
+  async #begin(senders: readonly Key[], signal: AbortSignal): Promise<readonly bigint[]> {
+    const [network, keys] = [this.#network, [this.#key, ...senders]]
+    let earlier = await noncesOf(network, keys)
+    let looks = 0
+    const isQuiet = await waitFor(network, async () => {
+      signal.throwIfAborted()
+      const pending = await noncesOf(network, keys, 'pending')
+      // A pool is empty for a moment after each block.
+      if (pending.every((nonce, index) => nonce <= (earlier[index] ?? 0))) return ++looks > 1
+      ;[looks, earlier] = [0, await noncesOf(network, keys)]
+      return false
+    })
+    if (!isQuiet) {
+      const expected = 'a key that nothing else uses (wait for the other load, or take another key)'
+      const got = `${this.#key.address}: it or its senders keep having transactions in the pool`
+      throw ChainInputError.of('funder', expected, got)
+    }
+    const balances = await balancesOf(network, keys)
+    this.#senders = senders
+    this.#before = sumOf(balances)
+    return balances.slice(1)
+  }
+
+  /** Resolves with the nonce of the first. */
+  async #pay(drafts: readonly Draft[], signal: AbortSignal): Promise<number> {
+    const [from = 0] = await noncesOf(this.#network, [this.#key])
+    const draftOf = (nonce: number) => must(drafts[nonce - from], 'a nonce of this delivery')
+    const delivery = { key: this.#key, from, until: from + drafts.length, draftOf }
+    this.#unsettled = 'payments to the senders may still be in a pool'
+    const stuck = await deliver(this.#network, [delivery], signal)
+    if (stuck !== null) {
+      const hint = this.#network.isIdle
+        ? ' Give the chain a block time (anvil --block-time 1).'
+        : ''
+      throw new LoadError('accounts', `The senders could not be funded: ${stuck}.${hint}`)
+    }
+    this.#unsettled = null
+    signal.throwIfAborted()
+    return from
+  }
+
+  /** Resolves with the token, and the gas of a transfer between two of its holders. */
+  async #issueToken(
+    { tokenGas, draft }: Prices,
+    signal: AbortSignal,
+  ): Promise<{ to: Hex; gas: bigint }> {
+    const nonce = await this.#pay([{ data: TOKEN_CODE, gas: tokenGas, fee: draft.fee }], signal)
+    const to = ContractAddress.fromCreate({ from: this.#key.address, nonce: BigInt(nonce) })
+    const code = await ask(this.#network, (each) =>
+      each.read(z.string(), 'eth_getCode', [to, 'latest']),
+    )
+    if (code === '0x') throw new LoadError('accounts', 'The deployment of the token failed.')
+    const gifts = this.#senders.map(({ address }) => {
+      return { ...draft, to, data: tokenTransfer(address, TOKENS_PER_SENDER) }
+    })
+    await this.#pay(gifts, signal)
+    const { address } = must(this.#senders.at(-1), 'a load has senders')
+    const gas = await estimate(this.#network, address, {
+      to,
+      data: tokenTransfer(this.#key.address, 1n),
+    })
+    if (typeof gas === 'string')
+      throw new LoadError('accounts', `The senders got no tokens (${gas}).`)
+    return { to, gas: leastOf(withMargin(gas), draft.gas) }
+  }
+
+  /** An endpoint that lacks the block of a payment would refuse its payee. */
+  async #letEndpointsFollow(): Promise<void> {
+    const { chain, endpoints } = this.#network
+    const height = await ask(this.#network, (each) => chain.head(each, 'latest'))
+    await waitFor(this.#network, async () => {
+      const heads = endpoints.map((each) => chain.head(each, 'latest').catch(rpcErrorOf))
+      return (await Promise.all(heads)).every((head) => head instanceof RpcError || head >= height)
+    })
+  }
+
+  /** Resolves with why money is left that is worth a transfer; null if none is. */
+  async #sweep(): Promise<string | null> {
+    const [network, senders, to] = [this.#network, this.#senders, this.#key.address]
+    const fee = feeOf(await marketOf(network), REFUND_FEE_FACTOR)
+    const needed = await estimate(network, this.#key.derive(-1).address, { to })
+    const gas = typeof needed === 'bigint' && needed > TRANSFER_GAS ? needed : TRANSFER_GAS
+    for (let round = 0; ; round++) {
+      const nonces = await noncesOf(network, senders)
+      const balances = await balancesOf(network, senders)
+      const refunds = senders.flatMap((key, index) => {
+        const [from, value] = [nonces[index] ?? 0, (balances[index] ?? 0n) - gas * fee.cap]
+        return value > 0n
+          ? { key, from, until: from + 1, draftOf: () => ({ to, value, gas, fee }) }
+          : []
+      })
+      if (refunds.length === 0) return null
+      if (round === REFUND_ROUNDS) return `${refunds.length} senders still have money`
+      const stuck = await deliver(network, refunds)
+      if (stuck !== null) return stuck
+    }
+  }
+}

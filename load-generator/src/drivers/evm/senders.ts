@@ -1,0 +1,114 @@
+import { must } from '@shardnet/protocol/primitives'
+import * as AbiFunction from 'ox/AbiFunction'
+import { amountText } from '../../chain/amount.ts'
+import type { ChainSetting } from '../../result/chain-shape.ts'
+import type { Share } from '../../workload/share.ts'
+import type { Signed, Source } from '../chain/chain.ts'
+import type { Network } from '../chain/network.ts'
+import { balancesOf, deliver, marketOf, noncesOf, waitFor } from './accounts.ts'
+import { type Draft, type Hex, type Key, signerName } from './signing.ts'
+
+/** A trial begins when the base fee can grow by this factor: twenty full blocks make ten of it. */
+const FEE_ROOM = 16n
+const TRANSFER = AbiFunction.from('function transfer(address to, uint256 value)')
+
+/** What funded senders send. It has no secret. */
+export interface SendingPlan {
+  readonly profile: 'transfer' | 'erc20' | 'call'
+  readonly accounts: number
+  /** Without what names the payee, which is the next sender. */
+  readonly draft: Draft
+}
+
+export function tokenTransfer(to: Hex, amount: bigint): Hex {
+  return AbiFunction.encodeData(TRANSFER, [to, amount])
+}
+
+/** What a sender has to own for its part of `count` transactions, in wei. */
+export function needOf({ gas, fee, value = 0n }: Draft, count: number, senders: number): bigint {
+  return BigInt(Math.ceil(count / senders) + 1) * (gas * fee.cap + value)
+}
+
+interface Account {
+  readonly key: Key
+  readonly draft: Draft
+  first: number
+  next: number
+  /** Nonces below `next` that no node holds. */
+  readonly free: Set<number>
+}
+
+/** The senders of one generator. They take turns, and count their nonces themselves. */
+export class Senders implements Source {
+  readonly facts: ChainSetting['senders']
+  readonly #network: Network
+  readonly #draft: Draft
+  readonly #accounts: readonly Account[]
+  #turn = 0
+
+  constructor(network: Network, funder: Key, plan: SendingPlan, share: Share) {
+    const { profile, draft, accounts } = plan
+    const keys = Array.from({ length: accounts / share.of }, (_, i) =>
+      funder.derive(i * share.of + share.index),
+    )
+    const [gas, feeCapWei] = [Number(draft.gas), String(draft.fee.cap)]
+    this.facts = { accounts, gas, feeCapWei, signer: signerName }
+    this.#network = network
+    this.#draft = draft
+    this.#accounts = keys.map((key, index) => {
+      const to = (keys[(index + 1) % keys.length] ?? key).address
+      const own = profile === 'erc20' ? { data: tokenTransfer(to, 1n) } : { to: draft.to ?? to }
+      return { key, draft: { ...draft, ...own }, first: 0, next: 0, free: new Set() }
+    })
+  }
+
+  async begin(count: number, signal: AbortSignal): Promise<string | null> {
+    const [network, keys] = [this.#network, this.#accounts.map(({ key }) => key)]
+    const stuck = await this.settle()
+    if (stuck !== null) return `Of the trial before, ${stuck}.`
+    if (this.#turn > 0) await this.#letFeeFall(signal)
+    const nonces = await noncesOf(network, keys)
+    for (const [index, account] of this.#accounts.entries()) {
+      account.first = account.next = nonces[index] ?? 0
+      account.free.clear()
+    }
+    const need = needOf(this.#draft, count, keys.length)
+    const short = (await balancesOf(network, keys)).find((balance) => balance < need)
+    if (short === undefined) return null
+    return `A sender has ${amountText(short)} left and may need ${amountText(need)}: allow more spending.`
+  }
+
+  next(): Signed {
+    const sender = this.#turn++ % this.#accounts.length
+    const account = must(this.#accounts[sender], 'a load has senders')
+    // A refused nonce is used again, or the sender's later ones would wait for ever.
+    const [nonce = account.next++] = account.free
+    account.free.delete(nonce)
+    return { ...account.key.sign(account.draft, nonce), sender, nonce }
+  }
+
+  giveBack({ sender, nonce }: Signed): void {
+    const account = must(this.#accounts[sender], 'a sender of this load')
+    account.free.add(nonce)
+    while (account.free.delete(account.next - 1)) account.next -= 1
+  }
+
+  /**
+   * Gets all that a node may still hold into blocks, uncounted: it would else be mined in the next
+   * trial, or take the nonce of a refund. Resolves as `deliver`.
+   */
+  settle(): Promise<string | null> {
+    const deliveries = this.#accounts.flatMap(({ key, first, next, draft }) =>
+      first === next ? [] : { key, from: first, until: next, draftOf: () => draft },
+    )
+    return deliver(this.#network, deliveries)
+  }
+
+  /** A trial must not pay for the fee that the one before has raised. */
+  async #letFeeFall(signal: AbortSignal): Promise<void> {
+    await waitFor(this.#network, async () => {
+      const { baseFee } = await marketOf(this.#network)
+      return signal.aborted || FEE_ROOM * (baseFee ?? 0n) <= this.#draft.fee.cap
+    })
+  }
+}

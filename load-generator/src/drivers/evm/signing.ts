@@ -1,0 +1,118 @@
+import { createKeccak } from 'hash-wasm'
+import { createHmac } from 'node:crypto'
+import { createRequire } from 'node:module'
+import * as PublicKey from 'ox/PublicKey'
+import * as Secp256k1 from 'ox/Secp256k1'
+import * as Signature from 'ox/Signature'
+import * as TxEnvelopeEip1559 from 'ox/TxEnvelopeEip1559'
+import * as TxEnvelopeLegacy from 'ox/TxEnvelopeLegacy'
+import { ChainInputError } from '../../chain/spec.ts'
+import type { Encoded } from '../chain/chain.ts'
+
+export type Hex = `0x${string}`
+
+/** Prices of gas in wei. A chain without EIP-1559 has no `tip`, and charges the `cap`. */
+export interface Fee {
+  readonly cap: bigint
+  readonly tip: bigint | null
+}
+
+/** A transaction without its sender; without `to` it creates a contract. */
+export interface Draft {
+  readonly to?: Hex
+  readonly data?: Hex
+  readonly value?: bigint
+  readonly gas: bigint
+  readonly fee: Fee
+}
+
+/** The part of libsecp256k1's binding that is used. */
+interface Curve {
+  publicKeyCreate(key: Uint8Array, isCompressed: false): Uint8Array
+  ecdsaSign(digest: Uint8Array, key: Uint8Array): { signature: Uint8Array; recid: number }
+}
+
+/** The order of secp256k1 (SEC 2, 2.4.1). */
+const ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n
+
+/** For platforms without a build of the add-on: the same signatures, several times slower. */
+export const portableCurve: Curve = {
+  publicKeyCreate: (privateKey) => PublicKey.toBytes(Secp256k1.getPublicKey({ privateKey })),
+  ecdsaSign(payload, privateKey) {
+    const signature = Secp256k1.sign({ payload, privateKey, extraEntropy: false })
+    return { signature: Signature.toBytes(signature).subarray(0, 64), recid: signature.yParity }
+  },
+}
+
+const keccak = await createKeccak(256)
+const fastestCurve = loadCurve()
+
+function loadCurve(): Curve {
+  try {
+    return createRequire(import.meta.url)('secp256k1/bindings.js')
+  } catch {
+    return portableCurve
+  }
+}
+
+export const signerName = fastestCurve === portableCurve ? 'JavaScript' : 'libsecp256k1'
+
+export function encode(bytes: Buffer): Encoded {
+  return { id: hexOf(digestOf(bytes)), wire: hexOf(bytes), bytes: bytes.length }
+}
+
+/** The key of an account on one chain. Nothing that is printed or serialised shows it. */
+export class Key {
+  readonly address: Hex
+  readonly #secret: Uint8Array
+  readonly #chainId: number
+  readonly #curve: Curve
+
+  constructor(secret: Uint8Array, chainId: number, curve = fastestCurve) {
+    this.address = hexOf(digestOf(curve.publicKeyCreate(secret, false).subarray(1)).subarray(12))
+    this.#secret = secret
+    this.#chainId = chainId
+    this.#curve = curve
+  }
+
+  /** A sender's key. Money of earlier runs is found by it, so the derivation never changes. */
+  derive(index: number): Key {
+    const label = `shardnet/sender/${this.#chainId}/${index}`
+    return new Key(createHmac('sha256', this.#secret).update(label).digest(), this.#chainId)
+  }
+
+  /** The same draft and nonce give the same bytes (RFC 6979). */
+  sign({ to, data, value, gas, fee: { cap, tip } }: Draft, nonce: number): Encoded {
+    const common = { chainId: this.#chainId, nonce: BigInt(nonce), to, data, value, gas }
+    const serialize = (signature?: Signature.Signature): Buffer => {
+      const text =
+        tip === null
+          ? TxEnvelopeLegacy.serialize({ ...common, gasPrice: cap }, { signature })
+          : TxEnvelopeEip1559.serialize(
+              { ...common, maxFeePerGas: cap, maxPriorityFeePerGas: tip },
+              { signature },
+            )
+      return Buffer.from(text.slice(2), 'hex')
+    }
+    const { signature, recid } = this.#curve.ecdsaSign(digestOf(serialize()), this.#secret)
+    const [r, s] = [hexOf(signature.subarray(0, 32)), hexOf(signature.subarray(32))]
+    return encode(serialize({ r, s, yParity: recid }))
+  }
+}
+
+/** @throws {ChainInputError} without anything of the text. */
+export function parseSecret(text: string): Uint8Array {
+  const digits = /^(?:0x)?([\da-f]{64})$/i.exec(text.trim())?.[1]
+  const value = BigInt(`0x${digits ?? 0}`)
+  if (digits !== undefined && value > 0n && value < ORDER) return Buffer.from(digits, 'hex')
+  const expected = 'a private key of secp256k1 as 64 hexadecimal digits'
+  throw ChainInputError.of('funder', expected, 'other content')
+}
+
+function digestOf(bytes: Uint8Array): Uint8Array {
+  return keccak.init().update(bytes).digest('binary')
+}
+
+function hexOf(bytes: Uint8Array): Hex {
+  return `0x${Buffer.from(bytes).toString('hex')}`
+}

@@ -1,0 +1,109 @@
+import { Random } from '@shardnet/protocol/primitives'
+import * as fc from 'fast-check'
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { inspect } from 'node:util'
+import { gasOf } from '../../src/analysis/chain-limit.ts'
+import { Amount, amountText, weiOf } from '../../src/chain/amount.ts'
+import { ChainInputError } from '../../src/chain/spec.ts'
+import { budgetOf } from '../../src/drivers/evm/plan.ts'
+import { Key, parseSecret, portableCurve } from '../../src/drivers/evm/signing.ts'
+
+const SECRET = parseSecret('46'.repeat(32))
+
+test('both signers give the example of EIP-155', () => {
+  const fee = { cap: weiOf('20gwei'), tip: null }
+  const draft = { to: `0x${'35'.repeat(20)}`, value: weiOf('1ether'), gas: 21_000n, fee } as const
+  for (const key of [new Key(SECRET, 1), new Key(SECRET, 1, portableCurve)]) {
+    assert.equal(key.address, '0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f')
+    assert.equal(
+      key.sign(draft, 9).wire,
+      '0xf86c098504a817c800825208943535353535353535353535353535353535353535880de0b6b3a76400008025a028ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276a067cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83',
+    )
+  }
+})
+
+test('a sender keeps its address, has another on another chain, and shows no secret', () => {
+  const sender = new Key(SECRET, 1).derive(0)
+  assert.equal(inspect(sender), "Key { address: '0xa1a257f8ad3a92cbb82aef52e6a1e6f7b2f832e6' }")
+  assert.notEqual(new Key(SECRET, 2).derive(0).address, sender.address)
+})
+
+test('an amount that is shown can be typed, and is not less', () => {
+  assert.deepEqual([10n ** 19n, 1_500_000_000n, 0n].map(amountText), ['10ether', '1.5gwei', '0wei'])
+  fc.assert(
+    fc.property(fc.bigInt(0n, 10n ** 9n), fc.bigInt(0n, 20n), (digits, zeros) => {
+      const wei = digits * 10n ** zeros
+      const typed = weiOf(Amount.parse(amountText(wei)))
+      return typed >= wei && typed - wei <= wei / 1_000n
+    }),
+  )
+})
+
+test('a budget pays for its load, and exceeds neither spendMax nor the balance', () => {
+  const [wei, upTo] = [fc.bigInt(0n, 10n ** 10n), (max: number) => fc.integer({ min: 1, max })]
+  const volumes = fc.record({
+    peakRate: upTo(500),
+    count: upTo(50_000),
+    runs: upTo(24),
+    generators: upTo(3),
+  })
+  const [gas, cap] = [21_000n, 10n]
+  const fixed = {
+    draft: { gas, fee: { cap, tip: 1n } },
+    gasUsed: gas,
+    fundingGas: gas,
+    tokenGas: 0n,
+  }
+  const chain = { blockMs: 1_000, funder: '' }
+  fc.assert(
+    fc.property(wei, wei, volumes, (balance, spendMax, volume) => {
+      const prices = { ...fixed, profile: 'transfer', gasLimit: 3e7, balance } as const
+      try {
+        const { accounts, perSender } = budgetOf(prices, volume, chain, {
+          spendMax: `${spendMax}wei`,
+        })
+        const leaves = BigInt(accounts) * (perSender + gas * cap)
+        assert.ok(leaves <= spendMax && leaves <= balance)
+        assert.ok(BigInt(accounts) * perSender >= BigInt(volume.count + accounts) * gas * cap)
+      } catch (error) {
+        if (!(error instanceof ChainInputError)) throw error
+        fc.pre(false)
+      }
+    }),
+  )
+})
+
+/**
+ * Twenty blocks with Poisson arrivals and a target of 100 transactions, by the rule of EIP-1559.
+ */
+function trendAt(rate: number, firstFee: number, elasticity: number, seed: number) {
+  const random = new Random(seed, 'blocks')
+  let nextBaseFee = firstFee
+  const blocks = Array.from({ length: 20 }, (_, height) => {
+    let used = 0
+    for (let time = random.exponential(1); time < rate; time += random.exponential(1)) used++
+    const baseFee = nextBaseFee
+    const change = Math.trunc((baseFee * (used - 100)) / 800)
+    nextBaseFee += used > 100 ? Math.max(1, change) : change
+    return {
+      height,
+      atMs: 0,
+      transactions: used,
+      used,
+      limit: 100 * elasticity,
+      baseFee,
+      nextBaseFee,
+    }
+  })
+  return gasOf(blocks, 1_000, Infinity)?.baseFee?.trend
+}
+
+test('a base fee rises above its target only, whatever that is, and also at a few wei', () => {
+  for (const fee of [7, 1e9])
+    for (const elasticity of [2, 6])
+      for (let seed = 0; seed < 20; seed++) {
+        const trends = [92, 115].map((rate) => trendAt(rate, fee, elasticity, seed))
+        assert.deepEqual(trends, ['level', 'rising'], `${fee} wei, seed ${seed}`)
+      }
+})

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { test } from 'node:test'
+import { problemsOfChain } from '../../src/chain/spec.ts'
+import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
+import { parseSigned } from '../../src/drivers/chain/signed-file.ts'
+import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
+
+test('what a gateway repeats of a URL is not shown, nor are its control characters', async () => {
+  await using server = createServer(({ url, headers }, response) => {
+    const message = `\u001B[2J${url} ${decodeURIComponent(url ?? '')} ${headers.authorization}`
+    response.end(JSON.stringify({ error: { message } }))
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const endpoint = new Endpoint(
+    new URL(`http://me:pw@127.0.0.1:${port}/v3/secret1?key=secret%2B2`),
+    1,
+  )
+  const replies = await endpoint.send([['any', []]])
+  endpoint.close()
+  assert.deepEqual(replies, [{ error: ' [2J/v3/…?key=… /v3/…?key=… Basic …' }])
+})
+
+test('only loopback does without a chain id and a bound on spending', () => {
+  const missing = (url: string) =>
+    problemsOfChain({ kind: 'evm' }, { endpoints: [url], funder: '' }).map(({ path }) => path)
+  for (const url of ['localhost:8545', 'http://127.0.0.2', 'https://[::1]:1/a'])
+    assert.deepEqual(missing(url), [])
+  for (const url of ['http://127.0.0.1.example.org', 'http://localhost@example.org', 'node:8545'])
+    assert.deepEqual(missing(url), ['chainId', 'spendMax'])
+})
+
+test('a file of signed transactions is refused at its first bad line', () => {
+  const parse = (line: string) =>
+    parseSigned(`{"raw":"0x61","sender":"A"}\r\n\n${line}\n`, cometbftChain)
+  const wanted = [
+    { wire: 'YQ==', sender: 0 },
+    { wire: 'Yg==', sender: 0 },
+  ]
+  assert.partialDeepStrictEqual(parse('{"raw":"Yg==","sender":"a"}'), wanted)
+  assert.throws(() => parse('{"raw":"YQ=="}'), /that of line 1 again in line 3$/)
+  for (const line of ['{"raw":"0x6"}', '{"raw":"0x"}', '{"raw":"a b"}', '{}', '0x62'])
+    assert.throws(() => parse(line), /got something else in line 3$/)
+})
