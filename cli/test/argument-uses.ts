@@ -40,6 +40,7 @@ const SNAPSHOT = /^0 Snapshot of shard 0/
 const HAS_LOG = /^2 .*has a log/s
 const EXPORT = 'snapshot export 0/2 /dev/null'
 const CHECK = 'snapshot verify 0/2 --genesis $HASH'
+const EVM = 'load --chain evm --out out --target 127.0.0.1:1'
 const ID = '0'.repeat(64)
 
 const FAULTS = {
@@ -160,6 +161,9 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'matrix --trace': ['matrix --trace %', BAD_KIND, 'bad.csv'],
     'config print --trace': ['config print --trace %', BAD_KIND, 'bad.csv'],
     'load --trace': ['load --trace %', BAD_KIND, 'bad.csv'],
+    'load --key-file': [`${EVM} --key-file %`, /^3 .*gives no answer/, 'key'],
+    'load --target-file': [`${EVM} --target-file %`, /^2 .*else in place 2/s, 'key'],
+    'load --file': [`${EVM} --profile signed --file %`, /^2 .*else in line 1/, 'key'],
     'up --snapshot': ['up --snapshot % --genesis $HASH --shards 0', ONLY_SHARDS, 'state'],
     'snapshot export FILE': ['snapshot export 0/2 %', /^0 .*Written to/s],
     'snapshot export --genesis-file': [`${EXPORT} --genesis-file %`, SNAPSHOT, 'genesis'],

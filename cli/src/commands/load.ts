@@ -3,6 +3,7 @@ import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
+import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags.ts'
 import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { withLoadFlags, withOutputFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -16,7 +17,7 @@ import type { RunView } from '../view/run-view.ts'
 import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 
-interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags, ClusterFlags {
+interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags, ClusterFlags, ChainFlags {
   readonly cluster?: boolean
   readonly out?: string
   readonly json?: string
@@ -28,12 +29,15 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('load')
     .argument('[FILE|TESTNET]', 'YAML file with a LoadTest, or a testnet of this machine')
-    .description('put load on a testnet that runs, here or elsewhere, and report on it')
+    .description('put load on a running testnet, or on an EVM or CometBFT chain, and report on it')
     .option(
       '--name <TESTNET>',
       'name of the testnet (default: the one of FILE, or the one that runs here)',
     )
-    .option('--target <URL...>', 'any running testnet, by one or more of its validators')
+    .option(
+      '--target <URL...>',
+      'any running testnet, by one or more of its validators; or the nodes of --chain',
+    )
     .option(
       '--cluster',
       'run it as a LoadTest in a Kubernetes cluster, and follow it to its verdict',
@@ -42,7 +46,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
     .option('--rate-max <N>', 'highest rate of a search (default: 200000)')
     .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
-  withClusterFlags(withOutputFlags(withLoadFlags(command))).action(
+  withChainFlags(withClusterFlags(withOutputFlags(withLoadFlags(command)))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
       const { localPlace } = await import('../place.ts')
       const { fileOrTestnet } = await import('../testnet-name.ts')
@@ -65,6 +69,8 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   const problems = NOT_IN_CLUSTER.flatMap(([name, flag, instead]) =>
     flags[name] === undefined ? [] : flagProblem(flag, `none with --cluster: ${instead}`, 'it'),
   )
+  for (const flag of typedChainFlags(flags))
+    problems.push(flagProblem(flag, 'none with --cluster', 'it'))
   if (flags.overload === false)
     problems.push(
       flagProblem('--no-overload', 'none with --cluster: set spec.search in FILE', 'it'),
@@ -82,6 +88,10 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
 async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
   const stray = strayClusterFlags(flags, '--cluster')
   if (stray.length > 0) throw new InputError(stray)
+  if (typedChainFlags(flags).length > 0) {
+    const { loadChain } = await import('../run/chain-load.ts')
+    return loadChain(await baseOf(file, { name: 'chain' }), flags)
+  }
   const typed = searchOf(flags)
   const prices = pricesOf(flags)
   const { rate: _, ...others } = flags

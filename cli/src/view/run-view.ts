@@ -18,10 +18,13 @@ const LINE_EVERY_MS = 5_000
 const PAUSED = 'paused for a resharding'
 
 /** The view that fits a stream. The drawing library is loaded on terminals only. */
-export async function openRunView(stream: NodeJS.WriteStream): Promise<RunView> {
-  if (!stream.isTTY) return lineView(stream)
+export async function openRunView(
+  stream: NodeJS.WriteStream,
+  { hasShards = true } = {},
+): Promise<RunView> {
+  if (!stream.isTTY) return lineView(stream, hasShards)
   const { createLogUpdate } = await import('log-update')
-  return terminalView(stream, createLogUpdate(stream))
+  return terminalView(stream, createLogUpdate(stream), hasShards)
 }
 
 interface Drawing {
@@ -30,7 +33,7 @@ interface Drawing {
   done(): void
 }
 
-function terminalView(stream: NodeJS.WriteStream, draw: Drawing): RunView {
+function terminalView(stream: NodeJS.WriteStream, draw: Drawing, hasShards: boolean): RunView {
   let drawnAt = Number.NEGATIVE_INFINITY
   return {
     say(text) {
@@ -42,7 +45,7 @@ function terminalView(stream: NodeJS.WriteStream, draw: Drawing): RunView {
       const now = performance.now()
       if (now - drawnAt < DRAW_EVERY_MS) return
       drawnAt = now
-      draw(pictureOf(stream, progress, totalMs))
+      draw(pictureOf(stream, progress, totalMs, hasShards))
     },
     close() {
       draw.clear()
@@ -51,7 +54,7 @@ function terminalView(stream: NodeJS.WriteStream, draw: Drawing): RunView {
   }
 }
 
-function lineView(stream: NodeJS.WriteStream): RunView {
+function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
   let saidAt = performance.now()
   let wasPaused = false
   const say = (text: string) => void stream.write(`${text}\n`)
@@ -63,18 +66,18 @@ function lineView(stream: NodeJS.WriteStream): RunView {
       if (now - saidAt < LINE_EVERY_MS && progress.isPaused === wasPaused) return
       wasPaused = progress.isPaused
       saidAt = now
-      say(lineOf(progress, totalMs))
+      say(lineOf(progress, totalMs, hasShards))
     },
     close: () => undefined,
   }
 }
 
 /** All figures in one line. */
-function lineOf(progress: LoadProgress, totalMs: number): string {
+function lineOf(progress: LoadProgress, totalMs: number, hasShards: boolean): string {
   const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms } = progress
   const parts = [
     `${clockText(elapsedMs)} of ${clockText(totalMs)}`,
-    shardsText(heights.length),
+    ...(hasShards ? [shardsText(heights.length)] : []),
     `height ${heights.join('/')}`,
     `${countText(committedPerSecond)} committed/s`,
     `${countText(committed)} committed`,
@@ -86,15 +89,19 @@ function lineOf(progress: LoadProgress, totalMs: number): string {
   return parts.join('  ')
 }
 
-function pictureOf(stream: NodeJS.WriteStream, progress: LoadProgress, totalMs: number): string {
+function pictureOf(
+  stream: NodeJS.WriteStream,
+  progress: LoadProgress,
+  totalMs: number,
+  hasShards: boolean,
+): string {
   const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms, failed } =
     progress
   const leftMs = totalMs - elapsedMs
   const left = leftMs > 0 ? `${clockText(leftMs)} left` : 'waiting for the last ones'
   const rows = [
     [
-      'Shards',
-      String(heights.length),
+      ...(hasShards ? ['Shards', String(heights.length)] : ['Sent', countText(progress.sent)]),
       'Committed/s',
       countText(committedPerSecond),
       'p50',

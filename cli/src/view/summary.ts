@@ -1,5 +1,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import {
+  chainRows,
   comparisonNotes,
   failuresOf,
   failureText,
@@ -55,7 +56,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
       'Latency',
       `p50 ${latencyText(latency.summary?.p50Ms ?? null)}  p99 ${latencyText(latency.summary?.p99Ms ?? null)}`,
     ],
-    ['Transactions', transactionsText(counts)],
+    ['Transactions', transactionsText(result)],
     ...dealRows(counts),
     ...plannedRows(result),
     ...(result.reconfigurations
@@ -66,7 +67,9 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
       result.shards.map(({ heightFirst, heightLast }) => `${heightFirst}–${heightLast}`).join('  '),
     ],
     ['Steady', steadyText(result.steadyState, verdict)],
-    ...(result.bottleneck.kind === 'unknown' ? [] : [['Bottleneck', result.bottleneck.text]]),
+    ...(result.bottleneck.kind === 'unknown' && !result.chain
+      ? []
+      : [['Bottleneck', result.bottleneck.text]]),
     ...(result.cost?.actual === undefined || result.cost.actual === null
       ? []
       : [
@@ -76,7 +79,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
           ],
         ]),
     ...scenarioRows(result),
-    ['Safety', safetyText(safety)],
+    ...(result.chain === undefined ? [['Safety', safetyText(safety)]] : chainRows(result)),
     ...factsText(safety.facts).generations.map((line) => ['', line]),
   ]
   const rows = all.filter(([title = '']) => !isStaged || !ROWS_OF_ONE_STAGE.has(title))
@@ -88,16 +91,17 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   return [table, ...findings, ...search].join('\n')
 }
 
-function transactionsText(counts: LoadResult['counts']): string {
+function transactionsText({ counts, chain, admission }: LoadResult): string {
   const { sent, committed, committedCrossShard, unobserved } = counts
   const share = committed === 0 ? 0 : (100 * committedCrossShard) / committed
   return [
     `${countText(sent)} sent`,
-    `${countText(committed)} committed (${share.toFixed(1)} % cross-shard)`,
+    `${countText(committed)} committed${chain ? '' : ` (${share.toFixed(1)} % cross-shard)`}`,
     ...(['failed', 'refused', 'expired', 'lost'] as const).map(
       (status) => `${countText(counts[status])} ${status}`,
     ),
     ...(unobserved > 0 ? [`${countText(unobserved)} not observed`] : []),
+    ...(chain ? [`${countText(admission.resent)} sent again`] : []),
   ].join(', ')
 }
 

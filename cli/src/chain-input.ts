@@ -1,0 +1,114 @@
+import {
+  type ChainInputs,
+  chainProfiles,
+  ChainSpec,
+  endpointUrlOf,
+  type LoadProblem,
+  problemsOfChain,
+} from '@shardnet/load-generator/schema'
+import { defaultLoadTest, type LoadTest } from '@shardnet/operator/api'
+import { isDeepStrictEqual } from 'node:util'
+import { type ChainFlags, flagOf } from './chain-flags.ts'
+import { flagProblem, InputError, refuse } from './input-error.ts'
+import { readTyped } from './typed-file.ts'
+
+type Flags = ChainFlags & { readonly target?: readonly string[] }
+
+const FLAG_OF_PATH: Readonly<Record<string, string>> = {
+  kind: '--chain',
+  endpoints: '--target',
+  funder: '--key-file',
+}
+const NUMBERS = new Set(['confirmations', 'quorum', 'gas', 'accounts'])
+const OF_SHARDNET = ['name', 'crossShard', 'deals', 'trace']
+/** A key that was typed in the wrong place is not repeated. */
+const SHOWN_LENGTH_MAX = 50
+
+/** A problem of a load on another chain, by the flag that mends it. */
+export function chainProblemText({ path, expected, got }: LoadProblem): string {
+  return flagProblem(FLAG_OF_PATH[path] ?? flagOf(path), expected, got)
+}
+
+/**
+ * The chain that the flags describe, with the contents of the files that they name.
+ * @throws {InputError} with the problems that show without asking a node.
+ */
+export function readChain(
+  flags: Flags,
+  loadTest: LoadTest,
+): { spec: ChainSpec; inputs: ChainInputs } {
+  const problems = shardnetProblems(flags, loadTest)
+  const spec = parseSpec(flags, problems)
+  const listed = readSecret(flags.targetFile, '--target-file', problems)?.match(/\S+/g) ?? []
+  const funder = readSecret(flags.keyFile, '--key-file', problems)
+  if (spec === null || problems.length > 0) throw new InputError(problems)
+  const endpoints = [...(flags.target ?? []).flatMap((text) => text.split(',')), ...listed]
+  const file = flags.file === undefined ? undefined : readTyped(flags.file, '--file')
+  const inputs = { endpoints, funder, file }
+  refuse(problemsOfChain(spec, inputs, flags.refund !== true).map(chainProblemText))
+  if (flags.refund === true && funder === undefined)
+    refuse([flagProblem('--refund', '--chain evm and --key-file beside it', 'no key')])
+  return { spec, inputs }
+}
+
+/** A command line with only scheme, host and port of each of its `targets`. */
+export function withoutTokens(words: readonly string[], targets: readonly string[] = []): string[] {
+  const shown = (text: string): string => {
+    const { href, origin = '' } = endpointUrlOf(text) ?? {}
+    return href === `${origin}/` ? text : `${origin}/…`
+  }
+  return words.map((word) => {
+    const flag = word.startsWith('--target=') ? '--target=' : ''
+    const value = word.slice(flag.length)
+    return targets.includes(value) ? flag + value.split(',').map(shown).join(',') : word
+  })
+}
+
+function parseSpec(flags: Flags, problems: string[]): ChainSpec | null {
+  const typed = new Map(Object.entries({ ...flags, kind: flags.chain }))
+  const fields = Object.keys(ChainSpec.shape).flatMap((name) => {
+    const text = typed.get(name)
+    if (typeof text !== 'string') return []
+    return [[name, NUMBERS.has(name) && /^\d+$/.test(text) ? Number(text) : text]]
+  })
+  const { data, error } = ChainSpec.safeParse(Object.fromEntries(fields))
+  for (const issue of error?.issues ?? []) {
+    const path = String(issue.path[0])
+    const text = JSON.stringify(typed.get(path)) ?? 'none'
+    const profiles = chainProfiles[flags.chain === 'cometbft' ? 'cometbft' : 'evm']
+    const expected =
+      issue.code === 'invalid_value'
+        ? `one of ${(path === 'profile' ? profiles : issue.values).join(', ')}`
+        : issue.message.replace(/^.*?expected /, '')
+    const got = text.length > SHOWN_LENGTH_MAX ? `${text.length - 2} characters` : text
+    problems.push(chainProblemText({ path, expected, got }))
+  }
+  return data ?? null
+}
+
+/** What was typed may be the secret itself, so no problem repeats it. */
+function readSecret(
+  file: string | undefined,
+  flag: string,
+  problems: string[],
+): string | undefined {
+  try {
+    return file === undefined ? undefined : readTyped(file, flag)
+  } catch {
+    problems.push(flagProblem(flag, 'the name of a readable file, or -', 'something else'))
+    return undefined
+  }
+}
+
+function shardnetProblems(flags: Flags, { spec }: LoadTest): string[] {
+  const { workload } = defaultLoadTest('chain').spec
+  const isOwn = !isDeepStrictEqual({ ...spec.workload, seed: workload.seed }, workload)
+  const names = [
+    ...OF_SHARDNET.filter((name) => Object.hasOwn(flags, name)).map(flagOf),
+    ...(isOwn ? ['spec.workload'] : []),
+    ...(spec.faults.length > 0 ? ['spec.faults'] : []),
+  ]
+  return names.map((name) =>
+    flagProblem(name, 'none with --chain: it is for testnets of shardnet', 'one'),
+  )
+}
