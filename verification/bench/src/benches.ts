@@ -1,5 +1,6 @@
 import type { BenchContext, BenchOptions } from './context.ts'
 import { measureCurves } from './curves-bench.ts'
+import { measureEvm } from './evm-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureGenerator } from './generator-bench.ts'
 import { measureLargeStart } from './large-start-bench.ts'
@@ -28,6 +29,7 @@ export const benchNames = [
   'saturation',
   'latency',
   'peers',
+  'evm',
   'light',
   'light-curve',
   'curves',
@@ -77,6 +79,11 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'peak throughput beside CometBFT (3 minutes; needs Go)',
     options: ['warmUpMs', 'windowMs'],
     measure: measurePeers,
+  },
+  evm: {
+    summary: 'CPU time of the load generator on geth (needs Go)',
+    options: ['warmUpMs', 'windowMs'],
+    measure: measureEvm,
   },
   light: {
     summary: 'light load beside CometBFT and a baseline (6 minutes a pair; needs Go)',

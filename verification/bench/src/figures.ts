@@ -40,6 +40,10 @@ export const figureDefinitions = {
   saturationP50Ms: { unit: 'ms', label: 'Latency with full queues, p50' },
   saturationP99Ms: { unit: 'ms', label: 'Latency with full queues, p99' },
   signatureChecksPerCommitted: { unit: 'checks', label: 'Signature checks per transaction' },
+  // evm
+  evmSignedPerSecond: { unit: 'transactions/s', label: 'Signed on one core' },
+  evmCommittedPerSecond: { unit: 'transactions/s', label: 'Committed by geth' },
+  evmCpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'Generator, per transfer' },
   // soak
   soakMegabytesMax: { unit: 'MB', label: 'Highest memory (PSS)' },
   soakMemoryGrowth: { unit: 'ratio', label: 'Last quarter over second' },

@@ -68,7 +68,13 @@ export const sections: readonly Section[] = [
     shown: {
       table: 'peers',
       keys: ['system'],
-      values: ['committedPerSecond', 'cpuMicroseconds', 'memoryMegabytes', 'ratio'],
+      values: [
+        'committedPerSecond',
+        'cpuMicroseconds',
+        'loadCpuMicroseconds',
+        'memoryMegabytes',
+        'ratio',
+      ],
     },
   },
   {
@@ -149,6 +155,15 @@ export const sections: readonly Section[] = [
         'committedPerSecond',
         'keptShare',
       ],
+    },
+  },
+  {
+    name: 'evm',
+    heading: 'Load on an EVM chain',
+    text: `The load generator sends 1,000 transfers a second to geth. Its CPU time includes signing
+      them and reading their receipts.`,
+    shown: {
+      figures: ['evmSignedPerSecond', 'evmCommittedPerSecond', 'evmCpuMicrosecondsPerTransaction'],
     },
   },
   {

@@ -7,12 +7,10 @@ import { TRANSFER_BYTES } from '../src/load-settings.ts'
 import {
   parseAcceptedCount,
   parseBlockEvent,
-  parseMempoolCount,
   parseStatus,
   parseTransactions,
-  withBlocks,
 } from '../src/peers/cometbft-answers.ts'
-import { kvNumberOf, kvTransactionOf } from '../src/peers/cometbft-load.ts'
+import { kvNumberOf, kvTransactionOf } from '../src/peers/cometbft-open-load.ts'
 import {
   defaultTuning,
   fastTuning,
@@ -30,29 +28,16 @@ const recorded = JSON.parse(
   readFileSync(new URL('fixtures/cometbft-answers.json', import.meta.url), 'utf8'),
 ) as Record<string, unknown>
 
-test('committed transactions are counted from blocks, each block once', () => {
-  const chain = withBlocks({ height: 1, committed: 0 }, recorded['blockchain'])
-  assert.deepEqual(chain, { height: 3, committed: 2 })
-  assert.deepEqual(withBlocks(chain, recorded['blockchain']), chain)
-  assert.throws(
-    () => withBlocks({ height: -1, committed: 0 }, recorded['blockchain']),
-    /left out block 0/,
-  )
-})
-
 test('a full mempool accepts less, and any other refusal ends the measurement', () => {
   assert.equal(parseAcceptedCount(recorded['batch']), 2)
   assert.equal(parseAcceptedCount(recorded['single']), 1)
   assert.throws(() => parseAcceptedCount(recorded['twice']), /tx already exists in cache/)
 })
 
-test('status and mempool are read, and an error or another form is never taken for a count', () => {
-  assert.equal(parseStatus(recorded['status']).version, '0.38.19')
+test('a status is read, and an error or another form is never taken for a height', () => {
   assert.ok(parseStatus(recorded['status']).height >= 3)
-  assert.equal(parseMempoolCount(recorded['mempool']), 2)
-  const chain = { height: 1, committed: 0 }
-  assert.throws(() => withBlocks(chain, recorded['ahead']), /refused a call: min height 100/)
-  assert.throws(() => parseMempoolCount(recorded['status']), { name: 'BenchError' })
+  assert.throws(() => parseStatus(recorded['ahead']), /refused a call: min height 100/)
+  assert.throws(() => parseStatus(recorded['block']), { name: 'BenchError' })
 })
 
 test('an event gives the size of a block, and the block the numbers of its transactions', () => {
@@ -105,6 +90,24 @@ test('the table of a round has a ratio for each tuning', () => {
     '2      CometBFT, defaults  2,000        1,000   20            140  1     0       3.5',
     '2      shardnet            7,000        330     20            140  1     0       –',
   ])
+})
+
+test('a pair has no ratio if the generator of either side had a core full', () => {
+  const rest = { cpuMicroseconds: 100, memoryMegabytes: 140, processorShare: 1, othersShare: 0 }
+  const at = (loadCpuMicroseconds: number) => ({
+    committedPerSecond: 10_000,
+    loadCpuMicroseconds,
+    ...rest,
+  })
+  const ratioOf = (theirs: number, ours: number) =>
+    rowsOfRound(
+      1,
+      new Map([
+        ['other', at(theirs)],
+        [OUR_SYSTEM, at(ours)],
+      ]),
+    )[0]?.ratio
+  assert.deepEqual([ratioOf(20, 20), ratioOf(90, 20), ratioOf(20, 90)], [1, null, null])
 })
 
 test('each system begins every other round', () => {

@@ -7,12 +7,7 @@ const Count = z.string().regex(/^\d+$/).transform(Number)
 const Failure = z.object({ error: z.object({ message: z.string(), data: z.string().optional() }) })
 
 const Status = z.object({
-  node_info: z.object({ version: z.string() }),
   sync_info: z.object({ latest_block_height: Count }),
-})
-
-const Blockchain = z.object({
-  block_metas: z.array(z.object({ header: z.object({ height: Count }), num_txs: Count })),
 })
 
 const BlockEvent = z.object({
@@ -23,21 +18,10 @@ const Block = z.object({ block: z.object({ data: z.object({ txs: z.array(z.strin
 
 const Submitted = z.union([z.object({ result: z.object({ hash: z.string() }) }), Failure])
 
-/** The newest block that was read, and the transactions of all blocks up to it. */
-export interface Chain {
-  readonly height: number
-  readonly committed: number
-}
-
 /** Reads an answer to `status`. @throws {BenchError} for an error or another form, as all here. */
-export function parseStatus(answer: unknown): { version: string; height: number } {
+export function parseStatus(answer: unknown): { height: number } {
   const status = resultOf(Status, answer)
-  return { version: status.node_info.version, height: status.sync_info.latest_block_height }
-}
-
-/** Reads an answer to `num_unconfirmed_txs`: the transactions in a node's mempool. */
-export function parseMempoolCount(answer: unknown): number {
-  return resultOf(z.object({ total: Count }), answer).total
+  return { height: status.sync_info.latest_block_height }
 }
 
 /**
@@ -52,22 +36,6 @@ export function parseBlockEvent(answer: unknown): { height: number; transactions
 /** Reads the transactions of an answer to `block`. */
 export function parseTransactions(answer: unknown): Buffer[] {
   return resultOf(Block, answer).block.data.txs.map((text) => Buffer.from(text, 'base64'))
-}
-
-/**
- * Adds the blocks of an answer to `blockchain`, which lists the newest first. Each block counts
- * once.
- * @throws {BenchError} also when a block is missing between them and the chain.
- */
-export function withBlocks(chain: Chain, answer: unknown): Chain {
-  let { height, committed } = chain
-  for (const { header, num_txs: count } of resultOf(Blockchain, answer).block_metas.toReversed()) {
-    if (header.height <= height) continue
-    if (header.height > height + 1) throw new BenchError(`CometBFT left out block ${height + 1}`)
-    height = header.height
-    committed += count
-  }
-  return { height, committed }
 }
 
 /**

@@ -1,14 +1,14 @@
 import { findFreePorts, LOCAL_HOST } from '@shardnet/operator/local'
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once, setMaxListeners } from 'node:events'
 import { rmSync } from 'node:fs'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { json, text } from 'node:stream/consumers'
+import { json } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { InputError, PROJECT_ROOT } from '@shardnet/cli'
+import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from '../bench-error.ts'
 import { benchHome } from '../bench-testnet.ts'
 import { parseStatus } from './cometbft-answers.ts'
@@ -18,6 +18,7 @@ import {
   type Settings,
   withSettings,
 } from './cometbft-settings.ts'
+import { PINS_FOLDER, toolFolder } from './tools.ts'
 
 const START_MS_MAX = 60_000
 const POLL_EVERY_MS = 100
@@ -38,33 +39,19 @@ export interface CometbftNetwork {
   readonly firstBlockSeconds: number
   readonly pids: readonly number[]
   readonly rpcAddresses: readonly string[]
+  /** Ends a node on purpose. */
+  readonly kill: (index: number) => void
 }
 
-/**
- * The path of the program, built from its pinned module by the builder of the suites where this
- * user has not built it yet.
- * @throws {InputError} without Go; {BenchError} when the build fails.
- */
+/** The path of the pinned program. @throws as {@link toolFolder}. */
 export async function buildCometbft(signal: AbortSignal): Promise<string> {
-  if (spawnSync('go', ['version']).status !== 0)
-    throw new InputError([
-      'CometBFT: expected Go 1.26 or newer on the PATH, to build it (https://go.dev/dl)',
-    ])
-  const builder = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster', 'build', 'main.ts')
-  // In a process group of its own, so that the compilers can be ended with it.
-  const child = spawn(process.execPath, [builder, 'cometbft'], {
-    detached: true,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  const end = (): void => {
-    if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL')
-  }
-  signal.addEventListener('abort', end)
-  const [folder] = await Promise.all([text(child.stdout), once(child, 'exit')])
-  signal.removeEventListener('abort', end)
-  signal.throwIfAborted()
-  if (child.exitCode !== 0) throw new BenchError('CometBFT could not be built; see above')
-  return join(folder.trim(), 'cometbft')
+  return join(await toolFolder('CometBFT', signal), 'cometbft')
+}
+
+/** By its module, since a node may report an earlier version than it is. */
+async function pinnedVersion(): Promise<string> {
+  const pins = await readFile(join(PINS_FOLDER, 'cometbft', 'go.mod'), 'utf8')
+  return must(/cometbft\/cometbft v(\S+)/.exec(pins)?.[1], 'the module pins CometBFT')
 }
 
 /**
@@ -86,11 +73,13 @@ export async function withCometbft<Result>(
   }
   process.once('exit', remove)
   try {
+    const version = await pinnedVersion()
     const prepared = await prepare(plan, folder)
     const startMs = performance.now()
     nodes.push(...prepared.map(({ home }) => startNode(program, home)))
     const rpcAddresses = prepared.map(({ rpcAddress }) => rpcAddress)
     const pids = nodes.flatMap(({ child }) => child.pid ?? [])
+    const kill = (index: number) => void nodes[index]?.child.kill('SIGKILL')
     const either = AbortSignal.any([signal, over.signal])
     setMaxListeners(0, either) // Each node is waited for.
     const measured = Promise.all(rpcAddresses.map((each) => firstBlockAt(each, either))).then(
@@ -98,8 +87,7 @@ export async function withCometbft<Result>(
         const blockMs = Math.min(...starts.map((each) => each.blockMs))
         const upMs = Math.max(blockMs, ...starts.map((each) => each.answeredMs))
         const firstBlockSeconds = (upMs - startMs) / 1_000
-        const version = starts[0]?.version ?? ''
-        return work({ version, firstBlockSeconds, pids, rpcAddresses }, either)
+        return work({ version, firstBlockSeconds, pids, rpcAddresses, kill }, either)
       },
     )
     return await Promise.race([measured, ...nodes.map(failureOf)])
@@ -151,7 +139,7 @@ async function prepare({ program, validators, settings }: CometbftPlan, folder: 
   }
   for (const node of nodes) {
     const file = join(node.home, 'config', 'config.toml')
-    const all = { ...settings, ...localSettingsOf(node, nodes) }
+    const all = { ...localSettingsOf(node, nodes), ...settings }
     await writeFile(file, withSettings(await readFile(file, 'utf8'), all))
   }
   return nodes
@@ -172,11 +160,13 @@ function startNode(program: string, home: string): RunningNode {
   return { child, closed: once(child, 'close').then(() => log) }
 }
 
-async function failureOf({ closed }: RunningNode): Promise<never> {
+async function failureOf({ child, closed }: RunningNode): Promise<never> {
+  await closed
+  if (child.killed) return new Promise(() => {})
   throw new BenchError(`A node of CometBFT ended. The end of its log:\n${await closed}`)
 }
 
-/** Waits until a node has a block; resolves with its version, and when it was seen to answer. */
+/** Waits until a node has a block; resolves with when it was seen to answer. */
 async function firstBlockAt(address: string, signal: AbortSignal) {
   const deadlineMs = performance.now() + START_MS_MAX
   let answeredMs: number | null = null
@@ -187,7 +177,7 @@ async function firstBlockAt(address: string, signal: AbortSignal) {
     if (status !== null) {
       const nowMs = performance.now()
       answeredMs ??= nowMs
-      if (status.height > 0) return { version: status.version, answeredMs, blockMs: nowMs }
+      if (status.height > 0) return { answeredMs, blockMs: nowMs }
     }
     await delay(POLL_EVERY_MS, undefined, { signal })
   }

@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { BenchError } from '../bench-error.ts'
 import type { LoadOutcome, OpenLoad } from '../light/reading.ts'
+import { TRANSFER_BYTES } from '../load-settings.ts'
 import { parseAcceptedCount, parseBlockEvent, parseTransactions } from './cometbft-answers.ts'
-import { kvNumberOf, kvTransactionOf } from './cometbft-load.ts'
 import { callOf, type CometbftNetwork, post } from './cometbft-network.ts'
 
 /** The share of a load that is left out, while the mempools fill after the pause before it. */
@@ -14,6 +14,18 @@ const SETTLING_SHARE = 0.2
 const DRAIN_MS_MAX = 15_000
 const POLL_EVERY_MS = 20
 const INTERVALS = 8
+/** As many as the other side has accounts, so that both states stay as large as they begin. */
+const KEYS = 10_000
+
+/** The transaction with this number, for the kvstore application: as long as a transfer. */
+export function kvTransactionOf(number: number): Buffer {
+  return Buffer.from(`${number % KEYS}=${number}`.padEnd(TRANSFER_BYTES, '.'))
+}
+
+/** The number of a transaction of `kvTransactionOf`. */
+export function kvNumberOf(transaction: Buffer): number {
+  return Number(/=(\d+)/.exec(transaction.toString('latin1'))?.[1])
+}
 
 /** One transaction; times are milliseconds since the load began. */
 export interface Flight {
@@ -25,7 +37,8 @@ export interface Flight {
 /**
  * An open loop on CometBFT, over a WebSocket to each node in turn. A transaction is committed when
  * the first node announces its block. What the blocks hold is read after the load, so that the
- * nodes encode no transactions for us while they are measured.
+ * nodes encode no transactions for us while they are measured. The load generator's driver polls,
+ * which would add to CometBFT's latency and cores at light load.
  */
 export class CometbftOpenLoad {
   readonly #address: string

@@ -1,13 +1,19 @@
+import { saturateCometbft } from '@shardnet/load-generator/bench'
 import type { Scrape } from '@shardnet/node/metrics'
 import { benchHome, defaultSize, mustBeLinux, VALIDATORS } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
-import { TRANSFER_BYTES } from '../load-settings.ts'
+import { benchCriteria, TRANSFER_BYTES } from '../load-settings.ts'
 import { pssMegabytesOf } from '../process-readings.ts'
 import { saturate, saturationOf } from '../saturate.ts'
 import { checkCounts } from '../saturation-bench.ts'
-import { OTHERS_SHARE_MAX, type Saturation, type Timing } from '../window.ts'
-import { CometbftLoad } from './cometbft-load.ts'
+import {
+  OTHERS_SHARE_MAX,
+  type Sample,
+  type Saturation,
+  takeSample,
+  type Timing,
+} from '../window.ts'
 import { buildCometbft, withCometbft } from './cometbft-network.ts'
 import {
   defaultTuning,
@@ -16,7 +22,7 @@ import {
   settingsText,
   type Tuning,
 } from './cometbft-settings.ts'
-import { inOrderOf, OUR_SYSTEM, rowsOfRound } from './round.ts'
+import { inOrderOf, isGeneratorLimited, OUR_SYSTEM, rowsOfRound } from './round.ts'
 
 /** V8 compiles for about ten seconds of load. */
 const TIMING: Timing = { warmUpMs: 10_000, windowMs: 15_000 }
@@ -63,6 +69,8 @@ export async function measurePeers(context: BenchContext): Promise<Figures> {
         `round ${round}, ${system}`,
         'left processors idle: timers, queues or disks were its limit',
       )
+    if (isGeneratorLimited(saturation))
+      context.warn(`round ${round}: its load generator limited ${system}, which gives no ratio`)
     if (saturation.othersShare > OTHERS_SHARE_MAX)
       context.warn(`round ${round}: other processes disturbed ${system}; see the column "others"`)
   }
@@ -90,7 +98,7 @@ function liveKernelsOf(scrapes: readonly Scrape[]): string {
 }
 
 function measureCometbft(
-  { signal, note }: BenchContext,
+  { signal, note, warn }: BenchContext,
   timing: Timing,
   program: string,
   tuning: Tuning,
@@ -100,8 +108,15 @@ function measureCometbft(
   return withCometbft(plan, async (network, untilEnd) => {
     note('CometBFT', network.version)
     note(name, `${inFlightMax} in flight; ${settingsText(settings)}`)
-    const load = new CometbftLoad(network, tuning, untilEnd)
-    const samples = await load.run(timing.warmUpMs + timing.windowMs)
+    const samples: Sample[] = []
+    const { chain } = await saturateCometbft(network.rpcAddresses, TRANSFER_BYTES, {
+      ...{ inFlightMax, criteria: benchCriteria, signal: untilEnd, warmUpMs: timing.warmUpMs },
+      forMsMax: timing.warmUpMs + timing.windowMs,
+      drainMsMax: 0,
+      onProgress: (progress) => samples.push(takeSample(network.pids, progress)),
+    })
+    untilEnd.throwIfAborted()
+    for (const finding of chain?.agreement.findings ?? []) warn(`${name}: ${finding}`)
     return saturationOf(samples, timing, pssMegabytesOf(network.pids).mean)
   })
 }

@@ -4,6 +4,17 @@ import type { Saturation } from '../window.ts'
 
 export const OUR_SYSTEM = 'shardnet'
 
+/** A load generator sends and counts on one thread. */
+const GENERATOR_CORES_MAX = 0.8
+
+/** Whether a rate says more about the load generator than about the validators. */
+export function isGeneratorLimited({
+  committedPerSecond,
+  loadCpuMicroseconds,
+}: Saturation): boolean {
+  return (committedPerSecond * loadCpuMicroseconds) / 1e6 > GENERATOR_CORES_MAX
+}
+
 /** Every second round runs in reverse order, so that a drift of the machine cancels. */
 export function inOrderOf<Item>(round: number, items: readonly Item[]): readonly Item[] {
   return round % 2 === 1 ? items : items.toReversed()
@@ -14,9 +25,10 @@ export function rowsOfRound(
   round: number,
   systems: ReadonlyMap<string, Saturation>,
 ): Row<'peers'>[] {
-  const ours = must(systems.get(OUR_SYSTEM), 'shardnet was measured').committedPerSecond
+  const ours = must(systems.get(OUR_SYSTEM), 'shardnet was measured')
   return [...systems].map(([system, saturation]) => {
-    const ratio = system === OUR_SYSTEM ? null : ours / saturation.committedPerSecond
+    const counts = system !== OUR_SYSTEM && ![ours, saturation].some(isGeneratorLimited)
+    const ratio = counts ? ours.committedPerSecond / saturation.committedPerSecond : null
     return { round, system, ...saturation, ratio }
   })
 }

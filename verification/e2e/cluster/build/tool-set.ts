@@ -156,7 +156,7 @@ export const pulumiTools: ToolSet = {
   data: {},
 }
 
-/** The node that `npm run bench -- peers` runs beside ours. No suite needs it. */
+/** The node that `npm run bench -- peers` runs beside ours, and the suite `chains` loads. */
 const cometbftTools: ToolSet = {
   kind: 'compiled',
   name: 'cometbft',
@@ -166,6 +166,18 @@ const cometbftTools: ToolSet = {
   versionOf: null,
   links: {},
   data: {},
+}
+
+/** The EVM nodes that `shardnet load --chain evm` is tested against. */
+const gethTools: ToolSet = {
+  ...cometbftTools,
+  name: 'geth',
+  module: join(import.meta.dirname, '..', 'geth'),
+}
+const anvilTools: ToolSet = {
+  kind: 'npm',
+  name: 'anvil',
+  module: join(import.meta.dirname, '..', 'anvil'),
 }
 
 export const toolSets: readonly ToolSet[] = [
@@ -179,4 +191,6 @@ export const toolSets: readonly ToolSet[] = [
   oldNodeTools,
   pulumiTools,
   cometbftTools,
+  gethTools,
+  anvilTools,
 ]

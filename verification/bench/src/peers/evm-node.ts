@@ -1,0 +1,87 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { evmAddressOf } from '@shardnet/load-generator/bench'
+import { BenchError } from '../bench-error.ts'
+import { toolFolder } from './tools.ts'
+
+const LISTENING = /(?:Listening on |HTTP server started +endpoint=)(127\.0\.0\.1:\d+)\s/
+const FLAGS = {
+  anvil: '--port 0',
+  geth: '--dev --http --http.addr 127.0.0.1 --http.port 0 --ipcdisable --cache 128',
+}
+const POLL_EVERY_MS = 100
+
+/** The path of the pinned anvil or geth, which is installed or built first if need be. */
+async function evmProgram(name: 'anvil' | 'geth', signal: AbortSignal): Promise<string> {
+  const platform = `${process.platform}-${process.arch.replace('x64', 'amd64')}`
+  const inside = name === 'geth' ? '' : `node_modules/@foundry-rs/anvil-${platform}/bin`
+  return join(await toolFolder(name, signal), inside, name)
+}
+
+/** anvil, or geth as a development chain, on a free port of loopback. It ends with its scope. */
+export class EvmNode implements Disposable {
+  url = ''
+  readonly child: ChildProcess
+  /** anvil writes old states below its home. */
+  readonly #home = mkdtempSync(join(tmpdir(), 'shardnet-evm-'))
+
+  private constructor(program: string, flags: string) {
+    const env = { HOME: this.#home, TMPDIR: this.#home }
+    this.child = spawn(program, flags.trim().split(' '), { env, detached: true })
+    process.once('exit', this[Symbol.dispose])
+  }
+
+  /** @throws {BenchError} when it ends before it listens. */
+  static async start(name: 'anvil' | 'geth', flags: string, signal: AbortSignal): Promise<EvmNode> {
+    const node = new EvmNode(await evmProgram(name, signal), `${FLAGS[name]} ${flags}`)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    let log = ''
+    for (const stream of [node.child.stdout, node.child.stderr])
+      stream?.on('data', (chunk) => {
+        if (node.url === '' && LISTENING.test((log += chunk))) resolve()
+      })
+    await Promise.race([promise, once(node.child, 'close')])
+    const address = LISTENING.exec(log)?.[1]
+    if (address === undefined) throw new BenchError(`${name} ended:\n${log}`)
+    node.url = `http://${address}`
+    return node
+  }
+
+  /** One JSON-RPC call; the form of its result is not checked. */
+  async call<Result = string>(method: string, ...params: unknown[]): Promise<Result> {
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
+    const headers = { 'content-type': 'application/json' }
+    const response = await fetch(this.url, { method: 'POST', headers, body })
+    const { result, error } = (await response.json()) as { result: Result; error?: Error }
+    if (error !== undefined) throw new BenchError(`${method}: ${error.message}`)
+    return result
+  }
+
+  /** A new key, to which the node's own account has paid so many wei. */
+  async newFunder(wei = 5_000n * 10n ** 18n): Promise<{ key: string; address: string }> {
+    const key = randomBytes(32).toString('hex')
+    const [[from], address] = [await this.call<string[]>('eth_accounts'), await evmAddressOf(key)]
+    // See findings/anvil-berlin-default-fees.sh.
+    const gasPrice = await this.call('eth_gasPrice')
+    await this.call('eth_sendTransaction', {
+      from,
+      to: address,
+      gasPrice,
+      value: `0x${wei.toString(16)}`,
+    })
+    while ((await this.call('eth_getBalance', address, 'latest')) === '0x0')
+      await delay(POLL_EVERY_MS)
+    return { key, address }
+  }
+
+  readonly [Symbol.dispose] = (): void => {
+    process.off('exit', this[Symbol.dispose])
+    this.child.kill('SIGKILL')
+    rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 })
+  }
+}
