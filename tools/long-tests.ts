@@ -42,6 +42,7 @@ export const longTests = [
     ],
     startsTestnets: true,
   },
+  { name: 'chains', paths: ['verification/e2e/test/chains'], startsTestnets: true },
   { name: 'tutorial', paths: ['verification/e2e/test/tutorial.test.ts'], startsTestnets: true },
   { name: 'client', paths: ['node/test/client/testnet'], startsTestnets: false },
   { name: 'transport', paths: ['node/test/network/slow-links.test.ts'], startsTestnets: false },

@@ -32,6 +32,7 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'reconfigure-seeds-short', command: 'npm run sim -- --reconfigure --seeds 32' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
   { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
+  { name: 'chains-short', command: 'npm test -- verification/e2e/test/chains/short.test.ts' },
   { name: 'api-server', command: 'npm run e2e -- api-server --kubernetes oldest' },
   { name: 'pods-short', command: 'npm run e2e -- pods --short --install --kubernetes oldest' },
 ]

@@ -1,3 +1,4 @@
+import { EvmNode } from '@shardnet/bench/peers'
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -51,6 +52,13 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('cost layout-2018.yaml', /^Per hour +\$/m)
     await prints('completion bash', /complete -F _shardnet shardnet/)
     await prints('report ls', /Try: npx shardnet start$/m)
+  })
+
+  test('a load of tokens on anvil', async ({ signal }) => {
+    using anvil = await EvmNode.start('anvil', '--block-time 0.5', signal)
+    writeFileSync(join(user.folder, 'funder.key'), (await anvil.newFunder()).key)
+    const chain = `--chain evm --target ${anvil.url} --key-file funder.key --profile erc20`
+    await prints(`load ${chain} --rate 20 --duration 10s --out evm`, /paid back.*PASSED/s)
   })
 
   test("a path in a script of the project is meant from the project's folder", async () => {

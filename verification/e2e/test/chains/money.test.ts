@@ -1,0 +1,97 @@
+import { API_VERSION } from '@shardnet/operator/api'
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { evm, startNode, WAIT_MS } from './evm.ts'
+
+test('bad input ends with 2, its field and its remedy, before any money moves', async (context) => {
+  const { node, user, key, address, ...chain } = await evm(
+    context,
+    'anvil',
+    '--block-time 0.2 --slots-in-an-epoch 100000',
+  )
+  const otherId = await startNode(context, 'anvil', '--chain-id 5')
+  const otherGenesis = await startNode(context, 'anvil', '--timestamp 5')
+  const spec = { testnet: 'x', faults: [{ action: 'kill', selector: { all: true } }] }
+  user.write(
+    'faults.json',
+    JSON.stringify({ apiVersion: API_VERSION, kind: 'LoadTest', metadata: { name: 'x' }, spec }),
+  )
+  user.write('damaged', `${key}0`)
+  const cases = {
+    [`--target ${otherId.url}`]: /--target: expected nodes of one chain.*31337 at.*chainId 5 at/,
+    [`--target ${otherGenesis.url}`]: /--target: expected nodes of one chain.*genesis 0x/,
+    '--chain-id 1': /--chain-id: expected 31337.* got 1/,
+    '--spend-max 1gwei': /--spend-max: expected at least [\d.]+ether.* got 1gwei/,
+    '--search --spend-max 1gwei': /--spend-max: expected at least.*highest rate/,
+    '--duration 100h': /--key-file: expected an account with at least.* with 5000ether/,
+    '--finality finalized': /--finality: expected a tag that (?:advances|the node has)/,
+    '--slo p99=5s --duration 6s --confirmations 20': /--duration: expected at least .* 20 blocks/,
+    '--fee-cap 1wei': /--fee-cap: expected at least the base fee/,
+    'faults.json': /spec.faults: expected none with/,
+    '--profile payments': /--profile: expected one of transfer, erc20, call, signed/,
+    [`--profile call --contract ${address}`]: /--contract: expected a contract/,
+    '--target https://node.invalid': /--chain-id: expected.*--spend-max: expected/s,
+    [`--key-file 0x${key}`]: /--key-file: expected the name of a readable file/,
+    '--key-file damaged': /--key-file: expected a private key/,
+    [`--target ${key}`]: /--target: expected an HTTP URL/,
+  }
+  for (const [flags, expected] of Object.entries(cases)) {
+    const { code, output } = await chain.load(flags).ended
+    assert.match(output, expected)
+    assert.equal(code, 2, output)
+    assert.ok(!output.includes(key), flags)
+  }
+  const { code, output } = await user.load(`--chain cometbft --target ${node.url}`).ended
+  assert.match(
+    `${code} ${output}`,
+    /^2 .*--target: expected the JSON-RPC of a node of kind cometbft/,
+  )
+  assert.equal(await node.call('eth_getTransactionCount', address, 'pending'), '0x0')
+})
+
+test('a second load with the key is refused, and Ctrl-C pays back', async (context) => {
+  const chain = await evm(context, 'anvil', '--block-time 1')
+  const load = chain.load('--rate 20 --duration 10m')
+  await chain.loaded(20)
+  const second = await chain.load('--rate 20').ended
+  assert.match(`${second.code} ${second.output}`, /^2 .*a key that nothing else uses/s)
+  load.kill('SIGINT')
+  const run = await load.report()
+  assert.equal(run.code, 130)
+  await chain.recount(run)
+  assert.partialDeepStrictEqual(run.chain?.money?.wei, await chain.mustBePaidBack())
+})
+
+test('Ctrl-C while senders are funded pays back those in the pool too', async (context) => {
+  const chain = await evm(context, 'anvil', '--block-time 1 --gas-limit 420000')
+  const load = chain.load('--rate 10 --duration 10m --accounts 100')
+  const paid = () => chain.node.call('eth_getTransactionCount', chain.address, 'latest')
+  await waitUntil('a payment', WAIT_MS, async () => (await paid()) !== '0x0')
+  load.kill('SIGINT')
+  assert.equal((await load.ended).code, 130)
+  assert.deepEqual(await chain.node.call('txpool_status'), { pending: '0x0', queued: '0x0' })
+  await chain.mustBePaidBack()
+})
+
+test('--refund gets back what a killed load has left', async (context) => {
+  const chain = await evm(context, 'anvil', '--block-time 0.5')
+  const load = chain.load('--rate 20 --duration 1h --accounts 250')
+  await chain.loaded(20)
+  load.kill('SIGKILL')
+  await load.ended
+  await assert.rejects(chain.mustBePaidBack())
+  assert.equal((await chain.load('--refund').ended).code, 0)
+  await chain.mustBePaidBack()
+})
+
+test('a search ends with its trials when it has spent what it may', async (context) => {
+  const chain = await evm(context, 'anvil', '--block-time 0.3')
+  const search = '--search --rate 20 --rate-max 21 --trial 8s --fee-cap 1gwei'
+  const run = await chain.load(`${search} --spend-max 0.007ether`).report()
+  assert.equal(run.code, 3)
+  assert.match(run.output, /The search could not go on. A sender has/)
+  assert.equal(run.search?.trials.length, 1)
+  const { spent, left } = await chain.mustBePaidBack()
+  assert.ok(BigInt(spent) + BigInt(left) <= 7n * 10n ** 15n)
+})

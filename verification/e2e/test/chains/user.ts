@@ -1,0 +1,60 @@
+import { LoadResult } from '@shardnet/load-generator'
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { TestContext } from 'node:test'
+
+export const ROOT = join(import.meta.dirname, '../../../..')
+
+/** Somebody who types commands in an empty folder. They run bundled, as the installed one does. */
+export class User {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-chains-'))
+  readonly #context: TestContext
+  #loads = 0
+
+  constructor(context: TestContext) {
+    this.#context = context
+    context.after(() => rmSync(this.#folder, { recursive: true, force: true }))
+  }
+
+  write(name: string, text: string): void {
+    writeFileSync(join(this.#folder, name), text)
+  }
+
+  type(line: string) {
+    const env = { ...process.env, INIT_CWD: this.#folder, SHARDNET_HOME: this.#folder }
+    const words = [join(ROOT, 'cli', 'launch.cjs'), ...line.split(/ +/)]
+    const child = spawn(process.execPath, words, { env, cwd: this.#folder, detached: true })
+    const kill = (signal: NodeJS.Signals): void => {
+      if (child.pid !== undefined && (child.exitCode ?? child.signalCode) === null)
+        process.kill(-child.pid, signal)
+    }
+    this.#context.after(() => kill('SIGKILL'))
+    let output = ''
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (text: string) => (output += text))
+    return { kill, ended: once(child, 'close').then(() => ({ code: child.exitCode, output })) }
+  }
+
+  /** `shardnet load`, whose reports are `run1`, `run2` and so on. */
+  load(flags: string) {
+    const out = `run${++this.#loads}`
+    const { kill, ended } = this.type(`load ${flags} --out ${out}`)
+    const report = async () => {
+      const { code, output } = await ended
+      this.#context.diagnostic(output.replaceAll(/^\d+:\d+ of .*\n/gm, ''))
+      const read = (name: string): string => {
+        const file = join(this.#folder, out, name)
+        return existsSync(file) ? readFileSync(file, 'utf8') : assert.fail(output)
+      }
+      const [json, page] = [read('result.json'), read('report.html')]
+      const shown = `${output}${page.replaceAll(/<(script|style)\b.*?<\/\1>/gs, '')}`
+      assert.equal(/.{0,60}\b(?:shards?|validators?|safety)\b.{0,60}/i.exec(shown)?.[0], undefined)
+      return { code, output, written: output + json + page, ...LoadResult.parse(JSON.parse(json)) }
+    }
+    return { kill, ended, report }
+  }
+}
