@@ -1,7 +1,9 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Network } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
+import { alone } from '../pod/rendezvous.ts'
 import { countText, timeText } from '../report/figures.ts'
 import type { Money } from '../result/chain-shape.ts'
 import { moneyText } from '../result/chain-text.ts'
@@ -13,6 +15,7 @@ import { chainOf, type ChainTarget, withNetwork } from './connect.ts'
 import { type ChainLoadOptions, runSession } from './session.ts'
 import { mustCover, mustSpanBlocks, searchFor, trialAt, volumeOf } from './sizing.ts'
 import { ChainInputError, problemsOfChain } from './spec.ts'
+import { sharePlan, type Team } from './team.ts'
 
 const KVSTORE_BYTES = 100
 
@@ -26,19 +29,29 @@ const loadEvm = () => import('../drivers/evm/index.ts')
  * takes no payment.
  */
 export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
+  const result = await runChainPart(options, { share: WHOLE, rendezvous: alone })
+  return must(result, 'the first generator has the result')
+}
+
+/** One generator's part of {@link runChainLoad}; null for all but the first. */
+export async function runChainPart(
+  options: ChainLoadOptions,
+  team: Team,
+): Promise<LoadResult | null> {
   const { spec, inputs, arrivals, criteria, seed } = options
   mustBeValid(options, true)
   const chain = await chainOf(spec)
   const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
   const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
-  return withNetwork(options, chain, (network) => {
+  return withNetwork(options, chain, async (network) => {
     if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
-    if (secret !== null) return runFunded(options, network, secret)
+    if (secret !== null) return runFunded(options, network, secret, team)
     const search = options.search && searchFor(options.search, network)
     if (signed !== null)
       mustCover(signed.length, search === null ? arrivals : trialAt(search.rateMin, search), seed)
     const source = signed === null ? kvstoreSource(KVSTORE_BYTES) : fileSource(signed)
-    return runSession(options, { network, source, senders: null }, search)
+    await team.rendezvous.present()
+    return runSession(options, { network, source, senders: null }, search, team)
   })
 }
 
@@ -62,13 +75,22 @@ function mustBeValid({ spec, inputs }: ChainTarget, spends: boolean): void {
   if (problems.length > 0) throw new ChainInputError(problems)
 }
 
-async function runFunded(options: ChainLoadOptions, network: Network, secret: Uint8Array) {
+async function runFunded(
+  options: ChainLoadOptions,
+  network: Network,
+  secret: Uint8Array,
+  team: Team,
+) {
   const { spec, signal, say } = options
   const evm = await loadEvm()
   const key = new evm.Key(secret, Number(network.chainId))
+  if (team.share.index > 0) {
+    const source = new evm.Senders(network, key, await sharePlan(team, null), team.share)
+    return runSession(options, { network, source, senders: source.facts }, null, team)
+  }
   const prices = await evm.pricesOf(network, key, spec)
   const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
-  const volume = volumeOf(options.arrivals, search, 1)
+  const volume = volumeOf(options.arrivals, search, team.share.of)
   const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
   if (search === null) warnOfCapacity(volume.peakRate, prices, network, say)
   say(
@@ -76,12 +98,12 @@ async function runFunded(options: ChainLoadOptions, network: Network, secret: Ui
   )
   const funder = new evm.Funder(network, key)
   let settle: (() => Promise<unknown>) | undefined
-  let result: LoadResult
+  let result: LoadResult | null
   try {
-    const plan = await funder.fund(prices, budget, signal)
-    const source = new evm.Senders(network, key, plan, WHOLE)
+    const plan = await sharePlan(team, await funder.fund(prices, budget, signal))
+    const source = new evm.Senders(network, key, plan, team.share)
     settle = () => source.settle()
-    result = await runSession(options, { network, source, senders: source.facts }, search)
+    result = await runSession(options, { network, source, senders: source.facts }, search, team)
   } catch (error) {
     const money = await funder.refund(settle)
     if (money !== null) say(`${moneyText(money)}.`)
@@ -89,7 +111,7 @@ async function runFunded(options: ChainLoadOptions, network: Network, secret: Ui
   }
   say('Paying back what the senders have left.')
   const money = await funder.refund(settle)
-  return withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
+  return result && withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
 }
 
 function capacityOf({ gasLimit, gasUsed, draft }: Prices, { blockMs, isIdle }: Network) {

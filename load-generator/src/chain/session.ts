@@ -4,8 +4,15 @@ import type { OpenDriver } from '../driver.ts'
 import type { Source } from '../drivers/chain/chain.ts'
 import { ChainDriver } from '../drivers/chain/driver.ts'
 import type { Network } from '../drivers/chain/network.ts'
-import { DRAIN_MS_MAX } from '../engine/measure.ts'
-import { type EngineOptions, type OpenLoopOptions, runOpenLoop } from '../engine/run.ts'
+import { DRAIN_MS_MAX, measure } from '../engine/measure.ts'
+import { turnPace } from '../engine/pace.ts'
+import {
+  type EngineOptions,
+  type OpenLoopOptions,
+  openPlan,
+  requestOf,
+  runOpenLoop,
+} from '../engine/run.ts'
 import { LoadError } from '../network.ts'
 import { countText } from '../report/figures.ts'
 import type { ChainSetting } from '../result/chain-shape.ts'
@@ -17,6 +24,7 @@ import { WorkloadSpec, workloadOf } from '../workload/workload.ts'
 import type { ChainTarget } from './connect.ts'
 import type { ChainSearch } from './sizing.ts'
 import { profileOf } from './spec.ts'
+import type { Team } from './team.ts'
 
 /** A load on a chain that is not shardnet's. A `search` takes the place of `arrivals`. */
 export interface ChainLoadOptions
@@ -74,17 +82,30 @@ function fail(reason: string): void {
   throw new LoadError('accounts', reason)
 }
 
-/** Follows the schedule, or else the search. */
-export function runSession(
+/** Follows the schedule, or else the search. Null for a generator that is not the first. */
+export async function runSession(
   options: ChainLoadOptions,
   session: Session,
   search: SearchRequest | null,
-): Promise<LoadResult> {
+  { share, rendezvous }: Team,
+): Promise<LoadResult | null> {
   if (search !== null) return runTrials(options, session, search)
   const lagMs = session.network.lagBlocks * session.network.blockMs
   const wait = lagMs === 0 ? {} : { drainMsMax: DRAIN_MS_MAX + 2 * lagMs }
   const engine = { ...wait, ...options, ...engineOptionsOf(options, session) }
-  return runOpenLoop(driverOf(options, session), engine)
+  const driver = driverOf(options, session)
+  if (share.of === 1) return runOpenLoop(driver, engine)
+  const [{ arrivals, seed }, whole] = [options, openPlan(engine)]
+  const measured = await measure(driver, engine, {
+    ...whole,
+    demand: { mode: 'open', arrivals, share, signsBefore: false },
+    pace: turnPace(arrivals, seed, share),
+  })
+  // Before the first generator pays back, which also reports a chain that does not answer.
+  await session.source.settle?.().catch((error: unknown) => {
+    if (!(error instanceof LoadError)) throw error
+  })
+  return rendezvous.finish(requestOf(engine, whole), measured)
 }
 
 /** What keeps a trial from beginning ends the search, with the trials that it has. */

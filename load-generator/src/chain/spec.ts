@@ -4,7 +4,8 @@ import { Amount } from './amount.ts'
 
 /** The most senders of a load on an EVM chain. */
 export const ACCOUNTS_MAX = 20_000
-const ENDPOINTS_MAX = 32
+/** The most URLs of one chain. */
+export const ENDPOINTS_MAX = 32
 
 /** The profiles of each kind of chain; the first is its default. */
 export const chainProfiles = {

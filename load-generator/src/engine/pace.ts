@@ -2,6 +2,7 @@ import { type DueArrivals, NOTHING_DUE } from '../driver.ts'
 import { ArrivalClock } from '../workload/arrival-clock.ts'
 import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
 import { PartClock, type SchedulePart } from '../workload/schedule-part.ts'
+import type { Share } from '../workload/share.ts'
 
 /** When the transactions of a run are due, and when its sending ends. */
 export interface Pace extends DueArrivals {
@@ -26,6 +27,24 @@ export function openPace(arrivals: Arrivals, seed: number): Pace {
 export function partPace(arrivals: Arrivals, part: SchedulePart): Pace {
   const clock = new PartClock(part)
   return paceOf(clock, arrivals, (nowMs) => clock.isOver(nowMs))
+}
+
+/** The same where generators take the arrivals in turn. */
+export function turnPace(arrivals: Arrivals, seed: number, { index, of }: Share): Pace {
+  const all = new ArrivalClock(arrivals, seed)
+  const skip = (count: number): number => {
+    for (let i = 0; i < count; i++) all.take()
+    return all.nextMs
+  }
+  const clock = {
+    nextMs: skip(index),
+    take() {
+      const dueMs = clock.nextMs
+      clock.nextMs = skip(of)
+      return dueMs
+    },
+  }
+  return paceOf(clock, arrivals, () => clock.nextMs === Number.POSITIVE_INFINITY)
 }
 
 function paceOf(clock: Clock, arrivals: Arrivals, isOver: (nowMs: number) => boolean): Pace {

@@ -16,6 +16,7 @@ export class LoadMeter {
   readonly #server: Server
   #scraped = Promise.withResolvers<void>()
   #isWatched = false
+  #committedMax = 0
 
   constructor() {
     this.#server = createServer((request, response) => {
@@ -51,7 +52,9 @@ export class LoadMeter {
     handles.running.set(1)
     handles.scheduled.total(progress.scheduled)
     handles.sent.total(progress.sent)
-    handles.committed.total(progress.committed)
+    // A reorganisation takes commits back, and a counter that falls would look like a restart.
+    this.#committedMax = Math.min(progress.sent, Math.max(this.#committedMax, progress.committed))
+    handles.committed.total(this.#committedMax)
     handles.unsuccessful.total(progress.failed)
     handles.failedDeals.total(progress.dealsRefused, { decision: 'REFUSED' })
     handles.failedDeals.total(progress.dealsTimedOut, { decision: 'TIMED_OUT' })

@@ -37,6 +37,7 @@ export class Coordinator implements Rendezvous {
   readonly #ready: Barrier
   readonly #reported: Barrier
   readonly #reports = new Map<number, PartReport>()
+  #note = ''
 
   constructor(options: CoordinatorOptions) {
     const { of } = options
@@ -46,9 +47,11 @@ export class Coordinator implements Rendezvous {
     this.#reported = new Barrier(of, 'did not give its part in')
   }
 
-  async present(): Promise<void> {
+  async present(note = ''): Promise<string> {
+    this.#note = note
     this.#present.arrive(0)
     await this.#within(this.#present, PRESENT_MS_MAX)
+    return note
   }
 
   async start(): Promise<void> {
@@ -82,7 +85,7 @@ export class Coordinator implements Rendezvous {
     barrier.arrive(index)
     try {
       await barrier.over
-      say(response, 200, 'go')
+      say(response, 200, this.#note)
     } catch (error) {
       say(response, 409, error instanceof Error ? error.message : String(error))
     }

@@ -1,6 +1,7 @@
 /** The protocol between the operator and a load generator's pod. */
 export {
   BOOK_FOLDER,
+  CHAIN_VARIABLES,
   GENESIS_FOLDER,
   LOAD_METRICS_PORT,
   LOAD_PORT,

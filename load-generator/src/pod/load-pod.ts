@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { ChainSpec } from '../chain/spec.ts'
 import { ArrivalsSpec } from '../workload/arrivals.ts'
 import { CriteriaSpec } from '../result/criteria.ts'
 import { SearchSpec } from '../search/search-spec.ts'
@@ -15,6 +16,12 @@ export const GENESIS_FOLDER = '/etc/shardnet/genesis'
 export const TRACE_FOLDER = '/etc/shardnet/trace'
 /** The mount of the validators' address book; absent when the testnet has a single cluster. */
 export const BOOK_FOLDER = '/etc/shardnet/validators'
+
+/** The variables with what `spec.chain` takes from Secrets, by its fields. */
+export const CHAIN_VARIABLES = {
+  funder: 'SHARDNET_FUNDER',
+  endpointsFrom: 'SHARDNET_ENDPOINTS',
+} as const
 
 /** The exit codes of a load generator's pod. */
 export const loadExitCode = {
@@ -34,11 +41,14 @@ export const LoadPod = z
     generators: z.int().min(1).max(GENERATORS_MAX).describe('Pods that share the load.'),
     coordinator: z.string().max(253).describe('Host and port of the first of them.'),
     testnet: z.string().max(63).describe('Name of the testnet, for the report.'),
-    genesisParts: z.int().min(1).max(64).describe('Files that the genesis lies in.'),
+    genesisParts: z.int().min(0).max(64).describe('Files that the genesis lies in.'),
     httpHost: z
       .string()
       .max(253)
       .describe('Host and port of a validator, with {shard} and {validator} in it.'),
+    chain: ChainSpec.extend({ endpoints: z.array(z.string()) })
+      .optional()
+      .describe('Loaded in place of a testnet, so there is no genesis and no host.'),
     workload: WorkloadSpec,
     arrivals: ArrivalsSpec,
     criteria: CriteriaSpec,

@@ -13,10 +13,12 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { ChainInputError } from '../chain/spec.ts'
 import { criteriaOf } from '../result/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
 import type { LoadResult } from '../result/result.ts'
+import type { Trial } from '../result/search-shape.ts'
 import { openPlan, requestOf } from '../engine/run.ts'
 import { type LoadOptions, runPart, runSearch, type RunSearchOptions } from '../runs.ts'
 import {
@@ -26,6 +28,7 @@ import {
   type SearchSpec,
 } from '../search/search-spec.ts'
 import type { Share } from '../workload/share.ts'
+import { runChainPod } from './chain-pod.ts'
 import { Coordinator } from './coordinator.ts'
 import { alone, type Rendezvous, RunAborted } from './rendezvous.ts'
 import {
@@ -66,9 +69,9 @@ async function main(): Promise<void> {
   await meter.start(LOAD_METRICS_PORT)
   const rendezvous =
     share.of === 1 ? alone : (first ?? new Member({ coordinator, run, index: share.index, signal }))
-  await rendezvous.present()
-  const options: LoadOptions = {
-    ...(await loadOf(pod)),
+  const place = share.of === 1 ? 'a pod of the cluster' : `${share.of} pods of the cluster`
+  const host: Host = {
+    facts: [{ name: 'place', value: place }],
     findSuccessor: server.findSuccessor,
     standbyStartsMs: server.standbyStartsMs,
     signal,
@@ -82,9 +85,9 @@ async function main(): Promise<void> {
     },
   }
   const result =
-    pod.search === undefined
-      ? await runShared(options, share, rendezvous)
-      : await runSearch(searchOf(options, pod.search))
+    pod.chain === undefined
+      ? await runOnTestnet(pod, share, rendezvous, host)
+      : await runChainPod(pod, pod.chain, { share, rendezvous }, { ...host, onTrial })
   if (result === null) return
   for (const line of resultLines(JSON.stringify(result))) process.stdout.write(`${line}\n`)
   server.ended()
@@ -92,11 +95,21 @@ async function main(): Promise<void> {
   if (meter.isWatched) await meter.shown(END_SHOWN_WITHIN_MS)
 }
 
-async function runShared(
-  options: LoadOptions,
+/** What a pod adds to a load of any kind. */
+type Host = Pick<
+  LoadOptions,
+  'facts' | 'findSuccessor' | 'standbyStartsMs' | 'signal' | 'onProgress' | 'beforeStart'
+>
+
+async function runOnTestnet(
+  pod: LoadPod,
   share: Share,
   rendezvous: Rendezvous,
+  host: Host,
 ): Promise<LoadResult | null> {
+  await rendezvous.present()
+  const options: LoadOptions = { ...(await loadOf(pod)), ...host }
+  if (pod.search !== undefined) return runSearch(searchOf(options, pod.search))
   const measured = await runPart(options, share)
   return rendezvous.finish(requestOf(options, openPlan(options)), measured)
 }
@@ -108,9 +121,12 @@ function searchOf(options: LoadOptions, spec: SearchSpec): RunSearchOptions {
     ...options,
     ...searchPlanOf(request),
     criteria: searchCriteria(options.criteria, request),
-    onTrial: ({ number, rate, outcome, reason }) =>
-      void process.stdout.write(`trial ${number}: ${rate}/s ${outcome}: ${reason}\n`),
+    onTrial,
   }
+}
+
+function onTrial({ number, rate, outcome, reason }: Trial): void {
+  process.stdout.write(`trial ${number}: ${rate}/s ${outcome}: ${reason}\n`)
 }
 
 /** Jobs number their pods. */
@@ -130,8 +146,6 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
   const table = await ensureAccountTable(join(tmpdir(), 'accounts'), plan, (seeds) =>
     kernel.derivePublicKeys(seeds),
   )
-  const { generators } = pod
-  const place = generators === 1 ? 'a pod of the cluster' : `${generators} pods of the cluster`
   return {
     network: {
       name: pod.testnet,
@@ -146,7 +160,6 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
     ...(await tracedLoad(pod)),
     criteria: criteriaOf(pod.criteria),
     accounts: 'used',
-    facts: [{ name: 'place', value: place }],
     command: 'LoadTest',
   }
 }
@@ -180,7 +193,8 @@ function endOf(error: unknown): readonly [code: number, text: string] {
   if (!(error instanceof Error)) return [exitCode.failed, String(error)]
   if (error instanceof RunAborted) return [exitCode.aborted, error.message]
   if (error.name === 'AbortError') return [exitCode.aborted, 'stopped before the start']
-  if (error instanceof ConfigError) return [exitCode.badInput, error.message]
+  if (error instanceof ConfigError || error instanceof ChainInputError)
+    return [exitCode.badInput, error.message]
   if (error instanceof LoadError) return [exitCode.platform, error.message]
   return [exitCode.failed, error.stack ?? error.message]
 }

@@ -15,6 +15,7 @@ import {
 } from './rendezvous.ts'
 
 const AGAIN_MS = 500
+const ANSWER_LENGTH_MAX = 100_000
 
 /** The options of a generator that is not the first one. */
 export interface MemberOptions {
@@ -42,8 +43,10 @@ export class Member implements Rendezvous {
   }
 
   /** The first one may be started later than this one: until then, nobody answers. */
-  async present(): Promise<void> {
-    this.#mustBe200(await this.#persistently('/v1/present', null, PRESENT_MS_MAX))
+  async present(): Promise<string> {
+    const answer = await this.#persistently('/v1/present', null, PRESENT_MS_MAX)
+    this.#mustBe200(answer)
+    return answer.text
   }
 
   async start(): Promise<void> {
@@ -98,7 +101,7 @@ export class Member implements Rendezvous {
     request.on('response', (response) => {
       let text = ''
       response.setEncoding('utf8')
-      response.on('data', (chunk: string) => (text += chunk.slice(0, 1_000)))
+      response.on('data', (chunk: string) => (text = (text + chunk).slice(0, ANSWER_LENGTH_MAX)))
       response.on('error', reject)
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text }))
     })

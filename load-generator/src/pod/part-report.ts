@@ -3,6 +3,7 @@ import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
+import { ChainObservation } from '../result/chain-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
 import { Unseen } from '../result/unseen-shape.ts'
@@ -19,6 +20,7 @@ export const PartReport = z.strictObject({
   tally: TallyShape,
   substitutions: count,
   end: z.strictObject({
+    chain: ChainObservation.optional(),
     startedAt: z.iso.datetime(),
     elapsedMs: finite,
     stoppedMs: finite,
@@ -90,6 +92,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     second: readonly number[],
   ) => first.map((value, index) => pick(value, second[index] ?? value))
   return {
+    chain: one.chain && other.chain && chainOfBoth(one.chain, other.chain),
     startedAt: one.startedAt,
     elapsedMs: Math.max(one.elapsedMs, other.elapsedMs),
     stoppedMs: Math.max(one.stoppedMs, other.stoppedMs),
@@ -102,5 +105,22 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     unseen: [...(one.unseen ?? []), ...other.unseen],
     reconfigurations: one.reconfigurations,
     clockJumps: [...one.clockJumps, ...other.clockJumps],
+  }
+}
+
+/** Both saw the same blocks, and each its own transactions. */
+function chainOfBoth(one: ChainObservation, other: ChainObservation): ChainObservation {
+  const lostByCause = { ...one.lostByCause }
+  for (const [cause, lost] of Object.entries(other.lostByCause))
+    lostByCause[cause] = (lostByCause[cause] ?? 0) + lost
+  const answersMs = [one, other].flatMap(({ answerP90Ms }) => answerP90Ms ?? [])
+  return {
+    ...one,
+    lostByCause,
+    dropped: one.dropped + other.dropped,
+    reorganisations: Math.max(one.reorganisations, other.reorganisations),
+    answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
+    findings: [...new Set([...one.findings, ...other.findings])],
+    openFork: one.openFork ?? other.openFork,
   }
 }

@@ -10,8 +10,8 @@ export class RunAborted extends Error {
 
 /** How the generators of one load synchronise their start and merge their counts. */
 export interface Rendezvous {
-  /** Resolves when all have been started. */
-  present(): Promise<void>
+  /** Resolves when all have been started, with the note of the first. */
+  present(note?: string): Promise<string>
   /** Resolves at the start that all have in common, once all are ready. */
   start(): Promise<void>
   /**
@@ -39,7 +39,7 @@ export const REPORT_STOPPED_MS_MAX = 5_000
 
 /** The rendezvous of a single generator, which waits for nobody. */
 export const alone: Rendezvous = {
-  present: () => Promise.resolve(),
+  present: (note = '') => Promise.resolve(note),
   start: () => Promise.resolve(),
   finish: (request, measured) => Promise.resolve(resultOfParts(request, measured, [])),
 }

@@ -5,6 +5,7 @@ export {
   type ChainInputs,
   chainProfiles,
   ChainSpec,
+  ENDPOINTS_MAX,
   endpointUrlOf,
   problemsOfChain,
 } from '../chain/spec.ts'

@@ -152,7 +152,7 @@ test('a generator that is stopped does not wait long for a first one that is gon
     signal: AbortSignal.abort(),
   })
   const parted: Rendezvous = {
-    present: () => Promise.resolve(),
+    present: () => Promise.resolve(''),
     start: () => Promise.resolve(),
     finish: (request, measured) => {
       const startedMs = performance.now()

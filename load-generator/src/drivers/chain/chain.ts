@@ -82,6 +82,8 @@ export interface Source {
   next(): Signed | null
   /** No node holds this transaction, so its nonce is free. */
   giveBack(transaction: Signed): void
+  /** Gets what nodes may still hold of a run into blocks. */
+  settle?(): Promise<unknown>
 }
 
 /** The kinds of a node's errors by their words; the first pattern that matches decides. */

@@ -1,0 +1,42 @@
+import { runChainPart } from '../chain/load.ts'
+import type { ChainLoadOptions } from '../chain/session.ts'
+import { ChainInputError, type ChainSpec } from '../chain/spec.ts'
+import type { Team } from '../chain/team.ts'
+import { criteriaOf } from '../result/criteria.ts'
+import type { LoadResult } from '../result/result.ts'
+import { searchDefaultsOf, searchRequestOf } from '../search/search-spec.ts'
+import { arrivalsOf } from '../workload/arrivals.ts'
+import { CHAIN_VARIABLES, type LoadPod } from './load-pod.ts'
+
+/**
+ * A pod's part of a load on another chain; the first pod gets the result of all.
+ * @throws as `runChainLoad`, with the paths of a LoadTest.
+ */
+export async function runChainPod(
+  { testnet: name, workload, arrivals, criteria, search }: LoadPod,
+  { endpoints, ...spec }: ChainSpec & { readonly endpoints: readonly string[] },
+  team: Team,
+  host: Pick<ChainLoadOptions, 'signal' | 'onProgress' | 'onTrial' | 'beforeStart' | 'facts'>,
+): Promise<LoadResult | null> {
+  const secret = process.env[CHAIN_VARIABLES.endpointsFrom]?.match(/\S+/g) ?? []
+  const options: ChainLoadOptions = {
+    ...host,
+    spec,
+    inputs: { endpoints: [...endpoints, ...secret], funder: process.env[CHAIN_VARIABLES.funder] },
+    say: (text) => void process.stdout.write(`${text}\n`),
+    seed: workload.seed,
+    arrivals: arrivalsOf(arrivals),
+    criteria: criteriaOf(criteria),
+    search: search ? { ...searchRequestOf(search), defaults: searchDefaultsOf(search) } : null,
+    command: 'LoadTest',
+  }
+  try {
+    const result = await runChainPart(options, team)
+    return result && { ...result, name }
+  } catch (error) {
+    if (!(error instanceof ChainInputError)) throw error
+    const pathOf = (path: string) =>
+      path === 'duration' ? 'spec.arrivals.schedule' : `spec.chain.${path}`
+    throw new ChainInputError(error.problems.map((each) => ({ ...each, path: pathOf(each.path) })))
+  }
+}
