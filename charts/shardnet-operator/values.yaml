@@ -25,6 +25,10 @@ namespaces: []
 # for machine types in results.
 gateways: false
 
+# Lets LoadTests have spec.chain. Whoever may create one can then spend from a key in any Secret of
+# its namespace, and send requests to any address that pods reach.
+otherChains: false
+
 # In a member: creates the service account "shardnet-hub" and a token for the hub of another cluster. `npx shardnet join` copies it to the hub.
 hubAccess: false
 

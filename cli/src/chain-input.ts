@@ -30,7 +30,7 @@ export function chainProblemText({ path, expected, got }: LoadProblem): string {
 }
 
 /**
- * The chain that the flags describe, with the contents of the files that they name.
+ * The chain that `spec.chain` and the flags on top describe, with the files that the flags name.
  * @throws {InputError} with the problems that show without asking a node.
  */
 export function readChain(
@@ -38,11 +38,12 @@ export function readChain(
   loadTest: LoadTest,
 ): { spec: ChainSpec; inputs: ChainInputs } {
   const problems = shardnetProblems(flags, loadTest)
-  const spec = parseSpec(flags, problems)
+  const spec = parseSpec(flags, loadTest, problems)
   const listed = readSecret(flags.targetFile, '--target-file', problems)?.match(/\S+/g) ?? []
   const funder = readSecret(flags.keyFile, '--key-file', problems)
   if (spec === null || problems.length > 0) throw new InputError(problems)
-  const endpoints = [...(flags.target ?? []).flatMap((text) => text.split(',')), ...listed]
+  const typed = flags.target?.flatMap((text) => text.split(','))
+  const endpoints = [...(typed ?? loadTest.spec.chain?.endpoints ?? []), ...listed]
   const file = flags.file === undefined ? undefined : readTyped(flags.file, '--file')
   const inputs = { endpoints, funder, file }
   refuse(problemsOfChain(spec, inputs, flags.refund !== true).map(chainProblemText))
@@ -64,18 +65,22 @@ export function withoutTokens(words: readonly string[], targets: readonly string
   })
 }
 
-function parseSpec(flags: Flags, problems: string[]): ChainSpec | null {
-  const typed = new Map(Object.entries({ ...flags, kind: flags.chain }))
+function parseSpec(
+  flags: Flags,
+  { spec: { chain } }: LoadTest,
+  problems: string[],
+): ChainSpec | null {
+  const typed = new Map(Object.entries({ ...chain, ...flags, kind: flags.chain ?? chain?.kind }))
   const fields = Object.keys(ChainSpec.shape).flatMap((name) => {
     const text = typed.get(name)
-    if (typeof text !== 'string') return []
+    if (typeof text !== 'string') return typeof text === 'number' ? [[name, text]] : []
     return [[name, NUMBERS.has(name) && /^\d+$/.test(text) ? Number(text) : text]]
   })
   const { data, error } = ChainSpec.safeParse(Object.fromEntries(fields))
   for (const issue of error?.issues ?? []) {
     const path = String(issue.path[0])
     const text = JSON.stringify(typed.get(path)) ?? 'none'
-    const profiles = chainProfiles[flags.chain === 'cometbft' ? 'cometbft' : 'evm']
+    const profiles = chainProfiles[typed.get('kind') === 'cometbft' ? 'cometbft' : 'evm']
     const expected =
       issue.code === 'invalid_value'
         ? `one of ${(path === 'profile' ? profiles : issue.values).join(', ')}`

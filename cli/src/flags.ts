@@ -70,6 +70,8 @@ export function readRun(
   const testnet = withTestnetFlags(base.testnet, flags, problems)
   const loadTest = withLoadFlags(base.loadTest, flags, problems)
   if (loadTest !== null) problems.push(...impossible(loadTest, testnet && placeOf(testnet)))
+  if (loadTest?.spec.chain !== undefined)
+    problems.push('spec.chain: expected none here, got one: `shardnet load FILE` loads that chain')
   if (loadTest?.spec.search !== undefined)
     problems.push('spec.search: expected none here, got one: `shardnet load FILE` searches')
   if (problems.length > 0 || testnet === null || loadTest === null) throw new InputError(problems)

@@ -55,6 +55,7 @@ export const OperatorConfig = z.strictObject({
       return { port, endPort }
     })
     .describe('NodePorts of the member clusters: where validators may reach those of others.'),
+  otherChains: z.stringbool().default(false).describe('Whether LoadTests may have spec.chain.'),
   cacheFolder: z
     .string()
     .min(1)

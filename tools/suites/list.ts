@@ -108,6 +108,7 @@ export const slowSuites: readonly Suite[] = [
   { name: 'pods-reshard', command: 'npm run e2e -- pods-reshard --install' },
   { name: 'pods-release', command: 'npm run e2e -- pods-release --install' },
   { name: 'pods-outages', command: 'npm run e2e -- pods-outages --install' },
+  { name: 'pods-chain', command: 'npm run e2e -- pods-chain --install' },
   { name: 'pods-newest', command: 'npm run e2e -- pods --install --kubernetes newest' },
   {
     name: 'control-plane',

@@ -17,6 +17,7 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
   pods            the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
   pods-reshard    a testnet of real pods is scaled under load, and keeps its ledger; needs what pods needs
   pods-release    a release is installed, loaded and upgraded on real pods; needs what pods needs
+  pods-chain      two pods load anvil behind a Service; needs what pods needs
   pods-outages    pods, a node or the operator are taken away: status, board, alerts and verdict agree; needs Go and what pods needs
   clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what pods needs
   all             all of them (default)

@@ -118,17 +118,193 @@ spec:
                 - rule: self.arrivals.process != 'trace' || self.workload.profile == 'trace'
                   message: '"trace", with process trace'
                   fieldPath: .workload.profile
+                - rule: "!has(self.chain) || size(self.faults) == 0"
+                  message: "none with chain: only validators of shardnet take faults"
+                  fieldPath: .faults
+                  reason: FieldValueForbidden
+                - rule: "!has(self.chain) || self.workload.profile == 'payments'"
+                  message: "none with chain, which has its own: set chain.profile"
+                  fieldPath: .workload.profile
                 - rule: self == oldSelf
                   message: "a LoadTest cannot change: make another one"
                   reason: FieldValueForbidden
               properties:
                 testnet:
                   type: string
-                  description: Name of the target Testnet.
+                  description: "Name of the target Testnet. With chain, your name for that chain: LoadTests of one name run in turn."
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
+                chain:
+                  type: object
+                  description: A running EVM or CometBFT chain to load in place of a Testnet. Of workload only the seed applies, and there
+                    is no safety check. Needs the chart value otherChains.
+                  required:
+                    - kind
+                    - chainId
+                  x-kubernetes-validations:
+                    - rule: has(self.endpoints) || has(self.endpointsFrom)
+                      message: URLs of nodes, here or in endpointsFrom
+                      fieldPath: .endpoints
+                      reason: FieldValueRequired
+                    - rule: self.kind != 'evm' || has(self.funder)
+                      message: the Secret with the key of an account that pays for the load
+                      fieldPath: .funder
+                      reason: FieldValueRequired
+                    - rule: self.kind != 'evm' || has(self.spendMax)
+                      message: the most that may leave the funder, such as 10ether
+                      fieldPath: .spendMax
+                      reason: FieldValueRequired
+                  properties:
+                    kind:
+                      type: string
+                      description: The RPC that the endpoints speak.
+                      enum:
+                        - evm
+                        - cometbft
+                    chainId:
+                      type: string
+                      description: The id that the endpoints must report.
+                      minLength: 1
+                      maxLength: 64
+                    finality:
+                      type: string
+                      description: "EVM: the newest block that counts; latest if left out."
+                      enum:
+                        - latest
+                        - safe
+                        - finalized
+                    confirmations:
+                      type: integer
+                      description: "EVM, in place of finality: blocks that must be built on a block before it counts."
+                      minimum: 1
+                      maximum: 1000
+                      format: int32
+                    quorum:
+                      type: integer
+                      description: Endpoints that must show a block; f + 1 of 3f + 1 if left out.
+                      minimum: 1
+                      maximum: 32
+                      format: int32
+                    profile:
+                      type: string
+                      description: "What is sent. EVM: transfer (if left out), erc20, call or signed. CometBFT: kvstore (if left out) or
+                        signed."
+                      enum:
+                        - transfer
+                        - erc20
+                        - call
+                        - signed
+                        - kvstore
+                      x-kubernetes-validations:
+                        - rule: self != 'signed'
+                          message: "another one: only the command line takes a file of signed transactions"
+                    contract:
+                      type: string
+                      description: "Profile call: the contract."
+                      maxLength: 42
+                      x-kubernetes-validations:
+                        - rule: self.matches("^0x[0-9a-fA-F]{40}$")
+                          message: "an address: 0x and 40 hexadecimal digits"
+                    data:
+                      type: string
+                      description: "Profile call: the input, encoded."
+                      maxLength: 65536
+                      x-kubernetes-validations:
+                        - rule: self.matches("^0x([0-9a-fA-F]{2})*$")
+                          message: 0x and pairs of hexadecimal digits
+                    gas:
+                      type: integer
+                      description: "Profile call: the gas limit; the estimate of the node and a fifth if left out."
+                      minimum: 21000
+                      maximum: 2000000000
+                      format: int32
+                    accounts:
+                      type: integer
+                      description: Senders; as many as a block gets transactions, from 10 to 2,000, if left out.
+                      minimum: 1
+                      maximum: 20000
+                      format: int32
+                    spendMax:
+                      type: string
+                      description: The most that may leave the funder; required unless all endpoints are on loopback.
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                          message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    feeCap:
+                      type: string
+                      description: The most that a unit of gas may cost; 32 base fees and two tips if left out.
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                          message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    endpoints:
+                      type: array
+                      description: URLs of the JSON-RPC of nodes.
+                      minItems: 1
+                      maxItems: 32
+                      items:
+                        type: string
+                        maxLength: 300
+                        x-kubernetes-validations:
+                          - rule: self.matches("^https?:\\/\\/[^@? ]+$")
+                            message: an HTTP URL without user or query; one with a token belongs in endpointsFrom
+                    endpointsFrom:
+                      type: object
+                      description: "More URLs, one on each line: those with a token."
+                      required:
+                        - secretKeyRef
+                      properties:
+                        secretKeyRef:
+                          type: object
+                          description: A key of a Secret in the namespace of the LoadTest.
+                          required:
+                            - name
+                            - key
+                          properties:
+                            name:
+                              type: string
+                              description: Name of the Secret.
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
+                                  message: the name of a Secret
+                            key:
+                              type: string
+                              description: Key in it.
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[-._a-zA-Z0-9]+$")
+                                  message: a key of a Secret
+                    funder:
+                      type: object
+                      description: "EVM: the private key of the account that pays."
+                      required:
+                        - secretKeyRef
+                      properties:
+                        secretKeyRef:
+                          type: object
+                          description: A key of a Secret in the namespace of the LoadTest.
+                          required:
+                            - name
+                            - key
+                          properties:
+                            name:
+                              type: string
+                              description: Name of the Secret.
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
+                                  message: the name of a Secret
+                            key:
+                              type: string
+                              description: Key in it.
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[-._a-zA-Z0-9]+$")
+                                  message: a key of a Secret
                 workload:
                   type: object
                   description: The mix of transactions to send.

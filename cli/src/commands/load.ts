@@ -70,7 +70,7 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
     flags[name] === undefined ? [] : flagProblem(flag, `none with --cluster: ${instead}`, 'it'),
   )
   for (const flag of typedChainFlags(flags))
-    problems.push(flagProblem(flag, 'none with --cluster', 'it'))
+    problems.push(flagProblem(flag, 'none with --cluster: set spec.chain in FILE', 'it'))
   if (flags.overload === false)
     problems.push(
       flagProblem('--no-overload', 'none with --cluster: set spec.search in FILE', 'it'),
@@ -88,14 +88,17 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
 async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
   const stray = strayClusterFlags(flags, '--cluster')
   if (stray.length > 0) throw new InputError(stray)
-  if (typedChainFlags(flags).length > 0) {
+  const isChain = typedChainFlags(flags).length > 0
+  const read =
+    file !== undefined || isChain ? await baseOf(file, isChain ? { name: 'chain' } : flags) : null
+  if (read !== null && (isChain || read.spec.chain !== undefined)) {
     const { loadChain } = await import('../run/chain-load.ts')
-    return loadChain(await baseOf(file, { name: 'chain' }), flags)
+    return loadChain(read, flags)
   }
   const typed = searchOf(flags)
   const prices = pricesOf(flags)
   const { rate: _, ...others } = flags
-  const base = await baseOf(file, flags)
+  const base = read ?? (await baseOf(file, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
   const { loadInputOf } = await import('../load-input.ts')

@@ -78,12 +78,14 @@ export function dashboardOf({ uid, title, description, rows }: Board): Dashboard
 const VALIDATORS = validator.height.name
 /** Unlike a validator's series, it is there for a testnet that is wanted and down. */
 const WANTED = recorded.shard.validators.record
+/** Another chain has only the series of its load. */
+const NAMED = `__name__=~"${WANTED}|${recorded.load.offered.record}"`
 
 /** Chained variables: each offers only the values that the earlier ones leave. */
 const variables = [
   variable('cluster', 'Cluster', 'label_values(up{job=~"shardnet-.+"}, cluster)'),
-  variable('namespace', 'Namespace', `label_values(${WANTED}, namespace)`),
-  variable('testnet', 'Testnet', `label_values(${WANTED}{namespace=~"$namespace"}, testnet)`),
+  variable('namespace', 'Namespace', `label_values({${NAMED}}, namespace)`),
+  variable('testnet', 'Testnet', `label_values({${NAMED}, namespace=~"$namespace"}, testnet)`),
   variable(
     'generation',
     'Generation',

@@ -1,5 +1,6 @@
 import { scenarioNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import type { z } from 'zod'
+import { chainRules } from './load-chain.ts'
 import type { LoadTest } from './load-test.ts'
 import type { Rule } from './rule.ts'
 
@@ -178,6 +179,7 @@ export const loadRules: readonly Rule[] = [
   ...searchRules,
   ...arrivalRules,
   ...traceRules,
+  ...chainRules,
   duration(['spec', 'arrivals', 'schedule', '[]', 'for'], withPhase({ for: '0s' })),
   duration(['spec', 'workload', 'phases', '[]', 'for'], {
     testnet: 'demo',

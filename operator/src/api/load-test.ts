@@ -8,6 +8,7 @@ import {
 import { z } from 'zod'
 import { API_VERSION, resourceName, wholeNumber } from './field.ts'
 import { FaultPlan } from './fault.ts'
+import { LoadChain } from './load-chain.ts'
 import { Metadata } from './metadata.ts'
 import { PodFields } from './pod.ts'
 
@@ -23,7 +24,12 @@ export const Arrivals = ArrivalsSpec.extend({
 })
 
 const Spec = z.strictObject({
-  testnet: resourceName().describe('Name of the target Testnet.'),
+  testnet: resourceName().describe(
+    'Name of the target Testnet. With chain, your name for that chain: LoadTests of one name run in turn.',
+  ),
+  chain: LoadChain.optional().describe(
+    'A running EVM or CometBFT chain to load in place of a Testnet. Of workload only the seed applies, and there is no safety check. Needs the chart value otherChains.',
+  ),
   workload: WorkloadSpec.prefault({}).describe('The mix of transactions to send.'),
   arrivals: Arrivals.prefault({}).describe('Arrival process and rate schedule.'),
   criteria: CriteriaSpec.prefault({}).describe(

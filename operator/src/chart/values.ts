@@ -32,6 +32,11 @@ const OperatorValues = z.strictObject({
     .describe(
       'Lets the operator read nodes, for testnets over several clusters and machine types in results.',
     ),
+  otherChains: z
+    .boolean()
+    .describe(
+      'Lets LoadTests load EVM and CometBFT chains, with Secrets of their namespace and at any address.',
+    ),
   hubAccess: z
     .boolean()
     .describe(

@@ -40,12 +40,14 @@ export interface ClusterFacts {
 
 /** Everything that a hub, or the supervisor of a local testnet, reports. */
 export interface StateFacts {
+  /** Other chains, by the names that their LoadTests give them. */
+  readonly chains?: readonly Pick<TestnetFacts, 'namespace' | 'name' | 'verdict'>[]
   readonly testnets: readonly TestnetFacts[]
   readonly clusters: readonly ClusterFacts[]
 }
 
 /** The facts in Prometheus' text format. Nothing is kept, so no series outlives its object. */
-export function renderState({ testnets, clusters }: StateFacts): Promise<string> {
+export function renderState({ testnets, clusters, chains = [] }: StateFacts): Promise<string> {
   const { handles, render } = createMetrics(stateCatalogue)
   handles.testnets.set(testnets.length)
   for (const testnet of testnets) setTestnet(handles, testnet)
@@ -53,6 +55,8 @@ export function renderState({ testnets, clusters }: StateFacts): Promise<string>
     handles.clusterCreated.set(createdMs / 1_000, { namespace, member })
     if (pricePerHour !== null) handles.clusterPrice.set(pricePerHour, { namespace, member })
   }
+  for (const { namespace, name: testnet, verdict } of chains)
+    if (verdict !== undefined) handles.verdict.set(1, { namespace, testnet, verdict })
   return render()
 }
 

@@ -1,7 +1,19 @@
 import type { StructuralSchema } from './structural-schema.ts'
 
 /** Texts of which each pattern of our kinds lets at least one through. */
-const TEXTS = ['demo', '10s', '10%', '1', 'A', 'text', '00', '*']
+const TEXTS = [
+  'demo',
+  '10s',
+  '10%',
+  '1',
+  'A',
+  'text',
+  '00',
+  '*',
+  '1wei',
+  'http://node',
+  `0x${'0'.repeat(40)}`,
+]
 
 /** The least value that a schema lets through: required fields alone. */
 export function exampleOf(schema: StructuralSchema): unknown {

@@ -20,13 +20,29 @@ export function hubFacts(sources: Sources, loadTests: readonly KubernetesObject[
       .all()
       .flatMap((object) => testnetFacts(object, sources) ?? [])
       .map((facts) => ({ ...facts, verdict: latestVerdict(facts, loadTests) })),
+    chains: chainsOf(loadTests).filter(
+      ({ namespace, name }) => !testnets.get(`${namespace}/${name}`),
+    ),
     clusters: clusters.all().flatMap((object) => clusterFacts(object) ?? []),
   }
 }
 
+function chainsOf(loadTests: readonly KubernetesObject[]): NonNullable<StateFacts['chains']> {
+  const named = loadTests.flatMap((object) => {
+    const loadTest = documentOf(object)
+    if (loadTest?.kind !== 'LoadTest' || loadTest.spec.chain === undefined) return []
+    const chain = { ...identityOf(object), name: loadTest.spec.testnet, createdMs: 0 }
+    return [[`${chain.namespace}/${chain.name}`, chain] as const]
+  })
+  return [...new Map(named).values()].map((chain) => ({
+    ...chain,
+    verdict: latestVerdict(chain, loadTests),
+  }))
+}
+
 /** None while a load test runs; those that wait, and those of an earlier testnet, do not count. */
 function latestVerdict(
-  testnet: TestnetFacts,
+  testnet: Pick<TestnetFacts, 'namespace' | 'name' | 'createdMs'>,
   loadTests: readonly KubernetesObject[],
 ): string | undefined {
   const statuses = loadTests.flatMap((object) => {

@@ -22,6 +22,7 @@ import { TestnetController } from './testnet-controller.ts'
 export interface HubRoleOptions extends RoleOptions {
   readonly cacheFolder: string
   readonly nodePorts: NodePorts
+  readonly otherChains?: boolean
   /** How sessions with other clusters are made. */
   readonly sessions: Omit<SessionOptions, 'access' | 'namespaces'>
 }

@@ -34,6 +34,7 @@ export async function completeResult(
   test: RunningTest,
   collected: LoadResult,
 ): Promise<Completion> {
+  if (test.loadTest.spec.chain !== undefined) return { result: collected }
   let result = collected
   for (const step of STEPS) {
     const completion = await step(host, test, result)

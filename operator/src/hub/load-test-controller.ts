@@ -6,6 +6,7 @@ import { loadJobName } from '../objects/load-job.ts'
 import {
   firstInLine,
   type LoadTestStep,
+  observedChain,
   type ObservedJob,
   type OpenLoadTest,
   planLoadTest,
@@ -43,13 +44,16 @@ export class LoadTestController {
     const status: LoadTestStatus = statusOf(LoadTestStatus, object)
     if (loadTest?.kind !== 'LoadTest') return this.#refuse(object, status)
     const { namespace = '', name } = object.metadata
-    const testnet = informers.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
+    const { chain } = loadTest.spec
+    const testnet = chain
+      ? undefined
+      : informers.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
     const isSeen = testnet !== undefined && status.verdict === undefined
     const loaded = isSeen ? loadedTestnetOf(testnet, this.#host) : null
     const job = jobs.get(`${namespace}/${loadJobName(name)}`)
     const step = planLoadTest({
       status,
-      testnet: loaded?.observed ?? null,
+      testnet: chain ? observedChain(this.#host.otherChains === true) : (loaded?.observed ?? null),
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#aheadOf(object, loadTest),
     })

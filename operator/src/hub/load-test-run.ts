@@ -26,6 +26,8 @@ export interface LoadTestHost {
   readonly witness: LoadWitness
   readonly failedCreates: FailedCreateEvents
   readonly defaultImage: string
+  /** Whether a LoadTest may have `spec.chain`. */
+  readonly otherChains?: boolean
 }
 
 /** When a LoadTest is reconciled again if nothing changes. */

@@ -19,11 +19,12 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
   const { object, loadTest, testnet, loaded } = test
   const desired = testnet === undefined ? null : documentOf(testnet)
   const serving = loaded?.serving ?? null
-  if (serving === null || desired?.kind !== 'Testnet') return POLL_MS
+  const spec = desired?.kind === 'Testnet' ? desired.spec : null
+  if (loadTest.spec.chain === undefined && (serving === null || spec === null)) return POLL_MS
   const image = imageInCluster(loaded?.image ?? host.defaultImage, host.defaultImage)
   const { generators, search, arrivals } = loadTest.spec
   // Whoever names a private image has named the Secrets for its registry.
-  const { imagePullSecrets } = desired.spec
+  const imagePullSecrets = spec?.imagePullSecrets
   const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
   for (const each of loadObjects(pulled, serving, image, contextOf(object))) {
     const isJob = each.kind === 'Job'

@@ -16,6 +16,7 @@ import {
 } from '@shardnet/load-generator'
 import {
   BOOK_FOLDER,
+  CHAIN_VARIABLES,
   GENESIS_FOLDER,
   LOAD_METRICS_PORT,
   LOAD_PORT,
@@ -32,7 +33,7 @@ import { genesisParts } from './genesis-config-map.ts'
 import { genesisVolume } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
-import { COMPONENT, LABEL, METRICS_PODS, networkLabels } from './labels.ts'
+import { COMPONENT, LABEL, METRICS_PODS, networkLabels, testnetLabels } from './labels.ts'
 import { hostPatternOf, PORTS } from './names.ts'
 import { ADMITTED, OPERATOR } from './network-policy.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
@@ -44,19 +45,25 @@ const BESIDE_SCHEDULE_SECONDS = 900
 const TRACE_SECONDS_MAX = 86_400
 /** How long pods and their logs stay after the end; the result stays longer. */
 export const KEPT_SECONDS = 3_600
+/** A generator that is stopped pays back what its senders have left. */
+const REFUND_SECONDS = 300
 
-/** The objects of a LoadTest in the order in which they are applied; the Job comes last. */
+/**
+ * The objects of a LoadTest in the order in which they are applied; the Job comes last.
+ * @param loaded null with `spec.chain`.
+ */
 export function loadObjects(
   loadTest: LoadTest,
-  loaded: LoadedNetwork,
+  loaded: LoadedNetwork | null,
   image: string,
   context: BuildContext,
 ): readonly KubernetesObject[] {
-  const { network, book } = loaded
+  const network = loaded?.network
   const job = loadJob(loadTest, loaded, image, context)
-  const books = isRemote(loaded)
-    ? addressBookConfigMaps(network, book, context, bookNames(loadTest))
-    : []
+  const books =
+    loaded && isRemote(loaded)
+      ? addressBookConfigMaps(loaded.network, loaded.book, context, bookNames(loadTest))
+      : []
   if (loadTest.spec.generators === 1) return [...books, job]
   return [
     ...books,
@@ -89,11 +96,11 @@ export function loadJobName(loadTest: string): string {
 /** The pods that make the load. They are tried once: a second try would measure another testnet. */
 function loadJob(
   loadTest: LoadTest,
-  loaded: LoadedNetwork,
+  loaded: LoadedNetwork | null,
   image: string,
   context: BuildContext,
 ): Manifest<V1Job> {
-  const { network } = loaded
+  const network = loaded?.network
   const { generators } = loadTest.spec
   const name = loadJobName(loadTest.metadata.name)
   const labels = labelsOf(loadTest, network)
@@ -118,22 +125,24 @@ function loadJob(
 
 function podSpec(
   loadTest: LoadTest,
-  loaded: LoadedNetwork,
+  loaded: LoadedNetwork | null,
   image: string,
   context: BuildContext,
 ): Wire<V1PodSpec> {
   const { generators, traceConfigMap } = loadTest.spec
   const volumes: Wire<V1Volume>[] = [
     // Optional, because the pods outlive it in a resharding.
-    genesisVolume(loaded.network, { optional: true }),
+    ...(loaded ? [genesisVolume(loaded.network, { optional: true })] : []),
     { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
   ]
-  if (isRemote(loaded)) volumes.push(addressBookVolume(loaded.network, bookNames(loadTest)))
+  if (loaded && isRemote(loaded))
+    volumes.push(addressBookVolume(loaded.network, bookNames(loadTest)))
   // Optional, so that without the ConfigMap the pod starts and reports what is missing.
   if (traceConfigMap !== undefined)
     volumes.push({ name: 'trace', configMap: { name: traceConfigMap, optional: true } })
   return withoutUndefined<Wire<V1PodSpec>>({
     restartPolicy: 'Never',
+    terminationGracePeriodSeconds: loadTest.spec.chain?.funder && REFUND_SECONDS,
     ...podScheduling(loadTest.spec),
     subdomain: generators === 1 ? undefined : loadJobName(loadTest.metadata.name),
     automountServiceAccountToken: false,
@@ -154,7 +163,7 @@ function longestSeconds({ spec: { arrivals, search } }: LoadTest): number {
 /** The headless Service by which generators find each other, also before they are ready. */
 function generatorService(
   loadTest: LoadTest,
-  network: NetworkPlan,
+  network: NetworkPlan | undefined,
   context: BuildContext,
 ): Manifest<V1Service> {
   return {
@@ -173,7 +182,7 @@ function generatorService(
 /** Admits the other generators, the operator, and metrics scrapes from admitted namespaces. */
 function generatorPolicy(
   loadTest: LoadTest,
-  network: NetworkPlan,
+  network: NetworkPlan | undefined,
   context: BuildContext,
 ): Manifest<V1NetworkPolicy> {
   const pods: Wire<V1LabelSelector> = { matchLabels: selectorOf(loadTest) }
@@ -196,13 +205,17 @@ function selectorOf({ metadata }: LoadTest): Readonly<Record<string, string>> {
   return { [LABEL.loadTest]: metadata.name, 'app.kubernetes.io/component': COMPONENT.load }
 }
 
-function labelsOf(loadTest: LoadTest, network: NetworkPlan): Readonly<Record<string, string>> {
-  return { ...networkLabels(network), ...selectorOf(loadTest) }
+function labelsOf(
+  loadTest: LoadTest,
+  network: NetworkPlan | undefined,
+): Readonly<Record<string, string>> {
+  const loaded = network ? networkLabels(network) : testnetLabels(loadTest.spec.testnet)
+  return { ...loaded, ...selectorOf(loadTest) }
 }
 
 function container(
   loadTest: LoadTest,
-  loaded: LoadedNetwork,
+  loaded: LoadedNetwork | null,
   image: string,
   context: BuildContext,
 ): Wire<V1Container> {
@@ -211,7 +224,11 @@ function container(
     image,
     args: IMAGE_PROGRAMS.load,
     env: [
-      { name: 'SHARDNET_LOAD', value: JSON.stringify(podOf(loadTest, loaded.network, context)) },
+      { name: 'SHARDNET_LOAD', value: JSON.stringify(podOf(loadTest, loaded?.network, context)) },
+      ...(['funder', 'endpointsFrom'] as const).flatMap((field) => {
+        const valueFrom = loadTest.spec.chain?.[field]
+        return valueFrom === undefined ? [] : { name: CHAIN_VARIABLES[field], valueFrom }
+      }),
     ],
     ports: [
       { name: 'http', containerPort: LOAD_PORT, protocol: 'TCP' },
@@ -227,9 +244,11 @@ function container(
     securityContext: containerSecurity(),
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
-      { name: 'genesis', mountPath: GENESIS_FOLDER, readOnly: true },
+      ...(loaded ? [{ name: 'genesis', mountPath: GENESIS_FOLDER, readOnly: true }] : []),
       { name: 'tmp', mountPath: '/tmp' },
-      ...(isRemote(loaded) ? [{ name: 'peers', mountPath: BOOK_FOLDER, readOnly: true }] : []),
+      ...(loaded && isRemote(loaded)
+        ? [{ name: 'peers', mountPath: BOOK_FOLDER, readOnly: true }]
+        : []),
       ...(loadTest.spec.traceConfigMap === undefined
         ? []
         : [{ name: 'trace', mountPath: TRACE_FOLDER, readOnly: true }]),
@@ -242,14 +261,19 @@ export function httpHostOf(network: NetworkPlan): string {
   return `${hostPatternOf(network)}:${PORTS.http}`
 }
 
-function podOf({ metadata, spec }: LoadTest, network: NetworkPlan, context: BuildContext): LoadPod {
+function podOf(
+  { metadata, spec }: LoadTest,
+  network: NetworkPlan | undefined,
+  context: BuildContext,
+): LoadPod {
   const job = loadJobName(metadata.name)
   return {
     format: 2,
     run: context.owner?.uid ?? '',
-    testnet: network.testnet,
-    genesisParts: genesisParts(network),
-    httpHost: httpHostOf(network),
+    testnet: network?.testnet ?? spec.testnet,
+    genesisParts: network ? genesisParts(network) : 0,
+    httpHost: network ? httpHostOf(network) : '',
+    ...chainOf(spec),
     generators: spec.generators,
     coordinator: `${job}-0.${job}:${LOAD_PORT}`,
     workload: spec.workload,
@@ -257,4 +281,10 @@ function podOf({ metadata, spec }: LoadTest, network: NetworkPlan, context: Buil
     criteria: spec.criteria,
     ...(spec.search === undefined ? {} : { search: spec.search }),
   }
+}
+
+function chainOf({ chain }: LoadTest['spec']): Pick<LoadPod, 'chain'> {
+  if (chain === undefined) return {}
+  const { funder: _, endpointsFrom: _from, endpoints = [], ...spec } = chain
+  return { chain: { ...spec, endpoints } }
 }

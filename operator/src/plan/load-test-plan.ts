@@ -25,6 +25,14 @@ export interface LoadTestSnapshot {
   readonly ahead: string | null
 }
 
+/** Another chain in the place of a testnet: only its generators can tell how it is. */
+export function observedChain(isAllowed: boolean): LoadTestSnapshot['testnet'] {
+  const message =
+    'spec.chain is turned off, because it lets a LoadTest use Secrets and reach any address. The chart value otherChains=true of the operator turns it on.'
+  const obstacle = isAllowed ? null : { reason: 'OtherChainsOff', message }
+  return { obstacle, generation: 0, isInherited: false, isResharding: false, outOfReach: [] }
+}
+
 /** A load test of one testnet that has no verdict yet. */
 export interface OpenLoadTest {
   readonly name: string

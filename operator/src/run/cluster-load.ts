@@ -22,7 +22,7 @@ export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): 
   const generateName = `${name.slice(0, PREFIX_CHARACTERS_MAX).replace(/-+$/, '')}-`
   try {
     const names = (await cluster.list(RESOURCES.testnets)).map((each) => each.metadata.name)
-    if (!names.includes(testnet)) {
+    if (loadTest.spec.chain === undefined && !names.includes(testnet)) {
       const there = names.length === 0 ? 'none' : names.join(', ')
       throw new ClusterError(
         `There is no Testnet ${testnet} in ${cluster.place}, which has ${there}.`,

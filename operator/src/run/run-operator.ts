@@ -137,6 +137,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
     logger,
     workers: config.workers,
     defaultImage: config.image,
+    otherChains: config.otherChains,
   }
   const { cacheFolder, nodePorts, role } = config
   const sessions = context.sessionOptions

@@ -68,6 +68,7 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
     pods: [cluster],
     'pods-reshard': [cluster],
     'pods-release': [cluster],
+    'pods-chain': [cluster],
     'pods-outages': [cluster, prometheusTools, grafanaTools],
     clouds: [cluster, pulumiTools],
   }

@@ -103,6 +103,7 @@ const AT_ONCE: Readonly<Record<SuiteName, number>> = {
   'pods-reshard': 1,
   'pods-release': 1,
   'pods-outages': 1,
+  'pods-chain': 1,
   clouds: 1,
 }
 

@@ -12,6 +12,7 @@ export const suiteNames = [
   'pods-reshard',
   'pods-release',
   'pods-outages',
+  'pods-chain',
   'clouds',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

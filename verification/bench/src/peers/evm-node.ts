@@ -17,7 +17,7 @@ const FLAGS = {
 const POLL_EVERY_MS = 100
 
 /** The path of the pinned anvil or geth, which is installed or built first if need be. */
-async function evmProgram(name: 'anvil' | 'geth', signal: AbortSignal): Promise<string> {
+export async function evmProgram(name: 'anvil' | 'geth', signal: AbortSignal): Promise<string> {
   const platform = `${process.platform}-${process.arch.replace('x64', 'amd64')}`
   const inside = name === 'geth' ? '' : `node_modules/@foundry-rs/anvil-${platform}/bin`
   return join(await toolFolder(name, signal), inside, name)

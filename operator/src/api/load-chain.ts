@@ -1,0 +1,87 @@
+import { ChainSpec, ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
+import { z } from 'zod'
+import { textLike } from './field.ts'
+import type { Rule } from './rule.ts'
+
+const URL_FORM = 'an HTTP URL without user or query; one with a token belongs in endpointsFrom'
+
+const fromSecret = () =>
+  z.strictObject({
+    secretKeyRef: z
+      .strictObject({
+        name: textLike(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$/, 253, 'the name of a Secret').describe(
+          'Name of the Secret.',
+        ),
+        key: textLike(/^[-._a-zA-Z0-9]+$/, 253, 'a key of a Secret').describe('Key in it.'),
+      })
+      .describe('A key of a Secret in the namespace of the LoadTest.'),
+  })
+
+/** Schema of `spec.chain` of a `LoadTest`. */
+export const LoadChain = ChainSpec.extend({
+  chainId: ChainSpec.shape.chainId.unwrap().describe('The id that the endpoints must report.'),
+  endpoints: z
+    .array(textLike(/^https?:\/\/[^@? ]+$/, 300, URL_FORM))
+    .min(1)
+    .max(ENDPOINTS_MAX)
+    .optional()
+    .describe('URLs of the JSON-RPC of nodes.'),
+  endpointsFrom: fromSecret()
+    .optional()
+    .describe('More URLs, one on each line: those with a token.'),
+  funder: fromSecret().optional().describe('EVM: the private key of the account that pays.'),
+})
+
+const COMETBFT = { kind: 'cometbft', chainId: 'demo', endpoints: ['http://node:26657'] }
+const FUNDER = { secretKeyRef: { name: 'funder', key: 'key' } }
+const at = ['spec', 'chain']
+const withChain = (chain: object, more = {}) => ({ spec: { testnet: 'demo', chain, ...more } })
+
+/** What a LoadTest may say of another chain. Its generators check the rest before they pay. */
+export const chainRules: readonly Rule[] = [
+  {
+    at,
+    cel: 'has(self.endpoints) || has(self.endpointsFrom)',
+    message: 'URLs of nodes, here or in endpointsFrom',
+    field: '.endpoints',
+    reason: 'FieldValueRequired',
+    broken: withChain({ kind: 'cometbft', chainId: 'demo' }),
+  },
+  {
+    at,
+    cel: "self.kind != 'evm' || has(self.funder)",
+    message: 'the Secret with the key of an account that pays for the load',
+    field: '.funder',
+    reason: 'FieldValueRequired',
+    broken: withChain({ ...COMETBFT, kind: 'evm', spendMax: '1ether' }),
+  },
+  {
+    at,
+    cel: "self.kind != 'evm' || has(self.spendMax)",
+    message: 'the most that may leave the funder, such as 10ether',
+    field: '.spendMax',
+    reason: 'FieldValueRequired',
+    broken: withChain({ ...COMETBFT, kind: 'evm', funder: FUNDER }),
+  },
+  {
+    at: [...at, 'profile'],
+    cel: "self != 'signed'",
+    message: 'another one: only the command line takes a file of signed transactions',
+    broken: withChain({ ...COMETBFT, profile: 'signed' }),
+  },
+  {
+    at: ['spec'],
+    cel: '!has(self.chain) || size(self.faults) == 0',
+    message: 'none with chain: only validators of shardnet take faults',
+    field: '.faults',
+    reason: 'FieldValueForbidden',
+    broken: withChain(COMETBFT, { faults: [{ action: 'kill', selector: { all: true } }] }),
+  },
+  {
+    at: ['spec'],
+    cel: "!has(self.chain) || self.workload.profile == 'payments'",
+    message: 'none with chain, which has its own: set chain.profile',
+    field: '.workload.profile',
+    broken: withChain(COMETBFT, { workload: { profile: 'blob' } }),
+  },
+]

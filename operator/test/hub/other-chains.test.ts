@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
+import { operatorConfig } from '../../src/operator-config.ts'
+import { waitUntil } from '../wait-until.ts'
+import { OWN, startHub } from './hub-fixture.ts'
+
+const JOB = '/apis/batch/v1/namespaces/default/jobs/first-load'
+const funder = { secretKeyRef: { name: 'funder', key: 'key' } }
+const chain = { kind: 'evm', chainId: '1', endpoints: ['http://node'], spendMax: '1ether', funder }
+
+async function hubWith(context: TestContext, environment: Record<string, string>) {
+  const metrics = new OperatorMetrics()
+  const { otherChains } = operatorConfig(environment, {})
+  const { hub } = await startHub(context, { metrics, otherChains })
+  /** Creates a LoadTest, and waits until its status has these words. */
+  const create = (name: string, words: string) => {
+    const path = `${OWN}/loadtests/${name}`
+    hub.put(path, {
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { testnet: 'own', chain } },
+      metadata: { name, namespace: 'default', uid: name, generation: 1 },
+    })
+    return waitUntil(() => JSON.stringify(hub.get(path)).includes(words), words)
+  }
+  return { hub, metrics, create }
+}
+
+test('by default a LoadTest on another chain gets no pod, and names the chart value', async (context) => {
+  const { hub, create } = await hubWith(context, {})
+  await create('first', 'otherChains=true')
+  assert.equal(hub.get(JOB), undefined)
+})
+
+test('where they are allowed, those of one chain run in turn, and its verdict is exported', async (context) => {
+  const { hub, metrics, create } = await hubWith(context, { SHARDNET_OTHER_CHAINS: 'true' })
+  await create('first', 'Starting')
+  assert.ok(JSON.stringify(hub.get(JOB)).includes(JSON.stringify(funder)))
+  await create('second', 'when LoadTest first has ended')
+  hub.remove(`${OWN}/loadtests/second`)
+  hub.remove(JOB)
+  const series = 'testnet="own",verdict="Aborted"'
+  await waitUntil(async () => (await metrics.render(true)).includes(series), series)
+})
