@@ -93,7 +93,10 @@ export function nextStep(state: SearchState): SearchStep {
   }
   if (missed.length === 0 && generatorLimit === null)
     return trialAt(state, last.outcome === 'met' ? last.rate * RAMP_FACTOR : last.rate, 'ramp')
-  return trialAt(state, quantileRate(state.posterior, 0.5), 'narrow')
+  const median = quantileRate(state.posterior, 0.5)
+  // Rates are whole. Of a knee between two of them, one alone would bound only one side.
+  const step = { met: 1, missed: -1, generatorLimited: 0, unclear: 0 }[last.outcome]
+  return trialAt(state, Math.round(median) === last.rate ? last.rate + step : median, 'narrow')
 }
 
 /** The search after a trial at the rate that `nextStep` asked for. */
