@@ -96,8 +96,9 @@ export class ChainDriver implements Driver {
 
   send(due: DueArrivals): boolean {
     if (this.#isOver()) return false
-    const { tally, clock, inFlightMax } = this.#context
-    const untilMs = clock.nowMs() + SIGN_MS_MAX
+    const { tally, clock, inFlightMax, demand } = this.#context
+    // A closed loop that is not filled at once would measure the generator, and not say so.
+    const untilMs = demand.mode === 'open' ? clock.nowMs() + SIGN_MS_MAX : Infinity
     let hasMore = true
     while (this.#outbox.flights.size < inFlightMax) {
       const signed = (this.#next ??= this.#options.source.next())
