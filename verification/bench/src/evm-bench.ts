@@ -9,6 +9,7 @@ import { saturationOf } from './saturate.ts'
 import { type Sample, takeSample, type Timing } from './window.ts'
 
 const RATE = 1_000
+const KEPT_SHARE_MIN = 0.9
 const TIMING: Timing = { warmUpMs: 10_000, windowMs: 20_000 }
 /** Blocks stay less than half full, so the base fee does not rise. */
 const GETH = '--dev.period 1 --dev.gaslimit 100000000 --miner.gaslimit 100000000'
@@ -35,6 +36,8 @@ export async function measureEvm(context: BenchContext): Promise<Figures> {
   for (const reason of generator.reasons) warn(reason)
   if (counts.committed < counts.sent) warn(`${counts.sent - counts.committed} did not commit`)
   const cost = saturationOf(samples, timing, 0)
+  if (cost.committedPerSecond < KEPT_SHARE_MIN * RATE)
+    warn('geth fell behind, so the CPU time includes transfers that had not committed yet')
   return {
     evmSignedPerSecond: signing.perSecond,
     evmCommittedPerSecond: cost.committedPerSecond,
