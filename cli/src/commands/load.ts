@@ -95,10 +95,15 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     const { loadChain } = await import('../run/chain-load.ts')
     return loadChain(read, flags)
   }
+  return loadOwn(read, flags)
+}
+
+/** @param read the LoadTest of FILE, if one was given. */
+async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCode> {
   const typed = searchOf(flags)
   const prices = pricesOf(flags)
   const { rate: _, ...others } = flags
-  const base = read ?? (await baseOf(file, flags))
+  const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
   const { loadInputOf } = await import('../load-input.ts')
