@@ -121,7 +121,8 @@ test('a backlog that seems to grow fast is a miss, also in a trial too short to 
   const { load } = await perform('--size 1x4 --rate 100 --for 9s --workers 1')
   const growingBy = (perSecond: number) => {
     const backlogTrend = { perSecond, low: -5, high: 70, pValue: 0.2, isSignificant: false }
-    return whyMissed({ ...load, steadyState: { ...load.steadyState, backlogTrend } }, 100)
+    const steadyState = { ...load.steadyState, backlogTrend, causes: [], reasons: [] }
+    return whyMissed({ ...load, steadyState }, 100)
   }
   assert.equal(growingBy(3), null)
   assert.match(growingBy(33) ?? '', /seems to grow by 33 %/)
