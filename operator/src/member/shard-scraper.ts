@@ -104,8 +104,8 @@ function isWell({ roseWithReady, suspects }: CommitWatch): boolean {
 }
 
 /**
- * A few validators from all over the committee, shifted by one each time, with those that were asked
- * first or were suspect the last time: rates and suspicions need two answers of one validator.
+ * A few validators from all over the committee, shifted by one each time, with those asked
+ * first or suspect the last time: rates and suspicions need two answers of one validator.
  */
 function namesToAsk(all: readonly string[], known: Memory | undefined): readonly string[] {
   const count = known === undefined || isWell(known.commits) ? ASKED.usually : ASKED.troubled

@@ -1,13 +1,5 @@
-import {
-  ownBatchCapacity,
-  parcelCapacity,
-  step,
-  type Effect,
-  type Input,
-  type Replica,
-  type ServeRequest,
-  type TimerName,
-} from '@shardnet/protocol/consensus'
+import { ownBatchCapacity, parcelCapacity, step } from '@shardnet/protocol/consensus'
+import type { Effect, Input, Replica, ServeRequest, TimerName } from '@shardnet/protocol/consensus'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
 import { must, Random } from '@shardnet/protocol/primitives'
