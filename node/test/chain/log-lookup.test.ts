@@ -8,7 +8,7 @@ import {
   FRAME_BYTES_MAX,
   type LogRecord,
 } from '@shardnet/protocol/wire'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ChainIndex } from '../../src/host/chain/chain-index.ts'
 import { findAnswer } from '../../src/host/chain/log-lookup.ts'
 import { arbitraries } from '../wire/support/arbitraries.ts'
