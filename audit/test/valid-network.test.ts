@@ -38,6 +38,7 @@ test('a valid network passes, and every check had something to check', async () 
     imports: 3,
     messages: 5,
     rootsCompared: 11,
+    configurations: 0,
   })
   const [zero, one] = report.perShard
   assert.deepEqual(
