@@ -17,6 +17,7 @@ const HOW_TO = await pageOf('docs/how-to/kubernetes.md')
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm test$/, 'test'],
   [/^npm start$/, 'start'],
+  [/^npm start -- --reconfigure-every 10s$/, 'cli, with up'],
   [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'packages'],
   [/^npm run release$|^kubectl apply -f install\.yaml$/, 'release'],
   [/^npx shardnet scale 4$/, 'reshard'],
