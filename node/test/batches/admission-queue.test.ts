@@ -72,6 +72,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       batchBytesMax,
       batchAgeMs: 1,
       pendingTransactionsMax: 8_192,
+      backlogMsMax: 1,
     },
     {
       pool,
@@ -120,6 +121,31 @@ function submit(
     assert.equal(answer.kind, 'taken')
   })
 }
+
+test('batches that are not executed bound what is checked, whatever the replica takes', async () => {
+  const counts: number[] = []
+  let executed = 0
+  let most = 0
+  const queue = openQueue({
+    pack: ({ count }) => {
+      const digest = digestOf(counts.push(count))
+      const unexecuted = counts.slice(executed).reduce((sum, each) => sum + each)
+      most = Math.max(most, unexecuted + queue.pending - unchecked)
+      setImmediate(() => {
+        queue.onBatchLogged(digest, null)
+        while (unexecuted >= 2_048 && executed < counts.length)
+          queue.onBatchExecuted(digestOf(++executed), new Uint8Array(5_000))
+      })
+    },
+    checked: (valid) => void (unchecked -= valid),
+  })
+  const payer = payerOf(1)
+  let unchecked = 5_000
+  const transfers = Array.from({ length: unchecked }, (_, nonce) => transferBy(payer, nonce))
+  assert.deepEqual(new Set(await submit(queue, transfers)), new Set(['acknowledged']))
+  assert.equal(most, 2_048)
+  queue.close()
+})
 
 test('who knows a public key alone takes no nonce from its owner', async () => {
   const queue = openQueue()

@@ -37,6 +37,12 @@ const AGE_GROWTH = 1.5
 const LEAD_MS = 100
 
 /**
+ * What may wait while the backlog is full: enough for clients to take turns. More would wait so
+ * long that their clients send copies to other validators.
+ */
+const PLACES_BEHIND_BACKLOG = 256
+
+/**
  * Admits clients' transactions: it checks format, nonce and signature, then packs them into this
  * validator's batches, or at light load into parcels. Every stage is bounded, and what does not fit
  * is refused before it costs a check.
@@ -69,7 +75,7 @@ export class AdmissionQueue {
     this.#limit = new AdmissionLimit(options.pendingTransactionsMax)
     this.#check = new SignatureCheck(bytesOfHash(options.networkId), {
       pool: ports.pool,
-      capacity: () => this.#limit.count - this.#placesChecked,
+      capacity: () => this.#placesFree(),
       neededInMs: () => this.#leavesInMs(),
       // The signature holds: only now the nonce is the payer's own.
       takeNonce: (view, offset) => this.#nonces.take(view, offset),
@@ -159,7 +165,7 @@ export class AdmissionQueue {
    * for its nonce is packed again. Returns the age of what it has of ours; null if it has nothing.
    */
   onBatchExecuted(digest: Hash, results: Uint8Array): number | null {
-    const placed = this.#underWay.takeExecuted(digest)
+    const placed = this.#underWay.takeExecuted(digest, performance.now())
     for (const { packed, index: first } of placed) {
       const arena = arenaOf(packed.body)
       for (let index = first, start = 0; index < first + packed.count; index++) {
@@ -230,9 +236,23 @@ export class AdmissionQueue {
   }
 
   #capacity(): CheckCapacity {
-    const { count: places } = this.#limit
+    const backlogFree = Math.max(0, this.#backlogFree())
+    const places = Math.min(this.#limit.count, backlogFree + PLACES_BEHIND_BACKLOG)
     const { pendingTransactionsMax: placesMax } = this.#options
-    return { places, placesMax, placesChecked: this.#placesChecked }
+    return { places, placesMax, placesChecked: places - this.#placesFree() }
+  }
+
+  /** For checked transactions. */
+  #placesFree(): number {
+    return Math.min(this.#limit.count, this.#backlogFree()) - this.#placesChecked
+  }
+
+  /** The replica alone would take a minute's work of a slow machine. */
+  #backlogFree(): number {
+    const { backlogMsMax } = this.#options
+    // A stopped shard must get to what waits, in order to refuse it.
+    const isBounded = backlogMsMax !== undefined && !isStopped(this.#ports.drain())
+    return isBounded ? this.#underWay.capacityWithin(backlogMsMax) : Infinity
   }
 
   /** @param index of the transaction among those whose payers were read last. */
@@ -327,7 +347,7 @@ export class AdmissionQueue {
   #hand(packed: PackedBatch): void {
     const { body, count } = packed
     this.#limit.onLeft(this.#leave(packed), performance.now())
-    this.#underWay.addBatch(packed)
+    this.#underWay.addBatch(packed, performance.now())
     this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
   }
 

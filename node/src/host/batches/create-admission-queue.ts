@@ -26,12 +26,14 @@ export function createAdmissionQueue(
 ): AdmissionQueue {
   const { config, genesis, networkId } = setup
   const { network, shaper, signatures, metrics, onFatal } = services
-  const { batchBytesMax, batchAgeMs } = genesis.protocol
+  const { batchBytesMax, batchAgeMs, viewTimeoutMs, blockIntervalMs } = genesis.protocol
+  // Longer than a healthy shard takes to execute a batch, so that it limits only an overload.
+  const backlogMsMax = 2 * (viewTimeoutMs + blockIntervalMs)
   const { pendingTransactionsMax } = config.limits
   const rules = formRulesOf(setup)
   const uplink = watchUplink(network, shaper, chain.replica.parameters)
   return new AdmissionQueue(
-    { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax },
+    { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax, backlogMsMax },
     {
       pool: signatures,
       pack: (packed) => {

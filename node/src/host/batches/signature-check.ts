@@ -70,7 +70,8 @@ export class SignatureCheck {
     if (this.#timer !== null && (this.#isSoon || !isEnough)) return
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#isSoon = isEnough
-    const gatherMs = isEnough ? GATHER_MS : Math.max(GATHER_MS, this.#ports.neededInMs() - CHECK_MS)
+    const leastMs = this.#ports.capacity() > 0 ? GATHER_MS : CHECK_MS
+    const gatherMs = isEnough ? leastMs : Math.max(leastMs, this.#ports.neededInMs() - CHECK_MS)
     this.#timer = setTimeout(() => {
       this.#timer = null
       this.#begin(false)

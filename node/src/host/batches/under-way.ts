@@ -7,27 +7,47 @@ export interface Placed {
   readonly index: number
 }
 
+/** May be under way however slow the shard is, so that its rate can be measured again. */
+const BACKLOG_MIN = 2_048
+
+interface Sent {
+  readonly packed: PackedBatch
+  readonly atMs: number
+  /** Transactions under way at that time, with its own. */
+  readonly backlog: number
+}
+
 /**
  * The batches and parcels that the replica has, until a block has executed them. Clients are
  * answered from here: when their batch is on our disk, or their parcel in a final block.
  */
 export class UnderWay {
   /** Batches that are not yet on disk, in order. */
-  readonly #unlogged: PackedBatch[] = []
+  readonly #unlogged: Sent[] = []
   /** Batches on disk, by digest. */
-  readonly #logged = new Map<Hash, PackedBatch>()
+  readonly #logged = new Map<Hash, Sent>()
   /** Parcels that no final block has, by number. */
   readonly #parcels = new Map<number, PackedBatch>()
   /** The others, by the digest of a proposer's batch. */
   readonly #ordered = new Map<Hash, readonly Placed[]>()
   #nextParcel = 1
+  /** Transactions in the batches. */
+  #backlog = 0
+  /** How fast they were executed while the last executed batch was under way. */
+  #executedPerMs = 0
 
   get batchCount(): number {
     return this.#unlogged.length + this.#logged.size
   }
 
-  addBatch(packed: PackedBatch): void {
-    this.#unlogged.push(packed)
+  /** How many more transactions would be executed within so long; negative if too many wait. */
+  capacityWithin(ms: number): number {
+    return Math.max(BACKLOG_MIN, Math.round(this.#executedPerMs * ms)) - this.#backlog
+  }
+
+  addBatch(packed: PackedBatch, atMs: number): void {
+    this.#backlog += packed.count
+    this.#unlogged.push({ packed, atMs, backlog: this.#backlog })
   }
 
   /** Returns its number. */
@@ -38,10 +58,10 @@ export class UnderWay {
 
   /** Our next batch is on disk, or one that `replaces` a batch of an epoch that ended. */
   onBatchLogged(digest: Hash, replaces: Hash | null): void {
-    const packed = replaces === null ? this.#unlogged.shift() : this.#logged.get(replaces)
-    if (packed === undefined) return
-    this.#logged.set(digest, packed)
-    if (replaces === null) acknowledge(packed)
+    const sent = replaces === null ? this.#unlogged.shift() : this.#logged.get(replaces)
+    if (sent === undefined) return
+    this.#logged.set(digest, sent)
+    if (replaces === null) acknowledge(sent.packed)
     else this.#logged.delete(replaces)
   }
 
@@ -58,12 +78,15 @@ export class UnderWay {
   }
 
   /** Forgets and returns what an executed batch of any author has of ours. */
-  takeExecuted(digest: Hash): readonly Placed[] {
+  takeExecuted(digest: Hash, nowMs: number): readonly Placed[] {
     const own = this.#logged.get(digest)
     const parcels = this.#ordered.get(digest) ?? []
     this.#logged.delete(digest)
     this.#ordered.delete(digest)
-    return own === undefined ? parcels : [{ packed: own, index: 0 }, ...parcels]
+    if (own === undefined) return parcels
+    this.#backlog -= own.packed.count
+    this.#executedPerMs = own.backlog / Math.max(1, nowMs - own.atMs)
+    return [{ packed: own.packed, index: 0 }, ...parcels]
   }
 }
 

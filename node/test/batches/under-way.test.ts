@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { UnderWay } from '../../src/host/batches/under-way.ts'
+
+const digestOf = (digit: number) => `${digit}`.repeat(64) as Hash
+
+test('the bound of the backlog follows the rate of execution within one batch', () => {
+  const underWay = new UnderWay()
+  const send = (digit: number, count: number, packedAtMs: number): void => {
+    const packed = { body: new Uint8Array(), count, awaited: [], packedAtMs, hasReturned: false }
+    underWay.addBatch(packed, packedAtMs)
+    underWay.onBatchLogged(digestOf(digit), null)
+  }
+  send(1, 1_000, 0)
+  send(2, 1_000, 0)
+  assert.equal(underWay.capacityWithin(3_000), 48)
+  underWay.takeExecuted(digestOf(1), 200)
+  underWay.takeExecuted(digestOf(2), 200)
+  assert.equal(underWay.capacityWithin(3_000), 30_000)
+  send(3, 1_000, 200)
+  send(4, 9_000, 200)
+  underWay.onBatchLogged(digestOf(5), digestOf(3))
+  underWay.takeExecuted(digestOf(5), 10_200)
+  assert.equal(underWay.capacityWithin(3_000), 2_048 - 9_000, 'slow, and replaced by an epoch')
+})
