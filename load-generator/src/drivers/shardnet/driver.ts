@@ -26,7 +26,7 @@ import { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, FlightTable, NO_ROW } from './flight-table.ts'
 import { NonceTracker } from './nonces.ts'
 import { ReconfigurationLog } from './reconfiguration-log.ts'
-import { payingAccountsOf, windowsOf } from './signing-plan.ts'
+import { payingAccountsOf, SIGNED_BYTES_MAX, windowsOf } from './signing-plan.ts'
 import type { OpenStream } from './stream.ts'
 import { type Connected, SuccessorSearch } from './successor-search.ts'
 import { Supplier } from './supplier.ts'
@@ -371,10 +371,12 @@ class ShardnetDriver implements Driver {
 
 /** The accounts' nonce windows bound the table too. It has two rows at least, for one deal. */
 function flightTableOf(network: LoadNetwork, context: DriverContext): FlightTable {
+  // What is signed before the start has its memory already.
+  const isSigned = context.demand.mode === 'open' && context.demand.signsBefore
   return new FlightTable({
     capacity: Math.max(2, Math.min(context.inFlightMax, windowsOf(payingAccountsOf(network)))),
     transactionBytesMax: transactionBytesMaxOf(context.workload),
-    bytesMax: IN_FLIGHT_BYTES_MAX,
+    bytesMax: isSigned ? SIGNED_BYTES_MAX : IN_FLIGHT_BYTES_MAX,
   })
 }
 
