@@ -7,6 +7,7 @@ import { measureLargeStart } from './large-start-bench.ts'
 import { measureLatency } from './latency-bench.ts'
 import { measureLight, measureLightCurve } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
+import { measureOverload } from './overload-bench.ts'
 import { measurePackages } from './packages-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureProfile } from './profile/profile-bench.ts'
@@ -35,6 +36,7 @@ export const benchNames = [
   'curves',
   'reshard',
   'reconfigure',
+  'overload',
   'soak',
   'large-start',
   'packages',
@@ -107,6 +109,11 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'a ceremony, and the draw and pause of reconfigurations (8 minutes)',
     options: ['windowMs'],
     measure: measureReconfigure,
+  },
+  overload: {
+    summary: 'throttled validators under ten times their peak (6 minutes)',
+    options: ['windowMs'],
+    measure: measureOverload,
   },
   soak: {
     summary: 'memory under sustained load (10 minutes)',

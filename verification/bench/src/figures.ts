@@ -47,6 +47,11 @@ export const figureDefinitions = {
   // reconfigure
   dealerStartSeconds: { unit: 's', label: 'Start of eight validators with a dealer' },
   ceremonySeconds: { unit: 's', label: 'Added by a genesis ceremony' },
+  // overload
+  overloadPeakPerSecond: { unit: 'transactions/s', label: 'Throttled peak' },
+  overloadFactor: { unit: 'ratio', label: 'Sent, over the peak' },
+  overloadKeptShare: { unit: 'ratio', label: 'Committed, over the higher of two peaks' },
+  overloadRecoverySeconds: { unit: 's', label: 'Until latency is normal again' },
   // soak
   soakMegabytesMax: { unit: 'MB', label: 'Highest memory (PSS)' },
   soakMemoryGrowth: { unit: 'ratio', label: 'Last quarter over second' },

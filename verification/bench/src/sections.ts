@@ -167,6 +167,21 @@ export const sections: readonly Section[] = [
     },
   },
   {
+    name: 'overload',
+    heading: 'Overload',
+    text: `Four validators with a small CPU quota get ten times their peak for a
+      minute, from clients that then give up. Before and after it, they get half of the peak.
+      The peak is measured again at the end.`,
+    shown: {
+      figures: [
+        'overloadPeakPerSecond',
+        'overloadFactor',
+        'overloadKeptShare',
+        'overloadRecoverySeconds',
+      ],
+    },
+  },
+  {
     name: 'soak',
     heading: 'Memory',
     text: `Four validators with 100,000 accounts stay under a closed-loop load. Their memory is read

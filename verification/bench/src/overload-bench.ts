@@ -1,0 +1,100 @@
+import {
+  type LoadOptions,
+  type LoadResult,
+  NonceTracker,
+  runLoad,
+  runSaturation,
+} from '@shardnet/load-generator'
+import { BenchError } from './bench-error.ts'
+import { type BenchTestnet, defaultSize } from './bench-testnet.ts'
+import type { BenchContext } from './context.ts'
+import type { Figures } from './figures.ts'
+import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
+import { withTestnetOf } from './saturate.ts'
+import { whileThrottled } from './throttle.ts'
+
+const ACCOUNTS = 60_000
+/** Of each validator, times the unthrottled peak: that leaves about 3,000/s on any machine. */
+const CORES_TIMES_PEAK = 2_000
+const FACTOR = 10
+const OVERLOAD_MS = 60_000
+/** Before and after the overload, at half of the peak. */
+const ORDINARY_MS = 30_000
+const PEAK = { transactions: 200_000, inFlightMax: 12_000, warmUpMs: 10_000, forMsMax: 40_000 }
+/** Latency is normal when so many intervals in a row have it. */
+const NORMAL_INTERVALS = 5
+
+/** What throttled validators commit under ten times their peak, and how soon they recover. */
+export function measureOverload(context: BenchContext): Promise<Figures> {
+  return withTestnetOf({ ...defaultSize, accounts: ACCOUNTS }, context.signal, (testnet) =>
+    measureOn(testnet, context),
+  )
+}
+
+async function measureOn(testnet: BenchTestnet, context: BenchContext): Promise<Figures> {
+  const { network, targets, pids } = testnet
+  const { signal, log, warn, options } = context
+  const nonces = new NonceTracker(ACCOUNTS)
+  const base = { network, targets, signal, nonces, criteria: benchCriteria }
+  const peakOf = (seed: number, forMsMax: number): Promise<LoadResult> => {
+    const load = { workload: benchWorkload(seed), pauses: longRetryPauses }
+    return runSaturation({ ...base, ...load, ...PEAK, forMsMax })
+  }
+  const offer = (seed: number, rate: number, forMs: number, more: Partial<LoadOptions> = {}) => {
+    signal.throwIfAborted()
+    log(`overload: ${Math.ceil(rate)}/s for ${forMs / 1_000} s`)
+    const arrivals = { process: 'poisson', schedule: [{ rate: Math.ceil(rate), forMs }] } as const
+    return runLoad({ ...base, workload: benchWorkload(seed), arrivals, ...more })
+  }
+  // Throttled, the code would stay cold for minutes, and the peak would come out too low.
+  const { counts, window } = await peakOf(1, PEAK.warmUpMs)
+  const cores = (CORES_TIMES_PEAK * window.toMs) / 1_000 / counts.committed
+  context.note('cores of a validator', cores.toFixed(2))
+  return whileThrottled(pids, cores, async () => {
+    const peak = (await peakOf(2, PEAK.forMsMax)).committedPerSecond
+    const before = await offer(3, peak / 2, ORDINARY_MS)
+    const { windowMs = OVERLOAD_MS } = options
+    let [endsAtMs, resumedAtMs] = [0, 0]
+    // What its clients abandon may still execute, so these nonces cannot be used again.
+    nonces.giveBack = () => undefined
+    const during = await offer(4, FACTOR * peak, windowMs, {
+      // Its clients give up at its end. Their backlog would last nine times as long again.
+      ...{ signs: 'before', warmUpMs: 0, drainMsMax: 0 },
+      inFlightMax: Math.ceil((FACTOR * peak * windowMs) / 1_000),
+      beforeStart: () => Promise.resolve(void (endsAtMs = performance.now() + windowMs)),
+    })
+    const after = await offer(5, peak / 2, ORDINARY_MS, {
+      beforeStart: () => Promise.resolve(void (resumedAtMs = performance.now())),
+    })
+    // A first peak that came out low must not flatter the overload.
+    const higherPeak = Math.max(peak, (await peakOf(6, PEAK.forMsMax)).committedPerSecond)
+    signal.throwIfAborted()
+    const factor = (1_000 * during.counts.sent) / windowMs / peak
+    if (factor < 0.95 * FACTOR) warn(`the generator sent only ${factor.toFixed(1)} times the peak`)
+    if (after.counts.lost > 0) warn(`${after.counts.lost} later transactions were lost`)
+    const recoveryMs = resumedAtMs - endsAtMs + normalFromMs(before.series, after.series)
+    return {
+      overloadPeakPerSecond: peak,
+      overloadFactor: factor,
+      overloadKeptShare: during.committedPerSecond / higherPeak,
+      overloadRecoverySeconds: recoveryMs / 1_000,
+    }
+  })
+}
+
+type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'p50Ms'>
+
+/**
+ * When the median latency of `after` is back within 1.25 times the usual one of `before`.
+ * @throws {BenchError} if it never is.
+ */
+export function normalFromMs(before: Latencies, after: Latencies): number {
+  const usual = before.p50Ms.filter((ms) => ms !== null).sort((a, b) => a - b)
+  const limitMs = 1.25 * (usual[usual.length >> 1] ?? 0)
+  let inRow = 0
+  for (const [at, ms] of after.p50Ms.entries()) {
+    inRow = ms !== null && ms <= limitMs ? inRow + 1 : 0
+    if (inRow === NORMAL_INTERVALS) return (at + 1 - inRow) * after.intervalMs
+  }
+  throw new BenchError(`after the overload, latency never returned to ${Math.round(limitMs)} ms`)
+}
