@@ -133,7 +133,8 @@ test('batches that are not executed bound what is checked, whatever the replica 
       most = Math.max(most, unexecuted + queue.pending - unchecked)
       setImmediate(() => {
         queue.onBatchLogged(digest, null)
-        while (unexecuted >= 2_048 && executed < counts.length)
+        if (unexecuted < 2_048) return
+        while (executed < counts.length)
           queue.onBatchExecuted(digestOf(++executed), new Uint8Array(5_000))
       })
     },
