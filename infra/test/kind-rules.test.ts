@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import { emptySections, invalidDocuments } from '../../operator/src/crd/index.ts'
 import { kindProblems } from '../src/config/kind-schema.ts'
 import { parseConfig } from '../src/config/parse-config.ts'
+import { StackConfig } from '../src/config/stack-config.ts'
 import { threeClouds, TODAY } from './example-config.ts'
 
 for (const [kind, plural, key] of [
@@ -50,4 +51,15 @@ test('a request may be its limit in another spelling, and has to be a quantity',
     assert.partialDeepStrictEqual(problemsOf(cpu), [
       { key: 'shardnet:testnet.resources.requests.cpu' },
     ])
+})
+
+test('a stack takes as many shards and as large committees as a Testnet', () => {
+  for (const field of ['shards', 'validatorsPerShard'] as const) {
+    const most = StackConfig.shape.testnet.shape[field].maxValue ?? assert.fail(field)
+    const isRefused = (value: number): boolean =>
+      kindProblems('testnets', 'testnet', { [field]: value }).some(
+        ({ key }) => key === `shardnet:testnet.${field}`,
+      )
+    assert.deepEqual([isRefused(most), isRefused(most + 1)], [false, true], field)
+  }
 })

@@ -110,7 +110,7 @@ const ours = z.never('this program writes it').optional()
 const Testnet = z.looseObject({
   name: resourceName,
   shards: z.int().min(1).max(1024),
-  validatorsPerShard: z.int().min(4).max(256),
+  validatorsPerShard: z.int().min(4).max(512),
   spread: z.enum(['Shards', 'Validators']).default('Shards'),
   // Written out, so that no value that somebody set in the cluster decides over the ledger.
   reshard: z.enum(['Live', 'Recreate', 'Never']).default('Live'),
