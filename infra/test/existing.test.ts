@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { refusalOf } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import { MockRunner } from './mock-runner.ts'
 
@@ -26,14 +30,17 @@ describe('an existing cluster', () => {
     server.close()
     await rm(folder, { recursive: true })
   })
-  const kubeconfig = (name: string, address: string, token: string | object): string => {
+  const kubeconfig = (name: string, address: string, token: string | object, more = {}): string => {
     const path = join(folder, name)
     writeFileSync(
       path,
       JSON.stringify({
         'current-context': 'c',
         contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
-        clusters: [{ name: 'c', cluster: { server: address } }],
+        clusters: [
+          { name: 'another', cluster: { server: 'https://another.test' } },
+          { name: 'c', cluster: { server: address, ...more } },
+        ],
         users: [{ name: 'u', user: typeof token === 'string' ? { token } : token }],
       }),
     )
@@ -66,6 +73,33 @@ describe('an existing cluster', () => {
       takers.map(({ name }) => name),
       ['k0-platform-crds'],
     )
+  })
+
+  test('is reached by the hub at the server of its current context', async () => {
+    const member = kubeconfig('member', `${address()}/member`, 'right')
+    const { asked } = await runner.launch(configOf(kubeconfig('hub', address(), 'right'), member))
+    for (const name of ['k1-kubeconfig', 'k0-platform-monitoring']) {
+      const text = JSON.stringify(asked.find((each) => each.name === name)?.inputs)
+      assert.ok(text.includes(`${address()}/member`), text)
+    }
+  })
+
+  test('may have its certificate authority in a file', async () => {
+    const [key, cert] = [join(folder, 'ca.key'), join(folder, 'ca.crt')]
+    const words =
+      'req -x509 -nodes -newkey rsa:2048 -subj /CN=a -addext subjectAltName=IP:127.0.0.1'
+    execFileSync('openssl', [...words.split(' '), '-keyout', key, '-out', cert], { stdio: 'pipe' })
+    await using secure = createSecureServer(
+      { key: readFileSync(key), cert: readFileSync(cert) },
+      (request, response) => server.emit('request', request, response),
+    )
+    await once(secure.listen(0, '127.0.0.1'), 'listening')
+    const url = `https://127.0.0.1:${(secure.address() as AddressInfo).port}`
+    const trusting = (file?: string) =>
+      runner.run(configOf(kubeconfig('secure', url, 'right', { 'certificate-authority': file })))
+    assert.equal((await trusting(cert)).error, null)
+    assert.match(refusalOf(await trusting(), 'clouds[0].kubeconfigFile'), /self-signed/)
+    assert.match(refusalOf(await trusting('ca.crt'), 'clouds[0].kubeconfigFile'), /--flatten/)
   })
 
   test('that cannot be used is named by its key, all of them at once, and nothing is made', async () => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { Worker } from 'node:worker_threads'
 import type { MockFaults, MockRun } from './mock-run.ts'
 
@@ -30,6 +31,13 @@ export class MockRunner {
     this.#waiting.set(id, waiting)
     this.#worker.postMessage({ id, config, faults }, [])
     return waiting.promise
+  }
+
+  /** A run that has to succeed. */
+  async launch(config: Readonly<Record<string, unknown>>, faults?: MockFaults): Promise<ToldRun> {
+    const run = await this.run(config, faults)
+    assert.equal(run.error, null)
+    return run
   }
 
   async close(): Promise<void> {

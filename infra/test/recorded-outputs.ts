@@ -12,7 +12,10 @@ export interface RealCluster {
 }
 
 const KUBECONFIG = JSON.stringify({
+  'current-context': 'c',
+  contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
   clusters: [{ name: 'c', cluster: { server: 'https://azure.example:443' } }],
+  users: [{ name: 'u', user: {} }],
 })
 /** What the clouds' functions give the user, and only their own registries take. */
 export const CLOUD_TOKENS = { aws: 'token-of-ecr', gcp: 'token-of-google', azure: 'token-of-entra' }
@@ -124,4 +127,10 @@ export function answerCall(
   const answer = answers[token]
   if (answer === undefined) throw new Error(`no recorded answer for ${token}`)
   return { ...inputs, ...answer }
+}
+
+/** `type::name` of a URN, or of a provider reference (URN::id). */
+export function placeOfUrn(urn: string): string {
+  const [, , type = '', name = ''] = urn.replace('urn:pulumi:', '').split('::')
+  return `${type.split('$').at(-1)}::${name}`
 }

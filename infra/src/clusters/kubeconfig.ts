@@ -1,4 +1,6 @@
 import * as pulumi from '@pulumi/pulumi'
+import { parse } from 'yaml'
+import { z } from 'zod'
 
 /** What a kubeconfig is made of. */
 export interface KubeconfigParts {
@@ -42,5 +44,64 @@ export function execUser(command: string, words: readonly string[]): object {
       args: words,
       interactiveMode: 'Never',
     },
+  }
+}
+
+const Kubeconfig = z.looseObject({
+  'current-context': z.string(),
+  contexts: z.array(
+    z.looseObject({
+      name: z.string(),
+      context: z.looseObject({ cluster: z.string(), user: z.string() }),
+    }),
+  ),
+  clusters: z.array(
+    z.looseObject({
+      name: z.string(),
+      cluster: z.looseObject({
+        server: z.url(),
+        'certificate-authority': z.string().optional(),
+        'certificate-authority-data': z.string().optional(),
+        'insecure-skip-tls-verify': z.boolean().optional(),
+      }),
+    }),
+  ),
+  users: z.array(
+    z.looseObject({
+      name: z.string(),
+      user: z.looseObject({
+        token: z.string().optional(),
+        exec: z.looseObject({ command: z.string() }).nullish(),
+        'client-certificate-data': z.string().optional(),
+        'client-key-data': z.string().optional(),
+      }),
+    }),
+  ),
+})
+
+/** The cluster and the user that clients take of a kubeconfig, which may have many. */
+export interface CurrentContext {
+  readonly cluster: z.infer<typeof Kubeconfig>['clusters'][number]['cluster']
+  readonly user: z.infer<typeof Kubeconfig>['users'][number]['user']
+}
+
+/** The current context, or what is wrong with the text, to follow its name in a sentence. */
+export function parseKubeconfig(text: string): CurrentContext | string {
+  const config = Kubeconfig.safeParse(parseYaml(text)).data
+  if (config === undefined) return 'is no kubeconfig'
+  const context = config.contexts.find(({ name }) => name === config['current-context'])?.context
+  const cluster = config.clusters.find(({ name }) => name === context?.cluster)?.cluster
+  const user = config.users.find(({ name }) => name === context?.user)?.user
+  return cluster === undefined || user === undefined
+    ? 'has no current context with a cluster and a user'
+    : { cluster, user }
+}
+
+function parseYaml(text: string): unknown {
+  try {
+    return parse(text)
+  } catch {
+    // What is not YAML is no kubeconfig either; the caller says so.
+    return null
   }
 }

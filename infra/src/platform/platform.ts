@@ -8,7 +8,7 @@ import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
 import { parse } from 'yaml'
 import { POOL_LABEL, TAINTS, type Cluster } from '../clusters/cluster.ts'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
-import { kubeconfigOf } from '../clusters/kubeconfig.ts'
+import { kubeconfigOf, parseKubeconfig } from '../clusters/kubeconfig.ts'
 import { PULL_SECRET, type StackConfig } from '../config/stack-config.ts'
 import { dockerConfigOf } from '../image/docker-config.ts'
 
@@ -63,7 +63,6 @@ interface ChartArgs {
 export class Platform extends pulumi.ComponentResource {
   /** For whatever is made in this cluster. */
   readonly inCluster: pulumi.CustomResourceOptions
-  readonly operator: Release
   /** Kubeconfig of the hub's own account in this cluster; null in the hub. */
   readonly hubAccess: { readonly kubeconfig: pulumi.Output<string> } | null
   /** By which its metrics are read; null where nobody does from another cluster. */
@@ -85,7 +84,7 @@ export class Platform extends pulumi.ComponentResource {
     const namespace = this.#namespace(name, NAMESPACE)
     const crds = this.#chart(`${name}-crds`, KINDS, { namespace })
     const pullSecrets = this.#pullSecrets(name, namespace, args)
-    this.operator = this.#chart(`${name}-operator`, OPERATOR, {
+    this.#chart(`${name}-operator`, OPERATOR, {
       namespace,
       values: {
         role: args.role,
@@ -304,9 +303,10 @@ function hubRules(): Rule[] {
   )
 }
 
-/** Address of the API server that a kubeconfig names, JSON or YAML. */
 function serverOf(kubeconfig: string): string {
-  return /["']?server["']?:\s*["']?(https?:\/\/[^\s"',}]+)/.exec(kubeconfig)?.[1] ?? ''
+  const current = parseKubeconfig(kubeconfig)
+  if (typeof current === 'string') throw new Error(`the kubeconfig of a member ${current}`)
+  return current.cluster.server
 }
 
 /** An image reference as the chart's values take it. */

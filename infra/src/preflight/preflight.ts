@@ -1,5 +1,4 @@
-import type { Problem } from '../config/problem.ts'
-import { keyOf } from '../config/problem.ts'
+import { keyOf, type Problem } from '../config/problem.ts'
 import type { MadeCloud, StackConfig } from '../config/stack-config.ts'
 import { checkKubeconfig } from './kubeconfig-check.ts'
 import { canRun } from './programs.ts'
