@@ -6,7 +6,7 @@ import { parseConfig } from './config/parse-config.ts'
 import { keyOf, type Problem, problemsText } from './config/problem.ts'
 import { foreignKeyProblems, readStackConfig } from './config/read-config.ts'
 import { clusterNameOf, hubNameOf, isMade, type StackConfig } from './config/stack-config.ts'
-import { estimate, estimateText, type Estimate } from './cost/estimate.ts'
+import { estimateOf, estimateText, type Estimate } from './cost/estimate.ts'
 import { wholeCostOf, wholeCostText } from './cost/whole-cost.ts'
 import { LaunchedTestnet, type Member } from './platform/launch-testnet.ts'
 import { type Monitoring, Platform } from './platform/platform.ts'
@@ -95,13 +95,6 @@ interface Found {
   readonly layouts: readonly ClusterLayout[]
   readonly deployed: Deployed | null
   readonly decided: Decided & Pick<CheckedImage, 'archive'>
-}
-
-/** Of a configuration in which everything has a price. */
-function estimateOf(config: StackConfig): Estimate {
-  const estimated = estimate(config)
-  if (estimated.kind === 'unpriced') throw new Error('a checked configuration has prices')
-  return estimated.estimate
 }
 
 async function launch(

@@ -3,6 +3,9 @@ import type { Asked, MockRun } from './mock-run.ts'
 
 export const placeOf = ({ type, name }: Asked): string => `${type}::${name}`
 
+/** The fields of an input; none if it is missing. */
+export const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
+
 /** Whether a resource is something in a cloud's account. */
 export const isOfCloud = ({ type }: Asked): boolean => /^(?:aws|gcp|azure-native):/.test(type)
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { parseConfig } from '../src/config/parse-config.ts'
 import { poolsOf } from '../src/clusters/pools.ts'
 import { isMade } from '../src/config/stack-config.ts'
-import { estimated } from './estimated.ts'
+import { estimateOf } from '../src/cost/estimate.ts'
 import { threeClouds, TODAY } from './example-config.ts'
 import { stackOf } from './stack-file.ts'
 
@@ -19,8 +19,7 @@ describe('a configuration', () => {
     const own = { machineType: 'c7i.4xlarge', pricePerHour: 0.714, vcpus: 16, spotMachines: 0 }
     const parsed = parseConfig({ ...withClouds({ ...aws, ...own }) }, TODAY)
     assert.equal(parsed.kind, 'config')
-    if (parsed.kind !== 'config') return
-    const [cluster] = estimated(parsed.config).clusters
+    const [cluster] = estimateOf(parsed.config).clusters
     assert.equal(cluster?.vcpus, 48)
     const disks = (3 * 100 * 0.08) / 730
     assert.ok(Math.abs((cluster?.usdPerHour ?? 0) - 3 * 0.714 - disks) < 1e-9)
@@ -29,7 +28,6 @@ describe('a configuration', () => {
   test('that is right has no problem, and every default is filled in', () => {
     const parsed = parseConfig(threeClouds, TODAY)
     assert.equal(parsed.kind, 'config')
-    if (parsed.kind !== 'config') return
     assert.equal(parsed.config.monitoring, true)
   })
 
@@ -232,7 +230,6 @@ test('machines beyond what a pool holds are dealt out over more pools', () => {
     TODAY,
   )
   assert.equal(parsed.kind, 'config')
-  if (parsed.kind !== 'config') return
   const pools = parsed.config.clouds
     .filter(isMade)
     .map((cloud) => poolsOf(cloud).map(({ name, count, countMax }) => [name, count, countMax]))
@@ -264,11 +261,10 @@ describe('the example stacks', () => {
   test('of 2018 has 41,440 validators on 42,000 machines in 11 regions, and a price', () => {
     const parsed = parseConfig(stackOf('testnet-2018'), TODAY)
     assert.equal(parsed.kind, 'config')
-    if (parsed.kind !== 'config') return
     const { testnet, clouds } = parsed.config
     assert.equal(testnet.shards * testnet.validatorsPerShard, 41_440)
     assert.equal(new Set(clouds.map(({ cloud, region }) => `${cloud}/${region}`)).size, 11)
-    const { usdPerHour } = estimated(parsed.config)
+    const { usdPerHour } = estimateOf(parsed.config)
     const machines = clouds.filter(isMade).map((cloud) => cloud.machines)
     assert.equal(
       machines.slice(0, 6).reduce((sum, count) => sum + count),

@@ -8,8 +8,7 @@ import { pathToFileURL } from 'node:url'
 import { stringify } from 'yaml'
 import { parseConfig } from '../src/config/parse-config.ts'
 import type { StackConfig } from '../src/config/stack-config.ts'
-import { billOf, estimateText } from '../src/cost/estimate.ts'
-import { estimated } from './estimated.ts'
+import { billOf, estimateOf, estimateText } from '../src/cost/estimate.ts'
 import { threeClouds, TODAY } from './example-config.ts'
 import { stackOf } from './stack-file.ts'
 
@@ -60,7 +59,7 @@ describe('the price of a stack is the one that `shardnet cost` prints for the sa
   for (const [name, raw] of stacks)
     test(name, () => {
       const config = configOf(raw)
-      const own = estimated(config)
+      const own = estimateOf(config)
       const cost = costOf(config)
       assert.equal(own.usdPerHour, cost.perHour)
       assert.ok(own.usdPerHour > 1)
@@ -71,7 +70,7 @@ describe('the price of a stack is the one that `shardnet cost` prints for the sa
 })
 
 test('an estimate is machines, spot machines, the hub’s and disks, and says what it leaves out', () => {
-  const { clusters, usdPerHour, notes } = estimated(configOf(threeClouds))
+  const { clusters, usdPerHour, notes } = estimateOf(configOf(threeClouds))
   const disks = (count: number, gigabytes: number, perMonth: number): number =>
     (count * gigabytes * perMonth) / 730
   const [hub, system] = [0.0416, 0.23]
@@ -83,7 +82,7 @@ test('an estimate is machines, spot machines, the hub’s and disks, and says wh
     assert.ok(Math.abs(cluster.usdPerHour - (expected[index] ?? 0)) < 1e-9, cluster.name)
   assert.ok(Math.abs(usdPerHour - aws - gcp - azure) < 1e-9)
   assert.match(notes.join(' '), /Control planes.*Traffic between clouds/)
-  assert.match(estimateText(estimated(configOf(threeClouds))), /all machines: \$\d+\.\d\d an hour/)
+  assert.match(estimateText(estimateOf(configOf(threeClouds))), /all machines: \$\d+\.\d\d an hour/)
 })
 
 test('the table and its function need no package: `pulumi up` runs where only infra/ is installed', async () => {
@@ -103,5 +102,5 @@ test('the table and its function need no package: `pulumi up` runs where only in
 test('existing clusters cost nothing that this program could know', () => {
   const existing = { cloud: 'existing', name: 'here', kubeconfigFile: 'k', validatorsMax: 100 }
   const config = configOf({ ...threeClouds, clouds: [existing] })
-  assert.equal(estimated(config).usdPerHour, 0)
+  assert.equal(estimateOf(config).usdPerHour, 0)
 })

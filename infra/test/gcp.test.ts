@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
+import { allBefore, matching, placeOf } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import { MockRunner } from './mock-runner.ts'
 
@@ -31,18 +32,9 @@ describe('GKE', () => {
     }
   })
   test('has its services enabled before anything needs them', async () => {
-    const { asked, error } = await runner.run({ ...threeClouds, clouds: [gcp] })
-    assert.equal(error, null)
-    const after = new Map(asked.map((each) => [`${each.type}::${each.name}`, each.after]))
+    const run = await runner.launch({ ...threeClouds, clouds: [gcp] })
     const service = 'gcp:projects/service:Service::'
-    const placesBefore = (place: string, seen = new Set<string>()): Set<string> => {
-      for (const next of after.get(place) ?? [])
-        if (!seen.has(next)) placesBefore(next, seen.add(next))
-      return seen
-    }
-    const needing = [...after.keys()].filter(
-      (place) => place.startsWith('gcp:') && !place.startsWith(service),
-    )
+    const needing = matching(run, /^gcp:(?!projects\/service:)/)
     assert.ok(needing.length > 10)
     const names = [
       'compute',
@@ -52,10 +44,13 @@ describe('GKE', () => {
       'cloudresourcemanager',
       'cloudscheduler',
     ]
-    for (const place of needing) {
-      const before = placesBefore(place)
+    for (const resource of needing) {
+      const before = new Set(allBefore(run, resource).map(placeOf))
       for (const name of [...names, 'billingbudgets'])
-        assert.ok(before.has(`${service}gcp-europe-west4-${name}`), `${name} before ${place}`)
+        assert.ok(
+          before.has(`${service}gcp-europe-west4-${name}`),
+          `${name} before ${placeOf(resource)}`,
+        )
     }
   })
 })

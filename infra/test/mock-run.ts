@@ -3,7 +3,7 @@ import { MockMonitor } from '@pulumi/pulumi/runtime/mocks.js'
 import * as settings from '@pulumi/pulumi/runtime/settings.js'
 import * as sdkState from '@pulumi/pulumi/runtime/state.js'
 import type { Internet } from './recorded-internet.ts'
-import { answerCall, outputsOf } from './recorded-outputs.ts'
+import { answerCall, outputsOf, placeOfUrn } from './recorded-outputs.ts'
 import type { Accounts } from './recorded-quotas.ts'
 
 /** A resource that the program asked for. */
@@ -73,7 +73,6 @@ export async function runIn(
   const onLeak = (reason: unknown): void => leaked.reject(reason)
   process.on('unhandledRejection', onLeak)
   const monitor = new RecordingMonitor(asked, faults)
-  settings.setMockOptions(monitor, 'shardnet', faults.stack ?? 'test', false)
   await pulumi.runtime.setMocks(
     { newResource: () => ({ id: '', state: {} }), call: () => ({}) },
     'shardnet',
@@ -169,16 +168,10 @@ class RecordingMonitor extends MockMonitor {
       inputs: request.getObject()?.toJavaScript() ?? {},
       after: [...request.getDependenciesList(), parent, request.getProvider()]
         .filter((urn: string) => urn !== '')
-        .map(placeOf),
-      deletedWith: request.getDeletedwith() ? placeOf(request.getDeletedwith()) : null,
+        .map(placeOfUrn),
+      deletedWith: request.getDeletedwith() ? placeOfUrn(request.getDeletedwith()) : null,
       isRetained: request.getRetainondelete() === true,
     })
     await super.registerResource(request, callback)
   }
-}
-
-/** `type::name` of a URN, or of a provider reference (URN::id). */
-function placeOf(urn: string): string {
-  const [, , type = '', name = ''] = urn.replace('urn:pulumi:', '').split('::')
-  return `${type.split('$').at(-1)}::${name}`
 }

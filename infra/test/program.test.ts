@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { allBefore, placeOf, record } from './asked.ts'
 import { threeClouds, threeHubs } from './example-config.ts'
 import type { Asked, MockRun } from './mock-run.ts'
 import { MockRunner } from './mock-runner.ts'
 
 const runner = new MockRunner()
 let run: MockRun
-const placeOf = ({ type, name }: Asked): string => `${type}::${name}`
 const of = (type: string): readonly Asked[] => run.asked.filter((asked) => asked.type === type)
 const records = (value: unknown): readonly Record<string, unknown>[] =>
   Array.isArray(value) ? value : []
-const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
 
 before(async () => {
   run = await runner.run(threeClouds)
@@ -242,14 +241,8 @@ describe('three clouds', () => {
   })
 
   test('are taken down with the testnet first and the networks last', () => {
-    const afterOf = new Map(run.asked.map((asked) => [placeOf(asked), asked.after]))
-    const everything = new Set<string>()
-    const visit = (place: string): void => {
-      if (everything.has(place)) return
-      everything.add(place)
-      for (const next of afterOf.get(place) ?? []) visit(next)
-    }
-    visit('kubernetes:shardnet.dev/v1alpha1:Testnet::demo')
+    const [testnet = assert.fail()] = of('kubernetes:shardnet.dev/v1alpha1:Testnet')
+    const everything = new Set(allBefore(run, testnet).map(placeOf))
     // All that carries a workload is still there while the testnet goes.
     const carriers = run.asked.filter(({ type }) =>
       /NodeGroup$|NodePool$|AgentPool$|:Release$|:Cluster$|ManagedCluster$|Subnet$|VirtualNetwork$|securityGroup/.test(

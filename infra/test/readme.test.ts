@@ -41,12 +41,6 @@ function rowsOf(title: string): readonly (readonly string[])[] {
 const namesIn = (text: string): readonly string[] => text.match(/(?<=`)\w+(?=`)/g) ?? []
 const kindOf = ({ type }: Asked): string => type.replace(/.*:/, '')
 
-async function launched(config: Readonly<Record<string, unknown>>, faults: MockFaults = {}) {
-  const run = await runner.run(config, faults)
-  assert.equal(run.error, null)
-  return run
-}
-
 const fileOf = (name: string) => ({ ...stackOf(name), imageArchive, skipChecks: ['placeholders'] })
 
 function pricesIn(said: string): readonly string[] {
@@ -75,7 +69,7 @@ describe('a first stack', () => {
     test(`${file} has the machines and the prices of the page, and no smaller machine does`, async () => {
       const name = file.split('.')[1] ?? ''
       const config = fileOf(name)
-      const run = await launched(config)
+      const run = await runner.launch(config)
       const [cloud] = stackOf(name)['clouds'] as readonly MadeCloud[]
       const count = /: (\d+) machines/.exec(run.said)?.[1]
       assert.equal(machines, `${count} × \`${cloud?.machineType}\``)
@@ -109,7 +103,7 @@ describe('a first stack', () => {
 })
 
 test('the stack of three clouds has the prices of the page', async () => {
-  const { said } = await launched({ ...fileOf('example'), estimateOnly: true })
+  const { said } = await runner.launch({ ...fileOf('example'), estimateOnly: true })
   assert.deepEqual(sectionOf('Three clouds').match(/\$\d\.\d\d/g), pricesIn(said).slice(0, 2))
 })
 
@@ -135,7 +129,7 @@ describe('“What it creates”', () => {
   ] as const
 
   test('has each resource in its cell, and no other', async () => {
-    const first = await launched(usual)
+    const first = await runner.launch(usual)
     // A timer's name counts the starts of its machines.
     const lasting = (each: Asked): string => placeOf(each).replace(/-\d+-end$/, '')
     const before = new Set(first.asked.map(lasting))
@@ -160,7 +154,7 @@ describe('“What it creates”', () => {
       }),
     ]
     for (const [row, config, faults] of changes) {
-      const { asked } = await launched(config, faults)
+      const { asked } = await runner.launch(config, faults)
       note(
         asked.filter((each) => !before.has(lasting(each))),
         () => row,
@@ -191,7 +185,7 @@ describe('“What it creates”', () => {
 })
 
 test('“Destroy” lists what outlasts its deletion, by its inputs or its provider’s documentation', async () => {
-  const { asked } = await launched({ ...common, hub: 'gcp', imageArchive, budget, admins })
+  const { asked } = await runner.launch({ ...common, hub: 'gcp', imageArchive, budget, admins })
   const outlasts = ({ type, inputs, isRetained }: Asked): boolean => {
     const [provider = '', module = '', kind = ''] = type.split(':')
     const place = join(INFRA, 'node_modules', '@pulumi', provider, module.replace(/\/.*/, ''))

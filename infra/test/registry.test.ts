@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { loadArchive } from '../src/image/archive.ts'
 import { pushImage } from '../src/image/push.ts'
+import { record } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import type { Asked, MockFaults } from './mock-run.ts'
 import { MockRunner, type ToldRun } from './mock-runner.ts'
@@ -28,7 +29,6 @@ const [aws, gcp] = threeClouds.clouds
 const onAws = { ...pushing, clouds: [aws] }
 const ECR = '123456789012.dkr.ecr.us-east-1.amazonaws.com'
 
-const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
 const all = ({ asked }: ToldRun, end: string): readonly Asked[] =>
   asked.filter(({ type }) => type.endsWith(end))
 const inputsOf = (run: ToldRun, end: string) => all(run, end)[0]?.inputs ?? {}
@@ -39,12 +39,6 @@ const operatorsOf = (run: ToldRun) =>
     .toSorted((one, other) => one.name.localeCompare(other.name))
 const valuesOf = (run: ToldRun, key: string) =>
   operatorsOf(run).map(({ inputs }) => record(inputs['values'])[key])
-
-async function launched(config: Record<string, unknown>, faults?: MockFaults) {
-  const run = await runner.run(config, faults)
-  assert.equal(run.error, null)
-  return run
-}
 
 /** The message of a run that has made nothing. */
 async function refusal(config: Record<string, unknown>, faults?: MockFaults): Promise<string> {
@@ -57,7 +51,7 @@ describe('without a named image', () => {
   let run: ToldRun
   let names: readonly string[]
   before(async () => {
-    run = await launched(pushing)
+    run = await runner.launch(pushing)
     names = namesIn(run)
   })
 
@@ -99,13 +93,13 @@ describe('without a named image', () => {
   })
 
   test('a second stack of the same name has other registries', async () => {
-    const others = namesIn(await launched(pushing, { suffix: '-2b' }))
+    const others = namesIn(await runner.launch(pushing, { suffix: '-2b' }))
     assert.equal(new Set([...names, ...others]).size, 6)
   })
 
   test('the price has the registries, also after the machines’ end', async () => {
     const monthly = async (config: object) => {
-      const { said } = await launched({ ...config, estimateOnly: true })
+      const { said } = await runner.launch({ ...config, estimateOnly: true })
       return Number(/\$([\d.]+) a month/.exec(said)?.[1])
     }
     assert.equal(((await monthly(pushing)) - (await monthly(threeClouds))).toFixed(1), '5.3')
@@ -140,10 +134,12 @@ describe('without a named image', () => {
   })
 
   test('a preview asks no registry, and a second `up` sends nothing', async () => {
-    const preview = await launched(onAws, { isPreview: true })
+    const preview = await runner.launch(onAws, { isPreview: true })
     assert.deepEqual(preview.requests, [])
     assert.deepEqual(valuesOf(preview, 'image'), valuesOf(run, 'image').slice(0, 1))
-    const again = await launched(onAws, { internet: { images: { [`${ECR}/${names[0]}`]: both } } })
+    const again = await runner.launch(onAws, {
+      internet: { images: { [`${ECR}/${names[0]}`]: both } },
+    })
     assert.deepEqual(new Set(again.requests.map((line) => line.split(' ')[0])), new Set(['HEAD']))
   })
 
@@ -158,7 +154,7 @@ describe('without a named image', () => {
     const state = JSON.stringify({ deployment: { resources: testnet } })
     const next = testImage(['amd64'], 'second')
     const warnings = async (imageArchive: string) =>
-      (await launched({ ...pushing, imageArchive }, { state })).said
+      (await runner.launch({ ...pushing, imageArchive }, { state })).said
         .split('\n')
         .filter((line) => line.includes('image changes'))
     assert.deepEqual(await warnings(pushing.imageArchive), [])
@@ -239,7 +235,10 @@ describe('a named image', () => {
       ['lab/shardnet:1.0', 'registry-1.docker.io/lab/shardnet', single],
       ['docker.io/shardnet:1.0', 'registry-1.docker.io/library/shardnet', single],
     ] as const) {
-      const run = await launched({ ...named, image }, { internet: { images: { [place]: found } } })
+      const run = await runner.launch(
+        { ...named, image },
+        { internet: { images: { [place]: found } } },
+      )
       assert.equal(specOf(run)['image'], `${image}@${found.root.digest}`)
       assert.deepEqual(valuesOf(run, 'image'), [{ repository: image, digest: found.root.digest }])
       assert.deepEqual(all(run, ':Repository'), [])
@@ -248,7 +247,7 @@ describe('a named image', () => {
 
   test('that is private gets its Secret in each cluster before the operator', async () => {
     const config = { ...named, clouds: threeClouds.clouds, imageCredentials }
-    const run = await launched(config, { internet: { images, login } })
+    const run = await runner.launch(config, { internet: { images, login } })
     const secrets = [{ name: 'shardnet-image' }]
     assert.deepEqual(specOf(run)['imagePullSecrets'], secrets)
     assert.deepEqual(valuesOf(run, 'imagePullSecrets'), [secrets, secrets, secrets])
@@ -270,7 +269,7 @@ describe('a named image', () => {
     ] as const) {
       const config = { ...named, image: `${name}:1.0` }
       const faults = { internet: { images: { [name]: both } } }
-      await launched({ ...config, clouds: [cloud] }, faults)
+      await runner.launch({ ...config, clouds: [cloud] }, faults)
       assert.match(await refusal({ ...config, clouds: [aws, gcp] }, faults), /Set imageCredentials/)
     }
   })
@@ -305,7 +304,7 @@ describe('a named image', () => {
   test('is needed for an existing cluster, and is taken unasked with skipChecks', async () => {
     const existing = { cloud: 'existing', name: 'here', kubeconfigFile: 'none' }
     assert.match(await refusal({ ...pushing, clouds: [aws, existing] }), /image: an existing/)
-    const run = await launched({ ...named, skipChecks: threeClouds.skipChecks })
+    const run = await runner.launch({ ...named, skipChecks: threeClouds.skipChecks })
     assert.deepEqual([run.requests, specOf(run)['image']], [[], named.image])
   })
 })
@@ -320,7 +319,7 @@ describe('the caller’s address', () => {
 
   test('has to be in a block, to the last address', async () => {
     const config = { ...allowing('203.0.113.0/24', '198.51.100.64/26'), clouds: [aws] }
-    await launched(config, { internet: { address: '198.51.100.127' } })
+    await runner.launch(config, { internet: { address: '198.51.100.127' } })
     assert.match(
       await refusal(config, { internet: { address: '198.51.100.128' } }),
       /apiAllowedCidrs: .* in none of the blocks.*add my-address or 198\.51\.100\.128\/32/,
@@ -329,7 +328,7 @@ describe('the caller’s address', () => {
 
   test('is what `my-address` means, and another one changes only whom the API servers admit', async () => {
     const inputsFrom = async (address: string, down: readonly string[]) => {
-      const { asked } = await launched(allowing('my-address'), { internet: { address, down } })
+      const { asked } = await runner.launch(allowing('my-address'), { internet: { address, down } })
       return asked.map(({ type, name, inputs }) => `${type}::${name} ${JSON.stringify(inputs)}`)
     }
     const first = await inputsFrom('192.0.2.77', [])
@@ -350,14 +349,14 @@ describe('the caller’s address', () => {
 })
 
 test('every program that a kubeconfig runs is looked for, and only for the clouds of the stack', async () => {
-  const { outputs } = await launched(threeClouds)
+  const { outputs } = await runner.launch(threeClouds)
   const commands = Object.values(record(outputs['kubeconfigs'])).flatMap(
     (text) => /"command":"([^"]+)"/.exec(String(text))?.[1] ?? [],
   )
   assert.ok(commands.length >= 2)
   const message = await refusal(threeClouds, { programs: [] })
   for (const command of commands) assert.ok(message.includes(`needs ${command}, which is not on`))
-  await launched({ ...threeClouds, clouds: [aws] }, { programs: ['aws'] })
+  await runner.launch({ ...threeClouds, clouds: [aws] }, { programs: ['aws'] })
 })
 
 test('a first try hears of everything in one message, also beside a key of the wrong form', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
+import { refusalOf } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import type { MockFaults, MockRun } from './mock-run.ts'
 import { MockRunner } from './mock-runner.ts'
@@ -50,11 +51,8 @@ async function ups(...configs: readonly Config[]): Promise<MockRun> {
   return runs.at(-1) ?? assert.fail('no configuration')
 }
 
-function refuses({ asked, error }: MockRun, key: string, text: RegExp): void {
-  assert.deepEqual(asked, [])
-  const line = error?.split('\n').find((each) => each.includes(`shardnet:${key}: `))
-  assert.match(line ?? error ?? 'no error', text)
-  assert.ok(line !== undefined, error ?? '')
+function refuses(run: MockRun, key: string, text: RegExp): void {
+  assert.match(refusalOf(run, key), text)
 }
 
 const testnetOf = ({ asked }: MockRun) =>

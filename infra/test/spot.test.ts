@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
+import { record } from './asked.ts'
 import { threeClouds, threeHubs } from './example-config.ts'
 import { MockRunner } from './mock-runner.ts'
 
 const runner = new MockRunner()
 after(() => runner.close())
-const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
 
 describe('spot machines', () => {
   test('keep validators off, and every machine of a pool has an address', async () => {

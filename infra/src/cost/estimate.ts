@@ -92,6 +92,13 @@ export function estimate(config: Stack): Estimated {
   }
 }
 
+/** The estimate of a checked configuration, in which everything has a price. */
+export function estimateOf(config: Stack): Estimate {
+  const estimated = estimate(config)
+  if (estimated.kind === 'unpriced') throw new Error('a checked configuration has prices')
+  return estimated.estimate
+}
+
 /** vCPUs of one machine of an entry; 0 when nobody knows. */
 export function vcpusOf({ cloud, region, machineType, vcpus = 0 }: MadeCloud): number {
   return coresOf(cloud, region, machineType) ?? vcpus
@@ -102,9 +109,11 @@ function coresOf(cloud: string, region: string, machineType: string): number | u
   return machines.find((each) => each.machineType === machineType)?.cores
 }
 
+/** US dollars with cents: `$4.58`. */
+export const money = (usd: number): string => `$${usd.toFixed(2)}`
+
 /** Formats the cost estimate for the preview. */
 export function estimateText({ asOf, clusters, usdPerHour, notes }: Estimate): string {
-  const money = (usd: number): string => `$${usd.toFixed(2)}`
   return [
     `Estimate by prices of ${asOf}:`,
     ...clusters.map(

@@ -3,7 +3,7 @@ import { hasHubMachine, poolsOf } from '../clusters/pools.ts'
 import type { End } from '../config/end.ts'
 import { volumesGibOf } from '../config/layout.ts'
 import { isMade, type MadeCloud, type StackConfig } from '../config/stack-config.ts'
-import type { Estimate } from './estimate.ts'
+import { type Estimate, money } from './estimate.ts'
 
 /** US dollars an hour for all that a stack has, before its machines end and after. */
 export interface WholeCost {
@@ -64,7 +64,6 @@ function lastingOf(cloud: MadeCloud, config: StackConfig): number {
 
 /** Formats the whole cost and the end for the preview. */
 export function wholeCostText({ running, ended }: WholeCost, end: End, nowMs: number): string {
-  const money = (usd: number): string => `$${usd.toFixed(2)}`
   const hours = (Date.parse(end.at) - nowMs) / 3_600_000
   return [
     `With control planes, addresses, load balancers, registries and volumes: about ${money(running)} an hour.`,

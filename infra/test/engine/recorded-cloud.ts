@@ -8,13 +8,14 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { main, type Provider } from '@pulumi/pulumi/provider/index.js'
-import { answerCall, outputsOf, type RealCluster } from '../recorded-outputs.ts'
+import { answerCall, outputsOf, placeOfUrn, type RealCluster } from '../recorded-outputs.ts'
 
 type Properties = Record<string, unknown>
 
@@ -23,7 +24,7 @@ const resources = join(folder, 'resources')
 mkdirSync(resources, { recursive: true })
 
 function note(verb: 'create' | 'update' | 'delete', urn: string): void {
-  appendFileSync(join(folder, 'calls'), `${JSON.stringify({ verb, place: placeOf(urn) })}\n`)
+  appendFileSync(join(folder, 'calls'), `${JSON.stringify({ verb, place: placeOfUrn(urn) })}\n`)
 }
 
 /** A file of this name makes one call fail, once. */
@@ -31,7 +32,7 @@ function failIfPlanned(verb: 'create' | 'delete', urn: string): void {
   const file = join(folder, 'fail-once.json')
   if (!existsSync(file)) return
   const planned: { readonly verb: string; readonly place: string } = jsonOf(file)
-  if (planned.verb !== verb || planned.place !== placeOf(urn)) return
+  if (planned.verb !== verb || planned.place !== placeOfUrn(urn)) return
   rmSync(file)
   throw new Error(`${planned.place}: the cloud is out of order`)
 }
@@ -48,7 +49,7 @@ function runCommand(verb: 'create' | 'delete', inputs: Properties): void {
 
 /** AKS takes its pools with it. */
 function removePoolsOf(urn: string): void {
-  const [type, cluster] = placeOf(urn).split('::')
+  const [type, cluster] = placeOfUrn(urn).split('::')
   if (type !== 'azure-native:containerservice:ManagedCluster') return
   const start = encodeURIComponent(`azure-native:containerservice:AgentPool::${cluster}-`)
   for (const file of readdirSync(resources))
@@ -91,8 +92,11 @@ const cloud: Provider = {
 }
 
 function keep(urn: string, inputs: Properties): { id: string; state: Properties } {
-  const [type = '', name = ''] = placeOf(urn).split('::')
-  writeFileSync(fileOf(urn), JSON.stringify(inputs))
+  const [type = '', name = ''] = placeOfUrn(urn).split('::')
+  // A suite reads these files while the engine runs, and must not find half of one.
+  const half = join(folder, `half-${process.pid}`)
+  writeFileSync(half, JSON.stringify(inputs))
+  renameSync(half, fileOf(urn))
   return outputsOf(type, name, inputs, clusters())
 }
 
@@ -106,13 +110,7 @@ function inputsOf(urn: string): Properties | null {
 }
 
 function fileOf(urn: string): string {
-  return join(resources, `${encodeURIComponent(placeOf(urn))}.json`)
-}
-
-/** `type::name` of a URN. */
-function placeOf(urn: string): string {
-  const [, , type = '', name = ''] = urn.replace('urn:pulumi:', '').split('::')
-  return `${type.split('$').at(-1)}::${name}`
+  return join(resources, `${encodeURIComponent(placeOfUrn(urn))}.json`)
 }
 
 function jsonOf(file: string) {
