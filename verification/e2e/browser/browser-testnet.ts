@@ -44,7 +44,7 @@ export class BrowserTestnet {
     await this.#run(['load', '--name', this.#name, '--out', join(this.#home, 'report'), ...flags])
   }
 
-  /** Kills a validator and keeps it down until `healed`. */
+  /** Kills a validator and keeps it down until `heal`. */
   async kill(shard: number, validator: number): Promise<void> {
     const seat = ['--shard', String(shard), '--validator', String(validator)]
     await this.#must(['fault', 'kill', '--name', this.#name, ...seat, '--for', '30m'])

@@ -58,3 +58,8 @@ export function formOf(answer: string): string {
       .join(' ')
   return answer.trim().split('\n').map(formOfLine).join('\n')
 }
+
+/** Each command with the form of its answer: equal for two runs that went alike. */
+export function formsOf(steps: readonly Typed[]): readonly string[] {
+  return steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
+}

@@ -121,8 +121,4 @@ export class Fixture {
     await this.proxy.close()
     await this.#close()
   }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop()
-  }
 }

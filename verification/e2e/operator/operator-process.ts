@@ -99,11 +99,6 @@ export class OperatorProcess {
     await waitUntil(`the end of ${this.name}`, START_MAX_MS, () => !this.isRunning)
   }
 
-  /** In order. */
-  async stop(): Promise<void> {
-    await this.#cluster.processes.stop(this.name)
-  }
-
   log(): Promise<string> {
     return readFile(this.#cluster.processes.logOf(this.name), 'utf8')
   }

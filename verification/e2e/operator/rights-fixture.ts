@@ -192,12 +192,10 @@ async function rolesOf(cluster: Cluster, role: RoleName): Promise<readonly Grant
   const lists = await Promise.all(
     folders.map(async (folder) => {
       const path = `${folder}?labelSelector=app.kubernetes.io%2Finstance%3D${releaseOf(role)}`
-      const { items } = (await cluster.api.must({ path })) as {
-        readonly items: readonly {
-          readonly metadata: { readonly name: string }
-          readonly rules: readonly Rule[]
-        }[]
-      }
+      const items = await cluster.api.list<{
+        readonly metadata: { readonly name: string }
+        readonly rules: readonly Rule[]
+      }>(path)
       return items.map(({ metadata, rules }) => ({
         role,
         path: `${folder}/${metadata.name}`,

@@ -1,5 +1,6 @@
 import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parse } from 'yaml'
 import { ensureTools } from '../cluster/build/build-tools.ts'
 import { pulumiTools } from '../cluster/build/tool-set.ts'
 
@@ -77,6 +78,15 @@ export async function makeProject(folder: string): Promise<PulumiProject> {
       HELM_DATA_HOME: join(folder, 'helm'),
     },
   }
+}
+
+/** The configuration in `Pulumi.example.yaml`, without the project's prefix. */
+export async function exampleConfig(): Promise<Record<string, unknown>> {
+  const text = await readFile(join(INFRA, 'Pulumi.example.yaml'), 'utf8')
+  const { config }: { config: Record<string, unknown> } = parse(text)
+  return Object.fromEntries(
+    Object.entries(config).map(([key, value]) => [key.replace('shardnet:', ''), value]),
+  )
 }
 
 /**

@@ -66,7 +66,6 @@ const STEADY_COUNTS = 6
 const WRITES = ['create', 'patch', 'delete'] as const
 
 interface Watched {
-  readonly operator: OperatorProcess
   readonly pid: number
   readonly metrics: string
 }
@@ -226,7 +225,7 @@ async function startOperators(
     const pid = cluster.processes.identityOf(operator.name)?.pid ?? 0
     const base = `http://127.0.0.1:${port}`
     await waitUntil(`${operator.name} to be ready`, 60_000, () => answers(`${base}/readyz`))
-    watched.push({ operator, pid, metrics: `${base}/metrics` })
+    watched.push({ pid, metrics: `${base}/metrics` })
   }
   return watched
 }

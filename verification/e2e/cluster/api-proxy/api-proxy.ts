@@ -93,10 +93,6 @@ export class ApiProxy {
     await promise
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.close()
-  }
-
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await readAll(request)
     const { method = 'GET', url = '/' } = request

@@ -103,12 +103,10 @@ export class ApiClient {
 /** An API server refused a request that a test or the harness relies on. */
 class ApiError extends Error {
   override readonly name = 'ApiError'
-  readonly status: number
 
   constructor(what: string, { status, body }: ApiAnswer) {
     const isStatus = typeof body === 'object' && body !== null && 'message' in body
     super(`${what}: ${status}: ${isStatus ? String(body.message) : JSON.stringify(body)}`)
-    this.status = status
   }
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ApiClient } from '../api/api-client.ts'
+import { isReady, type WithConditions } from '../api/readiness.ts'
 import type { ControlPlane } from '../control-plane/control-plane.ts'
 import { runtimeVariables } from '../control-plane/flags.ts'
 import type { Processes } from '../process/processes.ts'
@@ -94,7 +95,8 @@ export async function addFakeNodes(
     `${count} fake nodes`,
     READY_MAX_MS,
     async () => {
-      ready = countReady(await api.must({ path: '/api/v1/nodes?resourceVersion=0' }))
+      const nodes = await api.list<WithConditions>('/api/v1/nodes?resourceVersion=0')
+      ready = nodes.filter(isReady).length
       return ready >= count
     },
     () => `${ready} are ready`,
@@ -119,18 +121,4 @@ function nodeObject(name: string, zone: string, pods: number): unknown {
     },
     status: { allocatable: resources, capacity: resources },
   }
-}
-
-interface NodeList {
-  readonly items: readonly {
-    readonly status?: {
-      readonly conditions?: readonly { readonly type: string; readonly status: string }[]
-    }
-  }[]
-}
-
-function countReady(list: unknown): number {
-  return (list as NodeList).items.filter(({ status }) =>
-    status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  ).length
 }

@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { kubeconfigText } from '../api/kubeconfig.ts'
 import { storageClassPath } from '../api/paths.ts'
+import { isReady, type WithConditions } from '../api/readiness.ts'
 import type { ControlPlane } from '../control-plane/control-plane.ts'
 import { mustCapture } from '../process/capture.ts'
 import type { Processes } from '../process/processes.ts'
@@ -28,7 +29,7 @@ const RUNTIME_READY = 'Start streaming server'
 
 /**
  * Real nodes of one cluster. The parts that the API server has to be told of exist before it starts
- * (`plan`), the nodes themselves join when it runs (`join`).
+ * (`prepare`), the nodes themselves join when it runs (`join`).
  */
 export class RealNodes {
   readonly nodes: readonly RealNode[]
@@ -178,7 +179,7 @@ export class RealNodes {
       await this.#processes.mustRun(`kubelet-${name}`)
       await this.#processes.mustRun(`kube-proxy-${name}`)
       const { status, body } = await api.ask({ path: `/api/v1/nodes/${name}` })
-      return status === 200 && isReady(body)
+      return status === 200 && isReady(body as WithConditions)
     })
   }
 
@@ -218,15 +219,4 @@ function egressConfiguration(socket: string): string {
     `          udsName: ${socket}`,
     '',
   ].join('\n')
-}
-
-function isReady(node: unknown): boolean {
-  const { status } = node as {
-    readonly status?: {
-      readonly conditions?: readonly { readonly type: string; readonly status: string }[]
-    }
-  }
-  return (
-    status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false
-  )
 }

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { parse } from 'yaml'
 import { storageClassPath } from '../../cluster/api/paths.ts'
 import { type Cluster, newFolder, startCluster, takeDown } from '../../cluster/cluster.ts'
 import type { Processes } from '../../cluster/process/processes.ts'
@@ -11,12 +10,11 @@ import { apiAddressOf, Internet } from '../../cluster/real-nodes/internet.ts'
 import { shardnetImage } from '../../image/image-archive.ts'
 import { CloudMachines, type CloudSite } from '../../pulumi/cloud-machines.ts'
 import { CloudRegistry, OFFLINE } from '../../pulumi/cloud-registry.ts'
-import { makeProject } from '../../pulumi/pulumi-project.ts'
+import { exampleConfig, makeProject } from '../../pulumi/pulumi-project.ts'
 import { PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
 import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
 import { ABROAD, checkFaults, FAULTS } from './faults-abroad.ts'
 
-const EXAMPLE = join(import.meta.dirname, '../../../../infra/Pulumi.example.yaml')
 const LOAD_MAX = '--timeout=600s'
 
 /** What each cloud's clusters have before anybody asks: on EKS no class is the default one. */
@@ -86,12 +84,6 @@ describe('the example stack', () => {
       ...(await makeProject(folder)),
       networkNamespace: internet.namespace,
     }
-    const example = parse(await readFile(EXAMPLE, 'utf8')) as {
-      readonly config: Readonly<Record<string, unknown>>
-    }
-    const config = Object.fromEntries(
-      Object.entries(example.config).map(([key, value]) => [key.replace('shardnet:', ''), value]),
-    )
     const imageArchive = await shardnetImage(folder)
     for (const [index, { name, cloud, pools, disks }] of CLOUDS.entries()) {
       const site = { internet, index }
@@ -110,7 +102,7 @@ describe('the example stack', () => {
     )
     machines = new CloudMachines(clouds, sites)
     stack = await PulumiStack.init(project, 'mine')
-    await stack.configure({ ...config, ...CUT, ...OFFLINE, imageArchive })
+    await stack.configure({ ...(await exampleConfig()), ...CUT, ...OFFLINE, imageArchive })
   })
   after(async () => {
     try {

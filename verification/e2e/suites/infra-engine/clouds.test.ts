@@ -1,18 +1,16 @@
 import assert from 'node:assert/strict'
-import { readFile, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { rm } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
-import { parse } from 'yaml'
 import { type Cluster, newFolder, takeDown } from '../../cluster/cluster.ts'
 import type { Processes } from '../../cluster/process/processes.ts'
 import { twoPlatformArchive } from '../../image/two-platforms.ts'
 import { CloudRegistry, LOGINS, OFFLINE } from '../../pulumi/cloud-registry.ts'
 import { InfraFixture } from '../../pulumi/infra-fixture.ts'
 import { objectVersions, written } from '../../pulumi/object-versions.ts'
+import { exampleConfig } from '../../pulumi/pulumi-project.ts'
 import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
 import { changes, PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
 
-const EXAMPLE = join(import.meta.dirname, '../../../../infra/Pulumi.example.yaml')
 const NAMES = ['aws-us-east-1', 'gcp-europe-west4', 'azure-westeurope'] as const
 const POOL = 'gcp:container/nodePool:NodePool::gcp-europe-west4-floor'
 const NETWORK = 'aws:ec2/vpc:Vpc::aws-us-east-1-network'
@@ -59,13 +57,7 @@ describe('infra/ on three recorded clouds', () => {
     await hub.mustRun('kubectl', ['label', 'nodes', '--all', 'shardnet.dev/pool=hub'])
     await hub.mustRun('kubectl', ['apply', '--filename', '-'], JSON.stringify(METRICS_VOLUME))
     stack = await PulumiStack.init(fixture.project, 'mine')
-    const example = parse(await readFile(EXAMPLE, 'utf8')) as {
-      readonly config: Readonly<Record<string, unknown>>
-    }
-    config = Object.fromEntries(
-      Object.entries(example.config).map(([key, value]) => [key.replace('shardnet:', ''), value]),
-    )
-    config = { ...config, ...OFFLINE, imageArchive: archive.file }
+    config = { ...(await exampleConfig()), ...OFFLINE, imageArchive: archive.file }
     await stack.configure(config)
   })
   after(async () => {
@@ -194,7 +186,7 @@ function inOrder(order: readonly string[], name: string): void {
   ]
   for (const [index, phase] of phases.entries()) {
     assert.ok(phase.length > 0, `${name}: phase ${index} is empty\n${order.join('\n')}`)
-    const [, next] = [phase, phases[index + 1] ?? []]
+    const next = phases[index + 1] ?? []
     assert.ok(Math.max(...phase) < Math.min(...next, Infinity), `${name}: ${order.join('\n')}`)
   }
 }

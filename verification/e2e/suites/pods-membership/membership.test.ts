@@ -3,9 +3,10 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { isReady } from '../../cluster/api/readiness.ts'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
-import { isReady, MAX_MS, NAMESPACE, PodFixture } from '../pods/pod-fixture.ts'
+import { MAX_MS, NAMESPACE, PodFixture } from '../pods/pod-fixture.ts'
 
 /** Up to twenty validators share two cores with a cluster. */
 const SPEC = {

@@ -54,8 +54,8 @@ export async function untilAccount(pods: MonitoredPods, expected: ExpectedAccoun
 async function accountOf(pods: MonitoredPods): Promise<Account> {
   const { fixture, prometheus } = pods
   const statuses = async (plural: string): Promise<readonly Status[]> => {
-    const list = await fixture.cluster.api.must({ path: `${OUR_API}/${plural}` })
-    return (list as { items: { status?: Status }[] }).items.map(({ status = {} }) => status)
+    const items = await fixture.cluster.api.list<{ status?: Status }>(`${OUR_API}/${plural}`)
+    return items.map(({ status = {} }) => status)
   }
   const [{ ready, state, conditions = [] } = {}] = await statuses('testnets')
   const firing = (await prometheus.alerts()).flatMap(({ labels, state: stage }) => {

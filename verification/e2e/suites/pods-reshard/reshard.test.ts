@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
-import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
+import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
 
@@ -122,8 +122,6 @@ describe('a testnet of real pods that is resharded', () => {
       [2, 4, 2],
     )
     assert.equal(await provedBalance(firstNetwork), 'invalid', 'the first network’s id is no trust')
-    const formsOf = (steps: readonly Typed[]) =>
-      steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
     assert.deepEqual(formsOf(typed), formsOf(typedIn(await readFile(PAGE, 'utf8'), HEADING)))
   })
 

@@ -78,13 +78,11 @@ describe('real nodes', () => {
   })
 })
 
-test('nothing is left of a cluster with nodes: no namespace, no mount, no process, no control group', async () => {
+test('nothing is left of a cluster with nodes: no namespace, no control group', async () => {
   let prefix = ''
-  let folder = ''
   {
     await using cluster = await startCluster({ name: 'gone', realNodes: { count: 1 } })
     prefix = cluster.nodes?.prefix ?? ''
-    folder = cluster.folder
     assert.ok((await namespaces()).some((name) => name.startsWith(prefix)))
     assert.notDeepEqual(controlGroups(prefix), [])
   }
@@ -93,7 +91,6 @@ test('nothing is left of a cluster with nodes: no namespace, no mount, no proces
     [],
   )
   assert.deepEqual(controlGroups(prefix), [])
-  assert.equal(folder === '', false)
 })
 
 /** Version 2 of control groups has one hierarchy, version 1 one for each controller. */

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { isReady, type WithConditions } from '../../cluster/api/readiness.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { capture } from '../../cluster/process/capture.ts'
 import { install, type Values } from '../../operator/install.ts'
@@ -29,16 +30,13 @@ const ROOT = join(import.meta.dirname, '../../../..')
 const WAIT = `--timeout=${MAX_MS / 1_000}s`
 
 /** A pod as the API server has it, as far as tests look. */
-export interface PodSeen {
+export interface PodSeen extends WithConditions {
   readonly metadata: {
     readonly name: string
     readonly uid: string
     readonly labels: Readonly<Record<string, string>>
   }
   readonly spec: { readonly containers: readonly { readonly image: string }[] }
-  readonly status?: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[]
-  }
 }
 
 /** Both charts in a cluster of real nodes, and `kubectl` as its user has it. */
@@ -149,7 +147,7 @@ export class PodFixture {
     return `${state}\n${events.slice(-3_000)}\n${log}`
   }
 
-  /** One object with what a status says. */
+  /** The status of an object; empty while it has none. */
   async read(kind: string, name: string): Promise<Readonly<Record<string, unknown>>> {
     const object = JSON.parse(await this.kubectl('get', kind, name, '-o', 'json')) as {
       readonly status?: Readonly<Record<string, unknown>>
@@ -166,12 +164,6 @@ export class PodFixture {
     const path = `/api/v1/namespaces/${NAMESPACE}/pods?labelSelector=${encodeURIComponent(selector)}`
     return this.cluster.api.list<PodSeen>(path)
   }
-}
-
-export function isReady({ status }: PodSeen): boolean {
-  return (
-    status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false
-  )
 }
 
 export function generationOf({ metadata }: PodSeen): number {

@@ -3,19 +3,12 @@ import { access, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { after, before, describe, test } from 'node:test'
+import { isReady } from '../../cluster/api/readiness.ts'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
-import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
+import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
-import {
-  generationOf,
-  isReady,
-  MAX_MS,
-  NAMESPACE,
-  PodFixture,
-  readyByShard,
-  SLOW,
-} from './pod-fixture.ts'
+import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
 
 const WAIT = '--timeout=120s'
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
@@ -346,8 +339,6 @@ describe('a testnet of real pods', () => {
       typed.push({ command, answer: await fixture.typed(command) })
     if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
       await writeFile(PAGE, withTyped(page, HEADING, typed))
-    const formsOf = (steps: readonly Typed[]) =>
-      steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
     assert.deepEqual(formsOf(typed), formsOf(typedIn(page, HEADING)), await fixture.account())
   })
 
