@@ -6,6 +6,7 @@ export {
   batchOf,
   blockOf,
   bundleOf,
+  flipped,
   parametersOf,
   seeded,
   testAccount,

@@ -19,7 +19,6 @@ import {
   type ImportBundle,
 } from '@shardnet/protocol/wire'
 import { BlsVerifier } from '../../src/config/bls.ts'
-import { seeded, testAccount } from '@shardnet/protocol/testing'
 import {
   certify,
   committeesOf,
@@ -30,8 +29,10 @@ import {
   makeBundle,
   OURS,
   SHARDS,
-  SOURCE,
   type Signer,
+  flipped,
+  seeded,
+  testAccount,
 } from '@shardnet/protocol/testing'
 
 const OTHER = hashOfBytes(seeded('other'))
@@ -282,7 +283,6 @@ test('a real BLS certificate is verified, and one by fewer keys than it names is
     sign(keys.slice(1), preimage),
   )
   assert.equal(codeOf({ ...bundle, certificate: short }, context), 'badSignature')
-  assert.equal(bundle.header.shard, SOURCE)
 })
 
 function withRoots(
@@ -298,10 +298,4 @@ function withRoots(
 
 function withSigners(bundle: ImportBundle, signers: Uint8Array): ImportBundle {
   return { ...bundle, certificate: { ...bundle.certificate, signers } }
-}
-
-function flipped(bytes: Uint8Array, at: number): Uint8Array {
-  const copy = bytes.slice()
-  copy[at] = (copy[at] ?? 0) ^ 0x20
-  return copy
 }

@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict'
-import { createHash } from 'node:crypto'
 import { test } from 'node:test'
 import { Replica } from '../../src/consensus/replica.ts'
 import { step } from '../../src/consensus/step.ts'
-import { createStandInCrypto } from '../../src/memory/stand-in-crypto.ts'
-import { bytesOfHash, type Hash } from '../../src/primitives/hash.ts'
-import { asciiBytes } from '../../src/primitives/bytes.ts'
-import { batchDigestOf, type BatchHeader } from '../../src/wire/batch.ts'
+import { type Hash } from '../../src/primitives/hash.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
 import type { Certificate } from '../../src/wire/certificate.ts'
-import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import type { Proposal } from '../../src/wire/proposal.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
@@ -245,8 +240,9 @@ test('COMMIT and SKIP in one view exclude each other, in both orders', () => {
   committer.feed({ kind: 'proposal', proposal }, 1)
   const effects = committer.feed({ kind: 'certificate', certificate: prepared }, 1)
   assert(votesIn(effects).includes('commit 1'))
-  const late = [...step(committer.replica, { kind: 'timer', name: 'view', sequence }, CLOCK)]
-  assert.deepEqual(votesIn(late), [])
+  // A vote would leave only after its persist, so that is what must not be asked for.
+  const late = step(committer.replica, { kind: 'timer', name: 'view', sequence }, CLOCK)
+  assert(!late.some((effect) => effect.kind === 'persist'))
 })
 
 test('a vote counts and leaves only after its persist came back', () => {
@@ -288,29 +284,8 @@ test('a vote counts and leaves only after its persist came back', () => {
 
 test('an author that signs two batches for one place is proved guilty and only its own sequence waits', () => {
   const cluster = new Cluster(4, 30)
-  const { networkId } = cluster.optionsOf(0)
-  const member = cluster.committee.members[3]
-  assert(member)
-  const crypto = createStandInCrypto(member)
-  const batch = (text: string): PeerMessage => {
-    const body = asciiBytes(text.padEnd(80, '.'))
-    const bodyHash = createHash('sha256').update(body).digest('hex') as Hash
-    const header: BatchHeader = {
-      networkId,
-      shard: 0,
-      epoch: 0,
-      author: 3,
-      sequence: 1,
-      count: 1,
-      length: body.length,
-      bodyHash,
-    }
-    return {
-      kind: 'batch',
-      signed: { header, signature: crypto.signPeer(bytesOfHash(batchDigestOf(header))) },
-      body,
-    }
-  }
+  const forge = new Forge(cluster)
+  const batch = (text: string) => forge.batch(3, 1, text)
   cluster.kill(3)
   for (const to of [0, 1, 2]) {
     cluster.feed(to, { kind: 'message', from: 3, message: batch(to === 0 ? 'one' : 'two') })

@@ -5,8 +5,9 @@ import { Replica } from '../../src/consensus/replica.ts'
 import { step } from '../../src/consensus/step.ts'
 import type { CryptoPort } from '../../src/primitives/crypto-port.ts'
 import { ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
-import { blockHashOf, type ImportReference } from '../../src/wire/block.ts'
-import { importDigestOf, importRangeOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
+import { blockHashOf } from '../../src/wire/block.ts'
+import { importDigestOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
+import { referenceOf } from '../../src/consensus/state/import-pool.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
 import { Neighbour, NEIGHBOUR } from './neighbour.ts'
@@ -32,10 +33,6 @@ function push(
   to: readonly number[] = SEATS,
 ): void {
   for (const seat of to) cluster.feed(seat, { kind: 'foreignImport', from, bundle })
-}
-
-function referenceOf(bundle: ImportBundle): ImportReference {
-  return { ...importRangeOf(bundle), digest: importDigestOf(bundle) }
 }
 
 function refusalsIn(effects: readonly Effect[]): string[] {

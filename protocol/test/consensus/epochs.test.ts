@@ -149,6 +149,7 @@ test('a part of the log restores a replica without the parts in front of it', ()
   load(cluster, 700)
   const machine = cluster.machine(1)
   machine.boot()
+  assert.ok(linksOf(machine).length > 0, 'an epoch ended')
   for (const [at, { kind }] of machine.disk.entries()) {
     if (kind !== 'epochStart') continue
     const recovery = new Recovery(cluster.optionsOf(1), [])

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict'
-import { createHash } from 'node:crypto'
 import { test } from 'node:test'
-import { createStandInCrypto } from '../../src/memory/stand-in-crypto.ts'
-import { asciiBytes } from '../../src/primitives/bytes.ts'
 import { bytesOfHash, domainHash, type Hash } from '../../src/primitives/hash.ts'
 import { batchDigestOf } from '../../src/wire/batch.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
@@ -10,6 +7,7 @@ import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import { Cluster } from './cluster.ts'
 import { NEIGHBOUR } from './neighbour.ts'
 import { voter } from './voter.ts'
+import { Forge } from './forge.ts'
 
 /** The Byzantine member: its process is down, and the test sends messages in its name. */
 const BYZANTINE = 3
@@ -103,22 +101,11 @@ test('who announces an old batch at a new place is asked for it once', () => {
 
 test('an author with many batches for one place gets one of them onto a disk', () => {
   const cluster = new Cluster(4, 7)
-  const { networkId } = cluster.optionsOf(0)
-  const member = cluster.committee.members[BYZANTINE]
-  assert(member)
-  const crypto = createStandInCrypto(member)
+  const forge = new Forge(cluster)
   cluster.kill(BYZANTINE)
   for (let i = 0; i < 200; i++) {
-    const body = asciiBytes(`${i}`.padEnd(10_000, '.'))
-    const bodyHash = createHash('sha256').update(body).digest('hex') as Hash
-    const place = { author: BYZANTINE, sequence: 1, count: 1, length: body.length, bodyHash }
-    const header = { networkId, shard: 0, epoch: 0, ...place }
-    const signature = crypto.signPeer(bytesOfHash(batchDigestOf(header)))
-    cluster.feed(0, {
-      kind: 'message',
-      from: BYZANTINE,
-      message: { kind: 'batch', signed: { header, signature }, body },
-    })
+    const message = forge.batch(BYZANTINE, 1, `${i}`.padEnd(10_000, '.'))
+    cluster.feed(0, { kind: 'message', from: BYZANTINE, message })
     cluster.run(1)
   }
   cluster.run(3_000)
@@ -177,6 +164,7 @@ test('a range of blocks with signatures or certificates by nobody does not get i
   const logged = cluster
     .machine(BYZANTINE)
     .disk.flatMap((record) => (record.kind === 'proposal' ? [record.proposal] : []))
+  assert(forged > 0, 'the forger was asked')
   assert(logged.length >= 5)
   for (const { header, signature } of logged) {
     const key = cluster.committee.members[header.proposer]?.peerKey ?? ''

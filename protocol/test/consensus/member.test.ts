@@ -64,7 +64,7 @@ test('proposals that name batches of nobody keep no honest member from fetching 
   assert(made >= 10, `${made} blocks in a minute`)
 })
 
-test('a member that answers with a wrong body is asked once for it', () => {
+test('a member that answers with a wrong body is asked for it twice at most', () => {
   const [byzantine, victim] = [0, 3]
   const cluster = new Cluster(4, 42)
   const asked = new Map<Hash, number>()
@@ -82,7 +82,7 @@ test('a member that answers with a wrong body is asked once for it', () => {
     cluster.run(100)
   }
   const most = Math.max(...asked.values())
-  assert(most <= 2, `asked ${most} times for one batch`)
+  assert(most >= 1 && most <= 2, `asked ${most} times for one batch`)
   cluster.run(5_000)
   const [own, others] = [victim, 1].map((index) => cluster.machine(index).committed.length)
   assert((own ?? 0) + 2 >= (others ?? 0), `${own} of ${others}`)

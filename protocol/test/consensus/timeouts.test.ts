@@ -64,7 +64,7 @@ function skipsSeen(cluster: Cluster): number {
   return cluster.machine(0).notes.filter((note) => note === 'skipped').length
 }
 
-test('a healthy committee makes as many blocks as it did when deadlines looked at nobody', () => {
+test('a healthy committee loses no blocks to the deadlines for late members', () => {
   for (const [size, blocks] of [
     [4, 77],
     [7, 73],

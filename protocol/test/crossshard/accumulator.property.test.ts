@@ -7,7 +7,7 @@ import { rootOfRange, type RangeClaim } from '../../src/crossshard/range-proof.t
 import { Defect } from '../../src/primitives/errors.ts'
 import { joinBytes } from '../../src/primitives/bytes.ts'
 import { bytesOfHash, hashOfBytes, type Hash } from '../../src/primitives/hash.ts'
-import { seeded } from '../ledger/support/world.ts'
+import { seeded, flipped } from '../ledger/support/world.ts'
 
 function leaf(index: number): Uint8Array {
   return seeded(`leaf ${index}`)
@@ -114,13 +114,7 @@ function* forgeriesOf(claim: RangeClaim): Generator<RangeClaim> {
   yield { ...claim, leaves: leaves.subarray(32), first: first + 1 }
 }
 
-function flipped(bytes: Uint8Array, at: number): Uint8Array {
-  const copy = bytes.slice()
-  copy[at] = (copy[at] ?? 0) ^ 0x10
-  return copy
-}
-
-test('a tree of another size has another root, so the size in the pair leaf cannot be stretched over zero leaves', () => {
+test('a zero leaf leaves the root as it is, so the root alone does not fix the size', () => {
   const tree = new Accumulator()
   tree.append(leavesOf(0, 5))
   const claim = { size: 5, first: 0, leaves: leavesOf(0, 5), proof: tree.proveRange(0, 5, 5) }

@@ -19,6 +19,8 @@ import {
   headerOf,
   testAccount,
   type TestTransfer,
+  EMPTY_CERTIFICATE as certificate,
+  supplyOf,
 } from '../ledger/support/world.ts'
 
 const SHARDS = 3
@@ -26,13 +28,6 @@ const VALIDATORS = 4
 const ACCOUNTS = 4
 const WINDOW = 16
 const STEP_MS = 250
-const certificate = {
-  kind: 'commit',
-  view: 1,
-  value: ZERO_HASH,
-  signers: new Uint8Array(1),
-  signature: new Uint8Array(96),
-} as const
 
 /**
  * One shard: a ledger (all its validators execute alike), a relay per validator, and bundles that
@@ -166,13 +161,14 @@ test('over a network that loses, repeats and reorders bundles every message is t
       fc.nat(VALIDATORS - 1),
       (steps, silent) => {
         const shards = Array.from({ length: SHARDS }, (_, index) => new Shard(index))
-        const supply = totalOf(shards)
+        const ledgers = shards.map(({ ledger }) => ledger)
+        const supply = supplyOf(ledgers)
         let nowMs = 0
         for (const step of steps) {
           nowMs += STEP_MS
           for (const shard of shards) shard.execute(transfersOf(shard, step.transfers))
           exchange(shards, { nowMs, lost: step.lost, silent })
-          assert.equal(totalOf(shards), supply)
+          assert.equal(supplyOf(ledgers), supply)
         }
         for (let quiet = 0; quiet < 200 && !isSettled(shards); quiet++) {
           nowMs += STEP_MS
@@ -260,14 +256,4 @@ function isSettled(shards: readonly Shard[]): boolean {
       )
     }),
   )
-}
-
-function totalOf(shards: readonly Shard[]): bigint {
-  return shards.reduce((sum, { ledger }) => {
-    const { balances, totalIn, totalOut } = ledger.supplyParts()
-    return totalIn.reduce(
-      (rest, taken) => rest - taken,
-      totalOut.reduce((rest, sent) => rest + sent, sum + balances),
-    )
-  }, 0n)
 }

@@ -3,15 +3,12 @@ import { test } from 'node:test'
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import { Random } from '../../src/primitives/random.ts'
-import { genesisLedger, headerOf } from '../ledger/support/world.ts'
+import {
+  genesisLedger,
+  headerOf,
+  EMPTY_CERTIFICATE as certificate,
+} from '../ledger/support/world.ts'
 
-const certificate = {
-  kind: 'commit',
-  view: 1,
-  value: ZERO_HASH,
-  signers: new Uint8Array(1),
-  signature: new Uint8Array(96),
-} as const
 const TIMES = { resendFirstMs: 3_000, resendMaxMs: 12_000, acknowledgeMs: 1_000 }
 const firstHeader = headerOf(genesisLedger(0, 2), 1)
 

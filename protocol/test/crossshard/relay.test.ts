@@ -3,15 +3,12 @@ import { test } from 'node:test'
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { PairState } from '../../src/wire/import-bundle.ts'
-import { genesisLedger, headerOf } from '../ledger/support/world.ts'
+import {
+  genesisLedger,
+  headerOf,
+  EMPTY_CERTIFICATE as certificate,
+} from '../ledger/support/world.ts'
 
-const certificate = {
-  kind: 'commit',
-  view: 1,
-  value: ZERO_HASH,
-  signers: new Uint8Array(1),
-  signature: new Uint8Array(96),
-} as const
 const PARAMETERS = {
   shard: 0,
   committeeSizes: [7, 4],
@@ -133,7 +130,10 @@ test('an acknowledgement moves the range and restarts the wait', () => {
   committee.tick(900)
   committee.acknowledge(4)
   assert.deepEqual(committee.tick(1500), [])
-  assert.ok(committee.tick(1900).every(({ first }) => first === 4))
+  assert.deepEqual(
+    committee.tick(1900).map(({ first }) => first),
+    [4, 4, 4],
+  )
   committee.acknowledge(10)
   assert.deepEqual(committee.tick(60_000), [])
   committee.acknowledge(3)

@@ -53,7 +53,7 @@ test('every cell is proved with its value, and every other key of the shard with
   }
 })
 
-test('accounts are proved under the same root as before there were cells beside them', () => {
+test('the proof of an account holds only with the root of the cells beside it', () => {
   const ledger = filled()
   const proof = ledger.proveAccount(payer.address)
   assert.ok(proof !== null)

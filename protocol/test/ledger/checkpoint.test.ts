@@ -9,7 +9,6 @@ import {
   executeTransfers,
   genesisLedger,
   parametersOf,
-  seeded,
   testAccount,
   TABLE_HASH,
 } from './support/world.ts'
@@ -174,5 +173,4 @@ test('a store of another shard is refused', () => {
     () => Ledger.restore(parametersOf(1, 2), stored().entries, TABLE_HASH),
     StateStoreError,
   )
-  assert.notEqual(hexOf(seeded('a')), hexOf(seeded('b')))
 })

@@ -55,7 +55,7 @@ test('a remote transfer is debited, carried by the outbox and credited by the im
   })
 })
 
-test('a bundle executed twice stops the validator: the ledger asserts that imports start at inNext', () => {
+test('a bundle that is executed twice, or leaves a gap, stops the validator', () => {
   const { source, destination } = pair()
   send(source, 3)
   const bundle = bundleOf(source, 1, 0)

@@ -25,6 +25,7 @@ import {
   testAccount,
   type TestCellTransaction,
   type TestTransfer,
+  supplyOf,
 } from './support/world.ts'
 
 /** Deals have a second executor in the audit, and properties of their own. */
@@ -263,7 +264,7 @@ test('any blocks over three shards give the results and roots of the naive twin,
           if (round.checkpoint || round.restart) side.checkpoint()
           if (round.restart) side.restart()
         }
-        assertSupply(sides, supply)
+        assert.equal(supplyOf(sides.map(({ ledger }) => ledger)), supply)
       }
     }),
     { numRuns: 100 },
@@ -308,15 +309,4 @@ function importsFor(
     bundles.push(bundleOf(source.ledger, side.shard, first, draw.count))
   }
   return bundles
-}
-
-function assertSupply(sides: readonly Side[], supply: bigint): void {
-  let sum = 0n
-  for (const { ledger } of sides) {
-    const parts = ledger.supplyParts()
-    sum += parts.balances
-    for (const out of parts.totalOut) sum += out
-    for (const taken of parts.totalIn) sum -= taken
-  }
-  assert.equal(sum, supply)
 }

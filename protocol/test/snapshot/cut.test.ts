@@ -7,8 +7,8 @@ import { ledgerOfCut, readCut, SnapshotError } from '../../src/snapshot/index.ts
 import { shardOfKey } from '../../src/wire/committee.ts'
 import { contextOf } from '../crossshard/support.ts'
 import { lockOf, Shards } from '../ledger/support/shards.ts'
-import { parametersOf, TABLE_HASH, termsOf, testAccount } from '../ledger/support/world.ts'
-import { fileOf, flipped, snapshotContextOf } from './support.ts'
+import { parametersOf, TABLE_HASH, termsOf, testAccount, flipped } from '../ledger/support/world.ts'
+import { fileOf, snapshotContextOf } from './support.ts'
 
 const accountOf = (shard: number, index = 0) => testAccount(shard, 3, index)
 

@@ -5,16 +5,8 @@ import * as fc from 'fast-check'
 import { Ledger, StateStoreError } from '../../src/ledger/index.ts'
 import { hexOf, joinBytes, ZERO_HASH } from '../../src/primitives/index.ts'
 import { draftSnapshot, readSnapshot, SnapshotError } from '../../src/snapshot/index.ts'
-import { genesisLedger, TABLE_HASH } from '../ledger/support/world.ts'
-import {
-  bytesOf,
-  change,
-  fileOf,
-  flipped,
-  ledgerOf,
-  snapshotContextOf,
-  snapshotLinkOf,
-} from './support.ts'
+import { genesisLedger, TABLE_HASH, flipped } from '../ledger/support/world.ts'
+import { bytesOf, change, fileOf, ledgerOf, snapshotContextOf, snapshotLinkOf } from './support.ts'
 
 const small = ledgerOf({ count: 3, cells: 2, sent: 5, escrows: 1 })
 const smallContext = snapshotContextOf(small, 192)

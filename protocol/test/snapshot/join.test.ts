@@ -3,12 +3,11 @@ import { test } from 'node:test'
 import { ByteReader, must } from '../../src/primitives/index.ts'
 import { Join, readSnapshot, type SnapshotContext } from '../../src/snapshot/index.ts'
 import { encodeStateRequest, readStateRequest } from '../../src/snapshot/state-message.ts'
-import { seeded, TABLE_HASH } from '../ledger/support/world.ts'
+import { seeded, TABLE_HASH, flipped } from '../ledger/support/world.ts'
 import {
   bytesOf,
   change,
   fileOf,
-  flipped,
   ledgerOf,
   serverOf,
   snapshotContextOf,

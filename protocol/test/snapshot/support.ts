@@ -143,7 +143,3 @@ export function change(ledger: Ledger, { cells = 0, sent = 0, accounts = 0, escr
     Array.from(transactions, (one, i) => ({ ...one, nonce: base + i })),
   )
 }
-
-export function flipped(bytes: Uint8Array, at: number): Uint8Array {
-  return bytes.with(at, (bytes[at] ?? 0) ^ (1 << (at % 8)))
-}

@@ -109,9 +109,9 @@ export class NaiveLedger {
   }
 
   execute(transaction: NaiveTransfer): NaiveResult {
-    const isFresh = this.#charge(transaction)
-    if (typeof isFresh === 'string') return { name: isFresh, read: null }
-    if (transaction.operation !== undefined) return this.#operate(transaction.operation, isFresh)
+    const charged = this.#charge(transaction)
+    if (typeof charged === 'string') return { name: charged, read: null }
+    if (transaction.operation !== undefined) return this.#operate(transaction.operation, charged)
     return { name: this.#pay(transaction), read: null }
   }
 

@@ -15,6 +15,7 @@ import {
   type TestAccount,
   type TestLock,
   type TestTransaction,
+  supplyOf,
 } from './world.ts'
 
 /** The lock of an account for a deal, with the least fee. */
@@ -85,15 +86,8 @@ export class Shards {
     return this.ledgers.reduce((sum, ledger) => sum + ledger.escrowSummary().count, 0)
   }
 
-  /** Balances, escrows and messages under way. */
   get supply(): bigint {
-    let supply = 0n
-    for (const ledger of this.ledgers) {
-      const { balances, escrows, totalOut, totalIn } = ledger.supplyParts()
-      supply += balances + escrows
-      for (const [other, sent] of totalOut.entries()) supply += sent - (totalIn[other] ?? 0n)
-    }
-    return supply
+    return supplyOf(this.ledgers)
   }
 
   #nextOf(source: number, shard: number): number {

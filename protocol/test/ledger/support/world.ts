@@ -27,6 +27,11 @@ export function seeded(text: string): Uint8Array {
   return new Uint8Array(createHash('sha256').update(text).digest())
 }
 
+/** A copy with one bit of that byte flipped. */
+export function flipped(bytes: Uint8Array, at: number): Uint8Array {
+  return bytes.with(at, (bytes[at] ?? 0) ^ (1 << (at % 8)))
+}
+
 /** Any secret will do: no result depends on it. */
 export const TABLE_HASH = new KeyedHash(1, 2)
 
@@ -157,6 +162,17 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
   return executed.event.batches.flatMap((batch) => Array.from(batch.results, resultNameOf))
 }
 
+/** Balances, escrows and messages under way. */
+export function supplyOf(ledgers: readonly Ledger[]): bigint {
+  let supply = 0n
+  for (const ledger of ledgers) {
+    const { balances, escrows, totalOut, totalIn } = ledger.supplyParts()
+    supply += balances + escrows
+    for (const [other, sent] of totalOut.entries()) supply += sent - (totalIn[other] ?? 0n)
+  }
+  return supply
+}
+
 /** Ledger parameters for one shard of the test network. */
 export function parametersOf(
   shard: number,
@@ -221,6 +237,15 @@ export function headerOf(ledger: Ledger, height: number, roots = ledger.roots): 
   }
 }
 
+/** For code that passes a certificate on and does not check it. */
+export const EMPTY_CERTIFICATE = {
+  kind: 'commit',
+  view: 1,
+  value: ZERO_HASH,
+  signers: new Uint8Array(1),
+  signature: new Uint8Array(96),
+} as const
+
 /**
  * A bundle of a source ledger's messages as of its newest height, with an empty certificate: for
  * execution only.
@@ -233,12 +258,10 @@ export function bundleOf(
 ): ImportBundle {
   const range = source.bundleRange(source.height, destination, first, countMax)
   if (range === null) throw new Error(`no bundle from ${first}`)
-  const certificate = {
-    kind: 'commit',
-    view: 1,
-    value: ZERO_HASH,
-    signers: new Uint8Array(1),
-    signature: new Uint8Array(96),
-  } as const
-  return { header: headerOf(source, source.height), certificate, destination, ...range }
+  return {
+    header: headerOf(source, source.height),
+    certificate: EMPTY_CERTIFICATE,
+    destination,
+    ...range,
+  }
 }
