@@ -4,7 +4,6 @@ import { cp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { firstSeatOf, type Genesis, networkIdOf } from '@shardnet/client/genesis'
 import { asciiBytes, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { type CeremonyReport, fetchCeremonyReport } from '../../src/client/ceremony-report.ts'
@@ -19,9 +18,7 @@ import { formatGenesis } from '../../src/config/genesis.ts'
 import { createValidatorKeys, loadValidatorKeys } from '../../src/config/validator-keys.ts'
 import { certifyDraw, registryWith } from '../config/test-ceremony.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
-
-/** Only ends a test that fails. */
-const PATIENCE_MS = 180_000
+import { until } from './until.ts'
 
 // The test is the coordinator of four validators with empty disks. Each case goes on from the last.
 const testnet = await ProcessTestnet.create(tmpdir(), {
@@ -54,13 +51,6 @@ async function restart(seat: TestValidator): Promise<void> {
   await testnet.kill(seat)
   // It is killed again before it is ready.
   testnet.start(seat).catch(() => {})
-}
-
-async function until<Found>(find: () => Promise<Found | null | undefined | false>): Promise<Found> {
-  for (const signal = AbortSignal.timeout(PATIENCE_MS); ; await delay(50, null, { signal })) {
-    const found = await find()
-    if (found) return found
-  }
 }
 
 function reportOf(seat: TestValidator, holds: (report: CeremonyReport) => boolean = () => true) {

@@ -41,8 +41,8 @@ before(async () => {
 })
 
 afterEach(async () => {
-  const log = testnet.logOf(seat).slice(-3_000)
-  assert.equal(hasEnded, false, `seed ${SEED}: the validator ended\n${log}`)
+  const log = testnet.logOf(seat)
+  assert.equal(hasEnded, false, `seed ${SEED}: the validator ended\n${log.slice(-3_000)}`)
   assert.equal((await ask(seat, 'shardnet_status'))['shard'], 0)
   assert.doesNotMatch(log, /"level":[56]0/, `seed ${SEED}`)
 })
@@ -110,7 +110,8 @@ test('HTTP: JSON without an end, and bytes that are no HTTP', async () => {
     socket.on('error', () => undefined)
     socket.resume()
     socket.end(bytes)
-    await once(socket, 'close')
+    // `once` would fail at a reset, which is a fair answer to such bytes.
+    await new Promise((resolve) => socket.once('close', resolve))
   }
   await Promise.all([
     ...sample(requests, 100).map(post),

@@ -4,17 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
-import { inspect, isDeepStrictEqual } from 'node:util'
+import { isDeepStrictEqual } from 'node:util'
 import { WebSocket } from 'ws'
 import { AccountSigner } from '@shardnet/client'
 import { networkIdOf } from '@shardnet/client/genesis'
-import {
-  RpcClient,
-  type RpcMethod,
-  type RpcReply,
-  type subscriptionMethods,
-} from '@shardnet/client/rpc'
+import { RpcClient, type RpcMethod, type subscriptionMethods } from '@shardnet/client/rpc'
 import {
   type ClientFrame,
   decodeServerFrame,
@@ -22,14 +16,12 @@ import {
 } from '../../src/client/stream-protocol.ts'
 import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { type Status, untilStatus, WAIT_MS } from './until.ts'
 
-/** For a test that fails, or a machine that does much else. */
-const WAIT_MS = 300_000
 const FAR = 10_000_000
 const UNKNOWN_ID = '00'.repeat(32)
 const SIZE = { shards: 1, validatorsPerShard: 4, accountsPerShard: 10 }
 
-type Status = RpcReply<'shardnet_status'>
 type Lowest = Extract<keyof Status, `lowest${string}`>
 type Method = RpcMethod | keyof typeof subscriptionMethods
 
@@ -98,15 +90,6 @@ after(async () => {
   await rm(parent, { recursive: true, force: true })
 })
 
-/** A validator that has fetched a state closes its port for a moment. */
-async function until({ http }: TestValidator, isWanted: (status: Status) => boolean) {
-  for (const signal = AbortSignal.timeout(WAIT_MS); ; await delay(50)) {
-    const status = await new RpcClient(http).status().catch(() => null)
-    if (status !== null && isWanted(status)) return status
-    assert.ok(!signal.aborted, `${isWanted.toString()}: ${inspect(status)}`)
-  }
-}
-
 /** The first message that answers one on a new WebSocket, after the stream's `welcome`. */
 async function answerTo({ http }: TestValidator, message: string | Uint8Array): Promise<Buffer> {
   const isStream = typeof message !== 'string'
@@ -168,16 +151,17 @@ async function mustTellApart({ seats }: ProcessTestnet, seat: TestValidator): Pr
     one.lowestEventHeight,
   ]
   const hasAll = (one: Status) => one.executedHeight > Math.max(...boundsOf(one))
-  await until(seat, (one) => one.notReady === null && hasAll(one))
+  await untilStatus(seat, (one) => one.notReady === null && hasAll(one))
   signalOthers('SIGSTOP')
   try {
     for (;;) {
-      const status = await until(seat, hasAll)
+      const status = await untilStatus(seat, hasAll)
       try {
         await askAll(seat, status)
         return status
       } catch (error) {
-        if (isDeepStrictEqual(boundsOf(await until(seat, hasAll)), boundsOf(status))) throw error
+        if (isDeepStrictEqual(boundsOf(await untilStatus(seat, hasAll)), boundsOf(status)))
+          throw error
       }
     }
   } finally {
@@ -187,7 +171,7 @@ async function mustTellApart({ seats }: ProcessTestnet, seat: TestValidator): Pr
 
 test('every question by height tells pruned from not yet, also after kill -9', async () => {
   const seat = old.seat(0, 0)
-  const { lowestBlockHeight } = await until(seat, (status) => status.lowestBlockHeight > 1)
+  const { lowestBlockHeight } = await untilStatus(seat, (status) => status.lowestBlockHeight > 1)
   await mustTellApart(old, seat)
   await old.kill(seat)
   await old.start(seat)
@@ -196,10 +180,10 @@ test('every question by height tells pruned from not yet, also after kill -9', a
 
 test('a validator that joined has nothing from before its snapshot', async () => {
   const seat = old.seat(0, 1)
-  const { executedHeight, epoch } = await until(seat, () => true)
+  const { executedHeight, epoch } = await untilStatus(seat, () => true)
   await old.kill(seat)
   await rm(seat.dataDirectory, { recursive: true })
-  await until(old.seat(0, 0), (status) => status.epoch > epoch + 2)
+  await untilStatus(old.seat(0, 0), (status) => status.epoch > epoch + 2)
   await old.start(seat)
   const status = await mustTellApart(old, seat)
   const lowest = [status.lowestBlockHeight, status.lowestResultHeight, status.lowestEventHeight]
@@ -213,7 +197,7 @@ test('a successor begins at height 1, and a validator that came late behind its 
   const owner = new AccountSigner(networkIdOf(old.genesis), ownerSeedOf(old.rootSecret).reveal(), 0)
   const successor = { networkId: networkIdOf(next.genesis), shards: 1 }
   const client = new RpcClient(old.seat(0, 0).http, { timeoutMs: WAIT_MS })
-  await until(old.seat(0, 0), ({ notReady }) => notReady === null)
+  await untilStatus(old.seat(0, 0), ({ notReady }) => notReady === null)
   await client.sendTransaction(owner.reshardRequest({ attempt: 1, successor }))
   const from = (height: number) => {
     return { lowestBlockHeight: height, lowestResultHeight: height, lowestEventHeight: height }

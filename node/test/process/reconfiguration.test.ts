@@ -7,18 +7,17 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { AccountSigner } from '@shardnet/client'
 import { networkIdOf } from '@shardnet/client/genesis'
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
 import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { encodeExportHead, parseExport } from '../../src/host/snapshot/exported-file.ts'
 import { exportSnapshot, importSnapshot, verifySnapshot } from '../../src/host/snapshot/offline.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { type Status, WAIT_MS } from './until.ts'
 
 // One history in several steps, on an idle network that reconfigures as often as it can.
 
-/** For a test that fails, or a machine that does much else. */
-const WAIT_MS = 120_000
 const ACCOUNTS = 200
 
 let parent = ''
@@ -39,7 +38,6 @@ after(async () => {
   await rm(parent, { recursive: true, force: true })
 })
 
-type Status = RpcReply<'shardnet_status'>
 const clientOf = ({ http }: TestValidator) => new RpcClient(http, { timeoutMs: WAIT_MS })
 const isReady = ({ notReady }: Status) => notReady === null
 const hasMoved = ({ id, shard }: Status) => id.shard !== shard

@@ -11,18 +11,18 @@ import { addressOf, drainRound, shardOfKey, transactionIdOf } from '@shardnet/pr
 import { AccountSigner, connect } from '@shardnet/client'
 import { trustOf } from '@shardnet/client/trust'
 import { verifyAccount, verifyCell, verifyDrain } from '@shardnet/client/proofs'
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { accountSeed, accountSlot, networkIdOf } from '@shardnet/client/genesis'
 import { formatAddressBook } from '../../src/config/node-config.ts'
 import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { type Status, WAIT_MS } from './until.ts'
 
 // One history in several steps: two shards become one.
 
 const ACCOUNTS = 10_000
 const BALANCE = 1_000_000
-/** For a test that fails, or a machine that does much else. */
-const WAIT_MS = 120_000
+
 /** Enough for a new cell. */
 const FEE = 100
 const VALUE = Uint8Array.of(4, 2)
@@ -43,7 +43,6 @@ after(async () => {
   await rm(parent, { recursive: true, force: true })
 })
 
-type Status = RpcReply<'shardnet_status'>
 const clientOf = ({ http }: TestValidator) => new RpcClient(http, { timeoutMs: WAIT_MS })
 const seatsOf = ({ seats }: ProcessTestnet, shard: number) =>
   seats.filter((one) => one.shard === shard)

@@ -3,31 +3,12 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { initialise } from '../../src/host/init.ts'
-import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
+import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { type Status, until, untilStatus } from './until.ts'
 
 const parent = await mkdtemp(join(tmpdir(), 'shardnet-process-'))
 after(() => rm(parent, { recursive: true, force: true }))
-
-async function until<Found>(find: () => Promise<Found | undefined> | Found | undefined) {
-  for (const signal = AbortSignal.timeout(600_000); ; await delay(50)) {
-    signal.throwIfAborted()
-    const found = await find()
-    if (found !== undefined) return found
-  }
-}
-
-type Status = Record<'committedHeight' | 'epoch', number> & Record<string, unknown>
-
-function untilStatus(seat: TestValidator, isWanted: (status: Status) => boolean): Promise<Status> {
-  return until(async () => {
-    assert(seat.child, 'it runs')
-    // It does not answer while it starts anew after a join.
-    const status = (await ask(seat, 'shardnet_status').catch(() => null)) as Status | null
-    return status !== null && isWanted(status) ? status : undefined
-  })
-}
 
 async function commitMore(seat: TestValidator, blocks: number): Promise<Status> {
   const { committedHeight } = await untilStatus(seat, () => true)
@@ -65,9 +46,9 @@ test('three of four go on after kill -9 of all, and a restored folder waits for 
   await cp(copy, restored.dataDirectory, { recursive: true })
   await testnet.start(restored)
   const alone = await untilStatus(restored, () => true)
-  assert.notEqual(alone['notReady'], null)
+  assert.notEqual(alone.notReady, null)
   await testnet.startAll()
-  const voting = await untilStatus(restored, (status) => status['notReady'] === null)
+  const voting = await untilStatus(restored, (status) => status.notReady === null)
   assert.match(testnet.logOf(restored), /missing in its log/)
   assert.ok(voting.epoch > epoch, `it votes in epoch ${voting.epoch}, and had in ${epoch}`)
   await testnet.kill(dead)

@@ -27,10 +27,9 @@ import {
 import { addressOf, type CellOperation, dealIdOf, transactionIdOf } from '@shardnet/protocol/wire'
 import { exportSnapshot, importSnapshot } from '../../src/host/snapshot/offline.ts'
 import { ask, ProcessTestnet } from './testnet.ts'
+import { until, WAIT_MS } from './until.ts'
 
 const ACCOUNTS = 20
-/** For a test that fails, or a machine that does much else. */
-const WAIT_MS = 600_000
 
 let parent = ''
 let testnet: ProcessTestnet
@@ -39,7 +38,7 @@ let clients: RpcClient[] = []
 const nonces = new Map<number, number>()
 
 before(async () => {
-  parent = await mkdtemp(join(tmpdir(), 'shardnet-cells-'))
+  parent = await mkdtemp(join(tmpdir(), 'shardnet-rpc-'))
   const size = { shards: 1, validatorsPerShard: 4, accountsPerShard: ACCOUNTS }
   testnet = await ProcessTestnet.create(parent, { ...size, protocol: { epochBlocks: 20 } })
   clients = testnet.seats.map(({ http }) => new RpcClient(http))
@@ -128,7 +127,7 @@ const [one, two] = [Buffer.from('one'), Buffer.from('two')]
 // The escrow stays open for the restarts and the snapshot below.
 test('the metrics show an escrow that waits for a payer, and the supply includes it', async () => {
   await sendDeal(16, 1)
-  const valueOf = await untilSome(async () => {
+  const valueOf = await until(async () => {
     const { text } = await must(clients[0], 'a client').get('/metrics', { timeoutMs: WAIT_MS })
     const read = (name: string) =>
       Number(new RegExp(`^shardnet_ledger_${name}\\{.* (\\S+)$`, 'm').exec(text)?.[1])
@@ -173,7 +172,7 @@ test('the value that a get read is proved by its receipt to somebody who knows o
   const id = await send(1, { kind: 'get', cell: cell() }, 3)
   const source = { client: must(clients[2], 'a client'), timeoutMs: WAIT_MS }
   const question = { id, receipt: false, fromHeight: (await outcomeOf(id)).height }
-  await untilSome(() => source.client.call('shardnet_getTransaction', question))
+  await until(() => source.client.call('shardnet_getTransaction', question))
   const verdict = await verifyTransaction(id, trustOf(testnet.genesis), source)
   assert.ok(verdict.kind === 'proved')
   assert.deepEqual([verdict.result, Buffer.from(must(verdict.read, 'a read'))], ['OK', two])
@@ -185,7 +184,7 @@ test('one validator proves state of a later epoch from the genesis hash, busy or
   assert.ok(genesis.kind === 'trusted')
   const trust = trustOf(genesis.genesis)
   const { slot, key } = signerOf(12)
-  await untilSome(async () => {
+  await until(async () => {
     const [verdict] = await Promise.all([
       verifyAccount(addressOf(slot, key), trust, source),
       execute(12, { kind: 'get', cell: cell() }),
@@ -201,7 +200,7 @@ test('one validator proves state of a later epoch from the genesis hash, busy or
 
 test('a cell is shown with a proof under the state root of a certified header', async () => {
   const client = must(clients[1], 'a client')
-  const verdict = await untilSome(async () => {
+  const verdict = await until(async () => {
     const reply = await client.call('shardnet_getCell', { key: hexOf(cell()), proof: true })
     const proof = decodeWith(bytesOfHex(must(reply?.proof, 'a proof')), readCellProof)
     assert.ok(reply !== null && proof.kind === 'value')
@@ -239,11 +238,11 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_findTag: { tag: '00'.repeat(8) },
     shardnet_getBlock: { height },
     shardnet_fetchState: { successor: '00'.repeat(32), request: '000000000000000100' },
-    shardnet_getCertificate: { height },
+    shardnet_getCertificate: { height: await certifiedHeightOf(must(clients[1], 'a client')) },
   }
   for (const [method, { result }] of Object.entries(rpcMethods)) {
     // This validator may be behind those that agreed on the outcome.
-    const answer = await untilSome(() => ask(seat, method, Reflect.get(params, method)))
+    const answer = await until(() => ask(seat, method, Reflect.get(params, method)))
     assert.deepEqual(namesIn(result.parse(answer)), namesIn(answer), method)
   }
 })
@@ -254,7 +253,7 @@ test('a result, its receipt and a decision outlive kill -9, an orderly end, and 
   const source = { client: must(clients[2], 'a client'), timeoutMs: WAIT_MS }
   const fromHeight = (await outcomeOf(lock)).height
   const known = async () => {
-    const decision = await untilSome(() =>
+    const decision = await until(() =>
       source.client.call('shardnet_getDeal', { id: deal, fromHeight }),
     )
     const verdict = await verifyTransaction(lock as Hash, trustOf(testnet.genesis), source)
@@ -264,7 +263,7 @@ test('a result, its receipt and a decision outlive kill -9, an orderly end, and 
   assert.equal(before[1], 'LOCKED')
   // The header that proves it has to be durable before the others go.
   const { executedHeight } = await source.client.status()
-  await untilSome(async () =>
+  await until(async () =>
     (await source.client.status()).executedHeight > executedHeight ? true : null,
   )
   await Promise.all(testnet.seats.map((one) => testnet.kill(one)))
@@ -323,24 +322,18 @@ function namesIn(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, namesIn(field)]))
 }
 
-/**
- * The state root that a committed header shows for an executed height; null when it shows none, or
- * none yet.
- */
+/** The state root that a committed header shows for an executed height; null if headers skip it. */
 async function stateRootAt(client: RpcClient, height: number): Promise<string | null> {
-  for (let above = height + 1; above <= height + 8; above++) {
-    const block = await client.call('shardnet_getBlock', { height: above })
-    if (block === null) return null
-    if (block.executed.height === height) return block.executed.state
+  for (let above = height + 1; ; above++) {
+    const { executed } = await until(() => client.call('shardnet_getBlock', { height: above }))
+    if (executed.height >= height) return executed.height === height ? executed.state : null
   }
-  return null
 }
 
-/** Asks until there is an answer; the bound is for a test that fails. */
-async function untilSome<T>(poll: () => Promise<T | null>): Promise<T> {
-  for (const signal = AbortSignal.timeout(WAIT_MS); ;) {
-    const found = await poll()
-    if (found !== null) return found
-    signal.throwIfAborted()
-  }
+/** A block that its child committed has no certificate of its own. */
+function certifiedHeightOf(client: RpcClient): Promise<number> {
+  return until(async () => {
+    const { committedHeight: height } = await client.status()
+    return (await client.call('shardnet_getCertificate', { height })) && height
+  })
 }

@@ -4,18 +4,16 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { AccountSigner } from '@shardnet/client'
 import { accountSeed, accountSlot, networkIdOf } from '@shardnet/client/genesis'
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { addressOf } from '@shardnet/protocol/wire'
 import { DISK_BYTES_MIN, diskReserveOf } from '../../src/config/disk-budget.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { untilStatus, WAIT_MS } from './until.ts'
 
-/** For a test that fails, or a machine that does much else. */
-const WAIT_MS = 120_000
 /** What waited in the queue when the disk got low has no answer until it is ample again. */
 const ANSWER_MS = 3_000
 const PAYERS = 21
@@ -33,15 +31,6 @@ async function testnetOf(context: TestContext, epochBlocks: number) {
     await rm(parent, { recursive: true, force: true })
   })
   return { testnet, mounted }
-}
-
-async function until(seat: TestValidator, isWanted: (is: RpcReply<'shardnet_status'>) => boolean) {
-  for (const signal = AbortSignal.timeout(WAIT_MS); ; await delay(50)) {
-    assert.ok(seat.child !== null, `validator ${seat.validator} has ended`)
-    const status = await new RpcClient(seat.http).status().catch(() => null)
-    if (status !== null && isWanted(status)) return status
-    assert.ok(!signal.aborted, `${isWanted.toString()}: ${inspect(status)}`)
-  }
 }
 
 /** Each call sends a long transaction of every payer; returns `taken` and the refusals. */
@@ -89,7 +78,7 @@ test('without epochs a validator refuses at its budget, says so, and goes on wit
   assert.match(testnet.logOf(seat), /disk low: .*without epochs nothing is pruned/)
   await testnet.kill(seat)
   await testnet.start(seat)
-  assert.notEqual((await until(seat, () => true)).disk, 'ample')
+  assert.notEqual((await untilStatus(seat, () => true)).disk, 'ample')
   const metrics = await (await fetch(`http://${seat.http}/metrics`)).text()
   assert.match(metrics, /^shardnet_log_disk_pressure\{.*\} [123]$/m)
   await testnet.kill(seat)
@@ -116,15 +105,18 @@ test('four validators on small file systems recover by themselves, across a kill
   await Promise.all(testnet.seats.map((seat) => testnet.kill(seat)))
   await testnet.startAll()
   for (const seat of testnet.seats)
-    await until(seat, ({ epoch, disk }) => epoch > 0 && disk === 'ample')
+    await untilStatus(seat, ({ epoch, disk }) => epoch > 0 && disk === 'ample')
 
   const log = join(first.dataDirectory, 'log')
   assert.ok(mount(log, `remount,size=${SEGMENT_FULL_BYTES}`))
-  const paused = await until(first, ({ disk }) => disk === 'exhausted')
+  const paused = await untilStatus(first, ({ disk }) => disk === 'exhausted')
   assert.match(paused.notReady ?? '', /disk exhausted/)
   const height = paused.committedHeight + 2
-  await until(testnet.seat(0, 1), ({ committedHeight }) => committedHeight >= height)
+  await untilStatus(testnet.seat(0, 1), ({ committedHeight }) => committedHeight >= height)
   assert.ok(mount(log, `remount,size=${4 * bytes}`))
-  await until(first, ({ executedHeight, disk }) => executedHeight >= height && disk === 'ample')
+  await untilStatus(
+    first,
+    ({ executedHeight, disk }) => executedHeight >= height && disk === 'ample',
+  )
   await untilAnswered(send, 'taken')
 })

@@ -4,21 +4,15 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
-import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
+import { ProcessTestnet, type TestValidator } from './testnet.ts'
+import { untilStatus } from './until.ts'
 
 /** Idle blocks come one a second, and a checkpoint every five. */
 const HEIGHT = 12
 
 async function untilExecuted(seat: TestValidator, height: number): Promise<number> {
-  for (const signal = AbortSignal.timeout(600_000); ;) {
-    signal.throwIfAborted()
-    assert(seat.child, 'it runs')
-    // It does not answer while it starts, nor ever again when it ended: that is asserted above.
-    const reply = await ask(seat, 'shardnet_status').catch(() => null)
-    if (Number(reply?.['executedHeight']) >= height) return Number(reply?.['executedHeight'])
-    await delay(100)
-  }
+  const status = await untilStatus(seat, ({ executedHeight }) => executedHeight >= height)
+  return status.executedHeight
 }
 
 /** Less than the header and the first record of any group. */

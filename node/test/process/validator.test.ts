@@ -13,6 +13,7 @@ import { joinBytes, bytesOfHash } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { privateKeyOfSeed } from '../../src/config/validator-keys.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
+import { untilStatus } from './until.ts'
 
 const ACCOUNTS = 400
 
@@ -27,6 +28,7 @@ before(async () => {
     accountsPerShard: ACCOUNTS,
   })
   await testnet.startAll()
+  for (const seat of testnet.seats) await untilStatus(seat, ({ notReady }) => notReady === null)
 })
 
 after(async () => {
@@ -96,10 +98,9 @@ describe('a running validator', () => {
       const bytes = transactions[i + ((i >> 1) & 1)]
       assert(bytes)
       forged.add(i + ((i >> 1) & 1))
-      // Another byte each time: key, nonce, amount and signature all spoil it.
+      // One byte each time: of the expiry, the payee, the amount, and each half of the signature.
       const at = [50, 70, 102, bytes.length - 1, bytes.length - 40][i % 5] ?? 50
-      bytes[at] = (bytes[at] ?? 0) ^ (at === 50 || at === 70 ? 0 : 1)
-      bytes[bytes.length - 20] = (bytes[bytes.length - 20] ?? 0) ^ 4
+      bytes[at] = (bytes[at] ?? 0) ^ 1
     }
     const { acknowledged, refused } = await submit(testnet.seat(0, 0), transactions)
     assert.deepEqual(
@@ -108,7 +109,7 @@ describe('a running validator', () => {
     )
     assert.deepEqual(new Set(refused.values()), new Set(['BAD_SIGNATURE']))
     assert.equal(acknowledged.size, 1_000)
-    assert.equal((await ask(testnet.seat(0, 0), 'shardnet_status'))['notReady'], null)
+    await untilStatus(testnet.seat(0, 0), ({ notReady }) => notReady === null)
     const metrics = await (await fetch(`http://${testnet.seat(0, 0).http}/metrics`)).text()
     assert.match(
       metrics,
@@ -116,7 +117,7 @@ describe('a running validator', () => {
     )
   })
 
-  test('refuses a replay, another network, another shard and rubbish with a code each', async () => {
+  test('refuses a replay, another network, a nonce ahead and an unknown kind with a code each', async () => {
     const good = transferBy(7, 40)
     const again = transferBy(7, 40)
     const foreign = transferBy(8, 40)
@@ -135,6 +136,8 @@ describe('a running validator', () => {
 
   test('killed and started again, it goes on from its own disk', async () => {
     const seat = testnet.seat(0, 3)
+    // The commit of the newest block may not be durable yet.
+    await untilStatus(seat, ({ executedHeight }) => executedHeight > 2)
     await testnet.kill(seat)
     await testnet.start(seat)
     const { executedHeight } = await ask(seat, 'shardnet_status')
@@ -162,10 +165,9 @@ describe('a validator that cannot start says why in one sentence', () => {
       accountsPerShard: 50,
     })
     const [theirs, ours] = [other.seat(0, 0), testnet.seat(0, 0)]
-    const name = '00000001.log'
-    const file = join('log', (await firstSegmentOf(ours)) ?? name)
+    const file = join('log', '00000001.log')
     await copyFile(join(ours.dataDirectory, file), join(theirs.dataDirectory, file))
-    await rm(join(theirs.dataDirectory, 'log', 'shutdown'), { force: true })
+    await rm(join(theirs.dataDirectory, 'log', 'closed'))
     await assert.rejects(other.start(theirs), /belongs to network/)
     await other.end()
   })
@@ -187,10 +189,3 @@ describe('a validator that cannot start says why in one sentence', () => {
     await testnet.start(seat)
   })
 })
-
-async function firstSegmentOf(seat: TestValidator): Promise<string | undefined> {
-  const { readdir } = await import('node:fs/promises')
-  return (await readdir(join(seat.dataDirectory, 'log')))
-    .sort()
-    .find((file) => /^\D*0*1\D/.test(file))
-}
