@@ -1,91 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { REFUSAL_NAMES, refusalCode, refusalNameOf, type RefusalCode } from '@shardnet/client/rpc'
+import { REFUSAL_NAMES, refusalCode, refusalNameOf } from '@shardnet/client/rpc'
 import {
   decodeClientFrame,
   decodeServerFrame,
   encodeClientFrame,
   encodeServerFrame,
   type ClientFrame,
-  type ServerFrame,
 } from '../../src/client/stream-protocol.ts'
-import { hexOf, hashOfBytes } from '@shardnet/protocol/primitives'
+import { hexOf } from '@shardnet/protocol/primitives'
+import { frameKinds } from '../wire/support/stream-arbitraries.ts'
 
-const u16 = fc.integer({ min: 0, max: 0xffff })
-const u32 = fc.integer({ min: 0, max: 0xffff_ffff })
-const height = fc.nat({ max: Number.MAX_SAFE_INTEGER })
-const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map(hashOfBytes)
-// Every byte from 1 to 19 is a refusal.
-const code = fc.integer({ min: 1, max: REFUSAL_NAMES.length }).map((byte) => byte as RefusalCode)
-
-const clientFrames: fc.Arbitrary<ClientFrame> = fc.oneof(
-  fc.record({
-    kind: fc.constant('subscribe' as const),
-    detail: fc.constantFrom('none', 'digests', 'full'),
-    fromHeight: height,
-  }),
-  fc.record({
-    kind: fc.constant('submit' as const),
-    firstReference: u32,
-    transactions: fc.uint8Array({ maxLength: 500 }),
-  }),
-  fc.record({ kind: fc.constant('eventRequest' as const), height }),
-)
-const serverFrames: fc.Arbitrary<ServerFrame> = fc.oneof(
-  fc.record({
-    kind: fc.constant('welcome' as const),
-    id: fc.record({ shard: fc.nat(65_535), validator: fc.nat(65_535) }),
-    configuration: fc.nat(),
-    networkId: hash,
-    shard: u16,
-    validator: u16,
-    height,
-  }),
-  fc.record({
-    kind: fc.constant('refused' as const),
-    refusals: fc.array(fc.record({ reference: u32, code }), { maxLength: 50 }),
-  }),
-  fc.record({
-    kind: fc.constant('acknowledged' as const),
-    ranges: fc.array(fc.record({ firstReference: u32, count: u32 }), { maxLength: 50 }),
-  }),
-  fc.record({ kind: fc.constant('event' as const), event: fc.uint8Array({ maxLength: 500 }) }),
-  fc.record({ kind: fc.constant('eventDigest' as const), height, blockHash: hash, digest: hash }),
-  fc.record({
-    kind: fc.constant('busy' as const),
-    firstReference: u32,
-    count: u32,
-    retryAfterMs: u32,
-  }),
-  fc.record({ kind: fc.constant('eventMissing' as const), height, lowestHeight: height }),
-)
-
-/** Arrays of whatever class compare by content. */
-function plain(value: unknown): unknown {
-  return JSON.parse(
-    JSON.stringify(value, (_key, item: unknown) =>
-      item instanceof Uint8Array ? hexOf(item) : item,
-    ),
-  )
-}
-
-test('every frame comes back as it was', () => {
-  fc.assert(
-    fc.property(clientFrames, (frame) => {
-      const decoded = decodeClientFrame(encodeClientFrame(frame))
-      assert.ok(decoded.kind === 'value')
-      assert.deepEqual(plain(decoded.value), plain(frame))
-    }),
-  )
-  fc.assert(
-    fc.property(serverFrames, (frame) => {
-      const decoded = decodeServerFrame(encodeServerFrame(frame))
-      assert.ok(decoded.kind === 'value')
-      assert.deepEqual(plain(decoded.value), plain(frame))
-    }),
-  )
-})
+// The round trip of every frame is in ../wire/codec.property.test.ts.
 
 test('what decodes has exactly one encoding, and nothing throws', () => {
   fc.assert(
@@ -109,7 +36,7 @@ test('what decodes has exactly one encoding, and nothing throws', () => {
 
 test('a frame cut short or with a byte too many is malformed, except where the rest is content', () => {
   fc.assert(
-    fc.property(serverFrames, fc.nat(), (frame, at) => {
+    fc.property(fc.oneof(...Object.values(frameKinds)), fc.nat(), (frame, at) => {
       if (frame.kind === 'event') return
       const bytes = encodeServerFrame(frame)
       assert.equal(decodeServerFrame(bytes.subarray(0, at % bytes.length)).kind, 'malformed')

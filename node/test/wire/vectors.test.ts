@@ -38,53 +38,58 @@ test('the committed vectors are what the code makes today', () => {
 for (const name of names) {
   const file = committed(name)
 
-  test(`${name}: bytes stand for the fields, and the fields for the bytes`, () => {
-    for (const { name: vector, format, bytes, fields } of file.vectors) {
-      // Each format's own codec reads and writes again what it read.
-      const codec = codecs[format] as Codec<unknown>
-      const decoded = codec.decode(bytesOfHex(bytes))
-      assert.ok(decoded.kind === 'value', `${vector} is read`)
-      assert.deepEqual(jsonOf(decoded.value), fields, vector)
-      assert.equal(hexOf(codec.encode(decoded.value)), bytes, vector)
-    }
-  })
-
-  test(`${name}: digests are SHA-256 of their preimages`, () => {
-    for (const { name: vector, preimage, digest } of file.digests) {
-      const full = createHash('sha256').update(preimage, 'hex').digest('hex')
-      // An address takes the first 30 bytes.
-      const length = vector.startsWith('address') ? 60 : 64
-      assert.equal(digest, full.slice(0, length), vector)
-    }
-  })
-
-  test(`${name}: signatures hold, and none over other bytes`, () => {
-    for (const signature of file.signatures) {
-      assert.ok(isSigned(signature), signature.name)
-      assert.ok(!isSigned({ ...signature, message: `${signature.message}00` }), signature.name)
-    }
-  })
-
-  test(`${name}: with any byte changed, bytes are refused or stand for exactly one value`, () => {
-    for (const { name: vector, format, bytes } of file.vectors) {
-      const codec = codecs[format] as Codec<unknown>
-      const changed = bytesOfHex(bytes)
-      for (const [at, byte] of changed.entries()) {
-        for (const flip of [0x01, 0x80]) {
-          changed[at] = byte ^ flip
-          const decoded = codec.decode(changed)
-          if (decoded.kind === 'value')
-            assert.ok(equalBytes(codec.encode(decoded.value), changed), `${vector}, byte ${at}`)
-        }
-        changed[at] = byte
+  if (file.vectors.length > 0)
+    test(`${name}: bytes stand for the fields, and the fields for the bytes`, () => {
+      for (const { name: vector, format, bytes, fields } of file.vectors) {
+        // Each format's own codec reads and writes again what it read.
+        const codec = codecs[format] as Codec<unknown>
+        const decoded = codec.decode(bytesOfHex(bytes))
+        assert.ok(decoded.kind === 'value', `${vector} is read`)
+        assert.deepEqual(jsonOf(decoded.value), fields, vector)
+        assert.equal(hexOf(codec.encode(decoded.value)), bytes, vector)
       }
-    }
-  })
+    })
 
-  test(`${name}: what must be refused is refused`, () => {
-    for (const { name: vector, format, bytes } of file.refused)
-      assert.equal(codecs[format].decode(bytesOfHex(bytes)).kind, 'malformed', vector)
-  })
+  if (file.digests.length > 0)
+    test(`${name}: digests are SHA-256 of their preimages`, () => {
+      for (const { name: vector, preimage, digest } of file.digests) {
+        const full = createHash('sha256').update(preimage, 'hex').digest('hex')
+        // An address takes the first 30 bytes.
+        const length = vector.startsWith('address') ? 60 : 64
+        assert.equal(digest, full.slice(0, length), vector)
+      }
+    })
+
+  if (file.signatures.length > 0)
+    test(`${name}: signatures hold, and none over other bytes`, () => {
+      for (const signature of file.signatures) {
+        assert.ok(isSigned(signature), signature.name)
+        assert.ok(!isSigned({ ...signature, message: `${signature.message}00` }), signature.name)
+      }
+    })
+
+  if (file.vectors.length > 0)
+    test(`${name}: with any byte changed, bytes are refused or stand for exactly one value`, () => {
+      for (const { name: vector, format, bytes } of file.vectors) {
+        const codec = codecs[format] as Codec<unknown>
+        const changed = bytesOfHex(bytes)
+        for (const [at, byte] of changed.entries()) {
+          for (const flip of [0x01, 0x80]) {
+            changed[at] = byte ^ flip
+            const decoded = codec.decode(changed)
+            if (decoded.kind === 'value')
+              assert.ok(equalBytes(codec.encode(decoded.value), changed), `${vector}, byte ${at}`)
+          }
+          changed[at] = byte
+        }
+      }
+    })
+
+  if (file.refused.length > 0)
+    test(`${name}: what must be refused is refused`, () => {
+      for (const { name: vector, format, bytes } of file.refused)
+        assert.equal(codecs[format].decode(bytesOfHex(bytes)).kind, 'malformed', vector)
+    })
 }
 
 test('peer-message.json, log-record.json and client-stream.json have every kind once', () => {

@@ -1,14 +1,9 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { CellProof, BatchEffects } from '@shardnet/protocol/ledger'
-import { joinBytes, hashOfBytes } from '@shardnet/protocol/primitives'
+import { joinBytes } from '@shardnet/protocol/primitives'
 import type { SignedCellTransaction } from './cell-codec.ts'
-
-const u32 = fc.nat(0xffff_ffff)
-const bytesOf = (length: number): Arbitrary<Uint8Array> =>
-  fc.uint8Array({ minLength: length, maxLength: length })
-const bytesUpTo = (maxLength: number): Arbitrary<Uint8Array> => fc.uint8Array({ maxLength })
-const hash = bytesOf(32).map(hashOfBytes)
+import { bytesOf, bytesUpTo, hash, u32 } from './field-arbitraries.ts'
 
 /**
  * Result codes of `count` transactions, and reads of those among them that ended OK and are gets.

@@ -35,7 +35,8 @@ export const damage: Arbitrary<Damage> = fc.oneof(
 
 /** The bytes after it; those that were given stay as they are. */
 export function damaged(bytes: Uint8Array, how: Damage): Uint8Array {
-  const copy = bytes.slice()
+  // The `slice` of a Buffer is no copy.
+  const copy = new Uint8Array(bytes)
   switch (how.kind) {
     case 'cut':
       return copy.subarray(0, Math.floor(how.at * bytes.length))

@@ -41,8 +41,8 @@ const SEED = 'vectors'
 export const SHARDS = 2
 export const ACCOUNTS_PER_SHARD = 3
 
-/** One public key per seed, as the kernel derives them in a validator. */
-function deriveKeys(seeds: Uint8Array): Uint8Array {
+/** One public key per seed, by node:crypto and not by the signature kernel. */
+export function deriveKeys(seeds: Uint8Array): Uint8Array {
   const keys: Uint8Array[] = []
   for (let at = 0; at < seeds.length; at += 32)
     keys.push(peerKeyOfSeed(seeds.subarray(at, at + 32)))

@@ -12,6 +12,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { networkId } from './fixed-testnet.ts'
 import { formRules } from './transfer-codec.ts'
+import { bytesOf, u32 } from './field-arbitraries.ts'
 
 /** A lock with its signature, as its bytes stand for it. */
 export interface SignedLock extends Omit<HeaderFields, 'networkId'> {
@@ -45,8 +46,6 @@ export function encodeSignedLock({ signature, ...fields }: SignedLock): Uint8Arr
   return bytes
 }
 
-const u32 = fc.nat(0xffff_ffff)
-const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
 const party = fc.record({ address: bytesOf(32), amount: fc.integer({ min: 1, max: 2 ** 40 }) })
 
 /** Any lock of shard 0. Its payees get what its payers pay, in the reverse order. */

@@ -147,7 +147,7 @@ export function logRecordVectors(): VectorFile {
     signatures: [],
     refused: [
       refusedOf('tag 0', 'logRecord', withByte(activation, 0, 0)),
-      refusedOf('tag 11', 'logRecord', withByte(activation, 0, 11)),
+      refusedOf('tag 255', 'logRecord', withByte(activation, 0, 255)),
       refusedOf('a byte short', 'logRecord', activation.subarray(0, -1)),
     ],
   }

@@ -152,7 +152,7 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
     ],
     signatures: [],
     refused: [
-      refusedOf('message kind 6', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 6)),
+      refusedOf('message kind 255', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 255)),
       refusedOf('a deposit of lock 0', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
       refusedOf(
         'a credit with a deadline',
