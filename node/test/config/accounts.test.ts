@@ -17,21 +17,14 @@ import {
 } from '../../src/config/accounts.ts'
 import { accountSeed, accountSlot } from '@shardnet/client/genesis'
 import { ConfigError } from '../../src/config/problems.ts'
-import { peerKeyOfSeed } from '../../src/config/validator-keys.ts'
 import { hexOf, joinBytes } from '@shardnet/protocol/primitives'
 import { ownerOfSlot, addressOf } from '@shardnet/protocol/wire'
 import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
-
-/** One key at a time by node:crypto. */
-function deriveSlowly(seeds: Uint8Array): Uint8Array {
-  const keys: Uint8Array[] = []
-  for (let at = 0; at < seeds.length; at += 32)
-    keys.push(peerKeyOfSeed(seeds.subarray(at, at + 32)))
-  return joinBytes(keys)
-}
+import { deriveKeys } from '../wire/support/fixed-testnet.ts'
+import { withFolder } from '../with-folder.ts'
 
 const plan = { seed: 'dämo', shards: 3, perShard: 50 }
-const table = deriveAccountTable(plan, deriveSlowly)
+const table = deriveAccountTable(plan, deriveKeys)
 
 test('each row is the key and the address of its seed, computed here by other code', () => {
   assert.equal(table.length, 3 * 50 * ACCOUNT_ROW_BYTES)
@@ -77,17 +70,16 @@ test('the signature kernel and node:crypto derive the same table, over the size 
   const byKernel = deriveAccountTable(large, (seeds) => kernel.derivePublicKeys(seeds))
   assert.equal(
     accountTableHashOf(byKernel),
-    accountTableHashOf(deriveAccountTable(large, deriveSlowly)),
+    accountTableHashOf(deriveAccountTable(large, deriveKeys)),
   )
 })
 
 test('a table is derived once, found again by its plan, and made anew when the cache is damaged', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-accounts-'))
-  try {
+  await withFolder(async (folder) => {
     let derivations = 0
     const derive = (seeds: Uint8Array) => {
       derivations += 1
-      return deriveSlowly(seeds)
+      return deriveKeys(seeds)
     }
     const first = await ensureAccountTable(folder, plan, derive)
     assert.deepEqual(first.table, table)
@@ -117,9 +109,7 @@ test('a table is derived once, found again by its plan, and made anew when the c
       (await readdir(folder)).filter((name) => name.endsWith('.new')),
       [],
     )
-  } finally {
-    await rm(folder, { recursive: true })
-  }
+  })
 })
 
 test('one shard’s rows are read across pieces of the file, and a damaged row of any shard is noticed', async (t) => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { authorAllowanceOf, proposerAllowanceOf } from '@shardnet/protocol/consensus'
@@ -19,6 +18,7 @@ import { ConfigError } from '../../src/config/problems.ts'
 import { splitAddress } from '../../src/config/address.ts'
 import { saveValidatorKeys } from '../../src/config/validator-keys.ts'
 import { createTestGenesis } from './test-genesis.ts'
+import { withFolder } from '../with-folder.ts'
 
 const table = Uint8Array.from({ length: 2 * 10 * 64 }, (_, index) => index % 251)
 const accounts = { perShard: 10, balance: '5', tableHash: accountTableHashOf(table) }
@@ -41,8 +41,7 @@ async function withValidator(
   changes: object,
   use: (configFile: string, folder: string) => Promise<void>,
 ): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-node-'))
-  try {
+  await withFolder(async (folder) => {
     const seat = keys[1]?.[2]
     assert.ok(seat !== undefined)
     await saveValidatorKeys(join(folder, 'validator.key'), seat)
@@ -54,9 +53,7 @@ async function withValidator(
     )
     await writeFile(join(folder, 'node.json'), JSON.stringify({ ...config, ...changes }))
     await use(join(folder, 'node.json'), folder)
-  } finally {
-    await rm(folder, { recursive: true })
-  }
+  })
 }
 
 test('a validator finds all that its configuration names, beside it', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { chmod, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { inspect } from 'node:util'
@@ -17,6 +16,7 @@ import {
   validatorKeysOf,
 } from '../../src/config/validator-keys.ts'
 import { asciiBytes, hexOf, joinBytes } from '@shardnet/protocol/primitives'
+import { withFolder } from '../with-folder.ts'
 
 const root = new Secret(new Uint8Array(32).fill(1))
 const shardSecret = shardSecretOf(root, 3)
@@ -53,7 +53,9 @@ test('no way of printing keys shows a secret', () => {
     String(keys.blsSecret),
     keys.peerSeed.toString(),
     JSON.stringify(Object.entries(keys.blsSecret)),
-  ].join('\n')
+  ]
+    .join('')
+    .replaceAll(/\s/g, '')
   for (const secret of [...secrets, ...bytes]) assert.ok(!printed.includes(secret))
   assert.match(printed, /\[secret\]/)
 })
@@ -65,15 +67,6 @@ test('a secret that is made of a Buffer shares no bytes with anybody', () => {
   secret.reveal().fill(0)
   assert.equal(hexOf(secret.reveal()), '0102')
 })
-
-async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-keys-'))
-  try {
-    await use(folder)
-  } finally {
-    await rm(folder, { recursive: true })
-  }
-}
 
 test('a key file is for its owner only, marked as a generated test key, and reads back', async () => {
   await withFolder(async (folder) => {

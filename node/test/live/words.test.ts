@@ -31,22 +31,7 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
   stats.onExecuted(executionOf(4, 20, { stale: 2 }))
   stats.onCommitted(0.0821)
   nowMs = 10_000
-  const status = {
-    view: 9,
-    committedHeight: 8,
-    executedHeight: 7,
-    ...{ lowestBlockHeight: 1, lowestResultHeight: 1, lowestEventHeight: 1 },
-    epoch: 2,
-    votesFromEpoch: 2,
-    disk: 'ample' as const,
-    accounts: 3,
-    configuration: 0,
-    reconfiguration: null,
-    drain: null,
-    standby: null,
-    inherited: null,
-    notReady,
-  }
+  const status = { ...readingOf(stats).status, notReady }
   const reading = readingOf(stats, { timeMs, status })
   return JSON.parse(JSON.stringify(liveView(reading)))
 }

@@ -112,11 +112,14 @@ test('the last write cut off at every byte is dropped whole, durably, and report
     for (let bytes = 0; bytes <= 170; bytes++) {
       const run = await runProcess(new FaultyFiles(), dieAt, 0)
       const torn = run.files.crash(cutAfter(bytes))
+      const tornBytes = sizesOf(torn)
       const first = await openLog(torn, { segmentBytesMax: SEGMENT_BYTES_MAX })
       checkPrefix(textsOf(first.records), [], run)
       const sizes = sizesOf(torn)
       assert.equal(first.log.bytesUsed, sizes, 'the torn bytes are gone from the file')
-      if (first.log.tornTail !== null) assert.ok(first.log.tornTail.bytes <= bytes)
+      const reported = first.log.tornTail?.bytes ?? 0
+      assert.equal(reported, tornBytes - sizes)
+      assert.ok(reported <= bytes)
       await first.log.append([recordOf(7), recordOf(8)])
       const second = await openLog(torn.crash(LOSES_ALL), { segmentBytesMax: SEGMENT_BYTES_MAX })
       const expected = [...textsOf(first.records), hexOf(recordOf(7)), hexOf(recordOf(8))]

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { test } from 'node:test'
 import { fileSystemKindOf, refuseMemoryFileSystem } from '../../src/host/log/file-system-kind.ts'
 import { isLogError } from './open-log.ts'
@@ -17,7 +16,10 @@ test(
   },
 )
 
-test('every folder has some kind', async () => {
-  const { name } = await fileSystemKindOf(tmpdir())
-  assert.notEqual(name, '')
-})
+test(
+  'a kind without a name has its number, and is not refused',
+  { skip: process.platform !== 'linux' },
+  async () => {
+    assert.deepEqual(await refuseMemoryFileSystem('/proc'), { name: '0x9fa0', isMemory: false })
+  },
+)

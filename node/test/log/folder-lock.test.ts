@@ -1,23 +1,14 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { lockFolder } from '../../src/host/log/folder-lock.ts'
 import { isLogError } from './open-log.ts'
+import { withFolder } from '../with-folder.ts'
 
 const HOLDER = new URL('./lock-holder.ts', import.meta.url).pathname
-
-async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-lock-'))
-  try {
-    await use(folder)
-  } finally {
-    await rm(folder, { recursive: true })
-  }
-}
 
 test('one folder, one holder: the same process and another one are refused, and let in afterwards', async () => {
   await withFolder(async (folder) => {
@@ -40,22 +31,28 @@ async function holderSays(folder: string): Promise<string> {
   return Buffer.concat(said).toString().trim()
 }
 
-test('the lock of a killed process is taken over, by one of many', async () => {
+/** A process that keeps the lock if it gets it, until the test ends. */
+async function startHolder(t: TestContext, folder: string) {
+  const child = spawn(process.execPath, [HOLDER, folder, 'keep'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  t.after(() => child.kill('SIGKILL'))
+  const [line] = await once(child.stdout, 'data')
+  return { child, said: String(line).trim() }
+}
+
+test('the lock of a killed process is taken over, by exactly one of two', async (t) => {
   await withFolder(async (folder) => {
-    const child = spawn(process.execPath, [HOLDER, folder, 'keep'], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    await once(child.stdout, 'data')
+    const { child } = await startHolder(t, folder)
     await assert.rejects(
       lockFolder(folder),
       isLogError('locked', new RegExp(`process ${child.pid}`)),
     )
     child.kill('SIGKILL')
     await once(child, 'exit')
-    const answers = await Promise.all([1, 2, 3].map(() => holderSays(folder)))
-    assert.ok(answers.includes('held'), answers.join())
-    const unlock = await lockFolder(folder)
-    await unlock()
+
+    const rivals = await Promise.all([1, 2].map(() => startHolder(t, folder)))
+    assert.deepEqual(rivals.map(({ said }) => said).toSorted(), ['held', 'locked'])
   })
 })
 
@@ -65,9 +62,13 @@ test('a lock of a process id that now belongs to another process, or of another 
     const text = await readFile(join(folder, 'lock'), 'utf8')
     await unlock()
     const own = JSON.parse(text) as Record<string, unknown>
+    // As it is, the text names a living process; each other holder differs in one field.
+    await writeFile(join(folder, 'lock'), text)
+    await assert.rejects(lockFolder(folder), isLogError('locked'))
     const otherHolders = [
-      { ...own, processId: process.ppid, startedAt: '1' },
-      { ...own, processId: process.ppid, bootId: 'another' },
+      { ...own, startedAt: '1' },
+      { ...own, bootId: 'another' },
+      { ...own, processNamespace: 'another' },
       { ...own, processId: 2 ** 22 + 1 },
     ]
     for (const other of [

@@ -1,21 +1,19 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, readdir, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdir } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { test } from 'node:test'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import { NETWORK, openWith, recordOf, type RecoveredTestLog } from './open-log.ts'
+import { withFolder } from '../with-folder.ts'
 
 const APPENDER = new URL('./appender.ts', import.meta.url).pathname
 const ROUNDS = 6
 const ACKNOWLEDGED_PER_ROUND = 150
 
 test('kill -9 in the middle of appends: everything acknowledged is there after each restart', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'shardnet-kill-'))
-  try {
+  await withFolder(async (directory) => {
     const acknowledged = new Set<number>()
     let next = 0
     for (let round = 0; round < ROUNDS; round++) {
@@ -39,9 +37,7 @@ test('kill -9 in the middle of appends: everything acknowledged is there after e
     }
     const segments = (await readdir(directory)).filter((name) => name.endsWith('.log'))
     assert.ok(segments.length > 3, `segments were changed under fire: ${segments.length}`)
-  } finally {
-    await rm(directory, { recursive: true })
-  }
+  })
 })
 
 async function openReal(directory: string): Promise<RecoveredTestLog> {

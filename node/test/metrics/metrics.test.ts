@@ -103,5 +103,5 @@ test('process metrics are read at the scrape', async () => {
   switchProbe(false)
   const rss = Number(/^shardnet_process_resident_bytes (\d+)$/m.exec(text)?.[1])
   assert.ok(rss > 10_000_000)
-  assert.match(text, /^shardnet_process_cpu_seconds_total\{mode="user"\} 0\.\d+|[1-9]/m)
+  assert.match(text, /^shardnet_process_cpu_seconds_total\{mode="user"\} [\d.]*[1-9]/m)
 })

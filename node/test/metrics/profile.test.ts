@@ -71,7 +71,7 @@ test('the age of an outbox is that of the oldest message without acknowledgement
   )
 })
 
-test('an outbox that nobody acknowledges costs bounded memory and keeps its age', () => {
+test('an outbox that nobody acknowledges keeps its age', () => {
   const ages = new OutboxAges(2)
   for (let height = 1; height <= 100_000; height++) ages.note(1, height, height)
   assert.equal(ages.ageOf(1, 100_000, 0), 99_999)

@@ -16,8 +16,8 @@ test('a pod listens on IPv6 when others can reach it that way', () => {
   assert.equal(wildcardOf(['10.244.0.5', 'fd00:10:244::5']), '[::]')
 })
 
-for (const host of hasIpv6 ? ['[::1]', '127.0.0.1'] : [])
-  test(`a validator that listens on [::] is reached at ${host}`, async () => {
+for (const host of ['[::1]', '127.0.0.1'])
+  test(`a validator that listens on [::] is reached at ${host}`, { skip: !hasIpv6 }, async () => {
     const probe = createServer().listen(0, '::')
     await once(probe, 'listening')
     const { port } = probe.address() as AddressInfo

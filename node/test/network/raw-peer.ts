@@ -10,7 +10,7 @@ import type { HostPort } from '../../src/config/address.ts'
 import { NETWORK_ID, stopAfterTest } from './fixture.ts'
 
 /**
- * A libp2p node with a key of our choice and none of our rules: what a Byzantine validator or a
+ * A libp2p node with a key of our choice and none of our rules: what a Byzantine validator or an
  * unauthenticated peer would run.
  */
 export async function startRawPeer(

@@ -7,6 +7,10 @@ import { RpcClient } from '@shardnet/client/rpc'
 import { encodeClientFrame } from '../../src/client/stream-protocol.ts'
 import { startServer, valueOf, type Running } from './fixture.ts'
 
+const HOUR_MS = 3_600_000
+/** So that a connection is closed by the limit under test, and not by one of these. */
+const NO_TIMEOUTS = { headersTimeoutMs: HOUR_MS, requestTimeoutMs: HOUR_MS, idleTimeoutMs: HOUR_MS }
+
 /** A raw connection; what the server answers is gathered. */
 async function connect({
   port,
@@ -46,13 +50,13 @@ test('a client that trickles its headers or its body is cut off, and others are 
 })
 
 test('a connection that says nothing is closed', async () => {
-  const running = await startServer({ idleTimeoutMs: 100 })
+  const running = await startServer({ ...NO_TIMEOUTS, idleTimeoutMs: 100 })
   const { closed } = await connect(running)
   await closed
 })
 
 test('connections that say nothing hold no place: whoever comes gets one, probes and scrapes included', async () => {
-  const running = await startServer({ connectionsMax: 16 })
+  const running = await startServer({ ...NO_TIMEOUTS, connectionsMax: 16 })
   const client = new RpcClient(running.address)
   const all = []
   for (let i = 0; i < 60; i++) all.push(await connect(running))
@@ -67,7 +71,7 @@ test('connections that say nothing hold no place: whoever comes gets one, probes
 })
 
 test('whoever sends the next request before it has an answer is hung up on', async () => {
-  const running = await startServer()
+  const running = await startServer(NO_TIMEOUTS)
   running.api.lookups.shardnet_getAccount = () => new Promise(() => undefined)
   const { socket, closed } = await connect(running)
   const body = `{"jsonrpc":"2.0","id":1,"method":"shardnet_getAccount","params":{"address":"${'00'.repeat(32)}"}}`
@@ -88,7 +92,7 @@ test('a thousand connections of garbage leave the server as it was', async () =>
 })
 
 test('messages that nobody ends are bounded in sum, and whoever has most of them goes', async () => {
-  const running = await startServer({ bufferBytesMax: 4_000_000 })
+  const running = await startServer({ ...NO_TIMEOUTS, bufferBytesMax: 4_000_000 })
   const part = Buffer.alloc(900_000, ' ')
   const ends: Promise<unknown>[] = []
   for (let i = 0; i < 8; i++) {
@@ -146,7 +150,7 @@ test('a stream client that never reads its replies is disconnected at its buffer
 
 test('a stream client that asks for far more than it gets is hung up on, and its requests fill no memory', async () => {
   const running = await startServer()
-  // Dear to find, so that its turns are few.
+  // Expensive to find, so that its turns are few.
   running.api.event = () => {
     const before = process.threadCpuUsage()
     while (process.threadCpuUsage(before).user < 100_000);

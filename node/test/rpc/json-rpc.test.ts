@@ -246,6 +246,7 @@ test('prototype keys stay data', async () => {
   ]
   for (const body of bodies)
     assert.ok(errorOf((await post(running, body)).json).code <= -32_600, body)
+  assert.deepEqual(running.errors, [])
   assert.equal(({} as Record<string, unknown>)['x'], undefined)
 })
 

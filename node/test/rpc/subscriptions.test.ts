@@ -150,7 +150,15 @@ test('a block is written down once for all who subscribed, and each gets it whol
   }
   for (const client of clients) await client.when(() => client.notices().length === 15)
   const texts = clients.flatMap((client) => client.notices().map(({ params }) => params?.result))
-  assert.equal(texts.length, 300)
+  for (const client of clients)
+    for (const ofOne of Map.groupBy(
+      client.notices(),
+      ({ params }) => params?.subscription,
+    ).values())
+      assert.deepEqual(
+        ofOne.map(({ params }) => params?.result.height),
+        [1, 2, 3],
+      )
   assert.ok(texts.every((result) => result?.event?.length === 20_000))
   // The ring reads its length once.
   assert.ok(reads <= 6, `${reads} reads of 3 events`)

@@ -148,8 +148,7 @@ test('property: a verdict depends neither on the other rows of the batch nor on 
 })
 
 test('property: any turned bit gets the verdict that noble gives', () => {
-  const [row] = signedRows(1).map(() => signedRow(3, new Uint8Array(40).fill(9)))
-  assert.ok(row !== undefined)
+  const row = signedRow(3, new Uint8Array(40).fill(9))
   fc.assert(
     fc.property(fc.constantFrom(...PARTS), fc.nat({ max: 2_047 }), (part, bit) => {
       const turned = tampered(row, part, bit)

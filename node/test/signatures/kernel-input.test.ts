@@ -64,7 +64,7 @@ test('rows that are not whole, seeds that are not whole and inputs above the bou
   assertStillRight()
 })
 
-test('memory grows to the bound and no further, however large and small inputs follow each other', () => {
+test('inputs up to the bound are taken, however large and small ones follow each other', () => {
   const row = jobOf(signedRows(1))
   const largest = KERNEL_INPUT_BYTES_MAX - 32 - 17 - PREFIX.length
   for (const byteLength of [largest, 1_000, largest >> 1, largest, 1_000, largest - 1]) {

@@ -12,6 +12,7 @@ import { EventHistory } from '../../src/host/chain/event-history.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'
 import { RootsHistory } from '../../src/host/chain/roots-history.ts'
 import { StateStore } from '../../src/host/state-store/state-store.ts'
+import { withFolder } from '../with-folder.ts'
 
 const parameters = {
   networkId: domainHash('shardnet/test/v1'),
@@ -32,8 +33,7 @@ function emptyBlock(height: number) {
 }
 
 test('a ledger that was saved comes back with the same roots, and one that lost an entry does not', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'shardnet-checkpoint-'))
-  try {
+  await withFolder(async (directory) => {
     const ledger = Ledger.genesis(
       parameters,
       accountsOfShard(table, plan.perShard, 1),
@@ -55,9 +55,7 @@ test('a ledger that was saved comes back with the same roots, and one that lost 
       StateStoreError,
     )
     await store.close()
-  } finally {
-    await rm(directory, { recursive: true })
-  }
+  })
 })
 
 test('a checkpoint waits for its log and is of one height, whatever is executed meanwhile', async (context) => {
@@ -85,12 +83,13 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   })
   const execute = (height: number): void =>
     roots.add({ height, roots: ledger.executeBlock(emptyBlock(height)).roots })
+  const save = context.mock.method(store, 'save')
   execute(1)
   const saved = checkpointer.finish()
   // The save has taken its changes by now, and waits.
   await new Promise(setImmediate)
   execute(2)
-  assert.equal(store.height ?? 0, 0, 'nothing is saved before the log is durable')
+  assert.equal(save.mock.callCount(), 0, 'nothing is saved before the log is durable')
   durable.resolve()
   await saved
   const stored = await store.load()

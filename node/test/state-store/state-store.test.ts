@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { cp, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
@@ -10,17 +9,14 @@ import { StateStoreError, type StateEntry } from '@shardnet/protocol/ledger'
 import { bytesOfHex, hexOf, domainHash } from '@shardnet/protocol/primitives'
 import { StateFolderError } from '../../src/host/state-store/state-folder-error.ts'
 import { StateStore, type StoredState } from '../../src/host/state-store/state-store.ts'
+import { withFolder } from '../with-folder.ts'
 
 const networkId = domainHash('shardnet/test/v1')
 const SAVER = new URL('./saver.ts', import.meta.url).pathname
 
-async function withFolder(use: (directory: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-state-'))
-  try {
-    await use(join(folder, 'state'))
-  } finally {
-    await rm(folder, { recursive: true })
-  }
+/** The directory does not exist yet, and a test may put copies beside it. */
+function withDirectory(use: (directory: string) => Promise<void>): Promise<void> {
+  return withFolder((folder) => use(join(folder, 'state')))
 }
 
 function open(directory: string): Promise<StateStore> {
@@ -39,7 +35,7 @@ const INCOMPRESSIBLE = bytesOfHex(
 )
 
 test('a fresh folder holds nothing; what was saved is there after a restart', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     const fresh = await open(directory)
     assert.equal(await fresh.load(), null)
     assert.equal(fresh.height, null)
@@ -80,7 +76,7 @@ test('any sequence of changes is what a map makes of it', async () => {
   })
   await fc.assert(
     fc.asyncProperty(fc.array(changes, { minLength: 1, maxLength: 6 }), async (saves) => {
-      await withFolder(async (directory) => {
+      await withDirectory(async (directory) => {
         const store = await open(directory)
         const expected = new Map<string, string>()
         for (const [index, { puts, deletes }] of saves.entries()) {
@@ -101,7 +97,7 @@ test('any sequence of changes is what a map makes of it', async () => {
 })
 
 test('what was stored is read into few arrays, however many entries clients make', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     const store = await open(directory)
     const puts = Array.from({ length: 5_000 }, (_, index) => {
       return { key: bytes(index >> 8, index & 255), value: bytes(index & 255, 1, 2) }
@@ -119,7 +115,7 @@ test('what was stored is read into few arrays, however many entries clients make
 })
 
 test('kill -9 in the middle of saves leaves one height with exactly its changes', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     for (let round = 0; round < 5; round++) {
       const child = spawn(process.execPath, [SAVER, directory], {
         stdio: ['ignore', 'pipe', 'inherit'],
@@ -144,7 +140,7 @@ test('kill -9 in the middle of saves leaves one height with exactly its changes'
 })
 
 test('the folder of another network or shard, or with anything flipped in it, is not taken for ours', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     const store = await open(directory)
     await store.save({
       height: 1,
@@ -162,8 +158,7 @@ test('the folder of another network or shard, or with anything flipped in it, is
       (error) => error instanceof StateStoreError && /another network or shard/.test(error.message),
     )
     await assert.rejects(StateStore.open({ directory, networkId, shard: 2 }), StateStoreError)
-    const again = await open(directory)
-    await again.close()
+    assert.equal(await readHonestly(directory), 'right')
 
     let flips = 0
     for (const name of await readdir(directory)) {
@@ -195,10 +190,9 @@ async function readHonestly(directory: string): Promise<string> {
     try {
       const stored = await store.load()
       if (stored === null) return 'nothing'
-      const [entry, ...others] = stored.entries
       const isRight =
-        stored.height === 1 && others.length === 0 && entry?.value.every((byte) => byte === 7)
-      return isRight === true && entry?.value.length === 4_000 ? 'right' : 'wrong content'
+        stored.height === 1 && [...asMap(stored)].join() === `01,${hexOf(INCOMPRESSIBLE)}`
+      return isRight ? 'right' : 'wrong content'
     } finally {
       await store.close()
     }
@@ -209,7 +203,7 @@ async function readHonestly(directory: string): Promise<string> {
 }
 
 test('a folder that another process has open, or that cannot be made, is told in one sentence', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     const store = await open(directory)
     await assert.rejects(
       open(directory),
@@ -226,7 +220,7 @@ test('a folder that another process has open, or that cannot be made, is told in
 })
 
 test('heights ascend and saves do not overlap', async () => {
-  await withFolder(async (directory) => {
+  await withDirectory(async (directory) => {
     const store = await open(directory)
     const first = store.save({ height: 2, puts: [], deletes: [] })
     await assert.rejects(store.save({ height: 3, puts: [], deletes: [] }), /one save at a time/)
