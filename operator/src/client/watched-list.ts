@@ -62,7 +62,11 @@ export class WatchedList {
       const known = this.#objects.get(keyOf(object))
       return known?.metadata.resourceVersion !== object.metadata.resourceVersion
     })
-    for (const object of gone) this.remove(object, version)
+    // Also those whose name another object has now.
+    for (const [key, known] of this.#objects) {
+      const now = fresh.get(key)
+      if (now === undefined || now.metadata.uid !== known.metadata.uid) this.remove(known, version)
+    }
     for (const [key, object] of fresh) this.#objects.set(key, object)
     return [...changed, ...gone]
   }

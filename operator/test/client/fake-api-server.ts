@@ -1,5 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import type { TestContext } from 'node:test'
+import { stringify } from 'yaml'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { ClusterAccess } from '../../src/client/cluster-access.ts'
 
@@ -55,6 +57,17 @@ export class FakeApiServer {
   get access(): ClusterAccess {
     const { port } = this.#server.address() as AddressInfo
     return { server: `http://127.0.0.1:${port}`, requestOptions: async () => ({}) }
+  }
+
+  /** A kubeconfig for this server. Its one context is `here`. */
+  kubeconfig(user: object = { token: 'secret' }, current = 'here'): string {
+    const cluster = { server: this.access.server, 'insecure-skip-tls-verify': true }
+    return stringify({
+      clusters: [{ name: 'here', cluster }],
+      users: [{ name: 'here', user }],
+      contexts: [{ name: 'here', context: { cluster: 'here', user: 'here' } }],
+      'current-context': current,
+    })
   }
 
   async stop(): Promise<void> {
@@ -190,6 +203,13 @@ export class FakeApiServer {
       if (version > from && path.startsWith(`${url.pathname}/`)) response.write(line)
     }
   }
+}
+
+/** A server that stops at the end of the test. */
+export async function serverFor(context: TestContext): Promise<FakeApiServer> {
+  const server = await FakeApiServer.start()
+  context.after(() => server.stop())
+  return server
 }
 
 /**

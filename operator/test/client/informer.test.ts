@@ -6,7 +6,7 @@ import { Informer, type InformerTiming } from '../../src/client/informer.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { WatchedList } from '../../src/client/watched-list.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { FakeApiServer } from './fake-api-server.ts'
+import { serverFor } from './fake-api-server.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const COLLECTION = '/apis/shardnet.dev/v1alpha1/namespaces/default/shards'
@@ -24,8 +24,7 @@ function shard(name: string, size = 1): KubernetesObject {
 }
 
 async function follow(context: TestContext, timing: Partial<InformerTiming> = {}) {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   const changes: string[] = []
   const errors: ApiError[] = []
   const informer = new Informer({
@@ -42,9 +41,10 @@ async function follow(context: TestContext, timing: Partial<InformerTiming> = {}
 
 test('a copy follows what others do', async (context) => {
   const { server, informer, changes } = await follow(context)
-  server.put(`${COLLECTION}/one`, shard('one'))
+  server.put(`${COLLECTION}/one`, { ...shard('one'), kind: '' })
   informer.start()
   await informer.synced()
+  assert.equal(informer.get('default/one')?.kind, 'Shard', 'items of lists get their kind')
   assert.deepEqual(changes, ['default/one'])
   await waitUntil(() => server.watches === 1, 'a watch')
   server.put(`${COLLECTION}/two`, shard('two'))
@@ -54,7 +54,6 @@ test('a copy follows what others do', async (context) => {
     informer.all().map(({ metadata }) => metadata.name),
     ['two'],
   )
-  assert.equal(informer.get('default/two')?.kind, 'Shard', 'items of lists say their kind too')
 })
 
 test('lists that fail are tried until one does not; with pages, all of it is there', async (context) => {
@@ -189,10 +188,31 @@ test('what a watch did not tell of is known after one object was read anew', asy
 
 test('an object that a list did not have yet stays', () => {
   const list = new WatchedList()
-  const one = shard('one')
-  list.put({ ...one, metadata: { ...one.metadata, resourceVersion: '10' } })
+  list.put(shardAt('one', '10'))
   assert.equal(list.removeAt('default/one', '9'), undefined)
   assert.notEqual(list.get('default/one'), undefined)
   assert.notEqual(list.removeAt('default/one', '10'), undefined)
   assert.equal(list.get('default/one'), undefined)
+})
+
+function shardAt(uid: string, resourceVersion: string): KubernetesObject {
+  const one = shard('one')
+  return { ...one, metadata: { ...one.metadata, uid, resourceVersion } }
+}
+
+test('a late answer to our write does not bring back an object that a list showed replaced', () => {
+  const list = new WatchedList()
+  const successor = shardAt('new', '13')
+  list.put(shardAt('old', '10'))
+  assert.deepEqual(list.replace([successor], '14'), [successor])
+  assert.equal(list.put(shardAt('old', '11')), false)
+  assert.deepEqual(list.all(), [successor])
+})
+
+test('a list from before an object was replaced does not keep the new one out', () => {
+  const list = new WatchedList()
+  list.put(shardAt('new', '13'))
+  list.replace([shardAt('old', '10')], '11')
+  list.put(shardAt('new', '13'))
+  assert.deepEqual(list.all(), [shardAt('new', '13')])
 })
