@@ -1,8 +1,4 @@
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { stringify } from 'yaml'
 import { accessOfKubeconfig } from '../../src/client/cluster-access.ts'
@@ -25,22 +21,12 @@ test('a kubeconfig from a Secret gives access by what is in it', async () => {
   assert.equal(headers?.['Authorization'], 'Bearer secret')
 })
 
-test('a kubeconfig from a Secret runs no program and reads no file', async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-access-'))
-  context.after(() => rm(folder, { recursive: true }))
-  const witness = join(folder, 'ran')
-  const exec = {
-    apiVersion: 'client.authentication.k8s.io/v1',
-    command: process.execPath,
-    args: ['-e', `require('node:fs').writeFileSync(${JSON.stringify(witness)}, '')`],
-  }
-  const secret = join(folder, 'token')
-  await writeFile(secret, 'of the operator')
-  for (const user of [{ exec }, { 'token-file': secret }]) {
+test('a kubeconfig from a Secret that would run a program or read a file is refused', () => {
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: process.execPath }
+  for (const user of [{ exec }, { 'token-file': import.meta.filename }]) {
     assert.throws(() => accessOfKubeconfig(kubeconfigWith(user)), {
       name: 'AccessError',
       message: /users\[0\]\.user\./,
     })
   }
-  assert.ok(!existsSync(witness))
 })

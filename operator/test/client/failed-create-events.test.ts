@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ApiClient } from '../../src/client/api-client.ts'
 import { FailedCreateEvents } from '../../src/client/failed-create-events.ts'
-import { FakeApiServer } from './fake-api-server.ts'
+import { type FakeApiServer, serverFor } from './fake-api-server.ts'
 
 const EVENTS = '/api/v1/namespaces/default/events'
 
@@ -15,8 +15,7 @@ function complaint(server: FakeApiServer, event: string, set: string, message: s
 }
 
 test('one question answers for all sets of a namespace: the newest complaint of each', async (context) => {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   complaint(server, '2', 'one', 'newer')
   complaint(server, '1', 'one', 'older')
   complaint(server, '3', 'two', 'of another')
@@ -35,8 +34,7 @@ test('one question answers for all sets of a namespace: the newest complaint of 
 })
 
 test('a question that failed is asked again', async (context) => {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   complaint(server, '1', 'one', 'no room')
   server.interfere = () => ({ status: 500 })
   const failedCreates = new FailedCreateEvents(

@@ -5,19 +5,13 @@ import { Lease, leaseTiming } from '../../src/client/lease.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { LeaseLostError, Writer } from '../../src/client/writer.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { FakeApiServer } from './fake-api-server.ts'
+import { type FakeApiServer, serverFor } from './fake-api-server.ts'
 import { stillClock } from '../still-clock.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const PATH = '/apis/coordination.k8s.io/v1/namespaces/default/leases/operator'
 /** Whole seconds, as a Lease has them. */
 const TIMING = { durationMs: 2_000, renewDeadlineMs: 1_000, retryMs: 10 }
-
-async function serverFor(context: TestContext): Promise<FakeApiServer> {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
-  return server
-}
 
 /** A server, and a clock that only the test moves: no lease runs out and no request is given up. */
 async function startFixture(context: TestContext) {
@@ -106,13 +100,12 @@ test('a renewal reads only after somebody else wrote the lease, and makes it ane
 test('a holder that is cut off stops before another begins', async (context) => {
   const { server, pass } = await startFixture(context)
   const [old, young] = [leaseOf(context, server, 'old'), leaseOf(context, server, 'young')]
-  let isCut = false
+  let isCut = true
   let isLost = false
   await old.acquire(() => (isLost = true))
   // Updates fail for as long as the old one is cut off; both may read.
   server.interfere = (method) =>
     isCut && method === 'PUT' && holderOf(server) === 'old' ? { status: 500 } : null
-  isCut = true
   const taken = young.acquire(() => undefined)
   pass(TIMING.renewDeadlineMs)
   assert.ok(!old.isHeld)

@@ -1,48 +1,39 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { stringify } from 'yaml'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { ClusterStatus } from '../../src/api/testnet-status.ts'
 import { ClusterController } from '../../src/hub/cluster-controller.ts'
 import { isApiError } from '../../src/client/api-error.ts'
-import { ClusterSession, OURS } from '../../src/client/cluster-session.ts'
-import { EventRecorder } from '../../src/client/event-recorder.ts'
+import { OURS } from '../../src/client/cluster-session.ts'
 import { MemberClusters } from '../../src/hub/member-clusters.ts'
 import { followNetworks } from '../../src/hub/network-informers.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { testnetLabels } from '../../src/objects/labels.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
+import { joinCluster } from './hub-fixture.ts'
 
 const KEY = 'default/west'
 const CLUSTER = '/apis/shardnet.dev/v1alpha1/namespaces/default/clusters/west'
-const SECRET = '/api/v1/namespaces/default/secrets/west'
 
 /**
  * The part of a hub that keeps the way to a member cluster, which its Secret gives by this user.
  */
 async function startController(context: TestContext, user: object) {
   const [hub, west] = await Promise.all([FakeApiServer.start(), FakeApiServer.start()])
-  west.interfere = (_method, path) =>
-    path === '/version' ? { status: 200, body: { gitVersion: 'v1.36.1' } } : null
-  putCluster(hub, west, user)
-  const metrics = new OperatorMetrics()
-  const mayWrite = () => true
-  const sessions = { metrics, mayWrite, instead: undefined, onError: () => undefined }
-  const session = new ClusterSession({ ...sessions, access: hub.access, namespaces: ['default'] })
+  joinCluster(hub, 'west', west, user)
+  const { session, sessionOptions, events } = createSession(hub)
   const shards = session.follow(RESOURCES.shards, { labelSelector: OURS })
   const clusters = session.follow(RESOURCES.clusters)
   const testnets = session.follow(RESOURCES.testnets)
   const members = new MemberClusters({
     own: { session, shards, networks: followNetworks(session) },
-    session: sessions,
+    session: sessionOptions,
     onChange: () => undefined,
     onFault: () => undefined,
     manager: 'test',
   })
-  const reported = { reporter: 'test', instance: 'test', mayWrite, onError: () => undefined }
-  const events = new EventRecorder({ client: session.client, ...reported })
   const writer = session.writer('test')
   const options = { clusters, testnets, members, writer, events, onHealth: () => undefined }
   context.after(async () => {
@@ -53,28 +44,7 @@ async function startController(context: TestContext, user: object) {
   })
   session.start()
   await session.synced()
-  return { hub, west, session, members, metrics, controller: new ClusterController(options) }
-}
-
-function putCluster(hub: FakeApiServer, { access }: FakeApiServer, user: object): void {
-  const kubeconfig = stringify({
-    clusters: [
-      { name: 'west', cluster: { server: access.server, 'insecure-skip-tls-verify': true } },
-    ],
-    users: [{ name: 'hub', user }],
-    contexts: [{ name: 'west', context: { cluster: 'west', user: 'hub' } }],
-    'current-context': 'west',
-  })
-  hub.put(SECRET, {
-    ...{ apiVersion: 'v1', kind: 'Secret' },
-    metadata: { name: 'west', namespace: 'default', uid: 'west' },
-    data: { kubeconfig: Buffer.from(kubeconfig).toString('base64') },
-  })
-  hub.put(CLUSTER, {
-    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Cluster' },
-    metadata: { name: 'west', namespace: 'default', uid: 'west', generation: 1 },
-    spec: { kubeconfigSecret: { name: 'west' } },
-  })
+  return { hub, west, controller: new ClusterController(options) }
 }
 
 /** Gives the controller turn after turn, as its queue would, until a condition holds. */
@@ -104,7 +74,7 @@ test('a Cluster whose kubeconfig runs a program says which field that is, and is
   assert.equal(readyIn(hub)?.status, 'False')
   assert.match(readyIn(hub)?.message ?? '', /users\[0\]\.user\.exec .* put token there instead/)
   assert.deepEqual(west.requests, [], 'nothing was asked in its name')
-  putCluster(hub, west, { token: 'secret' })
+  joinCluster(hub, 'west', west, { token: 'secret' })
   await reconcileUntil(controller, () => readyIn(hub)?.status === 'True', 'Ready')
 })
 

@@ -6,10 +6,9 @@ import { test, type TestContext } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { createEntry, createValidatorKeys, type Genesis } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
-import { ClusterSession } from '../../src/client/cluster-session.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { admitKey } from '../../src/hub/validator-marks.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 import { shownEntry } from '../plan/shown-entry.ts'
 import { waitUntil } from '../wait-until.ts'
 import { GENESIS, MAPS, OWN, startHub, TESTNET } from './hub-fixture.ts'
@@ -99,10 +98,7 @@ test('an edit during the first ceremony begins another one', async (context) => 
 
 test('a volume claim admits one new key', async (context) => {
   const server = await FakeApiServer.start()
-  const session = new ClusterSession({
-    ...{ access: server.access, namespaces: ['default'], metrics: new OperatorMetrics() },
-    ...{ mayWrite: () => true, instead: undefined, onError: () => undefined },
-  })
+  const { session } = createSession(server)
   context.after(() => session.stop().then(() => server.stop()))
   const metadata = { namespace: 'default', name: 'one' }
   const admits = (key: string) => admitKey({ session, writer: session.writer('t') }, metadata, key)

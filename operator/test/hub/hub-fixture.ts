@@ -4,14 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { pino } from 'pino'
-import { stringify } from 'yaml'
-import { ClusterSession, OURS } from '../../src/client/cluster-session.ts'
-import { EventRecorder } from '../../src/client/event-recorder.ts'
+import { OURS } from '../../src/client/cluster-session.ts'
 import { HubRole } from '../../src/hub/hub-role.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
+import type { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 export const OWN = '/apis/shardnet.dev/v1alpha1/namespaces/default'
@@ -46,20 +45,17 @@ interface HubSettings {
 export async function startHub(context: TestContext, settings: HubSettings = {}) {
   const [hub, east, west] = await Promise.all([0, 1, 2].map(() => FakeApiServer.start()))
   assert.ok(hub !== undefined && east !== undefined && west !== undefined)
-  for (const [index, server] of [east, west].entries()) {
-    server.interfere = (_method, path) =>
-      path === '/version' ? { status: 200, body: { gitVersion: 'v1.36.1' } } : null
-    joinCluster(hub, CLUSTERS[index] ?? '', server)
-  }
+  joinCluster(hub, 'east', east)
+  joinCluster(hub, 'west', west)
   hub.put(TESTNET, testnet('one', settings.spec))
   settings.prepare?.({ hub, east, west })
   const cacheFolder = await mkdtemp(join(tmpdir(), 'shardnet-hub-'))
-  const { metrics = new OperatorMetrics() } = settings
-  const mayWrite = () => true
-  const sessions = { metrics, mayWrite, instead: undefined, onError: () => undefined }
-  const session = new ClusterSession({ ...sessions, access: hub.access, namespaces: ['default'] })
-  const reported = { reporter: 'test', instance: 'test', mayWrite, onError: () => undefined }
-  const events = new EventRecorder({ client: session.client, ...reported })
+  const {
+    session,
+    sessionOptions: sessions,
+    metrics,
+    events,
+  } = createSession(hub, settings.metrics)
   const shards = session.follow(RESOURCES.shards, { labelSelector: OURS })
   const logger = pino({ level: 'silent' })
   const role = new HubRole(
@@ -107,21 +103,25 @@ function testnet(uid: string, more: object = {}): KubernetesObject {
   return { apiVersion, kind, metadata, spec }
 }
 
-/** A Cluster object, and the Secret with the way to it. */
-function joinCluster(hub: FakeApiServer, name: string, { access }: FakeApiServer): void {
-  const kubeconfig = stringify({
-    apiVersion: 'v1',
-    kind: 'Config',
-    clusters: [{ name, cluster: { server: access.server, 'insecure-skip-tls-verify': true } }],
-    users: [{ name, user: { token: 'token' } }],
-    contexts: [{ name, context: { cluster: name, user: name } }],
-    'current-context': name,
-  })
+/** Makes a server answer `/version`. */
+export function answerVersion(server: FakeApiServer): void {
+  const body = { major: '1', minor: '36', gitVersion: 'v1.36.1' }
+  server.interfere = (_method, path) => (path === '/version' ? { status: 200, body } : null)
+}
+
+/** A Cluster object, and the Secret with the way to it as that user. */
+export function joinCluster(
+  hub: FakeApiServer,
+  name: string,
+  member: FakeApiServer,
+  user?: object,
+): void {
+  answerVersion(member)
   hub.put(`/api/v1/namespaces/default/secrets/${name}`, {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name, namespace: 'default', uid: name },
-    data: { kubeconfig: Buffer.from(kubeconfig).toString('base64') },
+    data: { kubeconfig: Buffer.from(member.kubeconfig(user)).toString('base64') },
   })
   hub.put(`${OWN}/clusters/${name}`, {
     ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Cluster' },
@@ -135,4 +135,12 @@ export function setStatus(server: FakeApiServer, path: string, status: object): 
   const object = server.get(path)
   assert.ok(object !== undefined, `${path} is there`)
   server.put(path, { ...object, status })
+}
+
+/** Conditions of a Shard whose validators have long been ready. */
+export function trueConditions(...types: readonly string[]) {
+  return types.map((type) => ({
+    ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
+    ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
+  }))
 }

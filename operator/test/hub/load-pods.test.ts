@@ -5,7 +5,7 @@ import { FailedCreateEvents } from '../../src/client/failed-create-events.ts'
 import { logOfLoad, podsOfLoad, problemOfLoad } from '../../src/hub/load-pods.ts'
 import { LABEL } from '../../src/objects/labels.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
+import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
 
 const PODS = '/api/v1/namespaces/default/pods'
 
@@ -25,8 +25,7 @@ function putPod(server: FakeApiServer, name: string, job: string, status: object
 }
 
 test('pods that the Job of an earlier load test of the name left are not those of this one', async (context) => {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   const client = new ApiClient(server.access)
   const job = { namespace: 'default', name: 'light-load', uid: 'new' }
   putPod(server, 'light-load-0-old', 'old')
@@ -38,8 +37,7 @@ test('pods that the Job of an earlier load test of the name left are not those o
 })
 
 test('pods that cannot start say why, and where there are none, who refused them', async (context) => {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   const client = new ApiClient(server.access)
   const creationTimestamp = '2026-01-01T00:00:00Z'
   const job = {

@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { waitUntil } from '../wait-until.ts'
-import { MAPS, OWN, setStatus, startHub } from './hub-fixture.ts'
+import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
 const JOBS = '/apis/batch/v1/namespaces/default/jobs'
@@ -79,10 +79,7 @@ class Run {
 
 async function started(context: TestContext, spec: object = {}, testnet: object = {}) {
   const { hub, east, west } = await startHub(context, { spec: testnet })
-  const conditions = ['Ready', 'Available'].map((type) => ({
-    ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
-    ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
-  }))
+  const conditions = trueConditions('Ready', 'Available')
   const gateways = [0, 1, 2].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })

@@ -7,8 +7,8 @@ import { waitUntil } from '../wait-until.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 
-/** A testnet in the cluster of the hub; nothing of it is waited for in the others. */
-const OWN_CLUSTER = { spec: { placement: { clusters: [] } }, only: 'east', onlyShards: [] } as const
+/** A testnet in the cluster of the hub. */
+const OWN_CLUSTER = { spec: { placement: { clusters: [] } }, only: 'hub' } as const
 
 /** The generation that clients are led to. */
 function generationBehind(hub: FakeApiServer): string | undefined {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { test, type TestContext } from 'node:test'
+import { test } from 'node:test'
 import type { Condition } from '../../src/api/condition.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
-import { MAPS, OWN, setStatus, startHub } from './hub-fixture.ts'
+import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
+import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { startRole } from '../run/role-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
@@ -23,14 +23,8 @@ function saidOf(server: FakeApiServer, path: string): Condition | undefined {
   return status?.conditions?.find(({ type }) => type === 'Succeeded')
 }
 
-async function startServer(context: TestContext): Promise<FakeApiServer> {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
-  return server
-}
-
 test('a Fault that is created in a member says that it belongs in the hub', async (context) => {
-  const server = await startServer(context)
+  const server = await serverFor(context)
   const spec = { testnet: 'demo', action: 'pause', for: '1h', selector: { validators: [0] } }
   server.put(FAULT, madeAMinuteAgo('Fault', 'cut', spec))
   const stopMember = await startRole(server, 'member')
@@ -44,10 +38,7 @@ test('a Fault that is created in a member says that it belongs in the hub', asyn
 
 test('a LoadTest whose testnet is in other clusters alone waits until its generators reach enough of it', async (context) => {
   const { hub, east, west } = await startHub(context)
-  const conditions = ['Ready'].map((type) => ({
-    ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
-    ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
-  }))
+  const conditions = trueConditions('Ready')
   const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions }
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, status)
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)

@@ -62,6 +62,7 @@ test('a kill is restarted at once, one with a length stays down so long, and nei
   )
   const states = (await faultsOf(place, 'killing')).map(({ state }) => state)
   assert.deepEqual(states, ['over', 'cleared'])
+  assert.equal((await validatorOf(place, 'killing', 1)).deathsInRow, 0)
 })
 
 test('a pause stops the process where it stands and ends by itself; overlapping ones end with the last', async (context) => {
@@ -86,11 +87,11 @@ test('a pause stops the process where it stands and ends by itself; overlapping 
 test('a scheduled fault begins at its time without whoever asked for it, and can be taken back before', async (context) => {
   const { place } = await launched(context, 'later')
   const { pid } = await validatorOf(place, 'later', 0)
-  const [soonest, never] = await putFaults(place, 'later', [
+  const [, never] = await putFaults(place, 'later', [
     on(0, { action: 'kill', at: '300ms' }),
     on(3, { action: 'kill', at: '10m' }),
   ])
-  assert.equal(soonest?.state, 'scheduled')
+  assert.equal(never?.state, 'scheduled')
   await clearFaults(place, 'later', never?.id ?? '')
   await waitUntil(async () => (await validatorOf(place, 'later', 0)).pid !== pid, 'it was killed')
   const [, cleared] = await faultsOf(place, 'later')
@@ -156,7 +157,7 @@ test('a selector beyond the testnet takes no fault at all', async (context) => {
 test('a fault that begins late lasts as long as it was asked to', async (context) => {
   context.mock.timers.enable({ apis: ['Date'], now: 1_000_000 })
   const forMs: number[] = []
-  const board = new FaultScheduler({
+  const scheduler = new FaultScheduler({
     observe: (withProposers) => {
       if (withProposers) context.mock.timers.tick(150) // Longer than the fault.
       return Promise.resolve([{ shard: 0, size: 4, proposer: { shard: 0, validator: 2 } }])
@@ -166,7 +167,7 @@ test('a fault that begins late lasts as long as it was asked to', async (context
     nameOf: ({ validator }) => String(validator),
   })
   const fault = { action: 'pause', for: '100ms', selector: { role: 'Proposer' } }
-  const [status] = await board.add([FaultPlan.parse(fault)])
+  const [status] = await scheduler.add([FaultPlan.parse(fault)])
   assert.deepEqual(status?.targets, ['2'])
   assert.deepEqual(forMs, [100])
 })

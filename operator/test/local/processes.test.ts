@@ -191,10 +191,10 @@ test('a port of the testnet that somebody else has by now is named', async (cont
   await first.stop()
   const port = Number(status.validators[1]?.httpAddress.split(':')[1])
   const squatter = createServer().listen(port, '127.0.0.1')
+  context.after(() => squatter.close())
   await once(squatter, 'listening')
   const second = launch(place, 'port')
   await assert.rejects(second.waitUntilReady(soon()), new RegExp(`Port ${port} .* is in use`))
-  squatter.close()
 })
 
 test('a validator that cannot start is told with its own words', async (context) => {
@@ -266,10 +266,12 @@ test('more shards are refused under Never, and a new generation under Recreate: 
 
 test('a testnet ends itself when its time to live is over', async (context) => {
   const place = await createPlace(context)
-  const document = smallTestnet('mayfly', { ttl: '12s', genesis: { accountsPerShard: 4 } })
-  const launched = launchTestnet(place, { document, isEphemeral: false, portsFrom: null })
-  await launched.waitUntilReady(soon())
+  const launched = launch(place, 'mayfly')
+  const { createdAtMs } = await launched.waitUntilReady(soon())
   await launched.detach()
+  // Given only now, so that it cannot be over before a slow machine has started the validators.
+  const ttl = `${Math.ceil((Date.now() - createdAtMs) / 1_000) + 2}s`
+  await applyTo(place, smallTestnet('mayfly', { ttl }))
   assert.ok(await waitForEnd([launched.supervisor], 600_000))
   const status = await statusOf(place, 'mayfly')
   assert.deepEqual([status.state, status.validators], ['stopped', []])

@@ -1,6 +1,6 @@
 // A stand-in for node/src/host/main.ts run: the same arguments, files and messages, and nothing
-// behind them. What it does at its start can be told by a file beside its configuration: `die`
-// (ends at once, saying why) or `silent` (never ready).
+// behind them. If the file `orders` beside its configuration says `die`, it ends at once, saying
+// why.
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { dirname, join, resolve } from 'node:path'
@@ -33,8 +33,7 @@ function run(file: string): void {
   const server = createServer((_, response) => response.end('stand-in'))
   server.once('error', (error) => fail(error.message))
   server.listen(Number(port), host, () => {
-    if (order !== 'silent')
-      process.send?.({ kind: 'ready', httpAddress: listen.http, p2pAddress: '' })
+    process.send?.({ kind: 'ready', httpAddress: listen.http, p2pAddress: '' })
   })
 }
 

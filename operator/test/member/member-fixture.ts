@@ -2,13 +2,12 @@ import type { TestContext } from 'node:test'
 import { pino } from 'pino'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import { ClusterSession, OURS } from '../../src/client/cluster-session.ts'
-import { EventRecorder } from '../../src/client/event-recorder.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
+import { OURS } from '../../src/client/cluster-session.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { memberRole } from '../../src/member/member-role.ts'
 import { LABEL, MANAGED_BY, TESTNET_UID } from '../../src/objects/labels.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 
 export const NAME = 'demo-g1-shard-0'
 export const SHARD = `/apis/shardnet.dev/v1alpha1/namespaces/default/shards/${NAME}`
@@ -36,20 +35,8 @@ export async function startMember(context: TestContext, more: object = {}) {
     metadata: { name: `${NAME}-keys`, namespace: 'default', uid: 'keys' },
     data: { secret: base64('secret'), activations: base64('open') },
   })
-  const metrics = new OperatorMetrics()
+  const { session, metrics, events } = createSession(server)
   const logger = pino({ level: 'silent' })
-  const mayWrite = () => true
-  const session = new ClusterSession({
-    access: server.access,
-    namespaces: ['default'],
-    metrics,
-    mayWrite,
-    instead: undefined,
-    onError: () => undefined,
-  })
-  const { client } = session
-  const reported = { reporter: 'test', instance: 'test', mayWrite, onError: () => undefined }
-  const events = new EventRecorder({ client, ...reported })
   const shards = session.follow(RESOURCES.shards, { labelSelector: OURS })
   const shared = { session, metrics, events, logger, workers: 2, defaultImage: 'image' }
   const roles = memberRole(shared, shards)

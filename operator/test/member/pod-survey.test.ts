@@ -5,7 +5,7 @@ import { ApiClient } from '../../src/client/api-client.ts'
 import { surveyPods } from '../../src/member/pod-survey.ts'
 import { planTestnet } from '../../src/plan/plan-testnet.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/observed.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
+import { serverFor } from '../client/fake-api-server.ts'
 
 const PODS = '/api/v1/namespaces/default/pods'
 /** Another order than the API server's: columns are found by name. */
@@ -15,8 +15,7 @@ type Row = readonly [node: string, name: string, ready: string, status: string]
 
 /** Takes a survey of pods that an API server tells as a table. */
 async function survey(context: TestContext, rows: readonly Row[], gone: readonly string[] = []) {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
+  const server = await serverFor(context)
   for (const [, name] of rows) {
     if (gone.includes(name)) continue
     const metadata = { name, namespace: 'default' }

@@ -9,11 +9,10 @@ import { goldenTestnet } from '../../src/objects/golden.ts'
 import { gatewayName } from '../../src/objects/names.ts'
 import { hubShard } from '../../src/plan/hub-shard.ts'
 import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
+import { serverFor } from '../client/fake-api-server.ts'
 
 test('testnets of one name in two namespaces report the ports of their own gateways', async (t) => {
-  const server = await FakeApiServer.start()
-  t.after(() => server.stop())
+  const server = await serverFor(t)
   const status = { addresses: [{ type: 'ExternalIP', address: '192.0.2.7' }] }
   server.put('/api/v1/nodes/a', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' }, status })
   const { shards: parts } = planTestnet(goldenTestnet(), NOTHING_OBSERVED)

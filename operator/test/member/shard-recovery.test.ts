@@ -2,15 +2,14 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import { ClusterSession } from '../../src/client/cluster-session.ts'
 import type { EventInput } from '../../src/client/event-recorder.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { ShardRecovery } from '../../src/member/shard-recovery.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { LABEL } from '../../src/objects/labels.ts'
 import type { VotingReport } from '../../src/plan/recovery.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
+import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 import { NAME, SHARD, startMember } from './member-fixture.ts'
 
@@ -60,16 +59,8 @@ function populate(server: FakeApiServer): number[] {
 }
 
 async function startRecovery(context: TestContext, reconfigureEveryMs = 0) {
-  const server = await FakeApiServer.start()
-  context.after(() => server.stop())
-  const session = new ClusterSession({
-    access: server.access,
-    namespaces: ['default'],
-    metrics: new OperatorMetrics(),
-    mayWrite: () => true,
-    instead: undefined,
-    onError: () => undefined,
-  })
+  const server = await serverFor(context)
+  const { session } = createSession(server)
   const claims = session.follow(RESOURCES.persistentVolumeClaims)
   const reports: (VotingReport | null)[] = ALL.map(() => VOTING)
   const notes: EventInput[] = []

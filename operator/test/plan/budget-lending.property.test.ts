@@ -1,26 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { Testnet } from '../../src/api/index.ts'
+import type { Testnet } from '../../src/api/index.ts'
 import { hubShard } from '../../src/plan/hub-shard.ts'
 import { type HubSnapshot, planHub } from '../../src/plan/hub-plan.ts'
 import { faultyMax, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { placeOf, type ShardPlan } from '../../src/plan/shard-plan.ts'
 import { clustersOf } from './hub-snapshot.ts'
+import { testnetWith } from './model.ts'
 
 function testnetOf(image: string, validatorsPerShard: number, clusters: number): Testnet {
   const names = Array.from({ length: clusters }, (_, index) => ({ name: `c${index}` }))
-  return Testnet.parse({
-    apiVersion: 'shardnet.dev/v1alpha1',
-    kind: 'Testnet',
-    metadata: { name: 'demo' },
-    spec: {
-      shards: 1,
-      validatorsPerShard,
-      image,
-      placement: { spread: 'Validators', clusters: names },
-    },
-  })
+  const placement = { spread: 'Validators', clusters: names }
+  return testnetWith({ shards: 1, validatorsPerShard, image, placement })
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { Testnet } from '../../src/api/index.ts'
+import type { Testnet } from '../../src/api/index.ts'
 import type { Action } from '../../src/plan/action.ts'
 import { budgetOf, gatewaysOf } from '../../src/plan/budget.ts'
 import { type ObservedCluster, planHub } from '../../src/plan/hub-plan.ts'
@@ -12,18 +12,9 @@ import {
   planTestnet,
 } from '../../src/plan/index.ts'
 import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
-import { anyTestnet, carriedOut } from './model.ts'
+import { anyTestnet, carriedOut, testnetWith } from './model.ts'
 
 const TURNS_MAX = 200
-
-function testnetWith(spec: Readonly<Record<string, unknown>>): Testnet {
-  return Testnet.parse({
-    apiVersion: 'shardnet.dev/v1alpha1',
-    kind: 'Testnet',
-    metadata: { name: 'demo' },
-    spec,
-  })
-}
 
 /** All clusters that either testnet names. */
 function clustersOfBoth(one: Testnet, other: Testnet) {

@@ -40,7 +40,9 @@ test('a report that stays as it is proves nothing more: its member may be away',
 })
 
 test('a set that is not there was not seen idle', () => {
-  const idleness = idlenessAfter(new Map(), [{ set: 'one', height: 1, committedPerSecond: 0 }], 0)
+  const reportAt = (height: number) => [{ set: 'one', height, committedPerSecond: 0 }]
+  const idleness = idlenessAfter(idlenessAfter(new Map(), reportAt(1), 0), reportAt(2), MINUTE_MS)
+  assert.equal(idleMsOf(idleness, ['one']), MINUTE_MS)
   assert.equal(idleMsOf(idleness, SETS), 0)
   assert.equal(idleMsOf(idleness, []), 0)
 })

@@ -69,20 +69,21 @@ export const anyTestnet = fc
     viewTimeoutMs: fc.constantFrom(2_000, 3_000),
   })
   .map(({ shards, validatorsPerShard, spread, weights, image, viewTimeoutMs }) =>
-    Testnet.parse({
-      apiVersion: 'shardnet.dev/v1alpha1',
-      kind: 'Testnet',
-      metadata: { name: 'demo' },
-      spec: {
-        shards,
-        validatorsPerShard,
-        image,
-        reshard: 'Recreate',
-        protocol: { viewTimeoutMs },
-        placement: {
-          spread,
-          clusters: weights.map((weight, index) => ({ name: `c${index}`, weight })),
-        },
+    testnetWith({
+      shards,
+      validatorsPerShard,
+      image,
+      reshard: 'Recreate',
+      protocol: { viewTimeoutMs },
+      placement: {
+        spread,
+        clusters: weights.map((weight, index) => ({ name: `c${index}`, weight })),
       },
     }),
   )
+
+/** The Testnet `demo`, with defaults for what the spec leaves out. */
+export function testnetWith(spec: object): Testnet {
+  const metadata = { name: 'demo' }
+  return Testnet.parse({ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata, spec })
+}

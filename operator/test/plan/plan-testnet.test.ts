@@ -306,7 +306,7 @@ test('data goes or stays as the policy says', () => {
   }
 })
 
-test('a plan of 4,096 validators takes no time worth counting', () => {
+test('a plan of 4,096 validators has them all', () => {
   const wanted = testnetWith({ shards: 64, validatorsPerShard: 64 })
   const plan = planTestnet(wanted, NOTHING_OBSERVED)
   assert.equal(plan.shards.flatMap(validatorsOf).length, 4_096)

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Testnet } from '../../src/api/index.ts'
 import type { AttemptRecord } from '../../src/api/resharding.ts'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
@@ -14,12 +13,7 @@ import {
 import { reshardingFields } from '../../src/plan/resharding-status.ts'
 import { testnetConditions, testnetSummary } from '../../src/plan/testnet-conditions.ts'
 import { clustersOf, COMMITTING, hubSnapshot } from './hub-snapshot.ts'
-import { carriedOut } from './model.ts'
-
-function testnetWith(spec: object): Testnet {
-  const metadata = { name: 'demo' }
-  return Testnet.parse({ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata, spec })
-}
+import { carriedOut, testnetWith } from './model.ts'
 
 const FIRST = carriedOut(planTestnet(testnetWith({}), NOTHING_OBSERVED), NOTHING_OBSERVED)
 const THREE = testnetWith({ shards: 3 })

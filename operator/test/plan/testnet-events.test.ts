@@ -1,16 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Testnet } from '../../src/api/index.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
 import { testnetEvents } from '../../src/plan/testnet-events.ts'
+import { testnetWith } from './model.ts'
 
 const HOUR_MS = 3_600_000
 const NO_CHANGE = { before: {}, after: {} }
-
-function testnetWith(spec: object): Testnet {
-  const { apiVersion, kind } = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet' }
-  return Testnet.parse({ apiVersion, kind, metadata: { name: 'demo' }, spec })
-}
 
 test('a testnet warns once in its last ten minutes, whatever ends it', () => {
   for (const [field, clock] of [

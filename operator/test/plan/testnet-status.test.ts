@@ -11,15 +11,11 @@ import type { StatusSnapshot } from '../../src/plan/status-snapshot.ts'
 import { testnetConditions } from '../../src/plan/testnet-conditions.ts'
 import { testnetStatus } from '../../src/plan/testnet-status.ts'
 import { clustersOf, COMMITTING, hubSnapshot } from './hub-snapshot.ts'
+import { testnetWith } from './model.ts'
 
 const VALIDATORS = 4
 const MINUTE_MS = 60_000
-const desired = Testnet.parse({
-  apiVersion: 'shardnet.dev/v1alpha1',
-  kind: 'Testnet',
-  metadata: { name: 'demo' },
-  spec: { shards: 2, validatorsPerShard: VALIDATORS },
-})
+const desired = testnetWith({ shards: 2, validatorsPerShard: VALIDATORS })
 type Report = ShardStatus & { readonly isReported?: boolean; readonly ageMs?: number }
 
 const running: ShardStatus = {

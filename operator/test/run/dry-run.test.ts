@@ -4,51 +4,29 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { pino } from 'pino'
-import { stringify } from 'yaml'
 import { OperatorConfig } from '../../src/operator-config.ts'
 import { printPlan } from '../../src/run/dry-run.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
-import { setStatus, TESTNET } from '../hub/hub-fixture.ts'
+import { answerVersion, joinCluster, OWN, setStatus, TESTNET } from '../hub/hub-fixture.ts'
 import { startRole } from './role-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
-const OWN = '/apis/shardnet.dev/v1alpha1/namespaces/default'
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
 
 const FORBIDDEN = { reason: 'Forbidden', message: 'shards are not yours to read' }
-const VERSION = { major: '1', minor: '36', gitVersion: 'v1.36.1' }
 
 /**
  * A hub with a Testnet that nobody has looked at yet, and the member `west` that its shard is for.
  */
 async function startServers(context: TestContext, clusters: readonly string[]) {
   const [hub, west] = await Promise.all([FakeApiServer.start(), FakeApiServer.start()])
-  for (const server of [hub, west]) {
-    server.interfere = (_method, path) =>
-      path === '/version' ? { status: 200, body: VERSION } : null
-  }
-  const kubeconfig = stringify({
-    clusters: [
-      { name: 'west', cluster: { server: west.access.server, 'insecure-skip-tls-verify': true } },
-    ],
-    users: [{ name: 'hub', user: { token: 'secret' } }],
-    contexts: [{ name: 'west', context: { cluster: 'west', user: 'hub' } }],
-    'current-context': 'west',
-  })
-  const metadata = { name: 'west', namespace: 'default', uid: 'west', generation: 1 }
-  hub.put('/api/v1/namespaces/default/secrets/west', {
-    ...{ apiVersion: 'v1', kind: 'Secret', metadata },
-    data: { kubeconfig: Buffer.from(kubeconfig).toString('base64') },
-  })
-  hub.put(`${OWN}/clusters/west`, {
-    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Cluster', metadata },
-    spec: { kubeconfigSecret: { name: 'west' } },
-  })
+  answerVersion(hub)
+  joinCluster(hub, 'west', west)
   const creationTimestamp = new Date().toISOString()
   hub.put(`${OWN}/testnets/demo`, {
     ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet' },
-    metadata: { ...metadata, name: 'demo', uid: 'demo', creationTimestamp },
+    metadata: { name: 'demo', namespace: 'default', uid: 'demo', generation: 1, creationTimestamp },
     spec: {
       shards: 1,
       validatorsPerShard: 4,

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { text } from 'node:stream/consumers'
-import { stringify } from 'yaml'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 
 const PROGRAM = join(import.meta.dirname, '../../src/main.ts')
@@ -38,16 +37,7 @@ describe('the program of an operator that cannot begin says why in one sentence 
 
   async function kubeconfig(current = 'here'): Promise<string> {
     const file = join(folder, `${current}.kubeconfig`)
-    const cluster = { server: server.access.server, 'insecure-skip-tls-verify': true }
-    const config = {
-      apiVersion: 'v1',
-      kind: 'Config',
-      clusters: [{ name: 'here', cluster }],
-      users: [{ name: 'here', user: { token: 'token' } }],
-      contexts: [{ name: 'here', context: { cluster: 'here', user: 'here' } }],
-      'current-context': current,
-    }
-    await writeFile(file, stringify(config))
+    await writeFile(file, server.kubeconfig(undefined, current))
     return file
   }
 
@@ -60,8 +50,7 @@ describe('the program of an operator that cannot begin says why in one sentence 
     const [code]: readonly unknown[] = await exit
     assert.equal(code, 2, complaints)
     assert.equal(output, '')
-    assert.match(complaints, /^\S.*[.!?]?\n$/, 'one line')
-    assert.doesNotMatch(complaints, /\n {4}at /, 'no stack')
+    assert.match(complaints, /^\S.*\n$/, 'one line, and so no stack')
     return complaints
   }
 

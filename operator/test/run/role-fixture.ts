@@ -1,9 +1,8 @@
 import { pino } from 'pino'
-import { ClusterSession } from '../../src/client/cluster-session.ts'
-import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { createRoles } from '../../src/run/run-operator.ts'
 import { OperatorConfig } from '../../src/operator-config.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { createSession } from '../client/session-fixture.ts'
 
 /** An operator of one role on a server, until the returned function is called. */
 export async function startRole(
@@ -11,11 +10,8 @@ export async function startRole(
   role: string,
   image = 'one',
 ): Promise<() => Promise<void>> {
-  const metrics = new OperatorMetrics()
-  const mayWrite = () => true
-  const sessionOptions = { metrics, mayWrite, instead: undefined, onError: () => undefined }
-  const { access } = server
-  const session = new ClusterSession({ ...sessionOptions, access, namespaces: ['default'] })
+  const { session, sessionOptions, metrics } = createSession(server)
+  const { mayWrite } = sessionOptions
   const config = OperatorConfig.parse({ role, namespaces: 'default', image })
   const logger = pino({ level: 'silent' })
   const context = { config, session, metrics, identity: 'test', logger, mayWrite, sessionOptions }

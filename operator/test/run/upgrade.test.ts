@@ -7,7 +7,7 @@ import { OURS } from '../../src/client/cluster-session.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, setStatus, TESTNET } from '../hub/hub-fixture.ts'
+import { OWN, setStatus, TESTNET, trueConditions } from '../hub/hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 import { startRole } from './role-fixture.ts'
 
@@ -80,10 +80,7 @@ test('after an upgrade a load and its safety check run the image of their testne
   // Without a member the test says what no validator is there to show: that the shard commits.
   await operate('hub', 'new')
   const shard = `${OWN}/shards/demo-g1-shard-0`
-  const conditions = ['Ready', 'Available'].map((type) => ({
-    ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
-    ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
-  }))
+  const conditions = trueConditions('Ready', 'Available')
   // The fake server gives a Shard no generation.
   const { observedGeneration: _, ...reported } = (await found(server, shard))[
     'status'

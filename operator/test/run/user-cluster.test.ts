@@ -19,18 +19,12 @@ async function start(context: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-user-'))
   context.after(() => Promise.all([server.stop(), rm(folder, { recursive: true })]))
   const kubeconfig = join(folder, 'config')
-  const cluster = { server: server.access.server, 'insecure-skip-tls-verify': true }
-  const config = {
-    clusters: [{ name: 'a', cluster }],
-    users: [{ name: 'a', user: { token: 'a' } }],
-    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
-  }
-  await writeFile(kubeconfig, JSON.stringify(config))
+  await writeFile(kubeconfig, server.kubeconfig(undefined, ''))
   const putLoad = (status?: object): void => {
     const metadata = { name: 'light', namespace: 'default' }
     server.put(LOAD, { apiVersion: '', kind: 'LoadTest', metadata, ...(status && { status }) })
   }
-  return { server, putLoad, cluster: new UserCluster({ kubeconfig, context: 'a' }) }
+  return { server, putLoad, cluster: new UserCluster({ kubeconfig, context: 'here' }) }
 }
 
 test('every run of a name keeps its result, and an earlier one never passes for a run that has none', async (context) => {
