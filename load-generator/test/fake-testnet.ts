@@ -1,12 +1,14 @@
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
+import type { TestContext } from 'node:test'
 import { refusalCode } from '@shardnet/client/rpc'
 import { deriveAccountTable } from '@shardnet/node/config'
 import { ByteWriter, bytesOfHex, hashOfBytes, hexOf, must } from '@shardnet/protocol/primitives'
 import {
+  type CommitEvent,
   encodeReshardRequest,
   isStopped,
+  resultCode,
   writeCommitEvent,
-  type CommitEvent,
 } from '@shardnet/protocol/wire'
 import type { LoadNetwork, Target } from '../src/network.ts'
 import { FakeValidator, type Block, type Pooled } from './fake-validator.ts'
@@ -37,6 +39,7 @@ export class FakeTestnet {
   readonly network: LoadNetwork
   readonly targets: Target[] = []
   readonly executedOk = new Set<string>()
+  /** By payer, the nonce of each distinct transaction that was ordered, stale ones too. */
   readonly noncesSeen = new Map<string, number[]>()
   readonly shards: LedgerShards | null
   isStalled = false
@@ -48,7 +51,6 @@ export class FakeTestnet {
   readonly #options: FakeOptions
   readonly #validators: FakeValidator[][] = []
   readonly #chains: Block[][]
-  readonly #used = new Set<string>()
   readonly #credits: { readonly source: number; readonly tag: Uint8Array }[][]
   readonly #timers: NodeJS.Timeout[] = []
 
@@ -172,21 +174,32 @@ export class FakeTestnet {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     const payer = hexOf(bytes.subarray(8, 40))
     const nonce = view.getUint32(44)
-    if (height > view.getUint32(48)) return 1
-    if (this.#used.has(`${payer}/${nonce}`)) return 2
-    this.#used.add(`${payer}/${nonce}`)
-    const seen = this.noncesSeen.get(payer)
-    if (seen === undefined) this.noncesSeen.set(payer, [nonce])
-    else seen.push(nonce)
+    if (height > view.getUint32(48)) return resultCode.expired
     const tag = bytes.slice(bytes.length - SIGNATURE, bytes.length - SIGNATURE + 8)
+    if (this.executedOk.has(hexOf(tag))) return resultCode.stale
+    const seen = this.noncesSeen.get(payer) ?? []
+    this.noncesSeen.set(payer, [...seen, nonce])
+    if (seen.includes(nonce)) return resultCode.stale
     this.executedOk.add(hexOf(tag))
     const payeeShard = Math.floor(
       (view.getUint16(TRANSACTION_HEAD) * this.#options.shards) / 65_536,
     )
     if (payeeShard !== shard)
       must(this.#credits[payeeShard], 'credits').push({ source: shard, tag })
-    return 0
+    return resultCode.ok
   }
+}
+
+/** A running testnet, by default two shards of four, that stops at the end of the test. */
+export async function fakeTestnet(
+  t: TestContext,
+  options: Partial<FakeOptions> = {},
+): Promise<FakeTestnet> {
+  const size = { shards: 2, validatorsPerShard: 4, accountsPerShard: 50 }
+  const testnet = new FakeTestnet({ ...size, blockMs: 40, ...options })
+  await testnet.start()
+  t.after(() => testnet.stop())
+  return testnet
 }
 
 function creditOutcomes(

@@ -42,8 +42,10 @@ export interface Block {
 
 /** One endpoint: accepts, acknowledges at once, and reports blocks. */
 export class FakeValidator {
-  /** After its welcome it neither reads nor says anything, as with SIGSTOP. */
+  /** After its welcome it neither takes nor says anything, as with SIGSTOP. */
   isPaused = false
+  /** Submissions that reached it while it was paused. */
+  ignored = 0
   /** Refusal code for everything, or 0. */
   refuseWith = 0
   /** Submissions answered with BUSY before any is taken. */
@@ -137,10 +139,13 @@ export class FakeValidator {
   }
 
   #onMessage(session: Session, data: Buffer): void {
-    if (this.isPaused) return
     const decoded = decodeClientFrame(new Uint8Array(data))
     if (decoded.kind === 'malformed') throw new Error(decoded.reason)
     const frame = decoded.value
+    if (this.isPaused) {
+      if (frame.kind === 'submit') this.ignored += 1
+      return
+    }
     switch (frame.kind) {
       case 'subscribe':
         session.detail = frame.detail

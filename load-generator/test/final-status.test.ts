@@ -210,6 +210,8 @@ test('a validator that claims heights far away makes nobody hold them', () => {
   const tracker = new ConfirmationTracker(fixed(4), 0)
   for (let height = 1_000; height < 3_000; height++) tracker.reportDigest(0, height, 'ff')
   assert.equal(tracker.highestAgreed, 0)
+  for (const height of [1_024, 1_025]) tracker.reportDigest(1, height, 'ff')
+  assert.equal(tracker.highestAgreed, 1_024, 'no report above it was kept')
   assert.deepEqual(tracker.missing(), { height: 1, agreeing: [] })
   assert.equal(tracker.reportEvent(0, 1, bytesOf(eventOf({}))), null, 'an event of another shard')
   assert.equal(tracker.reportEvent(0, 0, new Uint8Array(5)), null, 'no event at all')

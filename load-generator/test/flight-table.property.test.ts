@@ -68,10 +68,7 @@ test('a slab never takes more memory than it may, and what is given back is used
   assert.equal(slab.hasCapacityFor(1_000), false)
 })
 
-/**
- * Random bytes in front, so that a mix-up of two rows shows; the transaction lies inside of a
- * larger buffer.
- */
+/** Each tag has other bytes in front, so that a mix-up of two rows shows. */
 function bytesOf(tag: { readonly high: number; readonly low: number }, length: number): Uint8Array {
   const bytes = new Uint8Array(length).fill(tag.high * 16 + tag.low + 1)
   const view = new DataView(bytes.buffer)
@@ -80,6 +77,7 @@ function bytesOf(tag: { readonly high: number; readonly low: number }, length: n
   return bytes
 }
 
+/** The transaction lies inside of a larger buffer. */
 function outgoingOf(transaction: Uint8Array) {
   const bytes = new Uint8Array(transaction.length + 7)
   bytes.set(transaction, 5)

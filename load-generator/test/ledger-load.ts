@@ -6,14 +6,12 @@ import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { runLoad, type LoadOptions } from '../src/runs.ts'
 import type { Workload } from '../src/workload/workload.ts'
-import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
+import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 
 /** A fake testnet with real ledgers behind it, and a short load on it. */
 export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions> = {}) {
   const size = { shards: 2, validatorsPerShard: 1, accountsPerShard: 20 }
-  const testnet = new FakeTestnet({ ...size, blockMs: 10, balance: 1_000_000, ...options })
-  await testnet.start()
-  t.after(() => testnet.stop())
+  const testnet = await fakeTestnet(t, { ...size, blockMs: 10, balance: 1_000_000, ...options })
   const optionsOf = (workload: Partial<Workload>): LoadOptions => ({
     network: testnet.network,
     targets: testnet.targets,

@@ -25,7 +25,7 @@ const progress: LoadProgress = {
   gas: { used: 21_000, limit: 50_000, baseFee: 9n },
 }
 
-test('a scrape shows the last progress, and after the end the verdict', async () => {
+test('a scrape shows the last progress, and after the end that it no longer runs', async () => {
   const meter = new LoadMeter()
   const address = await meter.start()
   try {

@@ -80,12 +80,10 @@ class FakeElement {
     toggle: () => undefined,
   }
   nodeValue = ''
-  readonly #text: FakeElement
   readonly #drawing: Drawing
 
   constructor(drawing: Drawing) {
     this.#drawing = drawing
-    this.#text = this
   }
 
   getContext(): unknown {
@@ -110,9 +108,9 @@ class FakeElement {
     return this.children
   }
 
-  /** A text node of its own where there is no element. */
+  /** Without a child it stands in for its own text node. */
   get firstChild(): FakeElement {
-    return this.children[0] ?? this.#text
+    return this.children[0] ?? this
   }
 
   addEventListener(kind: string, handler: (event: unknown) => void): void {

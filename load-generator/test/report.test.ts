@@ -84,6 +84,7 @@ test('the verdict comes first, then the figures, and every final status has a nu
     ].map((heading) => `-title">${heading}</h2>`),
   ]
   const places = order.map((text) => page.indexOf(text, page.indexOf('<body>')))
+  assert.ok(!places.includes(-1), `${order[places.indexOf(-1)]} is missing`)
   assert.deepEqual(
     places,
     places.toSorted((a, b) => a - b),
@@ -100,6 +101,7 @@ test('each verdict says its word', () => {
     ['generatorLimited', 'Generator limited'],
     ['clockJumped', 'Clock jumped'],
     ['aborted', 'Aborted'],
+    ['invalid', 'Invalid'],
     ['undecided', 'Undecided'],
   ] as const) {
     const page = renderReport(

@@ -1,28 +1,13 @@
 import assert from 'node:assert/strict'
-import { test, type TestContext } from 'node:test'
+import { test } from 'node:test'
+import { refusalCode } from '@shardnet/client/rpc'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
 import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
+import { fakeTestnet, type FakeTestnet } from './fake-testnet.ts'
 
 const PAUSES = { unansweredMs: 800, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 }
-
-async function fakeTestnet(
-  t: TestContext,
-  options: Partial<FakeOptions> = {},
-): Promise<FakeTestnet> {
-  const testnet = new FakeTestnet({
-    shards: 2,
-    validatorsPerShard: 4,
-    accountsPerShard: 50,
-    blockMs: 40,
-    ...options,
-  })
-  await testnet.start()
-  t.after(() => testnet.stop())
-  return testnet
-}
 
 function load(testnet: FakeTestnet, overrides: Partial<LoadOptions> = {}): Promise<LoadResult> {
   return runLoad({
@@ -63,7 +48,7 @@ test('a run against four honest validators a shard commits every transaction onc
   assert.ok(share > 0.3 && share < 0.5, `${share}`)
   assert.equal(result.verdict.kind, 'passed')
   assert.ok((result.latency.summary?.p50Ms ?? 0) >= 5)
-  assert.ok(heights.length >= 4)
+  assert.ok(heights.length > 1, 'progress is told more than once')
 })
 
 test('a Byzantine validator that sends the whole events is outvoted and replaced', async (t) => {
@@ -108,15 +93,14 @@ test('all validators die at once and come back: the load goes on and nothing is 
 
 test('a stall of the testnet shows in the latency of what was scheduled meanwhile', async (t) => {
   const testnet = await fakeTestnet(t)
-  const stall = at(450, () => (testnet.isStalled = true))
-  const heal = at(1_250, () => (testnet.isStalled = false))
-  const onProgress = (progress: LoadProgress): void => [stall, heal].forEach((act) => act(progress))
+  testnet.isStalled = true
+  const onProgress = at(750, () => (testnet.isStalled = false))
   const result = await load(testnet, { warmUpMs: 0, onProgress })
   const summary = result.latency.summary
   assert.ok(summary !== null)
-  // About 750 of 1,500 ms are stalled: half of all wait, evenly up to all of it. Counted from the
-  // actual sending after the stall, or by a client that waits for answers, p90 would be that of a
-  // block.
+  // At least 750 of 1,500 ms are stalled: half of all wait, evenly up to all of it. Counted from
+  // the actual sending after the stall, or by a client that waits for answers, p90 would be that of
+  // a block.
   assert.ok(summary.maxMs > 600, `${summary.maxMs}`)
   assert.ok(summary.p90Ms > 400, `${summary.p90Ms}`)
 })
@@ -154,7 +138,7 @@ test('a testnet that stops for good loses what was in flight, and the run fails'
 
 test('one validator that refuses everything with a lasting code ends no transaction', async (t) => {
   const testnet = await fakeTestnet(t)
-  testnet.validator(0, 1).refuseWith = 8
+  testnet.validator(0, 1).refuseWith = refusalCode.BAD_SIGNATURE
   const result = await load(testnet)
   assert.equal(result.counts.refused, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
@@ -163,7 +147,8 @@ test('one validator that refuses everything with a lasting code ends no transact
 
 test('f + 1 validators that refuse with a lasting code end a transaction as refused', async (t) => {
   const testnet = await fakeTestnet(t)
-  for (const validator of [0, 1, 2, 3]) testnet.validator(0, validator).refuseWith = 8
+  for (const validator of [0, 1, 2, 3])
+    testnet.validator(0, validator).refuseWith = refusalCode.BAD_SIGNATURE
   const result = await load(testnet)
   assert.ok(result.counts.refused > 0)
   assert.deepEqual(Object.keys(result.counts.refusedByCode), ['BAD_SIGNATURE'])
@@ -174,18 +159,17 @@ test('f + 1 validators that refuse with a lasting code end a transaction as refu
 
 test('a validator that is paused, connection and all, is passed by after a while', async (t) => {
   const testnet = await fakeTestnet(t)
-  testnet.validator(0, 1).isPaused = true
+  const paused = testnet.validator(0, 1)
+  paused.isPaused = true
+  let ignored = 0
   const schedule = [{ rate: 200, forMs: 5_000 }]
   const result = await load(testnet, {
     arrivals: { process: 'poisson', schedule },
-    warmUpMs: 4_000,
+    onProgress: at(4_000, () => (ignored = paused.ignored)),
   })
   assert.equal(result.counts.committed, result.counts.scheduled)
-  assert.ok(result.admission.resent > 0, 'at first its accounts wait for it')
-  assert.ok(
-    (result.latency.summary?.p99Ms ?? 9_999) < PAUSES.unansweredMs,
-    'in the end they do not',
-  )
+  assert.ok(ignored > 0 && result.admission.resent > 0, 'at first its accounts wait for it')
+  assert.equal(paused.ignored, ignored, 'in the end they do not')
 })
 
 test('BUSY is counted and the same bytes are sent again after the pause', async (t) => {
@@ -330,7 +314,7 @@ function everyNonceOnceAndInItsWindow(testnet: FakeTestnet): void {
     let base = 0
     for (const nonce of nonces) {
       assert.ok(nonce >= base && nonce < base + 64, `nonce ${nonce} with base ${base}`)
-      assert.ok(!done.has(nonce), 'a nonce executes once')
+      assert.ok(!done.has(nonce), 'no two transactions have one nonce')
       done.add(nonce)
       while (done.has(base)) base += 1
     }

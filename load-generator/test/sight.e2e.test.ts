@@ -8,15 +8,12 @@ import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { PartReport, reportOf, resultOfParts } from '../src/pod/part-report.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
 import { type LoadOptions, runLoad, runPart, runSearch } from '../src/runs.ts'
-import { FakeTestnet } from './fake-testnet.ts'
+import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 import { ledgerTestnet } from './ledger-load.ts'
 
-/** Two shards of four, of which a load knows the first `given` of each. */
-async function behindGateways(t: TestContext, given: number) {
-  const size = { shards: 2, validatorsPerShard: 4, accountsPerShard: 50 }
-  const testnet = new FakeTestnet({ ...size, blockMs: 40 })
-  await testnet.start()
-  t.after(() => testnet.stop())
+/** Shards of four, of which a load knows the first `given` of each. */
+async function behindGateways(t: TestContext, given: number, fake: Partial<FakeOptions> = {}) {
+  const testnet = await fakeTestnet(t, fake)
   const options: LoadOptions = {
     network: testnet.network,
     targets: testnet.targets.filter(({ validator }) => validator < given),
@@ -125,18 +122,12 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('a generator catches up on more blocks than it holds reports for', async (t) => {
-    const size = { shards: 1, validatorsPerShard: 4, accountsPerShard: 50 }
-    const testnet = new FakeTestnet({ ...size, blockMs: 5 })
-    await testnet.start()
-    t.after(() => testnet.stop())
-    const { options } = await behindGateways(t, 2)
+    const { testnet, options } = await behindGateways(t, 2, { shards: 1, blockMs: 5 })
     let height = 0
     testnet.onEvent = (event) => (height = event.height)
     const gateway = testnet.validator(0, 1)
     const { counts } = await runLoad({
       ...options,
-      network: testnet.network,
-      targets: testnet.targets.slice(0, 2),
       onProgress: steps(
         [atOnce, () => gateway.stop()],
         [({ heights: [seen = 0] }) => height > seen + 600, () => gateway.start()],

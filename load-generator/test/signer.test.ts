@@ -41,6 +41,7 @@ for (const profile of profileNames) {
     const planner = new Planner(workload, layoutOf({ shards: SHARDS, accountsPerShard: 30 }))
     const rows = planner.plan(60, [5, 9])
     const count = rows.length / PLAN_COLUMNS
+    assert.ok(count > 0, 'something is planned')
     const accountTable = new SharedArrayBuffer(network.accountTable.length)
     new Uint8Array(accountTable).set(network.accountTable)
     const { networkId } = network

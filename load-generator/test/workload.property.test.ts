@@ -146,6 +146,7 @@ test('hot-account: one account is paid by the asked share, from all shards, each
     [0, 1, 2, 3],
   )
   const bids = drafts.filter((draft) => isBid(draft) && draft.amount > 100).map((bid) => bid.amount)
+  assert.ok(bids.length >= 500, `${bids.length} bids`)
   assert.ok(bids.slice(0, 500).every((bid, i) => i === 0 || bid === (bids[i - 1] ?? 0) + 1))
 })
 

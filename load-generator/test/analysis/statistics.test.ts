@@ -54,7 +54,7 @@ test('MSER finds the same point as trying every one', () => {
   )
 })
 
-test('a settled series is cut where it settles, within a tenth of the run', () => {
+test('a settled series is cut after its steep beginning, and before its middle', () => {
   for (const seed of SEEDS) {
     const noise = autoregression(seed, 100, 0.3)
     const values = noise.map((value, i) => 100 + 3 * value - 60 * Math.exp(-i / 5))

@@ -103,7 +103,7 @@ test('the table: every price positive, spot below on demand, sources dated, regi
   for (const { date } of Object.values(priceSources)) assert.match(date, /^\d{4}-\d{2}-\d{2}$/)
 })
 
-test('cost is linear: twice the machines, time and bytes cost twice', () => {
+test('cost is linear: twice the bytes, with twice the time or the machines, cost twice', () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 1_000 }),
@@ -111,7 +111,7 @@ test('cost is linear: twice the machines, time and bytes cost twice', () => {
       (count, bytes) => {
         const machines = (factor: number) => [
           group({ count: count * factor }),
-          group({ place: 'c', region: 'eu-west-1', count }),
+          group({ place: 'c', region: 'eu-west-1', count: count * factor }),
         ]
         const traffic = (factor: number) => [
           { from: 'a', to: 'c', bytes: bytes * factor, isMeasured: false },
@@ -122,7 +122,8 @@ test('cost is linear: twice the machines, time and bytes cost twice', () => {
           traffic: traffic(2),
           runMs: 2 * HOUR,
         }).figures
-        assert.ok(Math.abs(long.run - 2 * one.run) < 1e-9 * long.run)
+        const wide = pricedBill({ machines: machines(2), traffic: traffic(2) }).figures
+        for (const { run } of [long, wide]) assert.ok(Math.abs(run - 2 * one.run) < 1e-9 * run)
       },
     ),
   )

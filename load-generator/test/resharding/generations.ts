@@ -6,7 +6,7 @@ import type { FindSuccessor } from '../../src/network.ts'
 import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
 import { LoadResult } from '../../src/result/result.ts'
 import type { LoadOptions } from '../../src/runs.ts'
-import { FakeTestnet, type FakeOptions } from '../fake-testnet.ts'
+import { type FakeOptions, fakeTestnet, type FakeTestnet } from '../fake-testnet.ts'
 
 /** Fake networks over real ledgers, each the successor of the one before. */
 export class Generations {
@@ -106,9 +106,7 @@ export class Generations {
   }
 
   async #add(options: Partial<FakeOptions>): Promise<void> {
-    const testnet = new FakeTestnet({ ...this.#options, ...options })
-    await testnet.start()
-    this.#t.after(() => testnet.stop())
+    const testnet = await fakeTestnet(this.#t, { ...this.#options, ...options })
     testnet.onEvent = (event) => this.#waiting.forEach((listener) => listener(event, testnet))
     this.all.push(testnet)
   }

@@ -157,7 +157,7 @@ test('one late trial is repeated and forgotten, whatever the rate', () => {
   assert.equal(state.trials[7]?.rate, state.trials[6]?.rate)
 })
 
-test('trials that contradict each other for ever end with the trials, and a wide interval', () => {
+test('trials that contradict each other for ever end when they are used up', () => {
   let state = startSearch({ ...OPTIONS, trialsMax: 12 })
   let isMet = false
   for (let step = nextStep(state); ; step = nextStep(state)) {

@@ -12,7 +12,7 @@ import { LoadResult } from '../../src/result/result.ts'
 import { openPlan, requestOf } from '../../src/engine/run.ts'
 import { type LoadOptions, runPart } from '../../src/runs.ts'
 import { WorkloadSpec, workloadOf } from '../../src/workload/workload.ts'
-import { FakeTestnet } from '../fake-testnet.ts'
+import { fakeTestnet, type FakeTestnet } from '../fake-testnet.ts'
 
 const RUN = 'one-run'
 const ARRIVALS = { process: 'constant' as const, schedule: [{ rate: 300, forMs: 2_000 }] }
@@ -62,18 +62,6 @@ async function loadTogether(
   return result
 }
 
-async function fakeTestnet(t: TestContext): Promise<FakeTestnet> {
-  const testnet = new FakeTestnet({
-    shards: 2,
-    validatorsPerShard: 4,
-    accountsPerShard: 50,
-    blockMs: 40,
-  })
-  await testnet.start()
-  t.after(() => testnet.stop())
-  return testnet
-}
-
 test('three generators send one schedule together, and one result tells of all of it', async (t) => {
   const testnet = await fakeTestnet(t)
   const { group } = await company(t, 3)
@@ -84,13 +72,9 @@ test('three generators send one schedule together, and one result tells of all o
   assert.equal(testnet.executedOk.size, 600, 'each transaction is another one, and executes once')
   assert.equal(result.counts.lost, 0)
   assert.equal(result.interrupted, false)
-  for (const { nonces } of noncesOf(testnet))
+  for (const nonces of testnet.noncesSeen.values())
     assert.equal(new Set(nonces).size, nonces.length, 'no two generators take one nonce')
 })
-
-function noncesOf(testnet: FakeTestnet): readonly { readonly nonces: readonly number[] }[] {
-  return [...testnet.noncesSeen.values()].map((nonces) => ({ nonces }))
-}
 
 test('one generator alone needs nobody', async (t) => {
   const testnet = await fakeTestnet(t)
