@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { createProgram } from '../src/program.ts'
 import { Workplace } from './shardnet.ts'
 
 /** Command line, and what each line of the answer must say. */
@@ -212,7 +213,7 @@ test('config print says what would run, and can be run again', async (context) =
   assert.match(first.output, /rate: 70\n\s+for: 9s/)
 })
 
-test('help lists every option of start', async (context) => {
+test('help lists the main options of start', async (context) => {
   const place = await Workplace.create(context)
   const { code, output } = await place.run(['start', '--help'])
   assert.equal(code, 0)
@@ -225,6 +226,8 @@ test('completion scripts know every command', async (context) => {
   for (const shell of ['bash', 'zsh', 'fish']) {
     const { code, output } = await place.run(['completion', shell])
     assert.equal(code, 0)
-    for (const word of ['start', 'up', 'down', 'report']) assert.match(output, new RegExp(word))
+    const words = new Set(output.match(/[\w-]+/g))
+    for (const command of createProgram(() => undefined).commands)
+      assert.ok(words.has(command.name()), `${shell} lacks ${command.name()}`)
   }
 })

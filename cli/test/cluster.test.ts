@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { allCommands, createProgram } from '../src/program.ts'
 import { runHere } from './run-here.ts'
-import { Workplace } from './shardnet.ts'
+import { textOf, Workplace } from './shardnet.ts'
 
 const LOAD = `apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
@@ -223,8 +223,7 @@ test('validator replace deletes one volume claim, and only where new keys can fo
           ]
         : [404]
     }
-    const { code, output, errors } = await start(`validator replace pod/${name} --cluster`).ended
-    return `${code} ${output}${errors}`
+    return textOf(await start(`validator replace pod/${name} --cluster`).ended)
   }
   assert.match(await replace('Dealer', ['1'], []), /^2 .*from a dealer/)
   assert.match(await replace('Distributed', ['1', '2'], []), /^2 .*resharded/)

@@ -3,24 +3,18 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { LoadResult } from '@shardnet/load-generator'
 import { type ObservedValidator, observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
-import { runMeasured, Workplace } from './shardnet.ts'
+import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 /** A dense testnet of four validators, and what a test does with it. */
 async function denseTestnet(context: TestContext) {
   const place = await Workplace.create(context)
-  const run = async (line: string): Promise<string> => {
-    const { code, output, errors } = await place.run(line.split(' '))
-    assert.equal(code, 0, `${line}: ${output}${errors}`)
-    return output
-  }
-  const local = { home: join(place.home, 'testnets'), cacheFolder: '', program: '' }
+  const run = (line: string) => expect(place, line, /^0 /)
   /** Waits until validator 3 and the lowest height of the others are so. */
   const until = async (holds: (last: ObservedValidator, height: number) => boolean) => {
     for (const signal = AbortSignal.timeout(600_000); ; await delay(300, null, { signal })) {
-      const { validators } = await observeTestnet(local, 'local')
+      const { validators } = await observeTestnet(place.local, 'local')
       const last = must(validators[3], 'there are four')
       const height = Math.min(...validators.slice(0, 3).map((each) => each.height ?? 0))
       if (holds(last, height)) return { last, height, validators }
@@ -102,9 +96,11 @@ test('summary, result and report of a dense run say so, and it is compared with 
     place.run(`start --shards 2 --mode dense --rate 20 --duration ${seconds}s --out a`.split(' ')),
   )
   assert.match(output, /^Mode +dense: the validators share one process/m, errors)
-  const read = (name: string) => readFileSync(join(place.home, 'a', name), 'utf8')
-  assert.match(read('report.html'), /not those of real validators/)
-  const result = LoadResult.parse(JSON.parse(read('result.json')))
+  assert.match(
+    readFileSync(join(place.home, 'a', 'report.html'), 'utf8'),
+    /not those of real validators/,
+  )
+  const result = place.resultIn('a')
   assert.deepEqual([result.configuration.mode, result.safety.kind], ['dense', 'passed'])
   assert.ok(result.counts.committedCrossShard > 0)
   const configuration = { ...result.configuration, mode: 'processes', shared: [] }

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { LoadResult } from '@shardnet/load-generator'
 import { z } from 'zod'
 import { runMeasured, Workplace } from './shardnet.ts'
 
@@ -83,8 +82,7 @@ spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators
     return place.run(['start', 'run.yaml', '--out', 'out'])
   })
   assert.equal(code, 0, errors + output)
-  const text = readFileSync(join(place.home, 'out', 'result.json'), 'utf8')
-  const { marks, counts, safety } = LoadResult.parse(JSON.parse(text))
+  const { marks, counts, safety } = place.resultIn('out')
   assert.equal(counts.lost, 0)
   assert.equal(safety.kind, 'passed')
   const faults = marks.filter(({ kind }) => kind === 'fault')

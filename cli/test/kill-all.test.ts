@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
@@ -13,7 +12,6 @@ import {
   type LoadProgress,
 } from '@shardnet/load-generator'
 import { statusOf, type LocalPlace, type TestnetStatus } from '@shardnet/operator/local'
-import { localPlace } from '../src/place.ts'
 import { loadNetworkOf, targetsOf } from '../src/run/load-network.ts'
 import { Workplace } from './shardnet.ts'
 
@@ -154,7 +152,7 @@ test('kill -9 of all validators, again and again at full default load: nothing i
   const workplace = await Workplace.create(context)
   const up = await workplace.run(['up', '--detach', '--name', 'kill'])
   assert.equal(up.code, 0, up.errors + up.output)
-  const place: LocalPlace = { ...localPlace(), home: join(workplace.home, 'testnets') }
+  const place = workplace.local
   const status = await statusOf(place, 'kill')
   const killer = new Killer(place)
   const result = await runLoad({

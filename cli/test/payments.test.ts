@@ -6,8 +6,8 @@ import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@shardnet/client'
 import { RpcClient } from '@shardnet/client/rpc'
-import type { Running } from './shardnet.ts'
-import { Session, textOf } from './typed-session.ts'
+import { type Running, textOf } from './shardnet.ts'
+import { Session } from './typed-session.ts'
 
 const CREDITED =
   /^0 Transaction \w{64}: OK in block \d+ of shard 0, credited at height \d+ of shard 1\n/

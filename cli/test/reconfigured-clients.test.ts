@@ -4,23 +4,17 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@shardnet/client'
-import { LoadResult } from '@shardnet/load-generator'
 import { observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
-import { Workplace } from './shardnet.ts'
+import { expect, Workplace } from './shardnet.ts'
 
 const PATIENT = { timeoutMs: 600_000 }
 
 test('clients and a load that knows one address join a testnet whose validators have moved', async (context) => {
   const place = await Workplace.create(context)
-  const run = async (line: string): Promise<string> => {
-    const { code, output, errors } = await place.run(line.split(' '))
-    assert.equal(code, 0, `${line}: ${output}${errors}`)
-    return output
-  }
+  const run = (line: string) => expect(place, line, /^0 /)
   await run('up --detach --shards 2 --reconfigure-every 5s')
-  const local = { home: join(place.home, 'testnets'), cacheFolder: '', program: '' }
-  const { validators } = await observeTestnet(local, 'local')
+  const { validators } = await observeTestnet(place.local, 'local')
   const addresses = validators.map(({ httpAddress }) => httpAddress)
   const testnet = await connect(addresses, PATIENT)
   const [from, to] = [testnet.fundedAccount(0, 1), testnet.fundedAccount(1, 1)]
@@ -39,11 +33,12 @@ test('clients and a load that knows one address join a testnet whose validators 
   const short = await load('20s')
   const { output, errors } = short.output.includes(' moves, ') ? short : await load('2m')
   assert.match(output, /^Reconfigured +(once|\d+ times): /m, `${output}${errors}`)
-  const read = (name: string) => readFileSync(join(place.home, 'out', name), 'utf8')
-  const { counts, reconfigurations } = LoadResult.parse(JSON.parse(read('result.json')))
+  const { counts, reconfigurations } = place.resultIn('out')
   assert.equal(counts.committed, counts.sent, output)
   const { configuration, randomness } = must(reconfigurations?.[0], 'the load met one')
-  assert.ok(read('report.html').includes(randomness.slice(0, 16)))
+  assert.ok(
+    readFileSync(join(place.home, 'out', 'report.html'), 'utf8').includes(randomness.slice(0, 16)),
+  )
   assert.match(
     await run(`verify randomness ${configuration} --timeout 10m`),
     new RegExp(randomness),

@@ -148,7 +148,7 @@ test('keys are replaced under load, before and after a resharding', async (t) =>
   for (const id of ['0/1', '1/2'])
     t.diagnostic(await local.expect(`validator replace ${id}`, REPLACED))
   const { output, errors } = await load.ended
-  const { counts } = JSON.parse(readFileSync(join(local.place.home, 'out', 'result.json'), 'utf8'))
+  const { counts } = local.place.resultIn('out')
   assert.equal(counts.committed, counts.sent, `${output}${errors}`)
   await local.expect(`send --from 0/1 --to ${PAYEE} --amount 7`, /^0 /)
   await local.expect(local.scale('1'), /^0 /)

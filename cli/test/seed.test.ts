@@ -6,9 +6,7 @@ import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
 import { programFile } from '@shardnet/node/config'
-import { API_VERSION } from '@shardnet/operator/api'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
-import { localPlace } from '../src/place.ts'
 import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 /** Not of the genesis, and in the last shard of every layout. */
@@ -17,9 +15,8 @@ const GENESIS = { accountsPerShard: 200, balance: '50000' }
 
 /** The limit only ends a test that fails. */
 async function until(place: Workplace, name: string, isSo: (status: ObservedStatus) => boolean) {
-  const local = { ...localPlace(), home: join(place.home, 'testnets') }
   for (const signal = AbortSignal.timeout(300_000); ; await delay(200, undefined, { signal })) {
-    const status = await observeTestnet(local, name)
+    const status = await observeTestnet(place.local, name)
     if (isSo(status)) return status
   }
 }
@@ -43,15 +40,10 @@ function piped({ home }: Workplace, line: string, input: Uint8Array = new Uint8A
   return stdout
 }
 
-function writeManifest({ home }: Workplace, name: string, spec: object): void {
-  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec }
-  writeFileSync(join(home, `${name}.json`), JSON.stringify(document))
-}
-
 /** Leaves the files `early` of shard 0 before a transfer from it, and `0.gz` and `1` after. */
 async function exportSource(place: Workplace): Promise<string> {
   const protocol = { epochBlocks: 8, idleBlockIntervalMs: 250 }
-  writeManifest(place, 'source', { shards: 2, genesis: GENESIS, protocol })
+  place.writeTestnet('source', { shards: 2, genesis: GENESIS, protocol })
   await expect(place, 'up source.json --detach', /^0 /)
   const { networkId } = await until(
     place,
@@ -82,7 +74,7 @@ async function exportSource(place: Workplace): Promise<string> {
 }
 
 async function mustRefuse(place: Workplace, source: string): Promise<void> {
-  writeManifest(place, 'other', { genesis: { ...GENESIS, balance: '1' } })
+  place.writeTestnet('other', { genesis: { ...GENESIS, balance: '1' } })
   const up = `up --name copy --detach --genesis ${source} --snapshot`
   const refusals = [
     [`${up} early 1`, /shard 1 shows what shard 0 did after its own.*stop the load/],

@@ -2,11 +2,15 @@ import assert from 'node:assert/strict'
 import { programFile } from '@shardnet/node/config'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { LoadResult } from '@shardnet/load-generator'
+import { API_VERSION } from '@shardnet/operator/api'
+import type { LocalPlace } from '@shardnet/operator/local'
+import { localPlace } from '../src/place.ts'
 
 const MAIN = programFile('cli/src/main.ts')
 
@@ -40,6 +44,24 @@ export class Workplace {
       await rm(place.home, { recursive: true, force: true })
     })
     return place
+  }
+
+  /** Where its commands keep their testnets. */
+  get local(): LocalPlace {
+    return { ...localPlace(), home: join(this.home, 'testnets') }
+  }
+
+  /** Writes the manifest of a Testnet, by default to `NAME.json`. */
+  writeTestnet(name: string, spec: object, file = `${name}.json`): void {
+    const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec }
+    writeFileSync(join(this.home, file), JSON.stringify(document))
+  }
+
+  /** The result of the load that had this folder as its `--out`. */
+  resultIn(folder: string): LoadResult {
+    return LoadResult.parse(
+      JSON.parse(readFileSync(join(this.home, folder, 'result.json'), 'utf8')),
+    )
   }
 
   /** Starts a command, with that standard input. */
@@ -90,10 +112,14 @@ export async function runMeasured(
   return isTooShort ? run(4 * seconds) : first
 }
 
-/** Matches the exit code, a space, and all that the command printed; returns that text. */
+/** The exit code, a space, and all that a command printed. */
+export function textOf({ code, output, errors }: Outcome): string {
+  return `${code} ${output}${errors}`
+}
+
+/** Runs a command, matches its `textOf`, and returns that text. */
 export async function expect(place: Workplace, line: string, expected: RegExp): Promise<string> {
-  const { code, output, errors } = await place.run(line.split(' '))
-  const text = `${code} ${output}${errors}`
+  const text = textOf(await place.run(line.split(' ')))
   assert.match(text, expected, `${line}: ${text}`)
   return text
 }

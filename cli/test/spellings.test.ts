@@ -8,8 +8,8 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { API_VERSION } from '@shardnet/operator/api'
 import { reportsHome } from '../src/place.ts'
 import { type Kind, USES } from './argument-uses.ts'
-import { runMeasured } from './shardnet.ts'
-import { Session, textOf } from './typed-session.ts'
+import { runMeasured, textOf } from './shardnet.ts'
+import { Session } from './typed-session.ts'
 
 const documentOf = (kind: string, spec: object) =>
   JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name: 'x' }, spec })

@@ -3,9 +3,7 @@ import { globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } f
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { API_VERSION } from '@shardnet/operator/api'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
-import { localPlace } from '../src/place.ts'
 import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 const MINE = 'mine.txt'
@@ -13,17 +11,15 @@ const MINE = 'mine.txt'
 /** A testnet `st` of one shard, with short epochs. */
 async function upSmall(place: Workplace): Promise<ObservedStatus> {
   const spec = { genesis: { accountsPerShard: 200 }, protocol: { epochBlocks: 10 } }
-  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'other' }, spec }
-  writeFileSync(join(place.home, 'st.json'), JSON.stringify(document))
+  place.writeTestnet('other', spec, 'st.json')
   await expect(place, 'up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
   return until(place, 'Available')
 }
 
 /** The limit only ends a test that fails. */
 async function until(place: Workplace, wanted: string | (() => boolean)): Promise<ObservedStatus> {
-  const home = join(place.home, 'testnets')
   for (const signal = AbortSignal.timeout(300_000); ; await delay(200)) {
-    const seen = await observeTestnet({ ...localPlace(), home }, 'st')
+    const seen = await observeTestnet(place.local, 'st')
     if (typeof wanted === 'string' ? seen.summary === wanted : wanted()) return seen
     assert.ok(!signal.aborted, `never ${String(wanted)}: ${seen.summary}. ${seen.message}`)
   }

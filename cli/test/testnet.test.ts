@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LoadResult } from '@shardnet/load-generator'
 import { networkIdOf, parseGenesis } from '@shardnet/node/config'
-import { API_VERSION } from '@shardnet/operator/api'
 import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
-import { localPlace } from '../src/place.ts'
-import { runMeasured, Workplace } from './shardnet.ts'
+import { runMeasured, textOf, Workplace } from './shardnet.ts'
 
 const Status = z.object({
   state: z.string(),
@@ -30,8 +28,8 @@ async function statusOf(place: Workplace, name: string) {
 }
 
 /** Without a command, whose start can take a busy machine longer than a short run lasts. */
-function askSupervisor({ home }: Workplace, name: string) {
-  return supervisorStatusOf({ ...localPlace(), home: join(home, 'testnets') }, name)
+function askSupervisor({ local }: Workplace, name: string) {
+  return supervisorStatusOf(local, name)
 }
 
 /** Every process of a testnet that is there now. */
@@ -46,10 +44,6 @@ async function processesOf(place: Workplace, name: string): Promise<readonly num
 function isAlive(pid: number): boolean {
   const { stdout } = spawnSync('ps', ['-o', 'state=', '-p', String(pid)], { encoding: 'utf8' })
   return stdout.trim() !== '' && !stdout.startsWith('Z')
-}
-
-function resultIn(folder: string): LoadResult {
-  return LoadResult.parse(JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')))
 }
 
 /** Small and slow enough for any machine. */
@@ -72,7 +66,7 @@ describe('start', () => {
     assert.match(output, /PASSED/)
     assert.match(output, /TEST KEY/)
     assert.deepEqual(processes.filter(isAlive), [])
-    const result = resultIn(join(place.home, 'out'))
+    const result = place.resultIn('out')
     assert.equal(result.safety.kind, 'passed')
     assert.equal(result.counts.lost, 0)
     assert.ok(result.counts.committed > 0 && result.counts.committedCrossShard > 0)
@@ -125,17 +119,12 @@ describe('start', () => {
   })
 })
 
-const SHORT_EPOCHS = {
-  apiVersion: API_VERSION,
-  kind: 'Testnet',
-  metadata: { name: 'steps' },
-  spec: { shards: 2, validatorsPerShard: 4, protocol: { epochBlocks: 20 } },
-}
+const SHORT_EPOCHS = { shards: 2, validatorsPerShard: 4, protocol: { epochBlocks: 20 } }
 
 describe('in steps', () => {
   test('up, ls, status, send, load, logs and down do the same', async (context) => {
     const place = await Workplace.create(context)
-    writeFileSync(join(place.home, 'epochs.json'), JSON.stringify(SHORT_EPOCHS))
+    place.writeTestnet('steps', SHORT_EPOCHS, 'epochs.json')
     const up = await place.run(['up', 'epochs.json', '--detach', '--name', 'steps'])
     assert.equal(up.code, 0, up.errors)
     const page = /Live page and RPC[^]*?(http:\S+\/)/.exec(up.output + up.errors)?.[1] ?? ''
@@ -162,7 +151,7 @@ describe('in steps', () => {
     assert.equal((await statusOf(place, 'steps')).validators[2]?.restarts, 1)
     const load = await runMeasured(4, (seconds) => place.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
-    assert.equal(resultIn(join(place.home, 'out')).safety.kind, 'notChecked')
+    assert.equal(place.resultIn('out').safety.kind, 'notChecked')
     const running = await place.run(['check'])
     assert.equal(running.code, 0, running.errors + running.output)
     assert.match(running.output, /shard 1 of generation 1: validators 0, 1, 2, 3 read, heights/)
@@ -225,8 +214,7 @@ async function mustMoveSnapshot(place: Workplace, generation: string, up: string
   const [hash = ''] = /[0-9a-f]{64}/.exec(up) ?? []
   const home = join(generation, 'shard-0', 'validator-0')
   const expect = async (words: readonly string[], expected: RegExp) => {
-    const { code, output, errors } = await place.run(['snapshot', ...words])
-    assert.match(`${code} ${output}${errors}`, expected)
+    assert.match(textOf(await place.run(['snapshot', ...words])), expected)
   }
   await expect(['export', home, 'state'], /^0 Snapshot of shard 0, epoch \d+/)
   await expect(['verify', 'state', '--genesis', hash], /^0 .*It is valid/s)

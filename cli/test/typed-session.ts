@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer as createHttp, request as httpRequest } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -9,19 +9,13 @@ import { pipeline } from 'node:stream'
 import type { TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createServer as createTls } from 'node:tls'
-import { API_VERSION } from '@shardnet/operator/api'
 import { statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { localPlace } from '../src/place.ts'
 import { runHere } from './run-here.ts'
-import { type Outcome, type Running, Workplace } from './shardnet.ts'
+import { type Running, textOf, Workplace } from './shardnet.ts'
 
 /** Only ends a test that fails. */
 const WAIT_MS = 300_000
-
-/** The exit code, a space, and all that a command printed. */
-export function textOf({ code, output, errors }: Outcome): string {
-  return `${code} ${output}${errors}`
-}
 
 /** A user's commands on one small testnet, whose accounts have 5000 each. */
 export class Session {
@@ -39,9 +33,7 @@ export class Session {
   static async up(context: TestContext, name: string, spec: object): Promise<Session> {
     const place = await Workplace.create(context)
     const genesis = { accountsPerShard: 200, balance: '5000' }
-    const head = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name } }
-    const manifest = JSON.stringify({ ...head, spec: { ...spec, genesis } })
-    writeFileSync(join(place.home, `${name}.json`), manifest)
+    place.writeTestnet(name, { ...spec, genesis })
     assert.match(textOf(await place.run(['up', `${name}.json`, '--detach'])), /^0 /)
     process.env['SHARDNET_HOME'] = join(place.home, 'testnets')
     process.env['INIT_CWD'] = place.home

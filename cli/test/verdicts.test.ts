@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { LoadResult } from '@shardnet/load-generator'
+import type { LoadResult } from '@shardnet/load-generator'
 import { Workplace } from './shardnet.ts'
 
 /** A limit that no machine misses, and one that a stall of eight seconds does. */
@@ -47,7 +47,7 @@ async function load(
 
 function resultIn(place: Workplace, name: string, report: string): LoadResult {
   assert.match(report, /Report/)
-  return LoadResult.parse(JSON.parse(readFileSync(join(place.home, name, 'result.json'), 'utf8')))
+  return place.resultIn(name)
 }
 
 const STEADY = '[{rate: 60, for: 24s}]'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { LoadResult } from '@shardnet/load-generator'
+import type { LoadResult } from '@shardnet/load-generator'
 import { z } from 'zod'
 import { runMeasured, Workplace } from './shardnet.ts'
 
@@ -10,10 +10,6 @@ const Status = z.looseObject({ validators: z.array(z.looseObject({ httpAddress: 
 const Comparison = z.looseObject({
   metrics: z.array(z.looseObject({ name: z.string(), outcome: z.string() })),
 })
-
-function resultOf(place: Workplace, name: string): LoadResult {
-  return LoadResult.parse(JSON.parse(readFileSync(join(place.home, name, 'result.json'), 'utf8')))
-}
 
 /** A load that has to pass, with its result. */
 async function load(
@@ -26,7 +22,7 @@ async function load(
     place.run(['load', ...wordsFor(length).split(' '), '--out', name]),
   )
   assert.equal(code, 0, errors + output)
-  return resultOf(place, name)
+  return place.resultIn(name)
 }
 
 /**
@@ -83,7 +79,7 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   const broke = await place.run(['load', ...priced, '--out', 'priced'])
   assert.equal(broke.code, 3, broke.errors + broke.output)
   assert.match(broke.output, /ABORTED: The budget was used up/)
-  const { cost, elapsedMs } = resultOf(place, 'priced')
+  const { cost, elapsedMs } = place.resultIn('priced')
   assert.equal(cost?.budget?.endedTheRun, true)
   assert.ok(elapsedMs < 60_000, `ended before its schedule: ${elapsedMs} ms`)
 

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { LoadResult } from '@shardnet/load-generator'
 import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
 import { Workplace } from '../shardnet.ts'
 
@@ -13,10 +10,7 @@ async function pass(configurations: number, testnet: ScaledTestnet, context: Tes
   for (let met = 0; met < configurations;) {
     context.signal.throwIfAborted()
     const text = await testnet.expect(LOAD, /^Reconfigured /m)
-    const file = join(testnet.place.home, 'out', 'result.json')
-    const { counts, reconfigurations = [] } = LoadResult.parse(
-      JSON.parse(readFileSync(file, 'utf8')),
-    )
+    const { counts, reconfigurations = [] } = testnet.place.resultIn('out')
     assert.ok(counts.sent > 0 && counts.committed === counts.sent, text)
     context.diagnostic(`${counts.committed} committed. ${/^Reconfigured .*/m.exec(text)?.[0]}`)
     met += reconfigurations.length

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { connect } from '@shardnet/client'
-import { API_VERSION } from '@shardnet/operator/api'
 import { Workplace } from '../shardnet.ts'
 import { ScaledTestnet } from './scaled-testnet.ts'
 
@@ -15,8 +12,7 @@ const ORIGIN = 'https://app.example.com'
 test('one URL of a validator that is cut off serves a client, also across a resharding', async (t) => {
   const local = new ScaledTestnet(await Workplace.create(t), t)
   const spec = { shards: 2, genesis: { accountsPerShard: 10 }, corsOrigins: [ORIGIN] }
-  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'local' }, spec }
-  writeFileSync(join(local.place.home, 'testnet.json'), JSON.stringify(document))
+  local.place.writeTestnet('local', spec, 'testnet.json')
   await local.expect('up testnet.json --detach', /^0 /)
   await local.expect('fault partition --shard 0 --validator 0 --for 1h', /^0 /)
   const status = await local.status()

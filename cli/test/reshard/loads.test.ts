@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { RpcClient } from '@shardnet/client/rpc'
-import { criteriaOf, LoadResult, runSaturation } from '@shardnet/load-generator'
+import { criteriaOf, runSaturation } from '@shardnet/load-generator'
 import { workloadOf } from '@shardnet/load-generator/schema'
 import { defaultLoadTest } from '@shardnet/operator/api'
 import { loadNetworkOf, targetsOf } from '../../src/run/load-network.ts'
@@ -43,9 +41,7 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
   run.child.kill('SIGINT')
   const summary = await testnet.expect(run, /^130 .*Stage 3 +1 shard .*generation 3: passed/s)
   assert.match(summary, /Pause +Resharding 2 → 3 shards: paused for/)
-  const { resharding, counts, safety, marks } = LoadResult.parse(
-    JSON.parse(readFileSync(join(testnet.place.home, 'out', 'result.json'), 'utf8')),
-  )
+  const { resharding, counts, safety, marks } = testnet.place.resultIn('out')
   assert.deepEqual(
     resharding?.stages.map(({ shards }) => shards.filter(({ committed }) => committed > 0).length),
     [2, 3, 1],

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AdminClient } from '@shardnet/node/client'
 import { formatAddressBook, loadNodeConfig, writeFileDurably } from '@shardnet/node/config'
-import { API_VERSION } from '@shardnet/operator/api'
 import {
   LocalError,
   type ReshardingStatus,
@@ -13,8 +12,7 @@ import {
   type TestnetStatus,
   type ValidatorStatus,
 } from '@shardnet/operator/local'
-import { localPlace } from '../../src/place.ts'
-import { type Running, Workplace } from '../shardnet.ts'
+import { type Running, textOf, Workplace } from '../shardnet.ts'
 
 /** Only ends a test that fails. */
 const WAIT_MS = 300_000
@@ -36,8 +34,7 @@ export class ScaledTestnet {
   static async up(context: TestContext, protocol: object = {}): Promise<ScaledTestnet> {
     const testnet = new ScaledTestnet(await Workplace.create(context), context)
     const spec = { shards: 2, protocol, genesis: { accountsPerShard: ACCOUNTS_PER_SHARD } }
-    const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'local' }, spec }
-    writeFileSync(join(testnet.place.home, 'testnet.json'), JSON.stringify(document))
+    testnet.place.writeTestnet('local', spec, 'testnet.json')
     await testnet.expect('up testnet.json --detach', /^0 /)
     await Promise.all([
       testnet.expect('send put --from 1/1 --cell note --value kept', /^0 /),
@@ -60,14 +57,13 @@ export class ScaledTestnet {
   /** Matches the exit code, a space, and all that the command printed; returns that text. */
   async expect(command: string | Running, expected: RegExp): Promise<string> {
     const running = typeof command === 'string' ? this.start(command) : command
-    const { code, output, errors } = await running.ended
-    const text = `${code} ${output}${errors}`
+    const text = textOf(await running.ended)
     assert.match(text, expected)
     return text
   }
 
   status(): Promise<TestnetStatus> {
-    return statusOf({ ...localPlace(), home: join(this.place.home, 'testnets') }, 'local')
+    return statusOf(this.place.local, 'local')
   }
 
   async until(what: string, isSo: (status: TestnetStatus) => boolean): Promise<TestnetStatus> {

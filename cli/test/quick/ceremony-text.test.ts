@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { tellCeremony } from '../src/view/ceremony-text.ts'
+import { tellCeremony } from '../../src/view/ceremony-text.ts'
 
 test('a long wait of the ceremony is told once, even if a short one interrupts it', () => {
   const lines: string[] = []

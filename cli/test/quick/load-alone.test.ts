@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { loadAlone } from '../src/run/load-alone.ts'
+import { loadAlone } from '../../src/run/load-alone.ts'
 
 test('a testnet carries one load at a time, and says whose turn it is', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-load-'))

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { defaultLoadTest } from '@shardnet/operator/api'
-import { InputError } from '../src/input-error.ts'
-import { HISTORICAL_SHARES, planMatrix } from '../src/run/matrix-plan.ts'
+import { InputError } from '../../src/input-error.ts'
+import { HISTORICAL_SHARES, planMatrix } from '../../src/run/matrix-plan.ts'
 
 const BASE = defaultLoadTest('local')
 
