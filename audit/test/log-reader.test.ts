@@ -72,12 +72,13 @@ test('the log that a validator writes is read record by record, over all segment
 })
 
 test('places name the bytes of their record', async () => {
-  const { folder } = await realLog('places', true)
+  const { folder, written } = await realLog('places', true)
   const places: { file: string; offset: number; length: number; bytes: string }[] = []
   await readLog(folder, NETWORK, (bytes, place) => {
     places.push({ ...place, bytes: bytes.toString('hex') })
     return undefined
   })
+  assert.equal(places.length, written.length)
   for (const { file, offset, length, bytes } of places) {
     const found = (await readFile(file)).subarray(offset, offset + length).toString('hex')
     assert.equal(found, bytes)

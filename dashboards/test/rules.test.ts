@@ -28,8 +28,7 @@ describe('recording rules', () => {
   test('are PromQL over series and labels that exist', () => {
     assert.deepEqual(syntaxProblems(ruleQueries), [])
     assert.deepEqual(unknownSeriesProblems(ruleQueries), [])
-    const ofExporters = ruleQueries.map(({ where, expression }) => ({ where, expression }))
-    assert.deepEqual(unknownLabelProblems(ofExporters), [])
+    assert.deepEqual(unknownLabelProblems(ruleQueries), [])
   })
 
   test('have names of the form level:metric:operation, each once', () => {
@@ -179,14 +178,7 @@ describe('metrics', () => {
       ),
     )
     const names = exporters.flatMap(({ metrics }) => metrics.map(({ name }) => name))
-    assert.deepEqual(
-      names.filter((name) => !read.has(name) && (unseen.get(name) ?? '') === ''),
-      [],
-    )
-    assert.deepEqual(
-      [...unseen].filter(([name, reason]) => reason !== '' && read.has(name)),
-      [],
-    )
+    assert.deepEqual(new Set(names.filter((name) => !read.has(name))), new Set(unseen.keys()))
   })
 })
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -20,14 +19,11 @@ const files: readonly ImageFile[] = [
 
 describe('layers of an image', () => {
   test('are what tar reads, long paths and links included', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'shardnet-image-'))
+    const folder = unpacked(await tarOf(files))
     try {
-      writeFileSync(join(folder, 'layer.tar'), await tarOf(files))
-      execFileSync('tar', ['xf', 'layer.tar'], { cwd: folder })
       assert.equal(readFileSync(join(folder, 'app/b'), 'utf8'), 'b'.repeat(513))
       assert.equal(readFileSync(join(folder, long), 'utf8'), 'far down')
-      const listed = execFileSync('tar', ['tvf', 'layer.tar'], { cwd: folder, encoding: 'utf8' })
-      assert.match(listed, /app\/link -> \.\.\/elsewhere/)
+      assert.equal(readlinkSync(join(folder, 'app/link')), '../elsewhere')
     } finally {
       rmSync(folder, { recursive: true })
     }

@@ -71,7 +71,6 @@ export interface CellPlan {
 
 export interface FixtureOptions {
   readonly shards?: number
-  readonly validators?: number
   readonly accounts?: number
   readonly balance?: number
   readonly instance?: string
@@ -110,7 +109,6 @@ export class FixtureNetwork {
   constructor(options: FixtureOptions = {}) {
     const {
       shards = 2,
-      validators = 4,
       accounts = 8,
       balance = 1_000_000,
       instance = 'ab'.repeat(16),
@@ -132,7 +130,7 @@ export class FixtureNetwork {
       shards,
       ...(predecessor === undefined ? {} : { predecessor: networkIdOf(predecessor) }),
       ...(options.snapshots && { snapshots: options.snapshots }),
-      validatorsPerShard: validators,
+      validatorsPerShard: 4,
       protocol: { outboxWindow, reconfigureEveryMs, ...options.epochLimits },
       accounts: {
         shards: funded,

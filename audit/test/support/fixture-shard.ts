@@ -1,5 +1,5 @@
 import blst, { type SecretKey } from '@chainsafe/blst'
-import { createCryptoVerifier } from '@shardnet/node/parts'
+import { createCryptoVerifier, tableHash } from '@shardnet/node/parts'
 import { hash, sign, type KeyObject } from 'node:crypto'
 import { ACCOUNTS_MAX, Ledger, type CommittedBlock } from '@shardnet/protocol/ledger'
 import {
@@ -34,7 +34,6 @@ import {
   type Vote,
   type Proposal,
 } from '@shardnet/protocol/wire'
-import { tableHash } from '@shardnet/node/parts'
 
 export interface FixtureShardOptions {
   readonly networkId: Hash

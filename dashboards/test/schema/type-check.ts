@@ -28,10 +28,14 @@ export function schemaProblems(boards: Readonly<Record<string, string>>): readon
       return file
     })
     const program = join(ROOT, 'node_modules', '.bin', 'tsc')
-    const { status, stdout, error } = spawnSync(program, [...FLAGS, ...files], { encoding: 'utf8' })
+    const { status, stdout, stderr, error } = spawnSync(program, [...FLAGS, ...files], {
+      encoding: 'utf8',
+    })
     if (error !== undefined) throw error
     if (status === 0) return []
-    return stdout.split('\n').filter((line) => line.includes('error TS'))
+    const problems = stdout.split('\n').filter((line) => line.includes('error TS'))
+    if (problems.length === 0) throw new Error(`tsc ended with ${status}: ${stdout}${stderr}`)
+    return problems
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -13,8 +13,7 @@ test('the letter behind the name decides, whatever the name is', () => {
 })
 
 test('a process is seen running, stopped and gone', async () => {
-  // It says a word when it runs, so that nobody looks before; a signal to stop is over when the
-  // parent is told of it, which Node is not.
+  // It prints a line once it runs. Node has no event for a child that stops, so that is polled.
   const child = spawn(process.execPath, ['-e', 'console.log(1);setInterval(() => {}, 1e6)'], {
     stdio: ['ignore', 'pipe', 'ignore'],
   })
