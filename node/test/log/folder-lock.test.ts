@@ -83,3 +83,29 @@ test('a lock of a process id that now belongs to another process, or of another 
     }
   })
 })
+
+test('of many that find the same stale lock, exactly one gets the folder', async () => {
+  // Copies of the module know as little of each other as processes do.
+  const module = new URL('../../src/host/log/folder-lock.ts', import.meta.url).href
+  const rivals = await Promise.all(
+    Array.from(
+      { length: 12 },
+      (_, copy) => import(`${module}?${copy}`) as Promise<{ lockFolder: typeof lockFolder }>,
+    ),
+  )
+  await withFolder(async (folder) => {
+    for (let round = 0; round < 30; round++) {
+      await writeFile(join(folder, 'lock'), '')
+      const ends = await Promise.allSettled(
+        rivals.map(async (rival, lag) => {
+          for (let step = 0; step < lag; step++) await readdir(folder)
+          return rival.lockFolder(folder)
+        }),
+      )
+      const holders = ends.filter((end) => end.status === 'fulfilled')
+      assert.equal(holders.length, 1)
+      await holders[0]?.value()
+      assert.deepEqual(await readdir(folder), [])
+    }
+  })
+})

@@ -1,5 +1,5 @@
-import { randomBytes } from 'node:crypto'
-import { link, readFile, readlink, realpath, rename, rm, unlink, writeFile } from 'node:fs/promises'
+import { hash, randomBytes } from 'node:crypto'
+import { link, readFile, readlink, realpath, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LogError } from '@shardnet/protocol/log'
 import { systemCodeOf } from '../../config/files.ts'
@@ -46,16 +46,10 @@ export async function lockFolder(folder: string): Promise<() => Promise<void>> {
 }
 
 async function takeLock(folder: string): Promise<void> {
-  const lock = join(folder, 'lock')
   const claim = join(folder, `lock.${process.pid}.${randomBytes(4).toString('hex')}`)
   try {
     await writeFile(claim, `${JSON.stringify(await ourselves())}\n`, { flag: 'wx' })
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      // A link is made whole or not at all, and only one of two processes can make it.
-      if (await linkIfFree(claim, lock)) return
-      await removeStale(folder, lock)
-    }
-    throw lockedError(folder, null)
+    await acquire(folder, 'lock', claim)
   } finally {
     // On a full disk the file may be there without its text, or not at all.
     await rm(claim, { force: true })
@@ -72,21 +66,25 @@ async function linkIfFree(claim: string, lock: string): Promise<boolean> {
   }
 }
 
-/** Takes a dead process's lock away; puts it back when it turned out to be a newer one. */
-async function removeStale(folder: string, lock: string): Promise<void> {
-  const text = await textIfThere(lock)
-  if (text === null) return
-  const holder = parseHolder(text)
-  if (holder !== null && (await isAlive(holder))) throw lockedError(folder, holder.processId)
-  const aside = `${lock}.stale.${randomBytes(4).toString('hex')}`
-  try {
-    await rename(lock, aside)
-  } catch (error) {
-    if (systemCodeOf(error) === 'ENOENT') return
-    throw error
+/**
+ * A dead process's lock is replaced under a second lock that is named after it, so that of several
+ * processes that have seen it, none removes the lock of another.
+ */
+async function acquire(folder: string, name: string, claim: string): Promise<void> {
+  const lock = join(folder, name)
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    // A link is made whole or not at all, and only one of two processes can make it.
+    if (await linkIfFree(claim, lock)) return
+    const text = await textIfThere(lock)
+    if (text === null) continue
+    const holder = parseHolder(text)
+    if (holder !== null && (await isAlive(holder))) throw lockedError(folder, holder.processId)
+    const takeover = `lock.takeover.${hash('sha256', name + text).slice(0, 16)}`
+    await acquire(folder, takeover, claim)
+    if ((await textIfThere(lock)) === text) return rename(join(folder, takeover), lock)
+    await rm(join(folder, takeover), { force: true })
   }
-  if ((await textIfThere(aside)) !== text) await linkIfFree(aside, lock)
-  await unlink(aside)
+  throw lockedError(folder, null)
 }
 
 async function isAlive(holder: Holder): Promise<boolean> {
