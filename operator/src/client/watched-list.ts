@@ -27,7 +27,8 @@ export class WatchedList {
     if (known !== undefined && known.metadata.uid === object.metadata.uid) {
       if (known.metadata.resourceVersion === object.metadata.resourceVersion) return false
       if (versionOf(known) > versionOf(object)) return false
-    }
+    } else if (known !== undefined && versionOf(object) > versionOf(known))
+      this.remove(known, object.metadata.resourceVersion)
     this.#objects.set(keyOf(object), object)
     return true
   }

@@ -216,3 +216,10 @@ test('a list from before an object was replaced does not keep the new one out', 
   list.put(shardAt('new', '13'))
   assert.deepEqual(list.all(), [shardAt('new', '13')])
 })
+
+test('a late answer does not bring back an object that a single read showed replaced', () => {
+  const list = new WatchedList()
+  list.put(shardAt('old', '10'))
+  list.put(shardAt('new', '13'))
+  assert.equal(list.put(shardAt('old', '11')), false)
+})
