@@ -1,5 +1,5 @@
 # The layout of the internal testnet of 2018: 41,440 validators on 24,000 + 18,000 machines in 11 regions. Only estimated:
-# nobody's quota allows it.
+# nobody's quota allows it. Their division into shards is an example.
 config:
   shardnet:estimateOnly: true
   shardnet:owner: history

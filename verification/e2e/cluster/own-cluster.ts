@@ -56,8 +56,9 @@ export async function openOwnCluster(kubeconfig: string): Promise<OwnCluster> {
     (await kubectl('get', 'crd', 'testnets.shardnet.dev', '--ignore-not-found')) !== ''
   const processes = await newFolder('own')
   const close = async (): Promise<void> => {
-    await kubectl('delete', 'namespace', name, '--ignore-not-found', '--timeout=5m')
+    // First, so that no later failure leaves an administrator behind.
     await kubectl('delete', 'clusterrolebinding', name, '--ignore-not-found')
+    await kubectl('delete', 'namespace', name, '--ignore-not-found', '--timeout=5m')
     await takeDown(processes)
   }
   try {
@@ -76,13 +77,15 @@ export async function openOwnCluster(kubeconfig: string): Promise<OwnCluster> {
       cluster,
       namespace: name,
       close: async () => {
-        if (!hadKinds) {
+        try {
+          if (hadKinds) return
           await cluster.run('helm', ['uninstall', 'shardnet-crds', '--wait'])
           // The chart keeps them, because testnets go with them: here nobody but the suite had any.
-          await kubectl('delete', 'crd', ...KINDS)
+          await kubectl('delete', 'crd', ...KINDS, '--ignore-not-found')
+        } finally {
+          cluster.api.close()
+          await close()
         }
-        cluster.api.close()
-        await close()
       },
     }
   } catch (error) {

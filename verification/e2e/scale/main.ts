@@ -88,6 +88,7 @@ async function runAll(
       if (last !== null) done.push(last)
       if (stop.signal.aborted) break
     }
+    if (stop.signal.aborted) break
   }
   write(done)
   return done

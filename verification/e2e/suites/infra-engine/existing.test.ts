@@ -153,7 +153,7 @@ describe('infra/ on two clusters that are there already', () => {
         ...['auth', 'can-i', 'create', 'shards.shardnet.dev', '-n', namespace],
       ])
     assert.equal((await may('shardnet')).text.trim(), 'yes')
-    assert.match((await may('default')).text, /no/)
+    assert.match((await may('default')).text, /^no\b/m)
   }
 
   test('`up` again and `refresh` change nothing, and nothing is written', async () => {
@@ -231,7 +231,11 @@ describe('infra/ on two clusters that are there already', () => {
     succeeded(run)
     const order = changes(run)
     assert.equal(order[0], `delete ${TESTNET}`)
-    const lastOf = (pattern: RegExp) => order.findLastIndex((step) => pattern.test(step))
+    const lastOf = (pattern: RegExp) => {
+      const last = order.findLastIndex((step) => pattern.test(step))
+      assert.notEqual(last, -1, `no step is ${pattern}`)
+      return last
+    }
     const firstOf = (pattern: RegExp) => order.findIndex((step) => pattern.test(step))
     assert.ok(lastOf(/:Cluster::/) < firstOf(/:Release::/), order.join('\n'))
     assert.ok(lastOf(/-operator$/) < firstOf(/-crds$/), order.join('\n'))
