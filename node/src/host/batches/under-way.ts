@@ -12,8 +12,9 @@ const BACKLOG_MIN = 2_048
 
 interface Sent {
   readonly packed: PackedBatch
-  readonly atMs: number
-  /** Transactions under way at that time, with its own. */
+  /** Since when the shard had worked on `backlog`: most of it may have been nearly done. */
+  readonly sinceMs: number
+  /** Transactions under way when it left, with its own. */
   readonly backlog: number
 }
 
@@ -35,6 +36,8 @@ export class UnderWay {
   #backlog = 0
   /** How fast they were executed while the last executed batch was under way. */
   #executedPerMs = 0
+  /** When a batch was last executed, or left while no other was under way. */
+  #sinceMs = 0
 
   get batchCount(): number {
     return this.#unlogged.length + this.#logged.size
@@ -46,8 +49,9 @@ export class UnderWay {
   }
 
   addBatch(packed: PackedBatch, atMs: number): void {
+    if (this.#backlog === 0) this.#sinceMs = atMs
     this.#backlog += packed.count
-    this.#unlogged.push({ packed, atMs, backlog: this.#backlog })
+    this.#unlogged.push({ packed, sinceMs: this.#sinceMs, backlog: this.#backlog })
   }
 
   /** Returns its number. */
@@ -85,7 +89,8 @@ export class UnderWay {
     this.#ordered.delete(digest)
     if (own === undefined) return parcels
     this.#backlog -= own.packed.count
-    this.#executedPerMs = own.backlog / Math.max(1, nowMs - own.atMs)
+    this.#executedPerMs = own.backlog / Math.max(1, nowMs - own.sinceMs)
+    this.#sinceMs = nowMs
     return [{ packed: own.packed, index: 0 }, ...parcels]
   }
 }
