@@ -4,7 +4,7 @@ import { CheckQueue } from '../../src/host/batches/check-queue.ts'
 import { countOf, type Unchecked } from '../../src/host/batches/unchecked.ts'
 import type { ClientConnection } from '../../src/host/rpc/validator-api.ts'
 
-const CAPACITY = { places: 2_048, placesMax: 8_192, placesChecked: 0 }
+const CAPACITY = { places: 2_048, placesShared: 2_048, placesMax: 8_192, placesChecked: 0 }
 
 interface Client extends ClientConnection {
   isOpen: boolean
@@ -57,6 +57,18 @@ test('a client has at most its part of the capacity, in bytes as well as in tran
   )
   assert.equal(fill(queue, client(), 10_000, 65_536), 16)
   assert.equal(fill(queue, client(), 10_000), Math.ceil(2_048 / 3))
+})
+
+test('behind a full backlog a client may hold as much as a flooder, up to its share', () => {
+  const queue = new CheckQueue()
+  const [flooder, other] = [client(), client()]
+  const capacityOf = (one: Client) => queue.capacityFor(one, { ...CAPACITY, places: 256 })
+  queue.add(runOf(flooder, 300))
+  assert.equal(capacityOf(other), 300)
+  queue.add(runOf(other, 300))
+  assert.deepEqual([flooder, other].map(capacityOf), [0, 0], 'they do not raise each other')
+  queue.add(runOf(flooder, 5_000))
+  assert.equal(capacityOf(other), 1_024 - 300)
 })
 
 test('unauthenticated clients get a thousand checks a second together, and take none from those who are known', () => {

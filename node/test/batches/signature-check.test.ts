@@ -3,6 +3,18 @@ import { test } from 'node:test'
 import { SignatureCheck } from '../../src/host/batches/signature-check.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
+/** Transactions of a new connection. */
+function runOf(count: number) {
+  const submission = {
+    client: { isOpen: true, owner: 'host' },
+    bytes: new Uint8Array(count * 200),
+    count,
+    firstReference: 0,
+    listener: { onRefused: () => undefined, onAcknowledged: () => undefined },
+  }
+  return { submission, reference: 0, start: 0, length: 200, count }
+}
+
 test('unauthenticated clients exceed the capacity for checked transactions by one job at most', async (context) => {
   const pool = SignaturePool.start({ workers: 1, jobsMax: 16 })
   context.after(() => pool.close())
@@ -16,16 +28,31 @@ test('unauthenticated clients exceed the capacity for checked transactions by on
     checked: (valid, invalid) => firstJob.resolve(valid + invalid),
     fatal: firstJob.reject,
   })
-  const submission = {
-    client: { isOpen: true, owner: 'host' },
-    bytes: new Uint8Array(20 * 200),
-    count: 20,
-    firstReference: 0,
-    listener: { onRefused: () => undefined, onAcknowledged: () => undefined },
-  }
-  check.queue.add({ submission, reference: 0, start: 0, length: 200, count: 20 })
+  check.queue.add(runOf(20))
   check.start()
   const count = await firstJob.promise
   check.close()
   assert.equal(count, 256 - 250)
+})
+
+test('known clients get as many checks beyond the capacity as new connections take', (context) => {
+  const pool = SignaturePool.start({ workers: 1, jobsMax: 16 })
+  context.after(() => pool.close())
+  const check = new SignatureCheck(new Uint8Array(32), {
+    pool,
+    capacity: () => 0,
+    neededInMs: () => 0,
+    takeNonce: () => true,
+    accept: () => undefined,
+    checked: () => undefined,
+    fatal: assert.ifError,
+  })
+  const known = runOf(20)
+  check.queue.add(known)
+  for (const first of check.queue.takeUnauthenticated(1, 0)) check.queue.settle(first, true)
+  check.queue.add(runOf(5))
+  check.startNow()
+  check.startNow()
+  check.close()
+  assert.equal(check.queue.checking, 5 + 5)
 })

@@ -237,9 +237,10 @@ export class AdmissionQueue {
 
   #capacity(): CheckCapacity {
     const backlogFree = Math.max(0, this.#backlogFree())
-    const places = Math.min(this.#limit.count, backlogFree + PLACES_BEHIND_BACKLOG)
+    const placesShared = this.#limit.count
+    const places = Math.min(placesShared, backlogFree + PLACES_BEHIND_BACKLOG)
     const { pendingTransactionsMax: placesMax } = this.#options
-    return { places, placesMax, placesChecked: places - this.#placesFree() }
+    return { places, placesShared, placesMax, placesChecked: places - this.#placesFree() }
   }
 
   /** For checked transactions. */

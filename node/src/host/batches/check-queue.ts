@@ -5,6 +5,8 @@ import { countOf, placesOf, sliceOf, type Unchecked } from './unchecked.ts'
 export interface CheckCapacity {
   /** Places until only those get in who have less than their part. */
   readonly places: number
+  /** Places that are shared instead while a client holds more than its part of those. */
+  readonly placesShared: number
   /** How far the last one who found a place may reach over. */
   readonly placesMax: number
   /** Places of known clients' transactions that were checked and still wait for a batch. */
@@ -62,7 +64,7 @@ export class CheckQueue {
    */
   capacityFor(
     client: ClientConnection,
-    { places, placesMax, placesChecked }: CheckCapacity,
+    { places, placesShared, placesMax, placesChecked }: CheckCapacity,
   ): number {
     const all = this.#parts.values().reduce((sum, part) => sum + part.places, 0)
     this.#isOverflowing = all > 2 * placesMax
@@ -70,12 +72,16 @@ export class CheckQueue {
     const own = this.#parts.get(client)?.places ?? 0
     let taken = own + (isKnown ? placesChecked : 0)
     let clients = 1
+    let largest = 0
     for (const [other, part] of this.#parts) {
       if (other === client || (this.isKnown(other) !== isKnown && !this.#isOverflowing)) continue
       taken += part.places
+      largest = Math.max(largest, part.places)
       clients++
     }
-    return taken < places ? placesMax - taken : Math.ceil(places / clients) - own
+    if (taken < places) return placesMax - taken
+    // A block frees many places at once, and turns are equal only while all have some waiting.
+    return Math.ceil(Math.max(places / clients, Math.min(largest, placesShared / clients))) - own
   }
 
   add(run: Unchecked): void {

@@ -92,15 +92,23 @@ export class SignatureCheck {
 
   #begin(isUrgent: boolean): void {
     const capacity = this.#ports.capacity() - this.queue.checking
-    void this.#check(this.queue.takeKnown(Math.min(ROWS_PER_JOB_MAX, capacity)), isUrgent)
-    if (!this.#isCheckingUnauthenticated) void this.#checkUnauthenticated()
+    const unauthenticated = this.#takeUnauthenticated()
+    // At least as many, or new connections would take each place before it is free for the others.
+    const countMax = Math.max(Math.min(ROWS_PER_JOB_MAX, capacity), countOf(unauthenticated))
+    void this.#check(this.queue.takeKnown(countMax), isUrgent)
+    if (unauthenticated.length > 0) void this.#checkUnauthenticated(unauthenticated)
   }
 
-  async #checkUnauthenticated(): Promise<void> {
-    this.#isCheckingUnauthenticated = true
+  #takeUnauthenticated(): readonly Unchecked[] {
+    if (this.#isCheckingUnauthenticated) return []
     // One job beyond the capacity: known clients cannot keep new ones out, and memory is bounded.
     const countMax = UNAUTHENTICATED_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
-    await this.#check(this.queue.takeUnauthenticated(countMax, performance.now()), false)
+    return this.queue.takeUnauthenticated(countMax, performance.now())
+  }
+
+  async #checkUnauthenticated(runs: readonly Unchecked[]): Promise<void> {
+    this.#isCheckingUnauthenticated = true
+    await this.#check(runs, false)
     this.#isCheckingUnauthenticated = false
   }
 
