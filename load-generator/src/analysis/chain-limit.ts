@@ -85,8 +85,9 @@ type Load = Bottleneck['loads'][number]
 export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
   const loads = [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]
   const { generator, steadyState, counts } = result
-  // Full blocks would have taken no more from a generator that was on time.
-  if (generator.wasLimit && (chain.gas?.fullShare ?? 0) < LIMITS.fullBlocks)
+  // Full blocks or a dead node would have taken no more from a generator that was on time.
+  const hadRoom = (chain.gas?.fullShare ?? 0) < LIMITS.fullBlocks && counts.unobserved === 0
+  if (generator.wasLimit && hadRoom)
     return {
       kind: 'generator',
       text: `The load generator: ${generator.reasons.join('; ')}.`,

@@ -44,7 +44,7 @@ export interface Session {
   readonly senders: ChainSetting['senders']
 }
 
-type Described = Pick<ChainLoadOptions, 'spec' | 'seed'>
+type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> & Partial<Pick<ChainTarget, 'say'>>
 
 /** To the engine a chain is one shard, and of a workload it reads only the seed. */
 export function engineOptionsOf(
@@ -63,7 +63,11 @@ export function engineOptionsOf(
 }
 
 /** @param onObstacle throws {@link LoadError} by default. */
-export function driverOf({ spec }: Described, session: Session, onObstacle = fail): OpenDriver {
+export function driverOf(
+  { spec, say }: Described,
+  session: Session,
+  onObstacle = fail,
+): OpenDriver {
   const { network, source, senders } = session
   const { chainId, quorum, isFinal, pollMs, tag, confirmations, isIdle } = network
   const setting: ChainSetting = {
@@ -75,7 +79,7 @@ export function driverOf({ spec }: Described, session: Session, onObstacle = fai
     profile: profileOf(spec),
     call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
   }
-  return (context) => new ChainDriver({ network, source, setting, onObstacle }, context)
+  return (context) => new ChainDriver({ network, source, setting, onObstacle, say }, context)
 }
 
 function fail(reason: string): void {

@@ -3,6 +3,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { chainLimitOf, gasOf } from '../../src/analysis/chain-limit.ts'
+import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
+import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
 import { exampleResult } from '../example-result.ts'
@@ -44,6 +46,22 @@ test('a late generator is the bottleneck only while blocks have room', () => {
   const late = exampleResult({ generator: { ...exampleResult().generator, wasLimit: true } })
   assert.equal(chainLimitOf(late, chainWith(40)).kind, 'generator')
   assert.equal(chainLimitOf(late, chainWith(100)).kind, 'gasLimit')
+  const unseen = { ...late, counts: { ...late.counts, unobserved: 315 } }
+  assert.equal(chainLimitOf(unseen, chainWith(40)).kind, 'unknown')
+})
+
+test('the user hears once that an endpoint is lost, and once that it is back', () => {
+  const said: string[] = []
+  const endpoints = [new Endpoint(new URL('http://127.0.0.1:1/?token=secret'), 1)]
+  const network = { endpoints, quorum: 1, blockMs: 1_000, lagBlocks: 0, isIdle: false }
+  const timeLine = new TimeLine(network, (text) => said.push(text))
+  const down = { sinceMs: 1, reason: 'ECONNREFUSED' }
+  for (const [nowMs, problem] of [null, down, down, null, null].entries())
+    timeLine.onEndpoints(nowMs, [problem])
+  assert.deepEqual(said, [
+    'Warning: http://127.0.0.1:1 stopped answering (ECONNREFUSED).',
+    'http://127.0.0.1:1 answers again.',
+  ])
 })
 
 test('a node of another chain in place of a validator is bad input that names --chain', async (t) => {

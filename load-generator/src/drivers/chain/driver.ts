@@ -41,6 +41,8 @@ export interface ChainDriverOptions {
   readonly setting: ChainSetting
   /** A run cannot begin, for the reason in this sentence. It then sends nothing. */
   readonly onObstacle: (reason: string) => void
+  /** Gets a sentence when an endpoint stops answering, and when it is back. */
+  readonly say: ((text: string) => void) | undefined
 }
 
 /** The transactions of the load in one block. */
@@ -79,7 +81,7 @@ export class ChainDriver implements Driver {
     this.#context = context
     this.#outbox = new Outbox(network.endpoints.length, network.lagBlocks)
     this.#submitter = new Submitter(network, context, this.#outbox, (each) => this.#refuse(each))
-    this.#timeLine = new TimeLine(network)
+    this.#timeLine = new TimeLine(network, options.say)
   }
 
   async prepare(): Promise<void> {

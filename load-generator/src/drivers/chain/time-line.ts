@@ -11,6 +11,8 @@ const SAMPLES_MAX = 4_096
 /** A gap between blocks is a stall from this time on, and from so many usual intervals. */
 const STALL = { ms: 2_000, blocks: 3 }
 
+type Watched = Pick<Network, 'endpoints' | 'quorum' | 'blockMs' | 'lagBlocks' | 'isIdle'>
+
 /**
  * What happened to a chain and its endpoints during one run, in bounded memory. It has no clock.
  */
@@ -22,12 +24,14 @@ export class TimeLine {
   blocks: BlockSample[] = []
   reorganisations = 0
   connectionsLost = 0
-  readonly #network: Network
+  readonly #network: Watched
+  readonly #say: ((text: string) => void) | undefined
   readonly #outages = new Map<number, ResultMark>()
   #stride = 1
   #blockMs = 0
 
-  constructor(network: Network) {
+  constructor(network: Watched, say?: (text: string) => void) {
+    this.#say = say
     this.#network = network
     this.stallMs = Math.max(STALL.ms, (STALL.blocks + network.lagBlocks) * network.blockMs)
   }
@@ -70,11 +74,13 @@ export class TimeLine {
     const { endpoints, quorum } = this.#network
     for (const [index, problem] of problems.entries()) {
       const outage = this.#outages.get(index)
-      if (problem === null) this.#outages.delete(index)
-      else if (outage === undefined) {
+      if (problem === null) {
+        if (this.#outages.delete(index)) this.#say?.(`${endpoints[index]?.name} answers again.`)
+      } else if (outage === undefined) {
         const text = `${endpoints[index]?.name} stopped answering (${problem.reason})`
         this.#outages.set(index, this.#mark({ kind: 'note', atMs: problem.sinceMs, text }))
         this.connectionsLost += 1
+        this.#say?.(`Warning: ${text}.`)
       } else outage.untilMs = nowMs
     }
     const [given, answered] = [problems.length, problems.length - this.#outages.size]
