@@ -69,7 +69,8 @@ const METHOD =
  * Compares two sides of one or more runs each. A metric is worse when its whole interval lies on
  * the bad side of the tolerance, the same when it lies within, and cannot be told when it reaches
  * over an edge. The sides are as bad as their worst metric; one that committed nothing is worse
- * without any. Of sides that were offered different rates, only the knee is judged.
+ * without any, and so is the only side that lost transactions. Of sides that were offered different
+ * rates, only the knee is judged.
  *
  * B. L. Welch, "The generalization of Student's problem when several different population variances
  * are involved", Biometrika 34, 1947; S. Kounev, K.-D. Lange, J. von Kistowski, "Systems
@@ -83,6 +84,7 @@ export function compare(
   const metrics = METRICS.flatMap((metric) => comparedMetric(metric, before, after, tolerance))
   const isSameRate = offeredText(before) === offeredText(after)
   const isJudged = ({ name }: ComparedMetric) => isSameRate || name === 'kneePerSecond'
+  const byLoss = isSameRate ? lossOutcome(before, after) : null
   return {
     format: COMPARISON_FORMAT,
     method: METHOD,
@@ -92,7 +94,7 @@ export function compare(
     metrics: metrics.map((each) => (isJudged(each) ? each : { ...each, outcome: 'cannotTell' })),
     differences: differencesOf(before, after),
     warnings: warningsOf(before, after),
-    outcome: silenceOutcome(before, after) ?? overall(metrics.filter(isJudged)),
+    outcome: silenceOutcome(before, after) ?? byLoss ?? overall(metrics.filter(isJudged)),
   }
 }
 
@@ -116,6 +118,20 @@ function silenceOutcome(
     side.every(({ result }) => result.committedPerSecond === 0)
   if (isSilent(before)) return isSilent(after) ? 'cannotTell' : 'better'
   return isSilent(after) ? 'worse' : null
+}
+
+/** More transactions were lost than the run's criteria allow. */
+function hasLoss({ result }: NamedResult): boolean {
+  return result.counts.lost > result.configuration.criteria.lostMax
+}
+
+/** Null unless every run of one side lost transactions, and none of the other. */
+function lossOutcome(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+): Comparison['outcome'] | null {
+  if (after.every(hasLoss) && !before.some(hasLoss)) return 'worse'
+  return before.every(hasLoss) && !after.some(hasLoss) ? 'better' : null
 }
 
 interface MetricDefinition {
@@ -178,7 +194,13 @@ function comparedMetric(
     high: (b.value - a.value + interval) / scale,
     confidence: CONFIDENCE,
   }
-  const outcome = outcomeOf(effect, metric.isMoreBetter, tolerance)
+  // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
+  const isLatency = metric.name === 'p50Ms' || metric.name === 'p99Ms'
+  const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
+  const outcome = isBound ? 'cannotTell' : outcomeOf(effect, metric.isMoreBetter, tolerance)
+  const range = Number.isFinite(interval)
+    ? `${signed(effect.low)} to ${signed(effect.high)}`
+    : 'no interval from one run'
   return [
     {
       name: metric.name,
@@ -187,7 +209,7 @@ function comparedMetric(
       // JSON has no infinity: an unbounded change is reported as the largest number.
       effect: { ...effect, low: bounded(effect.low), high: bounded(effect.high) },
       outcome,
-      text: `${signed(effect.value)} (${signed(bounded(effect.low))} to ${signed(bounded(effect.high))})`,
+      text: `${signed(effect.value)} (${range})`,
     },
   ]
 }
@@ -259,6 +281,13 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     .filter(({ result }) => result.verdict.kind !== 'passed')
     .map(({ name, result }) => `${name}: its verdict is ${result.verdict.kind}`)
   for (const { name, result } of all) {
+    const { lost, sent } = result.counts
+    if (lost > 0)
+      warnings.push(
+        `${name}: it lost ${lost} of ${sent} transactions, which its latency leaves out`,
+      )
+    if (result.verdict.kind === 'passed' && result.steadyState.kind === 'notSteady')
+      warnings.push(`${name}: its rate and latency did not settle`)
     if (result.resharding === null) continue
     const { mainStage, stages } = result.resharding
     warnings.push(

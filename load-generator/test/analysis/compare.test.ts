@@ -183,3 +183,28 @@ test('facts that are not the same in all runs are listed with the values of each
     { name: 'limits', before: ['not recorded'], after: ['1Gi', 'not recorded'] },
   ])
 })
+
+test('a side that lost transactions is worse, however quick the others were', () => {
+  const whole = runs(3, 1, 1_000)
+  const losing = runs(3, 4, 1_000, { p99Ms: 100 }).map(({ name, result }) => ({
+    name,
+    result: { ...result, counts: { ...result.counts, lost: 109 } },
+  }))
+  const outcomes = (a: readonly NamedResult[], b: readonly NamedResult[]) => {
+    const { outcome, metrics } = compare(a, b)
+    return [outcome, metrics.find(({ name }) => name === 'p99Ms')?.outcome]
+  }
+  assert.deepEqual(outcomes(whole, losing), ['worse', 'cannotTell'])
+  assert.deepEqual(outcomes(losing, whole), ['better', 'cannotTell'])
+  assert.deepEqual(outcomes(runs(3, 7, 1_000, { p99Ms: 30 }), losing), ['worse', 'worse'])
+  assert.notEqual(compare(losing, losing).outcome, 'worse')
+  assert.match(compare(whole, losing).warnings.join(), /run-4: it lost 109 of \d+ transactions/)
+})
+
+test('a run that passed without settling is named, and a bare figure has no interval', () => {
+  const steadyState = { ...BASE.steadyState, kind: 'notSteady', batches: null } as const
+  const unsettled = { name: 'b', result: { ...BASE, steadyState } }
+  const { warnings, metrics } = compare([{ name: 'a', result: BASE }], [unsettled])
+  assert.deepEqual(warnings, ['b: its rate and latency did not settle'])
+  assert.equal(metrics[0]?.text, '+0.0 % (no interval from one run)')
+})
