@@ -212,3 +212,11 @@ test('no verdict ignores what went wrong, invents it, or says anything twice', (
     numRuns: process.env['SHARDNET_EXHAUSTIVE'] ? 10_000 : 100,
   })
 })
+
+test('a late generator is not the bottleneck of a run that a fault brought to a standstill', () => {
+  const script = { isLate: true, marks: [fault(5, 45, { unplanned: true })] }
+  assert.equal(resultOf(script).bottleneck.kind, 'generator')
+  const { bottleneck } = resultOf({ ...script, ...STANDS })
+  assert.equal(bottleneck.kind, 'unknown')
+  assert.match(bottleneck.text, /^A shard stood still/)
+})

@@ -48,14 +48,17 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
     ...(resources === null ? [] : loadsOf(resources, isDense)),
   ].toSorted((a, b) => fullness(b) - fullness(a))
   const generator = loads.find(({ kind }) => kind === 'generator')
-  if (generator !== undefined && fullness(generator) > 1) return named(generator, loads)
+  const full = loads.filter((load) => fullness(load) >= 1)
+  const cpu = full.find(({ kind }) => kind === 'cpu')
+  if (generator !== undefined && fullness(generator) > 1) {
+    const text = cpu === undefined ? generator.text : `${generator.text}, and ${cpu.text}`
+    return named({ ...generator, text }, loads)
+  }
   if (resources === null || resources.validators === 0) {
     const text = 'No validator’s metrics could be read.'
     return { kind: 'unknown', text, loads }
   }
-  const full = loads.filter((load) => fullness(load) >= 1)
   const [first] = loads
-  const cpu = full.find(({ kind }) => kind === 'cpu')
   const signatures = loads.find(({ kind }) => kind === 'signatures')
   // A full processor delays every thread; what to mend is whatever takes most of it.
   if (cpu !== undefined) {

@@ -1,6 +1,7 @@
 import { chainVerdictOf } from './chain-text.ts'
 import { verdictOf } from './decision.ts'
 import { evidenceOf, isMarked } from './evidence.ts'
+import { progressOf } from './progress.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
 import type { Stage } from './resharding-shape.ts'
 import type { ResultMark } from './series-shape.ts'
@@ -36,9 +37,10 @@ export function withMarks(result: LoadResult, marks: readonly ResultMark[]): Loa
 /** The figures of a stage, with what the events in its window mean for them. */
 function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottleneck'>>(
   figures: Figures,
-  { marks, resharding }: LoadResult,
+  result: LoadResult,
   index: number,
 ): Figures {
+  const { marks, resharding } = result
   const { window } = figures
   const hasRestarts = isMarked({ marks, window }, 'restart')
   const hasPause = (resharding?.pauses ?? []).some(
@@ -48,10 +50,13 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
       fromMs <= window.toMs &&
       untilMs >= window.fromMs,
   )
-  const isDisturbed = hasRestarts || hasPause || isMarked({ marks, window }, 'fault')
+  const hasFault = isMarked({ marks, window }, 'fault')
+  const hasStood = hasFault && progressOf(result).some(({ outcome }) => outcome === 'missed')
+  const isDisturbed = hasRestarts || hasPause || hasFault
   return {
     ...figures,
     steadyState: { ...figures.steadyState, isDisturbed },
+    ...(hasStood ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_PROGRESS } } : {}),
     ...(hasRestarts ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
   }
 }
@@ -60,6 +65,11 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
 const WITHOUT_VALIDATORS = {
   kind: 'unknown',
   text: 'Validators ended while the load ran: nothing else is known to have been the limit.',
+} as const
+
+const WITHOUT_PROGRESS = {
+  kind: 'unknown',
+  text: 'A shard stood still in a run with a fault: nothing else is known to have been the limit.',
 } as const
 
 /** Recomputes a result's verdict from its figures, as is needed after any change to them. */

@@ -67,6 +67,14 @@ for (const [name, resources, facts, kind] of table) {
   })
 }
 
+test('bottleneck: a late generator does not hide a full processor', () => {
+  const textOf = (resources: Resources) =>
+    bottleneckOf({ ...HELD, latenessP99Ms: 150, resources }).text
+  assert.doesNotMatch(textOf(resourcesSection), /cores/)
+  const full = { ...resourcesSection, machineCpuSeconds: 1.96 * seconds }
+  assert.match(textOf(full), /150 ms late or later, and 98 % of 2 cores were used\.$/)
+})
+
 test('bottleneck: without metrics nothing is said but of the generator', () => {
   assert.equal(bottleneckOf({ ...HELD, resources: null }).kind, 'unknown')
   assert.equal(bottleneckOf({ ...HELD, latenessP99Ms: 500, resources: null }).kind, 'generator')
