@@ -28,7 +28,7 @@ import { addVerify } from './commands/verify.ts'
 import type { AddCommand } from './command.ts'
 import { describeError } from './error-report.ts'
 import { type ExitCode, exitCode } from './exit-code.ts'
-import { unknownOptions } from './unknown-options.ts'
+import { helpFor, unknownOptions } from './unknown-options.ts'
 import { softwareVersion } from './place.ts'
 
 const commands: readonly AddCommand[] = [
@@ -93,7 +93,8 @@ export async function runProgram(
   } catch (error) {
     const { code, text } = describeError(error)
     if (text !== '') process.stderr.write(`shardnet: ${text}\n`)
-    if (code === exitCode.badInput && text !== '') process.stderr.write('See: shardnet help\n')
+    if (code === exitCode.badInput && text !== '')
+      process.stderr.write(`See: ${helpFor(program, words)}\n`)
     end(code)
   }
 }

@@ -1,3 +1,4 @@
+import { shardnetCommand } from '@shardnet/operator/local'
 import type { Command } from 'commander'
 import { flagProblem, InputError } from './input-error.ts'
 
@@ -23,6 +24,13 @@ export function unknownOptions(program: Command, words: readonly string[]): void
   throw new InputError(
     unknown.map((name) => `${name}: expected one of ${expected}; got an unknown flag`),
   )
+}
+
+/** The command line that prints the help of the innermost command that the words name. */
+export function helpFor(program: Command, words: readonly string[]): string {
+  const lineOf = (command: Command): string =>
+    command.parent === null ? shardnetCommand() : `${lineOf(command.parent)} ${command.name()}`
+  return `${lineOf(commandOf(program, words).command)} --help`
 }
 
 function endOfFlags(words: readonly string[]): number {

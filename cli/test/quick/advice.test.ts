@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { commandsFor } from '@shardnet/operator/local'
 import { Command } from 'commander'
 import type { AddCommand } from '../../src/command.ts'
+import { runHere } from '../run-here.ts'
 import { sourcesIn } from './sources.ts'
 
 const folder = new URL('../../src/commands/', import.meta.url)
@@ -83,4 +84,16 @@ test('what loses a ledger is advised only as a way to lose it', () => {
     lines.filter((line) => !isPlain.test(line)),
     [],
   )
+})
+
+test('bad input points to the help of the command that got it', async (context) => {
+  for (const [line, help] of [
+    ['fault kill --fast', 'fault kill --help'],
+    ['fault nothing', 'fault --help'],
+    ['nothing', '--help'],
+  ] as const) {
+    const { errors } = await runHere(context, line.split(' '))
+    assert.ok(errors.endsWith(`\nSee: npx shardnet ${help}\n`), errors)
+    assert.equal((await runHere(context, help.split(' '))).code, 0)
+  }
 })

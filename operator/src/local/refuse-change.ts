@@ -27,10 +27,10 @@ export function refuseChange(before: Testnet, after: Testnet): void {
     Live: 'On this machine, add --reshard Live, which keeps the ledger.',
     Recreate: 'On this machine, another --name keeps this ledger; --reshard Recreate discards it.',
   }
-  const hint = [
-    ...(policy === undefined ? [] : [hints[policy]]),
-    `To run it as it is: ${commandsFor(before.metadata.name).up}`,
-  ]
+  const { name } = before.metadata
+  const { up, removeData } = commandsFor(name)
+  const anew = `Another --name keeps testnet ${name}. To remove it: ${removeData}`
+  const hint = [policy === undefined ? anew : hints[policy], `To run it as it is: ${up}`]
   throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))
 }
 

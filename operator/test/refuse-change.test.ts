@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Testnet } from '../src/api/testnet.ts'
+import { refuseChange } from '../src/local/refuse-change.ts'
+
+const HEAD = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'mine' } }
+const change = (spec: object) => () =>
+  refuseChange(Testnet.parse({ ...HEAD, spec: {} }), Testnet.parse({ ...HEAD, spec }))
+
+test('only a change that no resharding can make is told how to remove the testnet', () => {
+  assert.throws(change({ genesis: { keys: 'Distributed' } }), {
+    message: /Another --name keeps testnet mine\. To remove it: .* down mine --remove-data/,
+  })
+  assert.throws(change({ shards: 3, reshard: 'Never' }), {
+    message: /^(?!.*--remove-data).*--reshard Live/s,
+  })
+})
