@@ -127,7 +127,7 @@ test('a successor stands by only while it reaches its predecessor and its commit
   const first = next.seat(0, 0)
   await next.start(first)
   await until([first], ({ standby }) =>
-    /genesis is missing.*unreachable/.test(`${standby?.waitsFor}`),
+    /genesis has not arrived.*unreachable/.test(`${standby?.waitsFor}`),
   )
   await old.startAll()
   await until([first], ({ standby }) => /connected to 0 of the 2/.test(`${standby?.waitsFor}`))

@@ -59,7 +59,10 @@ export class Standby {
     const inheritance = this.#inheritance
     if (inheritance === null) {
       const problem = this.#book.problem ?? this.#genesisProblem
-      return { phase: 'connecting', waitsFor: `the predecessor's genesis is missing: ${problem}` }
+      return {
+        phase: 'connecting',
+        waitsFor: `the predecessor's genesis has not arrived: ${problem}`,
+      }
     }
     const { isDecided, missing, unheard } = inheritance
     if (isDecided) {
