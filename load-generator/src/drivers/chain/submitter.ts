@@ -108,8 +108,8 @@ export class Submitter {
   #count(flight: Flight, answer: Answer | undefined): void {
     const { tally, clock } = this.#context
     tally.clientBytes += flight.signed.bytes
-    if (flight.attempts > 1) tally.resent += 1
     if (answer === undefined) return
+    if (flight.attempts > 1) tally.resent += 1
     if (flight.answer === null) this.answerTimes.recordMs(clock.nowMs() - flight.queuedMs)
     if (answer.kind === 'full') tally.busy += 1
     else if (answer.kind === 'accepted') tally.acknowledged += flight.mayBeHeld ? 0 : 1
