@@ -3,6 +3,9 @@ import { countText, latencyText, tableText } from './format.ts'
 
 type Search = NonNullable<LoadResult['search']>
 
+const outcomeText = ({ outcome }: Trial): string =>
+  outcome === 'generatorLimited' ? 'generator limited' : outcome
+
 /** One trial in one line. */
 export function trialText(trial: Trial): string {
   const parts = [
@@ -10,7 +13,7 @@ export function trialText(trial: Trial): string {
     `${countText(trial.rate)}/s`,
     `p50 ${latencyText(trial.p50Ms)}`,
     `p99 ${latencyText(trial.p99Ms)}`,
-    `${trial.outcome}: ${trial.reason}`,
+    `${outcomeText(trial)}: ${trial.reason}`,
   ]
   return parts.join('  ')
 }
@@ -24,7 +27,7 @@ export function searchText(search: Search): string {
       `${countText(trial.committedPerSecond)}/s`,
       latencyText(trial.p50Ms),
       latencyText(trial.p99Ms),
-      trial.outcome,
+      outcomeText(trial),
     ])
   const { knee, overload } = search
   const kneeText =
