@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { LoadResult } from '@shardnet/load-generator'
-import { API_VERSION } from '@shardnet/operator/api'
 import { Random } from '@shardnet/protocol/primitives'
 import { folderBytes } from '../../src/folder-size.ts'
 import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
@@ -35,10 +32,8 @@ interface Reading {
 
 test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, async (context) => {
   const testnet = new ScaledTestnet(await Workplace.create(context), context)
-  const { home } = testnet.place
   const spec = { shards: 2, protocol: { epochBlocks: 200, reconfiguration: { every: '45s' } } }
-  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'local' }, spec }
-  writeFileSync(join(home, 'testnet.json'), JSON.stringify(document))
+  testnet.place.writeTestnet('local', spec, 'testnet.json')
   await testnet.expect('up testnet.json --mode processes --detach', /^0 /)
   const load = testnet.start(`load --rate 20 --cross-shard 30% --duration ${MINUTES}m --out out`)
   await load.says(/ [1-9]\d* committed\/s/)
@@ -58,11 +53,12 @@ test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, a
       await delay(Math.max(0, dueMs - performance.now()))
       readings.push(await read(testnet, Math.floor((4 * minute) / MINUTES)))
     }
+    // The runner of the suites ends one that stays silent.
+    console.log(`minute ${minute + 1}: ${JSON.stringify(readings.at(-1))}`)
   }
 
   const { output } = await load.ended
-  const result: unknown = JSON.parse(readFileSync(join(home, 'out', 'result.json'), 'utf8'))
-  const { counts, resharding, reconfigurations = [] } = LoadResult.parse(result)
+  const { counts, resharding, reconfigurations = [] } = testnet.place.resultIn('out')
   context.diagnostic(`${counts.committed} transactions, ${reconfigurations.length} configurations`)
   const growths = (['memory', 'disk'] as const).map((name) => {
     const means = [0, 1, 2, 3].map((at) =>
