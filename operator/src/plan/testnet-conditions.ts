@@ -177,6 +177,8 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
       status.activated === true &&
       (!isReported ||
         changed.has(placeOf(plan)) ||
+        // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
+        status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
         (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)),
   )
   if (rolling.length === 0) {

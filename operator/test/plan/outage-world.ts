@@ -33,6 +33,8 @@ export interface Situation {
   readonly podProblem?: PodProblem['reason'] | undefined
   readonly recovery?: RecoveryPhase['reason'] | undefined
   readonly isRollingOut?: boolean
+  /** The StatefulSet was changed, and its status is still that of before. */
+  readonly isSetUnseen?: boolean
   readonly isLowOnDisk?: boolean
   readonly hasFault?: boolean
   /** Clusters whose operator is away, and whose API server is. */
@@ -82,7 +84,7 @@ export class OutageWorld {
   }
 
   #observe(plan: ShardPlan, situation: Situation): void {
-    const { podProblem, recovery, isRollingOut = false } = situation
+    const { podProblem, recovery, isRollingOut = false, isSetUnseen = false } = situation
     const here = validatorsOf(plan).map((each) => ({
       ...each,
       ...stateOf(situation, each.validator),
@@ -107,7 +109,7 @@ export class OutageWorld {
     const snapshot = {
       ...{ shard: shardObject(plan), before, commits: watch },
       ...{ gateways: [], isDraining: false, defaultImage: 'image' },
-      set: { ready, updated, isCurrent: true, revision: isRollingOut ? 'new' : 'old' },
+      set: { ready, updated, isCurrent: !isSetUnseen, revision: isRollingOut ? 'new' : 'old' },
       podProblem: podProblem === undefined ? null : { reason: podProblem, message: 'Why.' },
       recovery: recovery === undefined ? null : { reason: recovery, note: 'Who.' },
       figures: { ...NO_FIGURES, height: 600, epochStartHeight: 0, committedPerSecond: 5 },

@@ -82,6 +82,7 @@ const TABLE: readonly Row[] = [
     'Unavailable',
     /cannot end until/,
   ],
+  [{ isSetUnseen: true }, 'Updating 4/8', 'TTTFF', 'Serving'],
   [{ validators: ['down'], isRollingOut: true }, 'Updating 4/8', 'FTTFF', 'Serving'],
   [
     { validators: ['down', 'down'], isRollingOut: true },
