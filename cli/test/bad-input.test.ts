@@ -114,7 +114,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['fault kill --validator 0/1,2', [/--validator: expected only indexes, or each time/]],
   ['fault kill --validator 0/1 --shard 1', [/--shard: expected none beside a validator/]],
   ['logs x y --lines all', [/--lines: expected/, /VALIDATOR: expected a validator as shard/]],
-  ['status nowhere', [/There is no testnet named nowhere/]],
+  ['status nowhere', [/There is no testnet named nowhere on this machine/]],
   [
     'scale 0 --name demo --validators 3 --reshard Maybe --drain-timeout 5',
     [

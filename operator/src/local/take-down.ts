@@ -135,7 +135,10 @@ function unknownTestnet(place: LocalPlace, name: string): LocalError {
   const names = testnetNames(place.home)
   const known =
     names.length === 0 ? `To make it: ${commandsFor(name).up}` : `There are: ${names.join(', ')}`
-  return new LocalError('unknownTestnet', `There is no testnet named ${name}. ${known}`)
+  return new LocalError(
+    'unknownTestnet',
+    `There is no testnet named ${name} on this machine. ${known}`,
+  )
 }
 
 /** The error for a testnet that a command needs running. */
