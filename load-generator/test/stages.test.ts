@@ -89,6 +89,17 @@ test('each stage has figures of its own, without the pause, and the result has t
   assert.equal(result.generator.wasLimit, false, 'waiting for the testnet is no lateness')
 })
 
+test('a stage does not give the lateness of the whole run as its own', () => {
+  const textOf = ({ bottleneck }: Pick<LoadResult, 'bottleneck'>): string =>
+    must(
+      bottleneck.loads.find(({ kind }) => kind === 'generator'),
+      'a generator',
+    ).text
+  for (const stage of must(reshardedResult().resharding, 'stages').stages)
+    assert.match(textOf(stage), /^over the whole run, 1 % of the sends/)
+  assert.match(textOf(resultOf({})), /^1 % of the sends/)
+})
+
 test('no window begins before the pause has ended in every shard', () => {
   const { window, resharding } = reshardedResult({}, 20_000)
   const untilMs = resharding?.pauses[0]?.untilMs ?? 0

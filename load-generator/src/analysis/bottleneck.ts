@@ -27,6 +27,8 @@ export interface BottleneckFacts {
   readonly resources: Resources | null
   /** The validators share one main thread and one signature worker. */
   readonly isDense?: boolean
+  /** The resources are of one stage among several; the generator's figures are of them all. */
+  readonly isOneOfStages?: boolean
   /** Largest lateness that 99 % of the sends stayed below, and the limit for it. */
   readonly latenessP99Ms: number | null
   readonly latenessLimitMs: number
@@ -91,7 +93,8 @@ function generatorLoad(facts: BottleneckFacts): Load {
       ? 'nothing was sent'
       : `1 % of the sends left ${time(latenessP99Ms)} late or later`
   const text = unsentShare > 0 ? `${late}, ${percent(unsentShare)} never left` : late
-  return { kind: 'generator', load, limit: LIMITS.generator, text }
+  const scope = facts.isOneOfStages === true ? 'over the whole run, ' : ''
+  return { kind: 'generator', load, limit: LIMITS.generator, text: scope + text }
 }
 
 function loadsOf(resources: Resources, isDense: boolean): Load[] {

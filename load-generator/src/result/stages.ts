@@ -99,6 +99,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     bottleneck: bottleneckOf({
       resources,
       isDense: modeOf(run.readings).mode === 'dense',
+      isOneOfStages: tally.stages.length > 1,
       latenessP99Ms: adherence.latenessP99Ms,
       latenessLimitMs: LATENESS_P99_MAX_MS,
       unsentShare: adherence.unsentShare,
