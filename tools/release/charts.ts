@@ -11,10 +11,12 @@ export const CHARTS = globSync('*/Chart.yaml', { cwd: join(projectRoot, 'charts'
   .map(dirname)
   .sort()
 
-/** The examples that the charts' notes name, and what a release calls them. */
+/** The examples of the charts' notes and the Kubernetes how-to, and what a release calls them. */
 export const EXAMPLES = {
   'operator/examples/cluster.yaml': 'testnet.yaml',
   'operator/examples/load.yaml': 'loadtest.yaml',
+  'operator/examples/long-load.yaml': 'long-load.yaml',
+  'operator/examples/fault.yaml': 'fault.yaml',
 } as const
 
 const NAMESPACE = 'shardnet'

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test, type TestContext } from 'node:test'
+import { EXAMPLES } from '../release/charts.ts'
 import { deliver, filesOf } from '../release/release-folder.ts'
 import { type Flags, parseSettings } from '../release/settings.ts'
 import { projectRoot } from '../run.ts'
@@ -61,6 +62,14 @@ describe('the folder of a release', () => {
       Object.fromEntries(readdirSync(out).map((name) => [name, readFileSync(join(out, name))]))
     return { out, release, contents }
   }
+
+  test('has every example that the README and the Kubernetes how-to create', () => {
+    for (const page of ['README.md', 'docs/how-to/kubernetes.md']) {
+      const text = readFileSync(join(projectRoot, page), 'utf8')
+      for (const path of text.match(/(?<=-f )operator\/examples\/\S+/g) ?? assert.fail(page))
+        assert.ok(path in EXAMPLES, `${path} of ${page}`)
+    }
+  })
 
   test('loses the files of an earlier one, and keeps all others', (context) => {
     const { out, release, contents } = folders(context)

@@ -10,6 +10,7 @@ import { assertImageRuns } from '../../image/image-checks.ts'
 import { type Release, releaseIn, workflowStep } from '../../release/release-files.ts'
 
 const CHARTS = ['shardnet-crds', 'shardnet-monitoring', 'shardnet-operator']
+const EXAMPLES = ['testnet.yaml', 'loadtest.yaml', 'long-load.yaml', 'fault.yaml']
 const EMULATORS = { amd64: 'qemu-x86_64', arm64: 'qemu-aarch64' }
 
 interface Sbom {
@@ -37,7 +38,7 @@ describe('the files of a release', () => {
     const names = [
       ...packages.map((name) => `${name}-${version}.tgz`),
       ...[`shardnet-image-${version}.tar`, `shardnet-${version}.cdx.json`],
-      ...['install.yaml', 'testnet.yaml', 'loadtest.yaml'],
+      ...['install.yaml', ...EXAMPLES],
     ].sort()
     const checked = await run('sha256sum', '--check', '--strict', 'SHA256SUMS')
     assert.equal(checked, `${names.join(': OK\n')}: OK\n`)
@@ -54,7 +55,7 @@ describe('the files of a release', () => {
     const notes = CHARTS.map((chart) =>
       run('tar', '-xzOf', `${chart}-${version}.tgz`, `${chart}/templates/NOTES.txt`),
     )
-    for (const text of await Promise.all([...notes, run('cat', 'testnet.yaml', 'loadtest.yaml')])) {
+    for (const text of await Promise.all([...notes, run('cat', ...EXAMPLES)])) {
       assert.doesNotMatch(text, /\bnpx |\bcharts\//)
       for (const [file] of text.matchAll(/\S+\.(?:yaml|tgz)\b/g)) await run('ls', file)
     }
