@@ -13,6 +13,8 @@ const STEPS = {
   upgrade: ['reference/versions.md', '### With install.yaml'],
   upgradeCharts: ['reference/versions.md', '### With the charts'],
   adopt: ['reference/versions.md', '### From install.yaml to the charts'],
+  installMonitoring: ['how-to/kubernetes.md', '## Alerts and dashboards'],
+  upgradeMonitoring: ['reference/versions.md', '### The monitoring chart'],
 } as const
 
 /**

@@ -50,5 +50,8 @@ describe('the documented ways to install a release', () => {
       await typeDocumented('installCharts', cluster, release, tools)
       assert.equal(await operatorIn(cluster, '.spec.template'), template)
       await run('kubectl', 'get', 'testnet/demo', 'loadtest/light')
+      await typeDocumented('installMonitoring', cluster, release, tools)
+      await typeDocumented('upgradeMonitoring', cluster, release, tools)
+      await run('kubectl', 'get', '-n', 'monitoring', 'statefulset/monitoring-prometheus')
     })
 })
