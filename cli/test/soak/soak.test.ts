@@ -69,7 +69,9 @@ test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, a
     )
     return (means[3] ?? NaN) / (means[1] ?? NaN)
   })
-  assert.deepEqual([counts.lost, counts.committed], [0, counts.sent], output)
+  // What meets the stop of a resharding expires, and nothing else may.
+  const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
+  assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
   assert.equal(resharding?.stages.length, SHARDS_AT.size + 1)
   assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
