@@ -10,7 +10,8 @@ const INVARIANT = 'I30 randomness'
 class LoggedShares {
   /** The roots of dealings, by their block. */
   readonly dealings = new Map<Hash, Hash>()
-  roots = new Set<Hash>()
+  /** By root: the highest block for which the share was logged. */
+  roots = new Map<Hash, number>()
 }
 
 /**
@@ -24,8 +25,8 @@ export class Draws {
   /** By root: all final dealers of its draw. */
   readonly #dealersBeside = new Map<Hash, Set<number>>()
   readonly #dealersByContext = new Map<Hash, Set<number>>()
-  /** Roots that the running draw has yet to reveal. */
-  #needed: readonly Hash[] = []
+  /** Roots that the running draw has yet to reveal, with the height at which each counted. */
+  #needed = new Map<Hash, number>()
   #height = 0
 
   constructor(verdict: Verdict, world: MachineWorld) {
@@ -39,7 +40,8 @@ export class Draws {
     this.#height = header.height
     const { drawProgress } = executed
     const dealings = drawProgress?.kind === 'drawing' ? drawProgress.draw.dealings : []
-    this.#needed = dealings.filter(({ seed }) => seed === null).map(({ root }) => root)
+    const open = dealings.filter(({ seed }) => seed === null)
+    this.#needed = new Map(open.map(({ root }) => [root, this.#needed.get(root) ?? header.height]))
     if (body.draw) this.#world.counts.add(`draw: ${body.draw.kind}`)
     if (body.draw?.kind !== 'dealing') return
     const dealers = this.#dealersByContext.get(body.draw.context) ?? new Set()
@@ -66,7 +68,10 @@ export class Draws {
   onDurable({ name }: Machine, records: readonly LogRecord[]): void {
     const before = this.#logs.get(name)?.roots
     const { roots } = this.#take(name, records)
-    const lost = this.#needed.find((root) => before?.has(root) && !roots.has(root))
+    // A dealing that met a stopped shard is proposed again, and only the new votes promise it.
+    const lost = this.#needed
+      .entries()
+      .find(([root, height]) => (before?.get(root) ?? 0) >= height && !roots.has(root))?.[0]
     this.#verdict.check(lost === undefined, INVARIANT, () => {
       return `${name} begins a part of its log without its share of ${lost}`
     })
@@ -76,8 +81,11 @@ export class Draws {
     const log = this.#logs.get(name) ?? new LoggedShares()
     this.#logs.set(name, log)
     for (const record of records) {
-      if (record.kind === 'epochStart') log.roots = new Set()
-      if (record.kind === 'share') log.roots.add(record.share.root)
+      if (record.kind === 'epochStart') log.roots = new Map()
+      if (record.kind === 'share') {
+        const { root } = record.share
+        log.roots.set(root, Math.max(record.height, log.roots.get(root) ?? 0))
+      }
       if (record.kind === 'proposal' && record.proposal.body.draw?.kind === 'dealing')
         log.dealings.set(blockHashOf(record.proposal.header), record.proposal.body.draw.root)
       if (record.kind !== 'vote' || record.vote.kind !== 'prepare') continue
