@@ -14,8 +14,10 @@ import { withTestnetOf } from './saturate.ts'
 import { whileThrottled } from './throttle.ts'
 
 const ACCOUNTS = 60_000
-/** Of each validator, times the unthrottled peak: that leaves about 3,000/s on any machine. */
-const CORES_TIMES_PEAK = 2_000
+/** The throttle aims at this peak, so that the overload fits into the accounts' nonce windows. */
+const PEAK_PER_SECOND = 3_000
+/** Of each validator, in the run from which the throttle is scaled. */
+const TRIAL_CORES = 0.15
 const FACTOR = 10
 const OVERLOAD_MS = 60_000
 /** Before and after the overload, at half of the peak. */
@@ -47,8 +49,9 @@ async function measureOn(testnet: BenchTestnet, context: BenchContext): Promise<
     return runLoad({ ...base, workload: benchWorkload(seed), arrivals, ...more })
   }
   // Throttled, the code would stay cold for minutes, and the peak would come out too low.
-  const { counts, window } = await peakOf(1, PEAK.warmUpMs)
-  const cores = (CORES_TIMES_PEAK * window.toMs) / 1_000 / counts.committed
+  await peakOf(1, PEAK.warmUpMs)
+  const trial = await whileThrottled(pids, TRIAL_CORES, () => peakOf(7, 3 * PEAK.warmUpMs))
+  const cores = (TRIAL_CORES * PEAK_PER_SECOND) / trial.committedPerSecond
   context.note('cores of a validator', cores.toFixed(2))
   return whileThrottled(pids, cores, async () => {
     const peak = (await peakOf(2, PEAK.forMsMax)).committedPerSecond
@@ -96,5 +99,6 @@ export function normalFromMs(before: Latencies, after: Latencies): number {
     inRow = ms !== null && ms <= limitMs ? inRow + 1 : 0
     if (inRow === NORMAL_INTERVALS) return (at + 1 - inRow) * after.intervalMs
   }
-  throw new BenchError(`after the overload, latency never returned to ${Math.round(limitMs)} ms`)
+  const seen = after.p50Ms.map((ms) => ms?.toFixed(0) ?? '–').join(' ')
+  throw new BenchError(`latency never returned to ${Math.round(limitMs)} ms: ${seen}`)
 }
