@@ -87,7 +87,7 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
   const { batchBytesMax } = DEFAULT_PROTOCOL
   const options = { networkId: NETWORK_ID, rules: RULES, batchBytesMax, batchAgeMs: 1 }
   const queue: AdmissionQueue = new AdmissionQueue(
-    { ...options, pendingTransactionsMax: 8 * COUNT },
+    { ...options, pendingTransactionsMax: 8 * COUNT, backlogMsMax: 1_000 },
     {
       pool,
       // Every batch is on disk and executed at once, so its nonces are free for the next round.

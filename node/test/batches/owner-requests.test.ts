@@ -61,6 +61,7 @@ class Shard {
       batchBytesMax: transfer(0).length,
       batchAgeMs: 0,
       pendingTransactionsMax: PLACES,
+      backlogMsMax: 1_000,
     },
     {
       pool,

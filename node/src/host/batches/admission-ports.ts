@@ -45,6 +45,6 @@ export interface AdmissionOptions {
   readonly batchBytesMax: number
   readonly batchAgeMs: number
   readonly pendingTransactionsMax: number
-  /** If given, bounds the transactions between check and execution, in milliseconds of work. */
-  readonly backlogMsMax?: number
+  /** Bounds the transactions between check and execution, in milliseconds of work. */
+  readonly backlogMsMax: number
 }

@@ -250,10 +250,9 @@ export class AdmissionQueue {
 
   /** The replica alone would take a minute's work of a slow machine. */
   #backlogFree(): number {
-    const { backlogMsMax } = this.#options
     // A stopped shard must get to what waits, in order to refuse it.
-    const isBounded = backlogMsMax !== undefined && !isStopped(this.#ports.drain())
-    return isBounded ? this.#underWay.capacityWithin(backlogMsMax) : Infinity
+    if (isStopped(this.#ports.drain())) return Infinity
+    return this.#underWay.capacityWithin(this.#options.backlogMsMax)
   }
 
   /** @param index of the transaction among those whose payers were read last. */
