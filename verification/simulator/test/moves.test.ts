@@ -5,8 +5,9 @@ import { seatName } from '@shardnet/protocol/wire'
 import { NetworkFaults } from '../src/faults/network-faults.ts'
 import { nextMove, runScript, votesOf } from '../src/reconfigure/director.ts'
 import { MOVE_SCENARIOS } from '../src/reconfigure/move-scenarios.ts'
+import { runGenerations } from '../src/reshard/generations.ts'
 import { parseOptions } from '../src/run/options.ts'
-import { isForkSeed, planOfSeed } from '../src/run/seed-rule.ts'
+import { isForkSeed, planOfSeed, reconfigureSeedAt } from '../src/run/seed-rule.ts'
 
 const SEEDS = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 1 : 30
 
@@ -33,6 +34,10 @@ test('a partition after a move cuts the links of those who sit in the shard now'
     )
   })
   assert.equal(violation, null)
+})
+
+test('who voted for a dealing only while its shard was stopped may drop the share', () => {
+  assert.equal(runGenerations(planOfSeed(reconfigureSeedAt(2_714))).violation, null)
 })
 
 test('all seeds of --reconfigure reconfigure, some of them reshard, and no other seed changes', () => {
