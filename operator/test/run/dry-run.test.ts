@@ -71,6 +71,15 @@ test('in one cluster a dry run also prints what the Shards that it would make be
   }
 })
 
+test('a dry run prints nothing of what a Secret would hold', async (context) => {
+  const { hub } = await startServers(context, [])
+  const changes = (await planOf(context, hub, 'both')).split(/^(?=\S)/m)
+  const secrets = changes.filter((change) => change.startsWith('apply Secret '))
+  assert.ok(secrets.length > 0)
+  for (const secret of secrets)
+    assert.deepEqual(secret.match(/\b(?:d|stringD)ata:.*/g), ['data: (hidden)'])
+})
+
 test('what an account may apply and not read is named, and nothing is compared', async (context) => {
   const { hub, west } = await startServers(context, ['west'])
   const { interfere } = west

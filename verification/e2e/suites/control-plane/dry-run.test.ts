@@ -40,7 +40,7 @@ describe('an operator that only prints what it would write', () => {
     assert.match(await planOf(), /^\S+ Testnet dry-run\/demo$/m)
   })
 
-  test('prints what an edit changes as lines of a diff, and of Secrets nothing', async () => {
+  test('prints what an edit changes as lines of a diff', async () => {
     const operator = await fixture.startOperator()
     await demo.becomes('Ready', 'True', MAX_MS)
     await operator.kill()
@@ -56,11 +56,5 @@ describe('an operator that only prints what it would write', () => {
     assert.match(set, /^ {2}- +image: localhost\/shardnet:1$/m)
     assert.match(set, /^ {2}\+ +image: localhost\/shardnet:2$/m)
     assert.match(set, /^\S.*\n(?: {2}(?:[-+ ] .*|…)\n)+$/, 'lines of a diff, and a title')
-    const path = `/api/v1/namespaces/${NAMESPACE}/secrets/demo-g1-shard-0-keys`
-    const { data } = (await fixture.cluster.api.must({ path })) as {
-      readonly data: Readonly<Record<string, string>>
-    }
-    assert.ok(data['secret'] !== undefined)
-    assert.ok(!plan.includes(data['secret']), 'keys are not printed')
   })
 })
