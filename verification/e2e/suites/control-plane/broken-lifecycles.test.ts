@@ -64,6 +64,19 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
   const disturbed = (disturbance: Disturbance): Promise<readonly string[]> =>
     lanes.on((fixture) => disturbedLifecycle(fixture, goldens.short, disturbance))
 
+  /** Each different request that is meant meets the action once. Leases have their own tests. */
+  async function assertSurvives(action: CallAction, isMeant: (call: ApiCall) => boolean) {
+    const met = new Set<string>()
+    const onCall = (call: ApiCall): CallAction => {
+      const label = labelOf(call)
+      if (met.has(label) || call.resource === 'leases' || !isMeant(call)) return { kind: 'forward' }
+      met.add(label)
+      return action
+    }
+    assert.deepEqual(await disturbed(() => ({ onCall })), [])
+    assert.ok(met.size > 0, 'no request met the fault')
+  }
+
   test('an operator that is stopped with a write on its way: when the write arrives another one holds the lease, and nothing changes', async () => {
     const cases = inShortest(
       goldens,
@@ -96,7 +109,7 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
 
   test('an API server that never answers one write: the operator gives it up and tries again', async () => {
     const isIt = (call: ApiCall): boolean => isWrite(call) && call.resource === 'statefulsets'
-    assert.deepEqual(await disturbed(() => onceEach({ kind: 'silence' }, isIt)), [])
+    await assertSurvives({ kind: 'silence' }, isIt)
   })
 
   const actions: Readonly<Record<string, CallAction>> = {
@@ -114,13 +127,13 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
   for (const [name, action] of Object.entries(actions))
     test(`an API server that ${name}`, async () => {
       const isMeant = name.includes('each write') ? isWrite : () => true
-      assert.deepEqual(await disturbed(() => onceEach(action, isMeant)), [])
+      await assertSurvives(action, isMeant)
     })
 
   test('an API server that says 410 once to each list and watch: the operator reads anew', async () => {
     const gone: CallAction = { kind: 'answer', status: 410 }
     const isRead = ({ verb }: ApiCall): boolean => verb === 'watch' || verb === 'list'
-    assert.deepEqual(await disturbed(() => onceEach(gone, isRead)), [])
+    await assertSurvives(gone, isRead)
   })
 
   test('an API server that cuts each watch at its first event', async () => {
@@ -133,6 +146,7 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
       },
     }
     assert.deepEqual(await disturbed(() => cutting), [])
+    assert.ok(cut.size > 0, 'no watch was cut')
   })
 
   test('an operator that is killed at a write, and one that is not told of a change: another look finds everything', async () => {
@@ -154,22 +168,3 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
     assert.ok(missed.length <= Math.ceil(wanted * MISSED_MAX), `not come to: ${missed.join('; ')}`)
   })
 })
-
-/**
- * Every different request meets that action once, all others pass. Leases are left alone: they have
- * tests of their own.
- */
-function onceEach(
-  action: CallAction,
-  isMeant: (call: ApiCall) => boolean = () => true,
-): Interference {
-  const met = new Set<string>()
-  return {
-    onCall: (call) => {
-      const label = labelOf(call)
-      if (met.has(label) || call.resource === 'leases' || !isMeant(call)) return { kind: 'forward' }
-      met.add(label)
-      return action
-    },
-  }
-}

@@ -87,7 +87,7 @@ describe('promtool', () => {
       join(folder, 'broken.json'),
       promtoolTestFile(['recording-rules.yaml', 'broken.yaml'], cases.map(ruleCaseOf)),
     )
-    assert.equal(run('test', 'rules', 'broken.json').status, 1)
+    assert.match(run('test', 'rules', 'broken.json').text, /\bexp: .*\n\s*got: /)
   })
 })
 
