@@ -6,14 +6,11 @@ test(
   { timeout: 600_000 },
   async (context) => {
     const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: '3s' } })
-    const described = /^0 .*\nConfiguration \d+, a new one every 3s\..*with probability/s
+    const described =
+      /^0 .*\nConfiguration \d+, a new one every 3s\..*with probability.* ID +SEAT +CONFIG +STATE /s
+    const moved = / 1\/\d +0\/\d +\d+ +ready/
     // In each draw, two validators change places with a probability of one half.
-    for (
-      let text = '';
-      !/shard-1-\d +0\/\d +\d+ +ready/.test(text);
-      context.signal.throwIfAborted()
-    )
-      text = await testnet.expect('status', described)
+    while (!moved.test(await testnet.expect('status', described))) context.signal.throwIfAborted()
     await testnet.expect(testnet.scale('1'), /^0 .*generation 2,/s)
     await testnet.mustHaveLedger()
     await testnet.mustPassAudit(2)
