@@ -12,7 +12,13 @@ export {
   type TimerName,
   type Uplink,
 } from './input.ts'
-export { ImportOrder, type Ordering, applyOrdering, genesisOrdering } from './state/ordering.ts'
+export {
+  ImportOrder,
+  type Ordering,
+  applyOrdering,
+  genesisOrdering,
+  repeatsTooMuch,
+} from './state/ordering.ts'
 export {
   type ReplicaOptions,
   type Timing,

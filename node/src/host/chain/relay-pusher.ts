@@ -1,3 +1,4 @@
+import { repeatsTooMuch } from '@shardnet/protocol/consensus'
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
@@ -110,13 +111,13 @@ export class RelayPusher {
   }
 
   /**
-   * A bundle came from another shard; if we took all of it long ago, its sender missed our
-   * acknowledgement.
+   * A bundle came from another shard. If no block can name it, its sender missed our
+   * acknowledgement, and without another would send the same for ever.
    */
   onBundle({ header, first, count }: ImportBundle): void {
     const inNext = this.#ledger.pairAt(this.#ledger.height, header.shard)?.inNext ?? 0
     // mutant: no-acknowledgement-2
-    if (count > 0 && first + count <= inNext)
+    if (repeatsTooMuch({ first, count }, inNext))
       this.#push(this.#relay.onRepeated(header.shard, this.#ports.nowMs()))
   }
 

@@ -233,7 +233,15 @@ export function isObsolete(
   ordering: Pick<Ordering, 'inNext' | 'acknowledged'>,
   range: ImportRange,
 ): boolean {
-  const repeated = (ordering.inNext[range.source] ?? 0) - range.first
-  const added = range.count - repeated
-  return hasTaken(ordering, range) || (range.count > 0 && repeated - added > REPEATED_MESSAGES_MAX)
+  return hasTaken(ordering, range) || repeatsTooMuch(range, ordering.inNext[range.source] ?? 0)
+}
+
+/** Whether a bundle has messages, and is obsolete for a chain that took those below `inNext`. */
+export function repeatsTooMuch(
+  { first, count }: Pick<ImportRange, 'first' | 'count'>,
+  inNext: number,
+): boolean {
+  const repeated = inNext - first
+  const added = count - repeated
+  return count > 0 && (added <= 0 || repeated - added > REPEATED_MESSAGES_MAX)
 }
