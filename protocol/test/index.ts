@@ -6,6 +6,8 @@ export {
   batchOf,
   blockOf,
   bundleOf,
+  executeTransfers,
+  genesisLedger,
   flipped,
   parametersOf,
   seeded,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { repeatsTooMuch } from '../../src/consensus/state/ordering.ts'
 import * as fc from 'fast-check'
 import {
   genesisOrdering,
@@ -237,7 +238,7 @@ function deliver(
   const source = push.bundle.header.shard
   destination.arrived.push(push.bundle)
   const taken = destination.ledger.pairAt(destination.ledger.height, source)?.inNext ?? 0
-  if (push.bundle.count === 0 || push.bundle.first + push.bundle.count > taken) return
+  if (!repeatsTooMuch(push.bundle, taken)) return
   const answers = destination.relays[push.receiver]?.onRepeated(source, push.nowMs) ?? []
   for (const answer of answers) {
     const bundle = destination.bundleOf(answer)

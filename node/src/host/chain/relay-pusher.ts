@@ -80,7 +80,9 @@ export class RelayPusher {
     hash,
     certificate,
     imports,
-  }: Pick<Execution, 'proposal' | 'hash' | 'certificate' | 'imports'>): void {
+  }: Pick<Execution, 'hash' | 'certificate' | 'imports'> & {
+    readonly proposal: Pick<Execution['proposal'], 'header'>
+  }): void {
     for (const { header } of imports)
       this.#relay.onAcknowledged(header.shard, this.#ledger.acknowledgedOf(header.shard))
     // mutant: no-relay
