@@ -25,8 +25,9 @@ const OTHER_FAULTS = ['pause', 'partition', 'delay --latency 200ms', 'loss --sha
 
 interface Reading {
   readonly quarter: number
-  /** Means over the validators, in bytes. */
+  /** Mean over the validators, in bytes. */
   readonly memory: number
+  /** The largest, in bytes: who moves begins an empty log, so a mean would follow the draws. */
   readonly disk: number
 }
 
@@ -94,7 +95,7 @@ async function read(testnet: ScaledTestnet, quarter: number): Promise<Reading> {
     assert.equal(restarts, 0, `${name} ended by itself: ${lastEnd}`)
     return 1_024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
   })
-  const disk = meanOf(validators.map(({ dataDirectory }) => folderBytes(dataDirectory)))
+  const disk = Math.max(...validators.map(({ dataDirectory }) => folderBytes(dataDirectory)))
   return { quarter, memory: meanOf(resident), disk }
 }
 
