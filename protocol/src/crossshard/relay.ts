@@ -1,4 +1,5 @@
 import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
+import { REPEATED_MESSAGES_MAX } from '../consensus/state/ordering.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { Random } from '../primitives/random.ts'
@@ -124,6 +125,7 @@ export class Relay {
   readonly #size: number
   /** Least time between two bundles of a pair; 0 in a network of few shards. */
   readonly #paceMs: number
+  readonly #underWayMax: number
   readonly #routes: readonly Route[]
   #exposed: Exposed | null = null
   #nowMs = 0
@@ -135,6 +137,7 @@ export class Relay {
     mustHold(parameters.validator < this.#size, 'validator is of the committee')
     const shards = committeeSizes.length
     this.#paceMs = shards > UNPACED_SHARDS_MAX ? shards * PACE_PER_SHARD_MS : 0
+    this.#underWayMax = Math.max(parameters.outboxWindow, UNDER_WAY_MIN)
     const destinations = committeeSizes.keys().filter((destination) => destination !== shard)
     this.#routes = Array.from(destinations, (destination) => ({
       destination,
@@ -249,9 +252,8 @@ export class Relay {
     if (pair === null) return []
     // Escrows make an outbox longer than its window. The rest waits for acknowledgements, and
     // follows in whole bundles.
-    const underWayMax = Math.max(this.#parameters.outboxWindow, UNDER_WAY_MIN)
     const bundles = Math.ceil(
-      (route.acknowledged + underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,
+      (route.acknowledged + this.#underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,
     )
     const end = Math.min(pair.outSequence, route.sent + bundles * MESSAGES_PER_BUNDLE_MAX)
     if (end <= route.sent) return this.#acknowledge(route)
@@ -268,7 +270,29 @@ export class Relay {
     route.attempt += 1
     route.timeoutMs = Math.min(route.timeoutMs * 2, this.#parameters.resendMaxMs)
     this.#setDeadline(route)
-    return this.#sendFrom(route, pair, route.acknowledged)
+    return this.#nowMs >= (this.#exposed?.sinceMs ?? 0) + this.#parameters.resendMaxMs
+      ? this.#resendWithoutBlocks(route, pair)
+      : this.#sendFrom(route, pair, route.acknowledged)
+  }
+
+  /**
+   * Only a block of ours takes an acknowledgement, and a new committee may be unable to commit
+   * before the destination has all our messages. So the destination may stand anywhere in the
+   * outbox: each attempt draws one window of it, in bundles too short to repeat too much.
+   */
+  #resendWithoutBlocks(route: Route, pair: PairState): RelayOrder[] {
+    this.#noteReported(route, pair)
+    const place = this.#placeAt(route, route.acknowledged)
+    if (place === null) return []
+    const windows = Math.ceil((pair.outSequence - route.acknowledged) / this.#underWayMax)
+    // In rotation, a window could meet the same dead receivers every time.
+    const window = new Random(route.attempt, 'relay window').below(windows)
+    const from = route.acknowledged + window * this.#underWayMax
+    const end = Math.min(pair.outSequence, from + this.#underWayMax)
+    const orders: RelayOrder[] = []
+    for (let first = from; first < end; first += REPEATED_MESSAGES_MAX)
+      orders.push(this.#orderTo(route, first, REPEATED_MESSAGES_MAX, place))
+    return orders
   }
 
   /** A bundle without messages, when the other side should know more about what we took. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { repeatsTooMuch } from '../../src/consensus/state/ordering.ts'
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { PairState } from '../../src/wire/import-bundle.ts'
@@ -213,3 +214,24 @@ test('of an outbox that escrows made long, four bundles are under way at a time'
   committee.acknowledge(2 * 4096)
   assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
 })
+
+for (const [name, outSequence, taken] of [
+  ['most of a bundle', 600, 599],
+  ['a full window', 16_385, 16_384],
+  ['a part of three windows', 40_000, 4_000],
+] as const)
+  test(`a shard that cannot commit delivers its outbox to one that took ${name}`, () => {
+    const committee = new Committee()
+    committee.commit(1, pairOf(outSequence), 0)
+    let inNext: number = taken
+    for (let attempt = 1; attempt <= 20; attempt++) {
+      const sent = committee.tick(attempt * PARAMETERS.resendMaxMs)
+      const ofOne = sent.filter(({ by }) => by === sent[0]?.by)
+      assert.ok(ofOne.reduce((sum, { countMax }) => sum + countMax, 0) <= 16_384)
+      for (const { first, countMax } of ofOne) {
+        const count = Math.min(countMax, outSequence - first)
+        if (first <= inNext && !repeatsTooMuch({ first, count }, inNext)) inNext = first + count
+      }
+    }
+    assert.equal(inNext, outSequence)
+  })
