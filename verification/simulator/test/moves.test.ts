@@ -1,13 +1,23 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Random } from '@shardnet/protocol/primitives'
+import { drawMoves } from '@shardnet/protocol/membership'
+import { must, Random } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
 import { NetworkFaults } from '../src/faults/network-faults.ts'
-import { nextMove, runScript, votesOf } from '../src/reconfigure/director.ts'
+import {
+  cut,
+  nextMove,
+  progress,
+  runScript,
+  type Script,
+  votesOf,
+} from '../src/reconfigure/director.ts'
 import { MOVE_SCENARIOS } from '../src/reconfigure/move-scenarios.ts'
 import { runGenerations } from '../src/reshard/generations.ts'
 import { parseOptions } from '../src/run/options.ts'
 import { isForkSeed, planOfSeed, reconfigureSeedAt } from '../src/run/seed-rule.ts'
+import type { World } from '../src/world/world.ts'
+import { fillOutbox, LONG_OUTBOX_PLAN } from './long-outbox.ts'
 
 const SEEDS = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 1 : 30
 
@@ -17,6 +27,38 @@ for (const [name, script] of Object.entries(MOVE_SCENARIOS))
       const { violation } = runScript(seed, script)
       assert.equal(violation, null, `seed ${seed}: ${violation?.message}`)
     }
+  })
+
+for (const [name, messages, cutFrom] of [
+  ['messages whose acknowledgements were lost', 512, 1],
+  ['a full window', LONG_OUTBOX_PLAN.outboxWindow, 0],
+] as const)
+  test(`shard 0 gets the newcomer that it needs when the announcement follows ${name}`, () => {
+    let hasMoved = false
+    function* script(world: World): Script {
+      const cutOff = (shard: number) =>
+        cut(world, world.machines[shard] ?? [], world.machines[1 - shard] ?? [])
+      const mends = [cutOff(cutFrom)]
+      yield* fillOutbox(world, messages)
+      const drawn = () => world.machines[0]?.[0]?.process?.ledger.roots.next
+      yield ['the first draw', () => drawn()?.number === 1]
+      // Half of all draws move nobody, and no second one comes while the shards are cut apart.
+      hasMoved = drawMoves(must(drawn(), 'it is drawn'), [4, 4]).length > 0
+      if (!hasMoved) return
+      const { number, first } = yield* nextMove(world)
+      const [dead, ...alive] = first.stayers
+      dead.crash('kill')
+      mends.push(cutOff(1 - cutFrom))
+      yield ['shard 0 hands over', () => alive.every((one) => one.configuration === number)]
+      for (const mend of mends) mend()
+      yield* progress(world, 1, dead)
+    }
+    for (let seed = 1; seed <= 20; seed++) {
+      const { violation } = runScript(seed, script, null, LONG_OUTBOX_PLAN)
+      assert.equal(violation, null, `seed ${seed}: ${violation?.message}`)
+      if (hasMoved) return
+    }
+    assert.fail('no first draw moves anybody')
   })
 
 test('a partition after a move cuts the links of those who sit in the shard now', (context) => {

@@ -6,6 +6,7 @@ import { drawFocusedPlan } from '../world/focused-plan.ts'
 import { LinkFault, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { RunResult } from '../world/run-result.ts'
+import type { WorldPlan } from '../world/world-plan.ts'
 import { World } from '../world/world.ts'
 import { reconfiguring } from './reconfiguring-plans.ts'
 
@@ -32,6 +33,7 @@ export function runScript(
   seed: number,
   scriptOf: (world: World) => Script,
   print: ((line: string) => void) | null = null,
+  changes: Partial<WorldPlan> = {},
 ): RunResult {
   const plan = reconfiguring(drawFocusedPlan(seed, { faults: [] }), PERIOD_MS)
   const world = new World(
@@ -42,6 +44,7 @@ export function runScript(
       epochs: { ...NO_EPOCHS, epochBlocks: 1_000 },
       load: { ...plan.load, pauseMs: 2_000, crossShare: 0.5 },
       faultPhaseMs: Infinity,
+      ...changes,
     },
     print,
   )
