@@ -278,17 +278,18 @@ export class Relay {
   /**
    * Only a block of ours takes an acknowledgement, and a new committee may be unable to commit
    * before the destination has all our messages. So the destination may stand anywhere in the
-   * outbox: each attempt draws one window of it, in bundles too short to repeat too much.
+   * outbox: each attempt draws one window of it, in bundles too short to repeat too much. Of a
+   * window above the least, a link's queue could drop the same end every time.
    */
   #resendWithoutBlocks(route: Route, pair: PairState): RelayOrder[] {
     this.#noteReported(route, pair)
     const place = this.#placeAt(route, route.acknowledged)
     if (place === null) return []
-    const windows = Math.ceil((pair.outSequence - route.acknowledged) / this.#underWayMax)
+    const windows = Math.ceil((pair.outSequence - route.acknowledged) / UNDER_WAY_MIN)
     // In rotation, a window could meet the same dead receivers every time.
     const window = new Random(route.attempt, 'relay window').below(windows)
-    const from = route.acknowledged + window * this.#underWayMax
-    const end = Math.min(pair.outSequence, from + this.#underWayMax)
+    const from = route.acknowledged + window * UNDER_WAY_MIN
+    const end = Math.min(pair.outSequence, from + UNDER_WAY_MIN)
     const orders: RelayOrder[] = []
     for (let first = from; first < end; first += REPEATED_MESSAGES_MAX)
       orders.push(this.#orderTo(route, first, REPEATED_MESSAGES_MAX, place))

@@ -26,10 +26,14 @@ function pairOf(outSequence: number, inNext = 0): PairState {
 
 /** The seven validators of shard 0, which all see the same. */
 class Committee {
-  readonly relays = Array.from(
-    { length: 7 },
-    (_, validator) => new Relay({ ...PARAMETERS, validator }),
-  )
+  readonly relays: readonly Relay[]
+
+  constructor(outboxWindow = PARAMETERS.outboxWindow) {
+    this.relays = Array.from(
+      { length: 7 },
+      (_, validator) => new Relay({ ...PARAMETERS, outboxWindow, validator }),
+    )
+  }
 
   commit(height: number, pair: PairState, nowMs: number): Sent[] {
     const header = headerOf(source, height)
@@ -215,13 +219,14 @@ test('of an outbox that escrows made long, four bundles are under way at a time'
   assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
 })
 
-for (const [name, outSequence, taken] of [
+for (const [name, outSequence, taken, outboxWindow] of [
   ['most of a bundle', 600, 599],
   ['a full window', 16_385, 16_384],
   ['a part of three windows', 40_000, 4_000],
+  ['more of a large window than a link queues', 98_304, 90_000, 98_304],
 ] as const)
   test(`a shard that cannot commit delivers its outbox to one that took ${name}`, () => {
-    const committee = new Committee()
+    const committee = new Committee(outboxWindow)
     committee.commit(1, pairOf(outSequence), 0)
     let inNext: number = taken
     for (let attempt = 1; attempt <= 20; attempt++) {
