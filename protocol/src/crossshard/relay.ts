@@ -125,7 +125,6 @@ export class Relay {
   readonly #size: number
   /** Least time between two bundles of a pair; 0 in a network of few shards. */
   readonly #paceMs: number
-  readonly #underWayMax: number
   readonly #routes: readonly Route[]
   #exposed: Exposed | null = null
   #nowMs = 0
@@ -137,7 +136,6 @@ export class Relay {
     mustHold(parameters.validator < this.#size, 'validator is of the committee')
     const shards = committeeSizes.length
     this.#paceMs = shards > UNPACED_SHARDS_MAX ? shards * PACE_PER_SHARD_MS : 0
-    this.#underWayMax = Math.max(parameters.outboxWindow, UNDER_WAY_MIN)
     const destinations = committeeSizes.keys().filter((destination) => destination !== shard)
     this.#routes = Array.from(destinations, (destination) => ({
       destination,
@@ -252,8 +250,9 @@ export class Relay {
     if (pair === null) return []
     // Escrows make an outbox longer than its window. The rest waits for acknowledgements, and
     // follows in whole bundles.
+    const underWayMax = Math.max(this.#parameters.outboxWindow, UNDER_WAY_MIN)
     const bundles = Math.ceil(
-      (route.acknowledged + this.#underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,
+      (route.acknowledged + underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,
     )
     const end = Math.min(pair.outSequence, route.sent + bundles * MESSAGES_PER_BUNDLE_MAX)
     if (end <= route.sent) return this.#acknowledge(route)
@@ -286,8 +285,10 @@ export class Relay {
     const place = this.#placeAt(route, route.acknowledged)
     if (place === null) return []
     const windows = Math.ceil((pair.outSequence - route.acknowledged) / UNDER_WAY_MIN)
-    // In rotation, a window could meet the same dead receivers every time.
-    const window = new Random(route.attempt, 'relay window').below(windows)
+    // In rotation, a window could meet the same dead receivers every time. The first is always
+    // answered, which is all that a shard needs if it is only idle.
+    const random = new Random(route.attempt, 'relay window')
+    const window = windows === 1 || random.chance(1 / 2) ? 0 : 1 + random.below(windows - 1)
     const from = route.acknowledged + window * UNDER_WAY_MIN
     const end = Math.min(pair.outSequence, from + UNDER_WAY_MIN)
     const orders: RelayOrder[] = []

@@ -240,3 +240,13 @@ for (const [name, outSequence, taken, outboxWindow] of [
     }
     assert.equal(inNext, outSequence)
   })
+
+test('an idle shard often resends the beginning of its outbox, however long that is', () => {
+  const committee = new Committee(2 ** 20)
+  committee.commit(1, pairOf(2 ** 20), 0)
+  const firsts = Array.from(
+    { length: 100 },
+    (_, attempt) => committee.tick((attempt + 1) * PARAMETERS.resendMaxMs)[0]?.first,
+  )
+  assert.ok(firsts.filter((first) => first === 0).length > 33)
+})
