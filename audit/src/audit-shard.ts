@@ -123,9 +123,10 @@ function reportOf(
     taken: replay.channels.map((channel) => channel.taken),
     validators: folders
       .filter(({ hasLeft }) => !hasLeft)
-      .map(({ validator, id }) => {
+      .map(({ validator, id, isMoving }) => {
         const own = parts.filter((part) => part.id === id)
-        const { isObserver = true, height = 0 } = own.at(-1) ?? {}
+        // Who returns to a shard may still have the log of its former seat there.
+        const { isObserver = true, height = 0 } = (isMoving ? null : own.at(-1)) ?? {}
         const votes = own.reduce((sum, part) => sum + part.votes, 0)
         return { validator, votes, isObserver, height }
       }),

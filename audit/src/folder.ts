@@ -28,6 +28,8 @@ export interface ValidatorFolder {
 export interface FolderFacts extends Owner {
   /** It sits in another shard by now. */
   readonly hasLeft: boolean
+  /** It has no state for its newest seat yet. */
+  readonly isMoving: boolean
   /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
   readonly parts: readonly PartFacts[]
   readonly snapshots: readonly SnapshotFile[]
@@ -69,7 +71,7 @@ export async function readFolder(
   const hasStarted = hasLogged || snapshots.length > 0 || note !== null
   const inherited = typeof note === 'string' ? null : note
   return byShard(
-    { ...owner, parts, snapshots, inherited, hasStarted, hasLeft: false },
+    { ...owner, parts, snapshots, inherited, hasStarted, isMoving, hasLeft: false },
     records.seating.seatOf(id, 0),
   )
 }

@@ -33,6 +33,24 @@ test('a network passes whose validators have moved: stopped, running, and pruned
   assert.deepEqual((await run(network)).findings, [])
 })
 
+test('who is on its way back to a shard has no height from its former seat there', async () => {
+  const network = new ReconfiguredNetwork()
+  const firstLogs = network.shards.map(({ logs }) => [...logs])
+  const { chain } = network
+  const firstSeatOf = (seat: Seat) => chain.seatOf(chain.idAt(seat, chain.newest), 0)
+  let seat = network.move()
+  while (firstSeatOf(seat).shard !== seat.shard) seat = network.move()
+  const first = firstLogs[seat.shard]?.[firstSeatOf(seat).validator]
+  const log = must(network.shard(seat.shard).logs[seat.validator], 'a log')
+  network.shard(seat.shard).pruned.delete(seat.validator)
+  log.splice(1)
+  log.unshift(...must(first, 'its first log'))
+  const { findings, perShard } = await run(network)
+  assert.deepEqual(findings, [])
+  const own = perShard[seat.shard]?.validators.find((one) => one.validator === seat.validator)
+  assert.partialDeepStrictEqual(own, { height: 0, isObserver: true })
+})
+
 const LOST = { shard: 1, validator: 2 }
 const UNPROVEN = { proofOfPossession: 'c0'.padEnd(192, '0') }
 
