@@ -1,6 +1,6 @@
 import { bytesText } from '@shardnet/cli'
 import { BenchError } from './bench-error.ts'
-import { mustBeLinux, defaultSize, VALIDATORS } from './bench-testnet.ts'
+import { mustBeLinux, defaultSize } from './bench-testnet.ts'
 import type { BenchContext, TestnetSize } from './context.ts'
 import type { Figures } from './figures.ts'
 import { saturate } from './saturate.ts'
@@ -19,6 +19,9 @@ const POINTS: readonly TestnetSize[] = [
 const VALIDATOR_BYTES = 200_000_000
 const ACCOUNT_BYTES = 400
 const GENERATOR_BYTES = 600_000_000
+
+/** Of the warm-up, and of the window. */
+const MS_PER_VALIDATOR = 2_000
 
 const UNMEASURED = {
   committedPerSecond: null,
@@ -67,8 +70,8 @@ async function measurePoint(
 
 /** More processes take longer until their code is compiled, and make fewer blocks. */
 function timingOf({ shards, validators }: TestnetSize): Timing {
-  const isCrowded = shards * validators > 2 * VALIDATORS
-  return isCrowded ? { warmUpMs: 12_000, windowMs: 15_000 } : { warmUpMs: 8_000, windowMs: 8_000 }
+  const ms = shards * validators * MS_PER_VALIDATOR
+  return { warmUpMs: ms, windowMs: ms }
 }
 
 /** @throws {BenchError} when a testnet of that size and its load may need more memory. */

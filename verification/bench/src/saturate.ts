@@ -43,8 +43,8 @@ interface Attempt extends SaturatedRun {
 /**
  * Brings up a testnet and saturates it with transfers that were signed before. Where they
  * run out before the end of the window, it begins again with more.
- * @throws {BenchError} when the testnet does not come up in time, or the window has fewer
- * than two commits; LocalError and LoadError as the testnet and its load do.
+ * @throws {BenchError} when the testnet does not come up in time, and as `saturationOf` does;
+ * LocalError and LoadError as the testnet and its load do.
  */
 export async function saturate(
   context: BenchContext,
@@ -66,17 +66,23 @@ export async function saturate(
   }
 }
 
-/** @throws {BenchError} when the window has fewer than two commits. */
+/**
+ * The rate and cost from the first to the last commit of the window.
+ * @throws {BenchError} when these span less than a third of it. Two or more evenly spaced commits
+ * always span more; a burst after a stall would be counted without the work that went before it.
+ */
 export function saturationOf(
   samples: readonly Sample[],
   timing: Timing,
   memoryMegabytes: number,
 ): Saturation {
-  const cost = costOf(commitsIn(samples, timing))
-  if (cost !== null) return { ...cost, memoryMegabytes }
+  const commits = commitsIn(samples, timing)
+  const spanMs = (commits.at(-1)?.elapsedMs ?? 0) - (commits[0]?.elapsedMs ?? 0)
+  const cost = costOf(commits)
+  if (cost !== null && spanMs >= timing.windowMs / 3) return { ...cost, memoryMegabytes }
   const seconds = timing.windowMs / 1_000
   throw new BenchError(
-    `fewer than two commits in the window of ${seconds} s; try a longer --window`,
+    `commits span less than a third of the window of ${seconds} s; try a longer --window`,
   )
 }
 

@@ -4,6 +4,7 @@ import { comparisonText } from '../src/against.ts'
 import { summarise } from '../src/bench-result.ts'
 import { measureCurves, mustFit } from '../src/curves-bench.ts'
 import { perTransaction } from '../src/micro-bench.ts'
+import { saturationOf } from '../src/saturate.ts'
 import { soakFiguresOf } from '../src/soak-bench.ts'
 import { emptyTables, Tables } from '../src/tables.ts'
 import { commitsIn, costOf } from '../src/window.ts'
@@ -34,6 +35,16 @@ test('a window is cut to its commits, so its ends do not change the rate', () =>
 
 test('a window with one commit has no rate', () => {
   assert.equal(costOf(commitsIn(samples, { warmUpMs: 4_000, windowMs: 4_000 })), null)
+})
+
+test('two evenly spaced commits have a rate, and a burst after a stall has none', () => {
+  const timing = { warmUpMs: 3_100, windowMs: 8_800 }
+  assert.equal(saturationOf(samples, timing, 0).committedPerSecond, 1_000)
+  const burst = samples.map((sample, second) => ({
+    ...sample,
+    committed: 4_000 * Math.max(0, second - 9),
+  }))
+  assert.throws(() => saturationOf(burst, timing, 0), /less than a third of the window of 8.8 s/)
 })
 
 test('the costs of the parts are those of one transaction and one validator of four', () => {
