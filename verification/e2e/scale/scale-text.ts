@@ -36,7 +36,7 @@ export function textOf(row: ScaleRow): string {
     ['writes per shard', operator.writesPerShard.toFixed(1)],
     ['applied per shard', appliedText(operator.applied, shards)],
     [
-      'half a minute of steady state',
+      behindMs === null ? 'half a minute while not ready' : 'half a minute of steady state',
       `${operator.steadyCalls} calls, ${operator.steadyWrites} writes`,
     ],
   ]
