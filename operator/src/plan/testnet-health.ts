@@ -80,12 +80,18 @@ export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
   }
   const { shard, reason } = first
   const status = AVAILABILITY[reason as keyof typeof AVAILABILITY]
-  const message = `${shardsText(shard, others.length)}: ${first.message}`
+  const message = `Shard ${shard}${othersText(first, others)}: ${first.message}`
   return { type: 'Available', status, reason, message }
 }
 
-function shardsText(shard: number, more: number, of = ''): string {
-  return `Shard ${shard}${of}${more === 0 ? '' : ` (and ${more} more)`}`
+/** A message has the cause of the first shard only, which the others need not share. */
+function othersText(first: Cause, others: readonly Cause[]): string {
+  const alike = others.filter(({ reason }) => reason === first.reason).length
+  const counts = [
+    ...(alike > 0 ? [`and ${alike} more`] : []),
+    ...(alike < others.length ? [`and ${others.length - alike} for another reason`] : []),
+  ]
+  return counts.length === 0 ? '' : ` (${counts.join(', ')})`
 }
 
 /** Of one shard, from its parts in all clusters. */
@@ -181,7 +187,8 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const meanwhile = isSpared
     ? ` Generation ${resharding.from.generation} keeps the ledger meanwhile.`
     : ''
-  const message = `${shardsText(shard, more.length, of)}: ${first.bad.message}${meanwhile}`
+  const causes = more.map(({ bad }) => bad)
+  const message = `Shard ${shard}${of}${othersText(first.bad, causes)}: ${first.bad.message}${meanwhile}`
   return { reason: first.bad.reason, message }
 }
 

@@ -113,6 +113,13 @@ test('each outage has its STATUS, conditions and PHASE, and all of them recover'
   }
 })
 
+test('a message counts apart the shards that have another reason', () => {
+  const situation: Situation = { validators: ['down', 'down'], unreachable: ['a'] }
+  const { status } = new OutageWorld('Shards').live({}).live(situation)
+  for (const type of ['Available', 'Degraded'])
+    assert.match(conditionOf(status, type).message, /^Shard \d \(and 1 for another reason\): /)
+})
+
 test('a shard that is spread over clusters is judged by all of its parts', () => {
   const stateIn = (situation: Situation) =>
     new OutageWorld('Validators').live({}).live(situation).status.state
