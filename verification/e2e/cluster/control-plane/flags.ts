@@ -1,4 +1,3 @@
-import { totalmem } from 'node:os'
 import { join } from 'node:path'
 
 export interface ControlPlanePorts {
@@ -84,9 +83,9 @@ function endpointsOnceIn(period: string): readonly string[] {
 
 /**
  * Of programs in Go. Garbage is collected more seldom: a tenth less processor time for a test's API
- * server. With tens of thousands of pods this holds for the others as well, while the memory of
- * the machine lasts. In a test several clusters share the cores, and a program that keeps to one of
- * them does not wake the other for nothing.
+ * server. With tens of thousands of pods this holds for the others as well, while the memory of a
+ * small machine lasts. In a test several clusters share the cores, and a program that keeps to one
+ * of them does not wake the other for nothing.
  */
 export function runtimeVariables(
   program: 'kube-apiserver' | 'client',
@@ -95,10 +94,7 @@ export function runtimeVariables(
   const isServer = program === 'kube-apiserver'
   if (!isFrugal)
     return { GOMAXPROCS: '1', ...(isServer ? { GOGC: '300', GOMEMLIMIT: '1GiB' } : {}) }
-  // Near its limit a Go program spends up to half of its time on garbage collection.
-  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity)
-  const limit = Math.floor(memory * (isServer ? 0.48 : 0.16))
-  return { GOGC: isServer ? '200' : '400', GOMEMLIMIT: String(limit) }
+  return isServer ? { GOGC: '200', GOMEMLIMIT: '8GiB' } : { GOGC: '400', GOMEMLIMIT: '2500MiB' }
 }
 
 /**
