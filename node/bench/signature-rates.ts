@@ -9,8 +9,8 @@ import {
   liveKernel,
   SignatureKernel,
 } from '../src/host/signatures/kernel.ts'
-import { ROW_WORDS } from '../src/host/signatures/signature-job.ts'
-import type { SignatureJob } from '../src/host/signatures/signature-job.ts'
+import { ROW_WORDS } from '../src/runtime/signature-job.ts'
+import type { SignatureJob } from '../src/runtime/signature-job.ts'
 
 /** ed25519 checks per second of CPU time; the kernel gets batches of 1,024 distinct senders. */
 export interface SignatureRates {

@@ -1,7 +1,7 @@
 import { LogError } from '@shardnet/protocol/log'
 import { ConfigError } from '../config/problems.ts'
 import { AdminError } from './admin/admin-error.ts'
-import { HaltError } from './consensus/halt-error.ts'
+import { HaltError } from '../runtime/consensus/halt-error.ts'
 import { NetworkError } from './network/network-error.ts'
 import { RpcError } from './rpc/rpc-error.ts'
 import { StateFolderError } from './state-store/state-folder-error.ts'

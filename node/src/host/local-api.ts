@@ -2,7 +2,7 @@ import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { isNextBlockAwaited, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import { refusalCode } from '@shardnet/client/rpc'
 import type { Moved } from '@shardnet/protocol/wire'
-import type { AdmissionQueue } from './batches/admission-queue.ts'
+import type { AdmissionQueue } from '../runtime/batches/admission-queue.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import { configurationStatusOf } from './membership/configuration-lookups.ts'
@@ -10,19 +10,18 @@ import type { Transport } from './network/transport.ts'
 import { drainView } from './resharding/drain-status.ts'
 import { CachedValue } from './shares/cached-value.ts'
 import { type LookupSources, lookupsOf, lowestResultHeightOf } from './rpc/lookups.ts'
+import type { CommitNotice } from '../runtime/chain/final-block.ts'
 import type {
-  CommitNotice,
   LiveReading,
   Lookups,
   PeerAnswer,
   PreparedNotice,
-  Submission,
-  SubmitAnswer,
   Unsubscribe,
   ValidatorApi,
   ValidatorIdentity,
   ValidatorStatus,
 } from './rpc/validator-api.ts'
+import type { Submission, SubmitAnswer } from '../runtime/batches/submission.ts'
 import type { DiskGuard } from './snapshot/disk-guard.ts'
 import { DISK_SENTENCES } from './snapshot/disk-host.ts'
 import type { SnapshotHost } from './snapshot/snapshot-host.ts'

@@ -12,12 +12,12 @@ import {
   seatName,
   isStopped,
 } from '@shardnet/protocol/wire'
-import type { CheckAnswer } from './batches/batch-checker.ts'
-import type { AdmissionQueue } from './batches/admission-queue.ts'
-import type { Execution } from './chain/block-executor.ts'
+import type { CheckAnswer } from '../runtime/batches/batch-checker.ts'
+import type { AdmissionQueue } from '../runtime/batches/admission-queue.ts'
+import type { Execution } from '../runtime/chain/block-executor.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import { OutboxAges } from './chain/outbox-ages.ts'
-import { secondsSinceArrival } from './consensus/arrival.ts'
+import { secondsSinceArrival } from '../runtime/consensus/arrival.ts'
 import type { GroupSynced } from './log/write-ahead-log.ts'
 import { assignmentOf } from './membership/mover.ts'
 import { catalogue, type NodeCatalogue } from './metrics/catalogue.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { AdmissionLimit } from '../../src/host/batches/admission-limit.ts'
+import { AdmissionLimit } from '../../src/runtime/batches/admission-limit.ts'
 
 const connectionOf = (owner: string) => ({ isOpen: true, owner })
 const client = connectionOf('client')

@@ -12,8 +12,8 @@ import {
   SIGNATURE_BYTES,
 } from '@shardnet/protocol/wire'
 import { peerKeyOfSeed, privateKeyOfSeed } from '../../src/config/validator-keys.ts'
-import type { AdmissionPorts } from '../../src/host/batches/admission-ports.ts'
-import { AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
+import type { AdmissionPorts } from '../../src/runtime/batches/admission-ports.ts'
+import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
 const NETWORK_ID = domainHash('test/admission', Uint8Array.of(1))

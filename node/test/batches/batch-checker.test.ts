@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BatchChecker } from '../../src/host/batches/batch-checker.ts'
+import { BatchChecker } from '../../src/runtime/batches/batch-checker.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CheckQueue } from '../../src/host/batches/check-queue.ts'
-import { countOf, type Unchecked } from '../../src/host/batches/unchecked.ts'
-import type { ClientConnection } from '../../src/host/rpc/validator-api.ts'
+import { CheckQueue } from '../../src/runtime/batches/check-queue.ts'
+import { countOf, type Unchecked } from '../../src/runtime/batches/unchecked.ts'
+import type { ClientConnection } from '../../src/runtime/batches/submission.ts'
 
 const CAPACITY = { places: 2_048, placesShared: 2_048, placesMax: 8_192, placesChecked: 0 }
 

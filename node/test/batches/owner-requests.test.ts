@@ -12,7 +12,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { AccountSigner } from '@shardnet/client'
 import { refusalNameOf } from '@shardnet/client/rpc'
-import { AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
+import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
 const networkId = domainHash('test/owner', Uint8Array.of(1))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Random } from '@shardnet/protocol/primitives'
 import { offsetOf } from '@shardnet/protocol/wire'
-import { PendingNonces } from '../../src/host/batches/pending-nonces.ts'
+import { PendingNonces } from '../../src/runtime/batches/pending-nonces.ts'
 
 const OFFSET = 3
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SignatureCheck } from '../../src/host/batches/signature-check.ts'
+import { SignatureCheck } from '../../src/runtime/batches/signature-check.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
 /** Transactions of a new connection. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Hash } from '@shardnet/protocol/primitives'
-import { UnderWay } from '../../src/host/batches/under-way.ts'
+import { UnderWay } from '../../src/runtime/batches/under-way.ts'
 
 const digestOf = (digit: number) => `${digit}`.repeat(64) as Hash
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hashOfBytes, type Hash } from '@shardnet/protocol/primitives'
-import { BodyCache } from '../../src/host/chain/body-cache.ts'
+import { BodyCache } from '../../src/runtime/chain/body-cache.ts'
 
 function digestOf(index: number): Hash {
   const bytes = new Uint8Array(32)

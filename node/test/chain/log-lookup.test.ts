@@ -9,8 +9,8 @@ import {
   type LogRecord,
 } from '@shardnet/protocol/wire'
 import * as fc from 'fast-check'
-import { ChainIndex } from '../../src/host/chain/chain-index.ts'
-import { findAnswer } from '../../src/host/chain/log-lookup.ts'
+import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
+import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { arbitraries } from '../wire/support/arbitraries.ts'
 
 const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>

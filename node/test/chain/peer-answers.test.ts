@@ -6,7 +6,7 @@ import {
   type LogRecord,
   type PeerMessage,
 } from '@shardnet/protocol/wire'
-import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { PeerAnswers } from '../../src/host/chain/peer-answers.ts'
 import { Cluster } from '@shardnet/protocol/testing'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import * as fc from 'fast-check'
-import { PositionTable } from '../../src/host/chain/position-table.ts'
+import { PositionTable } from '../../src/runtime/chain/position-table.ts'
 
 /** They differ in one byte, wherever it is. */
 const HASHES = Array.from({ length: 160 }, (_, at) =>

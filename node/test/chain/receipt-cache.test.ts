@@ -24,8 +24,8 @@ import {
   encodeTransfer,
   transactionIdOf,
 } from '@shardnet/protocol/wire'
-import type { Execution } from '../../src/host/chain/block-executor.ts'
-import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import type { Execution } from '../../src/runtime/chain/block-executor.ts'
+import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { ReceiptCache } from '../../src/host/chain/receipt-cache.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Pace } from '../../src/host/consensus/pace.ts'
+import { Pace } from '../../src/runtime/consensus/pace.ts'
 import { Cluster } from '@shardnet/protocol/testing'
 
 test('the pause is that of the genesis while blocks are cheap, and grows with what they cost', () => {

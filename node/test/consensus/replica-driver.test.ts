@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { Recovery, UNORDERED_BATCHES_MAX, type Replica } from '@shardnet/protocol/consensus'
 import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
 import { Random, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { ReplicaDriver } from '../../src/host/consensus/replica-driver.ts'
+import { ReplicaDriver } from '../../src/runtime/consensus/replica-driver.ts'
 
 function createVoter(): Replica {
   const random = new Random(1, 'keys')

@@ -6,7 +6,7 @@ import { createRootSecret } from '../../src/config/validator-keys.ts'
 import { createCrypto, createCryptoVerifier } from '../../src/host/crypto/crypto.ts'
 import { ProcessShares } from '../../src/host/dense/process-shares.ts'
 import { SharedChecks } from '../../src/host/dense/shared-checks.ts'
-import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
+import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 const { keys } = createGenesis({
   ...{ seed: 'dense', shards: 1, validatorsPerShard: 4, rootSecret: createRootSecret() },

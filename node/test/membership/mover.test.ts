@@ -21,7 +21,7 @@ import {
   type ValidatorId,
 } from '@shardnet/protocol/wire'
 import { nativeTrustOf } from '../../src/client/bls.ts'
-import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
 import { ConfigurationFile } from '../../src/host/membership/configuration-file.ts'
 import { Mover } from '../../src/host/membership/mover.ts'

@@ -10,14 +10,9 @@ import { CommitteeCalls } from '../../src/host/rpc/committee-calls.ts'
 import { CommitRing, RING_RULES } from '../../src/host/rpc/commit-ring.ts'
 import { RpcServer, type RpcServerOptions } from '../../src/host/rpc/rpc-server.ts'
 import type { RpcLimits } from '../../src/host/rpc/rpc-limits.ts'
-import type {
-  CommitNotice,
-  Lookups,
-  PreparedNotice,
-  Submission,
-  SubmitAnswer,
-  ValidatorApi,
-} from '../../src/host/rpc/validator-api.ts'
+import type { CommitNotice } from '../../src/runtime/chain/final-block.ts'
+import type { Lookups, PreparedNotice, ValidatorApi } from '../../src/host/rpc/validator-api.ts'
+import type { Submission, SubmitAnswer } from '../../src/runtime/batches/submission.ts'
 
 export const NETWORK_ID: Hash = domainHash('test/rpc', Uint8Array.of(1))
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ownerOf, FairSlots } from '../../src/host/shares/fair-slots.ts'
+import { ownerOf } from '../../src/host/shares/connection-limit.ts'
+import { FairSlots } from '../../src/runtime/fair-slots.ts'
 
 interface Guest {
   readonly name: string

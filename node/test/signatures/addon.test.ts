@@ -8,7 +8,7 @@ import { chooseKernel, KERNEL_VARIABLE } from '../../src/host/signatures/kernel-
 import type { KernelName } from '../../src/host/signatures/kernel-instance.ts'
 import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel.ts'
 import { passesSelfTest, type TestedKernel } from '../../src/host/signatures/self-test.ts'
-import { rowCount } from '../../src/host/signatures/signature-job.ts'
+import { rowCount } from '../../src/runtime/signature-job.ts'
 
 const onLinux = { skip: process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch) }
 const sound = SignatureKernel.load('webassembly')

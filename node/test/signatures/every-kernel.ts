@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel.ts'
-import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
+import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 const kernels = usableKernels().map((name) => [name, SignatureKernel.loadUnguarded(name)] as const)
 

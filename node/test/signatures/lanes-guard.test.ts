@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { KernelInstance } from '../../src/host/signatures/kernel-instance.ts'
 import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
 import { LanesSwitch } from '../../src/host/signatures/lanes-switch.ts'
-import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
+import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 // Which calls reach dalek. `wrong-lanes.test.ts` has the real addon with real defects.
 

@@ -1,7 +1,7 @@
 import { sign } from 'node:crypto'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { privateKeyOfSeed } from '../../src/config/validator-keys.ts'
-import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
+import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 /** What the tests build jobs from: the three parts of one signature, each on its own. */
 export type SignedRow = {

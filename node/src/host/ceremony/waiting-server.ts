@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { parseHostPort } from '../network/peer-address.ts'
 import { RpcError } from '../rpc/rpc-error.ts'
-import { limitConnections } from '../shares/fair-slots.ts'
+import { limitConnections } from '../shares/connection-limit.ts'
 
 const CONNECTIONS_MAX = 64
 const REQUEST_MS_MAX = 5_000

@@ -7,7 +7,7 @@ import type {
   PeerMessage,
   Proposal,
 } from '@shardnet/protocol/wire'
-import type { ChainIndex } from './chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import {
   findAnswer,
   findBatch,
@@ -15,7 +15,7 @@ import {
   findImport,
   findProposal,
   type Lookup,
-} from './log-lookup.ts'
+} from '../../runtime/chain/log-lookup.ts'
 
 /** Reads bytes of the log at a position that was given for them. */
 export interface RecordSource {

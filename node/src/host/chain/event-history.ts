@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { StateEntry } from '@shardnet/protocol/ledger'
 import { must, decodeWith, ByteWriter, type Hash } from '@shardnet/protocol/primitives'
 import { type CommitEvent, readCommitEvent } from '@shardnet/protocol/wire'
-import type { CommitNotice } from '../rpc/validator-api.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import { entriesWithout } from '../state-store/packed-entries.ts'
 
 /**

@@ -2,7 +2,7 @@ import type { Recovery } from '@shardnet/protocol/consensus'
 import { placeOf } from '@shardnet/protocol/log'
 import { decodeWith } from '@shardnet/protocol/primitives'
 import { readLogRecord } from '@shardnet/protocol/wire'
-import type { ChainIndex } from './chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
 /** Restores the chain index and the replica from a log's records, in order. */
 export class LogReplay {

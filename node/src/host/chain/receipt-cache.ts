@@ -16,7 +16,7 @@ import {
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
 import { tableHash } from '../table-hash.ts'
-import type { Execution } from './block-executor.ts'
+import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { type BlockResults, type ResultHistory, TRANSACTIONS_MAX } from './result-history.ts'
 import { TransactionIndex, type TransactionPlace } from './transaction-index.ts'

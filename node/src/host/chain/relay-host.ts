@@ -4,7 +4,7 @@ import type { EpochLink, ImportBundle, Seat } from '@shardnet/protocol/wire'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import type { ProcessServices } from '../process-services.ts'
 import { routingOptionsOf } from '../routing-options.ts'
-import type { Execution } from './block-executor.ts'
+import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { OpenedChain } from './opened-chain.ts'
 import { RelayPusher, type RelayPorts } from './relay-pusher.ts'
 

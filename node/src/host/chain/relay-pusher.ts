@@ -10,7 +10,7 @@ import {
   encodePeerMessage,
   type Seat,
 } from '@shardnet/protocol/wire'
-import type { Execution } from './block-executor.ts'
+import type { Execution } from '../../runtime/chain/block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */
 const RESEND_FIRST_MS = 3_000

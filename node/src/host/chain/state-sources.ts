@@ -1,4 +1,4 @@
-import type { ChainIndex } from './chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
 /** Where a start can get its ledger. */
 export type StateSource =

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { HaltError } from './halt-error.ts'
+import { HaltError } from '../../runtime/consensus/halt-error.ts'
 
 /**
  * Records a halt durably, before the process ends. The file's name alone keeps the validator down,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
 import type { CryptoVerifier } from '../crypto/crypto.ts'
-import type { SignatureJob } from '../signatures/signature-job.ts'
+import type { SignatureJob } from '../../runtime/signature-job.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 
 /** Validators ask the same within a few blocks. An answer that was forgotten is computed again. */

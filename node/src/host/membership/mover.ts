@@ -20,7 +20,7 @@ import {
   type Trust,
   type ValidatorId,
 } from '@shardnet/protocol/wire'
-import type { ChainIndex } from '../chain/chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
 /** How often a host calls {@link Mover.tick}. */
 export const MOVER_TICK_MS = 500

@@ -1,5 +1,6 @@
 import type { ConnectionGater, MessageStream, MultiaddrConnection, PeerId } from '@libp2p/interface'
-import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
+import { ownerOf } from '../shares/connection-limit.ts'
+import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { CommitteeDirectory } from './committee-directory.ts'
 
 /** Inbound connections whose other end has not authenticated yet. */

@@ -1,6 +1,6 @@
 import type { ConnectionEncrypter, SecuredConnection } from '@libp2p/interface'
 import { mustHold } from '@shardnet/protocol/primitives'
-import { releaseBytes } from '../release-bytes.ts'
+import { releaseBytes } from '../../runtime/release-bytes.ts'
 import type { StreamBytes } from './frame-reader.ts'
 
 /** A message of Noise is its length in 16 bits and so many sealed bytes, the last 16 their tag. */

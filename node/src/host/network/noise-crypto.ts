@@ -12,7 +12,7 @@ import {
 import { asCrypto, defaultCrypto } from '@libp2p/noise/crypto'
 import type { ICryptoInterface } from '@libp2p/noise'
 import { must } from '@shardnet/protocol/primitives'
-import { releaseBytes } from '../release-bytes.ts'
+import { releaseBytes } from '../../runtime/release-bytes.ts'
 
 const CIPHER = 'chacha20-poly1305'
 const TAG_BYTES = 16

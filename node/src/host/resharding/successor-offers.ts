@@ -1,6 +1,6 @@
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { isLastRound } from '@shardnet/protocol/wire'
-import type { ChainIndex } from '../chain/chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import type { Retention, SnapshotFile } from '../snapshot/retention.ts'
 
 /** Requests that wait; further ones are answered at once. Each has a timer. */

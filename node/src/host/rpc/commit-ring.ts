@@ -1,5 +1,6 @@
 import { mustHold, must } from '@shardnet/protocol/primitives'
-import type { CommitNotice, Unsubscribe } from './validator-api.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
+import type { Unsubscribe } from './validator-api.ts'
 
 /** Bounds of a ring. */
 export interface CommitRingRules {

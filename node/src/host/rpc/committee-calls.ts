@@ -13,7 +13,8 @@ import { type AddressBook, rpcAddressOf } from '../../config/node-config.ts'
 import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { Forwarder } from './forwarder.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
-import type { ClientConnection, ValidatorApi } from './validator-api.ts'
+import type { ClientConnection } from '../../runtime/batches/submission.ts'
+import type { ValidatorApi } from './validator-api.ts'
 
 /** What a signed request may ask: nothing that waits, and nothing large but a receipt. */
 const SIGNABLE: ReadonlySet<string> = new Set<RpcMethod>([

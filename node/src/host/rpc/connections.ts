@@ -1,8 +1,9 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
+import { ownerOf } from '../shares/connection-limit.ts'
+import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { RpcLimits } from './rpc-limits.ts'
-import type { ClientConnection } from './validator-api.ts'
+import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
 /** One connection that speaks HTTP. */
 export class HttpClient implements ClientConnection {

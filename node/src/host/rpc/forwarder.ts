@@ -1,5 +1,5 @@
 import { request as httpRequest } from 'node:http'
-import { FairSlots } from '../shares/fair-slots.ts'
+import { FairSlots } from '../../runtime/fair-slots.ts'
 
 /** Calls under way, and the most that each may bring: 40 MB together. */
 const SMALL = { countMax: 128, bytesMax: 65_536 }

@@ -21,7 +21,8 @@ import type { Json } from './json.ts'
 import { rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { PrunedError } from './pruned-error.ts'
 import type { RpcMeter } from './rpc-meter.ts'
-import type { ClientConnection, LookupMethod, Lookups, ValidatorApi } from './validator-api.ts'
+import type { ClientConnection } from '../../runtime/batches/submission.ts'
+import type { LookupMethod, Lookups, ValidatorApi } from './validator-api.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
 
 /** What the methods need. */

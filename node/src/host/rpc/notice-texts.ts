@@ -1,6 +1,6 @@
 import type { WrittenNotice } from '@shardnet/client/rpc'
-import { BodyCache } from '../chain/body-cache.ts'
-import type { CommitNotice } from './validator-api.ts'
+import { BodyCache } from '../../runtime/chain/body-cache.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 
 const BYTES_MAX = 8 * 1_048_576
 

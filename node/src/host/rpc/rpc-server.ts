@@ -15,7 +15,8 @@ import { createDispatch } from './methods.ts'
 import { RpcError } from './rpc-error.ts'
 import { limitsOf, type RpcLimits } from './rpc-limits.ts'
 import { rpcMeterOf, type RpcMeter } from './rpc-meter.ts'
-import type { ClientConnection, ValidatorApi } from './validator-api.ts'
+import type { ClientConnection } from '../../runtime/batches/submission.ts'
+import type { ValidatorApi } from './validator-api.ts'
 import { WebSockets } from './web-sockets.ts'
 
 /** What a server is made of. */

@@ -11,7 +11,9 @@ import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
 import { ReplyCollector } from './reply-collector.ts'
 import type { RpcMeter } from './rpc-meter.ts'
-import type { CommitNotice, SubmitListener, ValidatorApi } from './validator-api.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
+import type { SubmitListener } from '../../runtime/batches/submission.ts'
+import type { ValidatorApi } from './validator-api.ts'
 
 /** What a session needs. */
 export interface StreamSessionParts {

@@ -7,7 +7,8 @@ import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './jso
 import { pruned, withParams } from './methods.ts'
 import type { NoticeTexts } from './notice-texts.ts'
 import type { RpcLimits } from './rpc-limits.ts'
-import type { CommitNotice, PreparedNotice, Unsubscribe, ValidatorApi } from './validator-api.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
+import type { PreparedNotice, Unsubscribe, ValidatorApi } from './validator-api.ts'
 
 type Subscription = z.output<typeof subscriptionMethods.shardnet_subscribe.params>
 

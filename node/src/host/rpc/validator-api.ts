@@ -1,13 +1,9 @@
-import type {
-  RefusalCode,
-  ReadParams,
-  RpcMethod,
-  WrittenNotice,
-  WrittenResult,
-} from '@shardnet/client/rpc'
+import type { ReadParams, RpcMethod, WrittenNotice, WrittenResult } from '@shardnet/client/rpc'
 import type { Configurations } from '@shardnet/protocol/membership'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
+import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
+import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { LiveRecord } from '../live/live-stats.ts'
 
 /** What never changes while a validator has one seat. */
@@ -46,62 +42,8 @@ export type LookupMethod = Exclude<
   'shardnet_sendTransaction' | 'shardnet_getEndpoints' | 'shardnet_callSigned'
 >
 
-/** One committed and executed block, as subscribers get it. */
-export interface CommitNotice {
-  readonly height: number
-  readonly blockHash: Hash
-  /** Canonical CommitEvent. */
-  readonly event: Uint8Array
-  /** SHA-256 of `event`. */
-  readonly digest: Hash
-}
-
 /** A block got its prepare certificate: soft, may still be skipped. */
 export type PreparedNotice = Readonly<WrittenNotice<'prepared'>>
-
-/**
- * Gets the results of submitted transactions, in any order and at any later time. Calls must be
- * cheap and never throw.
- */
-export interface SubmitListener {
-  onRefused(reference: number, code: RefusalCode): void
-  /**
-   * References firstReference .. firstReference + count - 1 are durable in this validator's log.
-   */
-  onAcknowledged(firstReference: number, count: number): void
-}
-
-/** Whoever asks: one object for each connection. */
-export interface ClientConnection {
-  readonly isOpen: boolean
-  /** The address that pays for it (`ownerOf`). */
-  readonly owner: string
-}
-
-/**
- * Transactions of one client. Each that was taken gets exactly one of onRefused and onAcknowledged.
- */
-export interface Submission {
-  /** Has its part of the queue's capacity and time. */
-  readonly client: ClientConnection
-  /**
-   * `count` whole transactions back to back, cut by their own length fields; the array belongs to
-   * the queue from here on.
-   */
-  readonly bytes: Uint8Array
-  readonly count: number
-  /** The i-th is known as (firstReference + i) mod 2^32. */
-  readonly firstReference: number
-  readonly listener: SubmitListener
-}
-
-/**
- * Whether all transactions of a submission were taken; when 'full' only the first `taken` ones
- * were, and nothing is reported of the rest.
- */
-export type SubmitAnswer =
-  | { readonly kind: 'taken' }
-  | { readonly kind: 'full'; readonly taken: number; readonly retryAfterMs: number }
 
 /** Ends a subscription; calling it twice is harmless. */
 export type Unsubscribe = () => void

@@ -8,12 +8,13 @@ import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { isAllowedOrigin, pathOf } from './http-routes.ts'
 import type { RpcDispatch } from './json-rpc.ts'
 import { NoticeTexts } from './notice-texts.ts'
-import { FairSlots } from '../shares/fair-slots.ts'
+import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import { StreamSession } from './stream-session.ts'
 import { SubscribeSession } from './subscribe-session.ts'
-import type { ClientConnection, ValidatorApi } from './validator-api.ts'
+import type { ClientConnection } from '../../runtime/batches/submission.ts'
+import type { ValidatorApi } from './validator-api.ts'
 
 /** What serves WebSockets. */
 export interface WebSocketParts {

@@ -4,8 +4,8 @@ import { createAddonInstance } from './addon-instance.ts'
 import { chooseKernel, KERNEL_VARIABLE, problemOf, type KernelChoice } from './kernel-choice.ts'
 import { KERNEL_NAMES, type KernelInstance, type KernelName } from './kernel-instance.ts'
 import { type LanesSwitch, processLanes } from './lanes-switch.ts'
-import { ROW_WORDS, rowCount } from './signature-job.ts'
-import type { SignatureJob } from './signature-job.ts'
+import { ROW_WORDS, rowCount } from '../../runtime/signature-job.ts'
+import type { SignatureJob } from '../../runtime/signature-job.ts'
 import { createWebAssemblyInstance } from './webassembly-instance.ts'
 
 /**

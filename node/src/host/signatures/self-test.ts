@@ -1,5 +1,5 @@
 import { equalBytes } from '@shardnet/protocol/primitives'
-import type { SignatureJob } from './signature-job.ts'
+import type { SignatureJob } from '../../runtime/signature-job.ts'
 
 /** What the self-test asks of a kernel. */
 export interface TestedKernel {

@@ -3,8 +3,8 @@ import { Worker } from 'node:worker_threads'
 import { must, mustHold } from '@shardnet/protocol/primitives'
 import { KERNEL_INPUT_BYTES_MAX, liveKernel, SignatureKernel } from './kernel.ts'
 import { type LanesDefect, processLanes } from './lanes-switch.ts'
-import { ROW_WORDS, rowCount } from './signature-job.ts'
-import type { SignatureJob } from './signature-job.ts'
+import { ROW_WORDS, rowCount } from '../../runtime/signature-job.ts'
+import type { SignatureJob } from '../../runtime/signature-job.ts'
 
 /**
  * Why the pool takes no jobs any more: `closed` is an orderly end, `crashed` that of the whole

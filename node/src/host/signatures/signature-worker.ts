@@ -1,9 +1,9 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
 import { must } from '@shardnet/protocol/primitives'
-import { releaseBytes } from '../release-bytes.ts'
+import { releaseBytes } from '../../runtime/release-bytes.ts'
 import type { KernelName } from './kernel-instance.ts'
 import { KERNEL_INPUT_BYTES_MAX, SignatureKernel } from './kernel.ts'
-import { rowCount, type SignatureJob } from './signature-job.ts'
+import { rowCount, type SignatureJob } from '../../runtime/signature-job.ts'
 
 // Both come from the pool, which is the only one to start this file.
 const { kernelName, cpuSeconds } = workerData as {

@@ -9,7 +9,7 @@ import {
 } from '@shardnet/protocol/snapshot'
 import { isLastLinkOf } from '@shardnet/protocol/membership'
 import { BATCH_BYTES_MAX, isLastRound, type Proposal } from '@shardnet/protocol/wire'
-import type { ChainIndex } from '../chain/chain-index.ts'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
 /** A durable snapshot: the state that an epoch begins with. */
 export interface SnapshotFile {

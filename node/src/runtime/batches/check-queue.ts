@@ -1,4 +1,4 @@
-import type { ClientConnection } from '../rpc/validator-api.ts'
+import type { ClientConnection } from './submission.ts'
 import { countOf, placesOf, sliceOf, type Unchecked } from './unchecked.ts'
 
 /** The capacity of the queue in places. A transaction takes a place for each KiB that it begins. */

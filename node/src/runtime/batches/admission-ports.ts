@@ -1,6 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Drain, RegisterRequest, ResultCode, FormRules } from '@shardnet/protocol/wire'
-import type { SignatureChecks } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../../host/signatures/signature-pool.ts'
 
 /** What the admission queue needs from the rest of the validator. */
 export interface AdmissionPorts {

@@ -1,5 +1,5 @@
 import { offsetOf } from '@shardnet/protocol/wire'
-import { tableHash } from '../table-hash.ts'
+import { tableHash } from '../../host/table-hash.ts'
 
 /** Payer key and nonce lie side by side in a transaction. */
 const KEY_BYTES = offsetOf.validUntil - offsetOf.payerKey

@@ -1,5 +1,5 @@
-import type { ClientConnection } from '../rpc/validator-api.ts'
-import { FairSlots } from '../shares/fair-slots.ts'
+import type { ClientConnection } from './submission.ts'
+import { FairSlots } from '../fair-slots.ts'
 
 /** As many as the RPC port has connections by default. */
 const RESERVATIONS_MAX = 1_024

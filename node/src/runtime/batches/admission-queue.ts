@@ -16,8 +16,8 @@ import {
   transactionLengthAt,
   type Arena,
 } from '@shardnet/protocol/wire'
-import { rowHashing } from '../row-hashing.ts'
-import type { Submission, SubmitAnswer, SubmitListener } from '../rpc/validator-api.ts'
+import { rowHashing } from '../../host/row-hashing.ts'
+import type { Submission, SubmitAnswer, SubmitListener } from './submission.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { AdmissionOptions, AdmissionPorts } from './admission-ports.ts'
 import type { CheckCapacity } from './check-queue.ts'

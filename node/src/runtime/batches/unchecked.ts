@@ -1,4 +1,4 @@
-import type { Submission } from '../rpc/validator-api.ts'
+import type { Submission } from './submission.ts'
 
 const PLACE_BYTES = 1_024
 

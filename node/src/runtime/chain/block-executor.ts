@@ -2,9 +2,9 @@ import { performance } from 'node:perf_hooks'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Certificate, ImportBundle, Proposal } from '@shardnet/protocol/wire'
-import type { CommitNotice } from '../rpc/validator-api.ts'
+import type { CommitNotice } from './final-block.ts'
 import type { BodyCache } from './body-cache.ts'
-import type { ChainReader } from './chain-reader.ts'
+import type { ChainReader } from '../../host/chain/chain-reader.ts'
 import { executeFinal, gatherBlock, type CommitEffect, findUnexecuted } from './final-block.ts'
 
 /** A final block with its execution. */

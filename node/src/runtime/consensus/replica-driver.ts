@@ -20,7 +20,7 @@ import {
 import { releaseBytes } from '../release-bytes.ts'
 import { HaltError } from './halt-error.ts'
 import { isOfBlock, Pace } from './pace.ts'
-import type { ProcessorBudget } from './processor-budget.ts'
+import type { ProcessorBudget } from '../../host/consensus/processor-budget.ts'
 
 type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 

@@ -1,5 +1,5 @@
 import { HASH_BYTES, type Hash, writeHex } from '@shardnet/protocol/primitives'
-import { tableHash } from '../table-hash.ts'
+import { tableHash } from '../../host/table-hash.ts'
 
 const HASH_WORDS = HASH_BYTES / 4
 const FIRST_CAPACITY = 32

@@ -6,7 +6,7 @@ import {
   type FormRejection,
   type FormRules,
 } from '@shardnet/protocol/wire'
-import { ROW_WORDS } from '../signatures/signature-job.ts'
+import { ROW_WORDS } from '../signature-job.ts'
 
 /** The row that the signature kernel reads for the transaction at `offset`. */
 export function writeRow(rows: Uint32Array, index: number, offset: number, length: number): void {

@@ -1,5 +1,5 @@
-import type { Server, Socket } from 'node:net'
 import { must } from '@shardnet/protocol/primitives'
+
 /**
  * A bounded set of holders, such as connections, each with an owner. A newcomer always gets a slot:
  * when all are taken, the least recently active holder of the owner with most slots is evicted. So
@@ -73,22 +73,4 @@ export class FairSlots<Holder extends object> {
     }
     return loser
   }
-}
-
-/** The owner of an IP address for rate limits: an IPv4 address itself, or its /64 for IPv6. */
-export function ownerOf(address = ''): string {
-  const plain = address.replace(/^::ffff:/, '')
-  if (!plain.includes(':')) return plain
-  const [head = [], tail = []] = plain.split('::').map((part) => part.split(':').filter(Boolean))
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0')
-  return [...head, ...zeros, ...tail].slice(0, 4).join(':')
-}
-
-/** Bounds the connections of a server by {@link FairSlots}. */
-export function limitConnections(server: Server, countMax: number): void {
-  const places = new FairSlots<Socket>(countMax, (socket) => socket.destroy())
-  server.on('connection', (socket) => {
-    places.take(socket, ownerOf(socket.remoteAddress))
-    socket.once('close', () => places.leave(socket))
-  })
 }

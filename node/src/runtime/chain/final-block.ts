@@ -14,7 +14,6 @@ import {
   isWithoutTrace,
   resultCode,
 } from '@shardnet/protocol/wire'
-import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { BodyCache } from './body-cache.ts'
 import type { ChainIndex } from './chain-index.ts'
 import {
@@ -27,6 +26,16 @@ import {
 
 /** The replica's effect for a committed block: proposal, hash and certificate. */
 export type CommitEffect = Extract<Effect, { kind: 'commit' }>
+
+/** One committed and executed block, as subscribers get it. */
+export interface CommitNotice {
+  readonly height: number
+  readonly blockHash: Hash
+  /** Canonical CommitEvent. */
+  readonly event: Uint8Array
+  /** SHA-256 of `event`. */
+  readonly digest: Hash
+}
 
 /** Where bodies are that a block names. */
 export interface BodySources {

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { BatchVerdict, Effect, Input } from '@shardnet/protocol/consensus'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import { arenaOf, type FormRules } from '@shardnet/protocol/wire'
-import type { SignatureChecks } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../../host/signatures/signature-pool.ts'
 import { rowsOfBatch } from './batch-rows.ts'
 
 /**

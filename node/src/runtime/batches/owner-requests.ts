@@ -12,7 +12,7 @@ import {
   transactionKind,
 } from '@shardnet/protocol/wire'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
-import { PeerVerifier } from '../crypto/peer-signatures.ts'
+import { PeerVerifier } from '../../host/crypto/peer-signatures.ts'
 import type { AdmissionPorts } from './admission-ports.ts'
 
 type State = Pick<AdmissionPorts, 'drain' | 'checkRegister'>

@@ -1,4 +1,4 @@
-import type { SubmitListener } from '../rpc/validator-api.ts'
+import type { SubmitListener } from './submission.ts'
 
 /** Transactions of a batch whose client waits for the answer, by their consecutive references. */
 export interface Awaited {

@@ -1,4 +1,4 @@
-import type { ClientConnection } from '../rpc/validator-api.ts'
+import type { ClientConnection } from './submission.ts'
 import { RetrySchedule } from './retry-schedule.ts'
 
 /**

@@ -1,13 +1,13 @@
-import { formRulesOf, type NodeSetup } from '../../config/node-setup.ts'
-import type { OpenedChain } from '../chain/opened-chain.ts'
-import { blockDueAtMs } from '../consensus/arrival.ts'
-import type { ReplicaDriver } from '../consensus/replica-driver.ts'
-import type { RuleLinkShaper } from '../network/rule-link-shaper.ts'
-import type { Transport } from '../network/transport.ts'
-import { watchUplink } from '../network/watch-uplink.ts'
-import type { SignatureChecks } from '../signatures/signature-pool.ts'
-import type { ValidatorMetrics } from '../validator-metrics.ts'
-import { AdmissionQueue } from './admission-queue.ts'
+import { formRulesOf, type NodeSetup } from '../config/node-setup.ts'
+import type { OpenedChain } from './chain/opened-chain.ts'
+import { blockDueAtMs } from '../runtime/consensus/arrival.ts'
+import type { ReplicaDriver } from '../runtime/consensus/replica-driver.ts'
+import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
+import type { Transport } from './network/transport.ts'
+import { watchUplink } from './network/watch-uplink.ts'
+import type { SignatureChecks } from './signatures/signature-pool.ts'
+import type { ValidatorMetrics } from './validator-metrics.ts'
+import { AdmissionQueue } from '../runtime/batches/admission-queue.ts'
 
 interface Services {
   readonly network: Transport
