@@ -103,16 +103,17 @@ test('batches that wait on a full link are not fetched as well, and a lost one s
   const { tamper } = cluster
   cluster.tamper = (from, to, message) =>
     message.kind === 'proposal' ? [] : tamper(from, to, message)
-  const fetchesOfBatch = () => {
+  const fetchesOfBatch = (withinMs = 12_000) => {
     const before = fetches
     cluster.pack(1, `${cluster.nowMs}`)
-    cluster.run(12_000)
+    cluster.run(withinMs)
     return fetches - before
   }
   assert(fetchesOfBatch() > 0)
   assert.equal(fetchesOfBatch() + fetchesOfBatch(), 0)
   isLost = true
-  assert(fetchesOfBatch() > 0)
+  // The fetch takes two ticks, which are far apart in a shard that has seen no proposal for so long.
+  assert(fetchesOfBatch(40_000) > 0)
 })
 
 for (const size of [7, 19])

@@ -93,7 +93,11 @@ test('a parcel comes back when its proposer is dead, and later ones pass that me
 })
 
 test('in a large committee a parcel waits for a skipped view, and becomes no batch', () => {
-  const cluster = started(64)
+  const cluster = new Cluster(64, 3)
+  // The first f + 1 views after a start have twice the timeout.
+  for (const { replica } of cluster.machines)
+    for (let view = 0; view < 22; view++) replica.proposerStats.measure(view, 5, false)
+  cluster.run(200)
   const { proposer: dead } = nextTurn(cluster)
   cluster.kill(dead)
   assert.equal(deliver(cluster, (dead + 9) % 64, 0).end, 'parcelOrdered')

@@ -134,8 +134,7 @@ test('late members do not lengthen the time that others get', () => {
   for (let i = 0; i < 200; i++) {
     load(cluster, 50)
     const { replica, viewDeadlineMs } = cluster.machine(0)
-    if (replica.pacemaker.skipsInRow === 0)
-      longestMs = Math.max(longestMs, viewDeadlineMs - replica.pacemaker.enteredAtMs)
+    longestMs = Math.max(longestMs, viewDeadlineMs - replica.pacemaker.enteredAtMs)
   }
   assert.equal(Math.round(longestMs), TIMEOUT_MS)
 })
@@ -200,19 +199,64 @@ test('a member that was late has the idle interval like everybody while there is
   assert.equal(proposersOfLast(cluster, 4).size, 4)
 })
 
-test('without a commit in a whole round everybody gets the full time again, twice as long after each skip', () => {
+test('each round without a commit doubles the timeout, up to 64 times that of the genesis', () => {
+  const cluster = busyCluster(4)
+  // Views end in time, so no measured turn is long.
+  cluster.tamper = (_, __, sent) =>
+    sent.kind === 'vote' && sent.vote.kind === 'commit' ? [] : [sent]
+  const machine = cluster.machine(0)
+  const { replica } = machine
+  cluster.run(100)
+  const timeouts = [1, 2, 3, 4, 5, 6, 7].map((rounds) => {
+    while (replica.view <= replica.committedView + 4 * rounds) cluster.run(10)
+    return Math.round((machine.viewDeadlineMs - replica.pacemaker.enteredAtMs) / TIMEOUT_MS)
+  })
+  assert.deepEqual(timeouts, [2, 4, 8, 16, 32, 64, 64])
+})
+
+test('a minute without proposals does not lengthen the time of a dead member after it', () => {
   const cluster = busyCluster(4)
   cluster.kill(2)
   load(cluster, 3_000)
   cluster.tamper = (_, __, message) => (message.kind === 'proposal' ? [] : [message])
-  const { replica } = cluster.machine(0)
-  cluster.run(5_000)
-  const before = replica.view
-  cluster.run(60_000)
-  assert(replica.view - before <= 5, `${replica.view - before} views`)
+  cluster.run(65_000)
   cluster.tamper = (_, __, message) => [message]
   cluster.run(120_000)
   assert(load(cluster, 5_000) >= 40)
+})
+
+/** From now on every message takes this long. */
+function delayEvenly(cluster: Cluster, delayMs: number): void {
+  cluster.tamper = (from, to, message) => {
+    const arrive = (): void => cluster.feed(to, { kind: 'message', from, message })
+    cluster.at(delayMs + 5 * cluster.random.float(), arrive)
+    return []
+  }
+}
+
+for (const size of [4, 7])
+  test(`${size} idle members on evenly slow links soon skip no view, and order a batch`, () => {
+    for (const delayMs of [300, 550, 700, 1_500, 2_000, 3_000]) {
+      const cluster = new Cluster(size, 1)
+      cluster.run(10_000)
+      delayEvenly(cluster, delayMs)
+      cluster.run(60_000)
+      const [skips, height] = [skipsSeen(cluster), cluster.checkAgreement()]
+      cluster.pack(0, 'after a minute')
+      cluster.run(5_000 + 12 * delayMs)
+      assert.equal(cluster.machine(0).replica.finalOrdering.lastSequence[0], 1, `${delayMs} ms`)
+      assert.equal(skipsSeen(cluster), skips, `${delayMs} ms`)
+      assert(cluster.checkAgreement() > height + 2, `${delayMs} ms`)
+    }
+  })
+
+test('a batch is ordered where a message takes longer than any turn that is measured', () => {
+  const cluster = new Cluster(4, 1)
+  cluster.run(10_000)
+  delayEvenly(cluster, 30_000)
+  cluster.pack(0, 'far away')
+  cluster.run(1_800_000)
+  assert.equal(cluster.machine(0).replica.finalOrdering.lastSequence[0], 1)
 })
 
 test('members that hear each other late, as on a slow machine that starts them all, skip no view', () => {
@@ -235,7 +279,7 @@ test('a suspected proposer may keep the block interval, however short the usual 
   for (const [seat, { replica }] of cluster.machines.entries()) {
     cluster.feed(seat, { kind: 'paced', stretch: 10 })
     for (let view = 0; view < 200; view++)
-      replica.proposerStats.measure(view, view % 4 === 2 ? 200 : 5)
+      replica.proposerStats.measure(view, view % 4 === 2 ? 200 : 5, true)
   }
   cluster.pack(0, 'work')
   cluster.run(500)
@@ -243,13 +287,10 @@ test('a suspected proposer may keep the block interval, however short the usual 
   assert(proposersOfLast(cluster, 4).has(2))
 })
 
-for (const [how, timeouts] of [
-  ['dead', 6],
-  ['heard, but get no certificate', 2 ** 6 - 1],
-] as const)
-  test(`six proposers in a row that are ${how}: ${timeouts} timeouts until a block`, () => {
+for (const how of ['dead', 'heard, but get no certificate'])
+  test(`six proposers in a row that are ${how} cost one timeout each`, () => {
     const cluster = new Cluster(19, 1)
-    cluster.run(100)
+    cluster.run(7_500)
     const { replica } = cluster.machine(0)
     const end = replica.view + 6
     if (how === 'dead') for (let view = replica.view; view < end; view++) cluster.kill(view)
@@ -257,8 +298,8 @@ for (const [how, timeouts] of [
       sent.kind === 'vote' && sent.vote.kind === 'prepare' && sent.vote.view < end ? [] : [sent]
     const height = cluster.checkAgreement()
     cluster.pack(0, 'waits')
-    cluster.run(timeouts * TIMEOUT_MS - 1_000)
+    cluster.run(6 * TIMEOUT_MS - 1_000)
     assert.equal(cluster.checkAgreement(), height)
-    cluster.run(5_000)
+    cluster.run(2_000)
     assert.equal(replica.finalOrdering.lastSequence[0], 1)
   })

@@ -12,7 +12,7 @@ import type { Replica } from '../replica.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import { collectorsOf } from '../vote-tree.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
-import { endTurn, enterView, isShardLive, noticeLive } from './enter-view.ts'
+import { endTurn, enterView, isShardLive, rearmDeadline } from './enter-view.ts'
 import { namesUnknownVote, noticeOwnSignature } from './sign.ts'
 import { sendDownTree } from './tree-down.ts'
 
@@ -130,8 +130,8 @@ function onPrepared(replica: Replica, certificate: Certificate): void {
 function onCommitted(replica: Replica, certificate: Certificate): void {
   const wasLive = isShardLive(replica)
   if (!replica.certificates.commit(certificate)) return
-  replica.pacemaker.onCommit()
-  if (!wasLive) noticeLive(replica)
+  // The others may have known of this commit, and their SKIP makes no certificate without ours.
+  if (!wasLive) rearmDeadline(replica)
   // Votes at or below the committed view are useless.
   replica.tree.closeViewsThrough(certificate.view)
   replica.votes.closeThrough(certificate.view)

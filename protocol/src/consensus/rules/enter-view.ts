@@ -6,20 +6,15 @@
  */
 import type { Replica } from '../replica.ts'
 
-const SKIP_DOUBLINGS_MAX = 5
-/** A deadline allows this many times the usual turn. */
+/** A deadline allows this many times the usual turn, which changes slowly. */
 const USUAL_TURNS = 4
-/**
- * A turn counts as at most so many genesis timeouts: a slow spell lengthens deadlines no more than
- * eightfold.
- */
-const MEASURED_TIMEOUTS_MAX = 2
+/** It also allows this many times the latest turns, which follow the links at once. */
+const LATEST_TURNS = 2
+/** The longest turn that is measured, as a multiple of `viewTimeoutMs`. */
+const MEASURED_TIMEOUTS_MAX = 4
+/** The longest timeout of a view, as a multiple of `viewTimeoutMs`. */
+export const TIMEOUTS_MAX = 64
 const TICK_GROWTH = 1.5
-/**
- * The view that we start in has so many times the usual deadline: the others may be starting too,
- * on the same slow machine.
- */
-const START_TIMEOUTS = 2
 
 /** Enters a higher view and arms its deadline. What it allows is tried at the end of the step. */
 export function enterView(
@@ -37,7 +32,7 @@ export function enterView(
   // The block of the view that we leave may be prepared, and then needs its batches.
   replica.batches.dropUnloggedBelow(view - 1)
   replica.emit({ kind: 'note', note: { kind: 'enteredView', view, reason } })
-  replica.setTimer('view', viewTimeoutOf(replica) * (reason === 'start' ? START_TIMEOUTS : 1))
+  replica.setTimer('view', viewTimeoutOf(replica))
   // A tick that is not late runs on: views of a busy shard are shorter, and nobody would ever ask
   // for what was lost.
   if (reason !== 'start' && !hasSlept && replica.pacemaker.ticks === 0) return
@@ -65,41 +60,42 @@ export function noticeWork(replica: Replica): void {
   const beforeMs = viewTimeoutOf(replica)
   if (beforeMs === 0) return
   replica.proposerStats.noticeWork(replica.nowMs)
-  advanceDeadline(replica, beforeMs)
+  if (viewTimeoutOf(replica) < beforeMs) rearmDeadline(replica)
+}
+
+/** How many rounds of n views, in which every member had a turn, have ended without a commit. */
+function roundsWithoutCommit({ view, committedView, parameters }: Replica): number {
+  return Math.max(0, Math.floor((view - committedView - 1) / parameters.size))
 }
 
 /** Whether a block was committed within the last round of proposers. */
-export function isShardLive({ view, committedView, parameters }: Replica): boolean {
-  return view - committedView <= parameters.size
+export function isShardLive(replica: Replica): boolean {
+  return roundsWithoutCommit(replica) === 0
+}
+
+/** Sets the current view's timer anew, after its timeout has become shorter. */
+export function rearmDeadline(replica: Replica): void {
+  const deadlineMs = replica.pacemaker.enteredAtMs + viewTimeoutOf(replica)
+  replica.setTimer('view', Math.max(0, deadlineMs - replica.nowMs))
 }
 
 /**
- * A commit shows that the shard is live, which we did not know when we entered the view. The others
- * may have known it, and their SKIP makes no certificate without ours.
- */
-export function noticeLive(replica: Replica): void {
-  advanceDeadline(replica, fullTimeoutOf(replica))
-}
-
-function advanceDeadline(replica: Replica, beforeMs: number): void {
-  const { pacemaker, nowMs } = replica
-  const timeoutMs = viewTimeoutOf(replica)
-  if (timeoutMs < beforeMs)
-    replica.setTimer('view', Math.max(0, pacemaker.enteredAtMs + timeoutMs - nowMs))
-}
-
-/**
- * A certificate ends a view. How long its proposer kept work waiting counts, whether a block came
- * of it or not. A skip that nobody waited for is no sign of a slow network.
+ * Measures the turn that a certificate ends, whether a block came of it or not. A turn begins when
+ * the proposal is due: with work, or else after the idle interval. It counts as one full timeout at
+ * most, because an outage says nothing about the links after it.
  */
 export function endTurn(replica: Replica, view: number, isSkipped: boolean): void {
-  const { proposerStats, nowMs, parameters } = replica
-  const isWaited = view > replica.view || (view === replica.view && viewTimeoutOf(replica) > 0)
-  if (isSkipped && isWaited) replica.pacemaker.countSkip(!replica.tree.ofView.has(view))
-  if (isSkipped) replica.pacemaker.rounds.noticeTrouble()
-  if (view === replica.view && proposerStats.workSinceMs !== null) {
-    const longestMs = MEASURED_TIMEOUTS_MAX * parameters.timing.viewTimeoutMs
-    proposerStats.measure(view, Math.min(nowMs - proposerStats.workSinceMs, longestMs))
+  const { proposerStats, pacemaker, nowMs } = replica
+  const { idleBlockIntervalMs, viewTimeoutMs } = replica.parameters.timing
+  if (isSkipped) pacemaker.rounds.noticeTrouble()
+  if (view === replica.view) {
+    const idleEndMs = pacemaker.enteredAtMs + idleBlockIntervalMs
+    const dueAtMs = Math.min(proposerStats.workSinceMs ?? nowMs, idleEndMs)
+    const longestMs = Math.min(fullTimeoutOf(replica), MEASURED_TIMEOUTS_MAX * viewTimeoutMs)
+    // An idle proposer keeps nobody waiting, and while nothing commits no proposer is to blame.
+    const isAveraged = proposerStats.workSinceMs !== null && isShardLive(replica)
+    // mutant: unmeasured-idle-turn
+    proposerStats.measure(view, Math.min(nowMs - dueAtMs, longestMs), isAveraged)
   }
   proposerStats.end(view, isSkipped)
 }
@@ -114,9 +110,9 @@ function viewTimeoutOf(replica: Replica): number {
   const fullMs = fullTimeoutOf(replica)
   if (!isShardLive(replica)) return fullMs
   if (proposerStats.isGivenUp(view)) return 0
-  if (proposerStats.usualMs === null) return fullMs
-  const turnMs = USUAL_TURNS * proposerStats.usualMs
-  if (!proposerStats.isSuspected(view, turnMs)) return fullMs
+  const usualMs = USUAL_TURNS * (proposerStats.usualMs ?? Infinity)
+  if (!proposerStats.isSuspected(view, usualMs)) return fullMs
+  const turnMs = Math.max(usualMs, LATEST_TURNS * (proposerStats.latestMs ?? 0))
   const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
   const idleMs =
     proposerStats.workSinceMs === null
@@ -128,17 +124,21 @@ function viewTimeoutOf(replica: Replica): number {
 }
 
 /**
- * Four usual turns, at least the genesis timeout, doubled for each skip in a row. The first f
- * silent proposers count as one: they may all be dead, which says nothing about the network.
+ * The timeout of a proposer that is not suspected. Measured turns fit it to the links. Doubling it
+ * for each round without a commit guarantees progress where replicas measure different things.
  */
-function fullTimeoutOf({ parameters, proposerStats, pacemaker }: Replica): number {
-  const baseMs = Math.max(
-    parameters.timing.viewTimeoutMs,
-    USUAL_TURNS * (proposerStats.usualMs ?? 0),
-  )
-  const excused = Math.min(pacemaker.silentInRow, Math.max(0, parameters.faultyMax - 1))
-  const doublings = Math.min(pacemaker.skipsInRow - excused, SKIP_DOUBLINGS_MAX)
-  return baseMs * 2 ** doublings + parameters.fallbackMs
+function fullTimeoutOf(replica: Replica): number {
+  const { timing, fallbackMs } = replica.parameters
+  const { usualMs, latestMs } = replica.proposerStats
+  // Until turns are measured the others may be starting too, on the same slow machine.
+  const latestTimeoutMs =
+    latestMs === null
+      ? 2 * timing.viewTimeoutMs
+      : timing.idleBlockIntervalMs + LATEST_TURNS * latestMs
+  const baseMs = Math.max(timing.viewTimeoutMs, USUAL_TURNS * (usualMs ?? 0), latestTimeoutMs)
+  // mutant: constant-timeout
+  const grownMs = baseMs * 2 ** roundsWithoutCommit(replica)
+  return Math.min(grownMs, TIMEOUTS_MAX * timing.viewTimeoutMs) + fallbackMs
 }
 
 /**

@@ -34,8 +34,6 @@ import { askForCertificates, missingSkips } from './fetch.ts'
 import { hasParcels, packParcels } from './receive-parcel.ts'
 import { closingBodyOf } from '../state/epoch-progress.ts'
 
-/** From this many skips in a row on, honest proposals are empty: an empty block fits any timer. */
-const EMPTY_FROM_SKIPS = 4
 /**
  * How far an honest proposer's executed height may be ahead of what a quorum is known to have
  * executed.
@@ -220,8 +218,7 @@ function chooseExecuted(
 }
 
 function mayOrder(replica: Replica, parent: BlockEntry, executedHeight: number): boolean {
-  if (replica.pacemaker.skipsInRow >= EMPTY_FROM_SKIPS || replica.diskLevel !== 'ample')
-    return false
+  if (replica.diskLevel !== 'ample') return false
   return parent.height + 1 - executedHeight <= EXECUTION_LAG_MAX
 }
 

@@ -8,8 +8,6 @@ export class Pacemaker {
   readonly rounds = new RoundTimes()
   #view = 1
   #enteredAtMs = 0
-  #skipsInRow = 0
-  #silentInRow = 0
   #ticks = 0
   #proposeAtMs = 0
   #stretch = 1
@@ -22,16 +20,6 @@ export class Pacemaker {
   /** Monotonic time from which the current view's timers count; ahead of now during a sleep. */
   get enteredAtMs(): number {
     return this.#enteredAtMs
-  }
-
-  /** Views that were waited for and skipped since the last commit. */
-  get skipsInRow(): number {
-    return this.#skipsInRow
-  }
-
-  /** Those of them in which no proposal came. */
-  get silentInRow(): number {
-    return this.#silentInRow
   }
 
   /** Ticks of the current view so far: each pause is longer than the one before. */
@@ -60,17 +48,6 @@ export class Pacemaker {
   /** The log was read: the replica goes on in this view. */
   resumeIn(view: number): void {
     this.#view = view
-    this.onCommit()
-  }
-
-  countSkip(isSilent: boolean): void {
-    this.#skipsInRow++
-    if (isSilent) this.#silentInRow++
-  }
-
-  onCommit(): void {
-    this.#skipsInRow = 0
-    this.#silentInRow = 0
   }
 
   countTick(): void {

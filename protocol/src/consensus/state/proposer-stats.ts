@@ -11,10 +11,10 @@ interface Turns {
   consecutiveTimeouts: number
   /** The newest view of its own that a certificate ended. */
   endedView: number
-  /**
-   * Smoothed milliseconds from having work to the end of the turn; null while none was measured.
-   */
-  tookMs: number | null
+  /** Smoothed duration of its turns with work, in milliseconds; null while it had none. */
+  averageMs: number | null
+  /** Duration of its latest turn, with work or without, in milliseconds; null before its first. */
+  latestMs: number | null
 }
 
 /**
@@ -29,6 +29,7 @@ export class ProposerStats {
   readonly #faultyMax: number
   #workSinceMs: number | null = null
   #usualMs: number | null = null
+  #latestMs: number | null = null
   #absent = 0
 
   constructor(size: number, faultyMax: number) {
@@ -76,21 +77,34 @@ export class ProposerStats {
     return this.#absent > 0
   }
 
-  /** Adds a turn to what its proposer's turns take. */
-  measure(view: number, tookMs: number): void {
+  /** Records the duration of a turn. `isAveraged` also adds it to its proposer's average. */
+  measure(view: number, tookMs: number, isAveraged: boolean): void {
     const turns = this.#of(view)
-    turns.tookMs = (turns.tookMs ?? tookMs) * (1 - NEWEST_SHARE) + tookMs * NEWEST_SHARE
-    const quorum = this.#size - this.#faultyMax
-    if (this.#members.size < quorum) return
-    const measured = [...this.#members.values()].flatMap((member) => member.tookMs ?? [])
-    // Turns without work are not measured, so the f slowest go from those that were.
-    if (measured.length >= quorum)
-      this.#usualMs = measured.sort((a, b) => b - a)[this.#faultyMax] ?? null
+    turns.latestMs = tookMs
+    this.#latestMs = this.#longestButFaulty('latestMs', this.#faultyMax + 1)
+    if (!isAveraged) return
+    turns.averageMs = (turns.averageMs ?? tookMs) * (1 - NEWEST_SHARE) + tookMs * NEWEST_SHARE
+    this.#usualMs = this.#longestButFaulty('averageMs', this.#size - this.#faultyMax)
+  }
+
+  /** The longest duration but for f; null while fewer than `membersMin` members were measured. */
+  #longestButFaulty(figure: 'latestMs' | 'averageMs', membersMin: number): number | null {
+    const measured = [...this.#members.values()].flatMap((member) => member[figure] ?? [])
+    if (measured.length < membersMin) return null
+    return measured.sort((a, b) => b - a)[this.#faultyMax] ?? null
   }
 
   /**
-   * Within how many milliseconds all but f of the measured members have their turns; null until a
-   * quorum was measured.
+   * Within how many milliseconds all but f of the members had their latest turn, so f + 1 slow
+   * turns in a row raise it at once. Null until f + 1 members were measured.
+   */
+  get latestMs(): number | null {
+    return this.#latestMs
+  }
+
+  /**
+   * Within how many milliseconds all but f of the measured members have their turns with work, on
+   * average. Null until a quorum was measured.
    */
   get usualMs(): number | null {
     return this.#usualMs
@@ -101,8 +115,8 @@ export class ProposerStats {
    * `limitMs`.
    */
   isSuspected(view: number, limitMs: number): boolean {
-    const { consecutiveTimeouts, tookMs } = this.#of(view)
-    return consecutiveTimeouts > 0 || (tookMs ?? 0) > limitMs
+    const { consecutiveTimeouts, averageMs } = this.#of(view)
+    return consecutiveTimeouts > 0 || (averageMs ?? 0) > limitMs
   }
 
   /**
@@ -129,7 +143,12 @@ export class ProposerStats {
 
   #of(view: number): Turns {
     const seat = proposerOf(view, this.#size)
-    const turns = this.#members.get(seat) ?? { consecutiveTimeouts: 0, endedView: 0, tookMs: null }
+    const turns = this.#members.get(seat) ?? {
+      consecutiveTimeouts: 0,
+      endedView: 0,
+      averageMs: null,
+      latestMs: null,
+    }
     this.#members.set(seat, turns)
     return turns
   }

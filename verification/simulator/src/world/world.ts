@@ -1,3 +1,4 @@
+import { TIMEOUTS_MAX } from '@shardnet/protocol/consensus'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { Checkers } from '../checkers/checkers.ts'
@@ -49,8 +50,6 @@ const MANY_ESCROWS_AT_MS = 150
 const STOPPED_ONE_IN = 4
 /** While a resharding waits for timeouts and resends, a busy load would only add blocks. */
 const ENDING_PAUSE_FACTOR = 4
-/** The longest view: eight slow rounds, doubled five times (`viewTimeoutOf`). */
-const TIMEOUT_FACTOR_MAX = 8 * 2 ** 5
 /** Reading a log and executing it again, at the end of which a validator takes part. */
 const START_MAX_MS = 10_000
 
@@ -358,11 +357,11 @@ export class World {
     if (!this.#runUntil(endMs, () => unmet() === null)) this.#fail(`${unmet()} ${when}`)
   }
 
-  /** I11: f + 1 views at the longest timeout, and the time that starting takes. */
+  /** I11: n views at the longest timeout, and the time that starting takes. */
   #progressBoundMs(): number {
     const { viewTimeoutMs, networkDelayMs } = this.plan.timing
-    const longestMs = viewTimeoutMs * TIMEOUT_FACTOR_MAX
-    return (this.faultyMax + 1) * longestMs + 6 * networkDelayMs + START_MAX_MS
+    const longestMs = viewTimeoutMs * TIMEOUTS_MAX
+    return this.plan.size * longestMs + 6 * networkDelayMs + START_MAX_MS
   }
 
   #fail(message: string): void {
