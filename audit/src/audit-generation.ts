@@ -1,7 +1,7 @@
 import { must, bytesOfHash } from '@shardnet/protocol/primitives'
 import { auditShard, keptOf } from './audit-shard.ts'
 import { toCommonEnd } from './common-end.ts'
-import { provedSeatingOf } from './configuration-check.ts'
+import { checkCarriedProofs, provedSeatingOf } from './configuration-check.ts'
 import { checkImports, checkSupply } from './cross-shard.ts'
 import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
@@ -78,6 +78,7 @@ export async function auditGeneration(
     }
   })
   const whole = inputs.map((input) => keptOf(input, findings))
+  await checkCarriedProofs(must(shardRecords[0], 'a shard').seating, whole.flat(), findings)
   const histories = isRunning ? toCommonEnd(whole, runningHeights) : whole
   const reader = new RecordReader()
   try {

@@ -86,7 +86,7 @@ function messageProblem(
   if (kind < messageKinds.credit || kind > messageKinds.report) return `has the kind ${kind}`
   if (source !== header.shard) return 'names another source'
   if (shardOf(to, shards) !== shard) return 'pays another shard'
-  if (kind > messageKinds.marker)
+  if (kind === messageKinds.report)
     return amount === 0n && index === 0 && deadline >= 1 ? null : 'names no configuration, or pays'
   const isMarker = kind === messageKinds.marker
   if (

@@ -6,10 +6,11 @@ import {
   blockHashOf,
   type Configuration,
   type ConfigurationProof,
-  type ValidatorId,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import type { FindingLog } from './finding-log.ts'
 import type { ValidatorFolder } from './folder.ts'
+import type { KeptEpoch } from './history.ts'
 import { isSystemError } from './log-reader.ts'
 import type { ShardRules } from './network.ts'
 import { Seating } from './seating.ts'
@@ -35,7 +36,11 @@ export async function provedSeatingOf(
       if (known === text) continue
       const rules = seating.rulesOf(0, proof.header.epoch, before)
       const proved = await provedBy(proof, rules, id, findings)
-      if (proved === null) break
+      if (proved === null) {
+        const message = `its configuration ${before + 1} is not certified by shard 0 under the one before`
+        findings.add({ code: 'configurationWrong', ...id, message })
+        break
+      }
       if (proved.replacement && !seating.canTake(proved.replacement)) {
         const message = `${text} names no validator, or no key`
         findings.add({ code: 'configurationWrong', shard: 0, message })
@@ -55,11 +60,30 @@ export async function provedSeatingOf(
   return seating
 }
 
-/** The configuration after that of `rules`; null after a finding. */
+/** A committed block carries only the proof of the configuration after its own, and not in shard 0. */
+export async function checkCarriedProofs(
+  seating: Seating,
+  epochs: readonly KeptEpoch[],
+  findings: FindingLog,
+): Promise<void> {
+  for (const { header, body } of epochs.flatMap(({ chain }) => chain.blocks)) {
+    if (body.proof === undefined) continue
+    const { shard, height, configuration, proposer } = header
+    if (configuration > seating.newest) continue
+    const rules = seating.rulesOf(0, body.proof.header.epoch, configuration)
+    const isAllowed = shard !== 0 && rules.reconfiguration !== undefined
+    const holder = { shard, validator: proposer }
+    if (isAllowed && (await provedBy(body.proof, rules, holder, findings)) !== null) continue
+    const message = `the block carries what is no proof of configuration ${configuration + 1} for its shard`
+    findings.add({ code: 'configurationWrong', shard, height, message })
+  }
+}
+
+/** The configuration after that of `rules`; null if the proof does not show it. */
 async function provedBy(
   { header, certificate }: ConfigurationProof,
   rules: ShardRules,
-  holder: ValidatorId,
+  holder: Seat,
   findings: FindingLog,
 ): Promise<Configuration | null> {
   const { context, configuration } = rules
@@ -69,10 +93,7 @@ async function provedBy(
   await votes.settle()
   const isOurs = header.context === context && header.configuration === configuration
   const isCertified = votes.isCertified(['commit'], header.view, blockHashOf(header))
-  if (isOurs && isCertified && next?.number === configuration + 1) return next
-  const message = `its configuration ${configuration + 1} is not certified by shard 0 under the one before`
-  findings.add({ code: 'configurationWrong', ...holder, message })
-  return null
+  return isOurs && isCertified && next?.number === configuration + 1 ? next : null
 }
 
 function proofsIn(

@@ -75,7 +75,7 @@ export class ClosingCheck {
     const isFull = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
     const finished = finishedAttemptOf(header.executed.roots.drain, shard)
     const hasFinished = finished !== null && finished !== finishedAttemptOf(this.#base.drain, shard)
-    const hasNext = configurationAfter(header) > configuration
+    const hasNext = configurationAfter(header) > configuration || body.proof !== undefined
     return { ...state, bytes, closedAt: isFull || hasFinished || hasNext ? header.height : null }
   }
 }

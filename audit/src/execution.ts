@@ -70,6 +70,7 @@ function loaded({ block, imports, batches }: OrderedBlock, reader: RecordReader)
     hasMark: block.body.mark !== undefined,
     header: block.header,
     draw: block.body.draw,
+    next: block.body.proof?.header.executed.roots.next,
     imports: imports.map(({ header, pair, place, first, count, bytesBehindMessages }) => {
       const record = reader.read(place)
       const end = record.length - bytesBehindMessages

@@ -11,18 +11,20 @@ import { domainHashOf, u32Of } from './own-hash.ts'
 import { revealedBy } from './own-sharing.ts'
 import type { ReplayCells } from './replay-cells.ts'
 import type { Channel } from './replay-channel.ts'
-import { hexOfText, MESSAGE_BYTES, messageKinds, type Message } from './replay-message.ts'
+import { MESSAGE_BYTES, messageKinds } from './replay-message.ts'
 import { ReplayRegistrations } from './replay-registrations.ts'
-import { firstSlotOf, systemKeyOf } from './system-cells.ts'
+import { systemKeyOf } from './system-cells.ts'
 
 /** `networkId` is needed only with `reconfiguration`. */
 export type DrawRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'reconfiguration'> &
   Partial<Pick<ShardRules, 'networkId'>>
 
-/** What a reconfiguration reads of a block; a network without one needs neither. */
+/** What a reconfiguration reads of a block; a network without one needs none of it. */
 export interface DrawInput {
   readonly header?: Pick<BlockHeader, 'timeMs' | 'configuration' | 'proposer'>
   readonly draw?: DrawStep | undefined
+  /** The configuration whose proof the block carries. */
+  readonly next?: Configuration | undefined
 }
 
 interface DrawParts {
@@ -45,7 +47,7 @@ const REVEAL_BLOCKS_MAX = 3_600
 const SEED_FLAG_AT = 34
 
 /**
- * The draws, announcements and reports of docs/explanation/reconfiguration.md in the audit's own
+ * The draws and reports of docs/explanation/reconfiguration.md in the audit's own
  * execution of one shard. It keeps nothing outside of the system cells.
  */
 export class ReplayDraws {
@@ -78,26 +80,26 @@ export class ReplayDraws {
     return this.#registrations.request(transaction, this.#known().number + (isFixed ? 2 : 1))
   }
 
-  /** Takes an announcement or a report. */
-  takeMessage({ kind, source, deadline: number, from }: Message): void {
-    if (!this.#rules.reconfiguration?.everyMs) return
-    const known = this.#known()
-    if (kind === messageKinds.report) this.#noteReport(source, number)
-    else if (source === 0 && known.applied === known.number && number === known.number + 1)
-      this.#keepKnown({ ...known, number, randomness: hexOfText(from) as Hash })
+  /** A shard says that it runs under a configuration. */
+  takeReport(shard: number, number: number): void {
+    if (!this.isApplying || number !== this.#known().number) return
+    const bits = Buffer.from(must(this.#read(CELLS.reports), 'a configuration begins the reports'))
+    bits.writeUInt8(bits.readUInt8(shard >> 3) | (1 << (shard % 8)), shard >> 3)
+    this.#write(CELLS.reports, bits)
   }
 
   /** At the end of a block without a mark. */
-  advance({ header, draw }: DrawInput, isStopped: boolean): void {
+  advance({ header, draw, next }: DrawInput, isStopped: boolean): void {
     const { shard, reconfiguration } = this.#rules
     if (!reconfiguration?.everyMs) return
     const { everyMs, committeeSize } = reconfiguration
     const { timeMs, configuration, proposer } = must(header, 'a reconfiguration reads headers')
     if (configuration > this.#known().applied) {
       this.#keepKnown({ ...this.#known(), applied: configuration })
-      if (shard === 0) this.#noteReport(0, configuration)
-      else this.#send(messageKinds.report, 0)
+      if (shard === 0) this.takeReport(0, configuration)
+      else this.#sendReport(configuration)
     }
+    if (next !== undefined) this.#keepKnown({ ...next, applied: this.#known().applied })
     if (shard !== 0 || isStopped) return
     const schedule = this.#schedule()
     const isFree = this.isApplying ? this.#haveAllReported() : schedule?.phase !== PHASES.drawing
@@ -134,26 +136,18 @@ export class ReplayDraws {
     const blocks = isFixed ? schedule.blocks + 1 : 0
     if (isFixed && dealings.every((cell) => cell[SEED_FLAG_AT] === 1)) {
       const seeds = dealings.flatMap((cell) => [cell.subarray(0, 2), cell.subarray(-32)])
-      this.#announce(hashOfBytes(domainHashOf('shardnet/randomness/v1', [context, ...seeds])))
+      this.#beginApplying(hashOfBytes(domainHashOf('shardnet/randomness/v1', [context, ...seeds])))
       this.#keepSchedule({ phase: PHASES.applying, dueAtMs })
     } else if (blocks >= REVEAL_BLOCKS_MAX)
       this.#keepSchedule({ phase, dueAtMs, attempt: attempt + 1 })
     else this.#keepSchedule({ ...schedule, dealings: dealings.length, blocks })
   }
 
-  #announce(randomness: Hash): void {
+  #beginApplying(randomness: Hash): void {
     const { shards } = this.#rules
     const { number, applied } = this.#known()
     this.#keepKnown({ number: number + 1, randomness, applied })
     this.#write(CELLS.reports, Buffer.alloc(Math.ceil(shards / 8)))
-    for (let other = 1; other < shards; other++) this.#send(messageKinds.announcement, other)
-  }
-
-  #noteReport(shard: number, number: number): void {
-    if (!this.isApplying || number !== this.#known().number) return
-    const bits = Buffer.from(must(this.#read(CELLS.reports), 'an announcement begins the reports'))
-    bits.writeUInt8(bits.readUInt8(shard >> 3) | (1 << (shard % 8)), shard >> 3)
-    this.#write(CELLS.reports, bits)
   }
 
   #haveAllReported(): boolean {
@@ -161,15 +155,12 @@ export class ReplayDraws {
     return this.#parts.channels.every((_, shard) => ((bits?.[shard >> 3] ?? 0) >> (shard % 8)) & 1)
   }
 
-  #send(kind: number, destination: number): void {
-    const { number, randomness } = this.#known()
+  #sendReport(number: number): void {
     const bytes = Buffer.alloc(MESSAGE_BYTES)
-    bytes.writeUInt8(kind, 0)
+    bytes.writeUInt8(messageKinds.report, 0)
     bytes.writeUInt16BE(this.#rules.shard, 2)
     bytes.writeUInt32BE(number, 4)
-    bytes.write(randomness, 24, 'hex')
-    bytes.writeUInt16BE(firstSlotOf(destination, this.#rules.shards), 56)
-    const channel = must(this.#parts.channels[destination], 'a channel to each shard')
+    const channel = must(this.#parts.channels[0], 'a channel to each shard')
     channel.sent.append(messageLeafOf(bytes))
     channel.amounts.push(0)
   }

@@ -6,8 +6,7 @@ export const messageKinds = {
   refusal: 3,
   return: 4,
   marker: 5,
-  announcement: 6,
-  report: 7,
+  report: 6,
 } as const
 
 /**

@@ -242,7 +242,8 @@ export class Replay {
       if (isCredit || message.kind === messageKinds.return) this.#payments.arrive(message)
       else if (message.kind === messageKinds.marker)
         this.drain.takeMarker(messages.subarray(at, at + MESSAGE_BYTES))
-      else if (message.kind > messageKinds.marker) this.#draws.takeMessage(message)
+      else if (message.kind === messageKinds.report)
+        this.#draws.takeReport(message.source, message.deadline)
       else this.deals.takeMessage(message)
       tags += isCredit ? message.tag : NO_TAG
       this.drain.noteArrival(message.amount)

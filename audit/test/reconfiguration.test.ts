@@ -10,7 +10,7 @@ import { revealedBy } from '../src/own-sharing.ts'
 import { Seating } from '../src/seating.ts'
 import { accuse, OTHER, rewrite } from './support/corruption.ts'
 import { commitEnd, handOver, prune } from './support/epochs.ts'
-import { hashOf, ReconfiguredNetwork, withStep } from './support/reconfigured.ts'
+import { hashOf, ReconfiguredNetwork, withProof, withStep } from './support/reconfigured.ts'
 import { codesOf, run } from './support/run.ts'
 import { runServed } from './support/served.ts'
 
@@ -159,7 +159,7 @@ finds(
     zero.log(0, { kind: 'link', link })
     handOver(zero, link)
     zero.extend()
-    network.shard(1).extend({ imports: [zero.bundle(1, network.chain.newest)] })
+    network.shard(1).extend({ imports: [zero.bundle(1, 0)] })
   },
 )
 
@@ -184,6 +184,32 @@ finds(
     })
   },
 )
+
+const UNPROVED = /configurationWrong.*the block carries what is no proof/
+
+/** The next configuration, certified by the committee of a shard. */
+function madeUpBy(network: ReconfiguredNetwork, index: number) {
+  const shard = network.shard(index)
+  const header = withRandomness(must(shard.tip.header, 'a block'), network.chain.newest + 1)
+  return { header, certificate: shard.certificate('commit', header.view, blockHashOf(header)) }
+}
+
+finds('a block with a configuration that its own shard certified', UNPROVED, (network) =>
+  network.shard(1).extend(withProof(madeUpBy(network, 1))),
+)
+
+finds('a block with the proof of its own configuration', UNPROVED, ({ chain, shards }) =>
+  shards[1]?.extend(withProof(must(chain.proofOf(chain.newest), 'a proof'))),
+)
+
+finds('a block of shard 0 with a proof', UNPROVED, (network) =>
+  network.shard(0).extend(withProof(madeUpBy(network, 0))),
+)
+
+finds('an epoch that goes on after a proof', /epochEndWrong/, (network) => {
+  network.shard(1).extend(withProof(madeUpBy(network, 0)))
+  network.shard(1).extend()
+})
 
 finds(
   'a second certified configuration of one number',

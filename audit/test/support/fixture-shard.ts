@@ -302,6 +302,7 @@ export class FixtureShard {
         imports,
         batches: named,
         configuration,
+        next: proposal.body.proof?.header.executed.roots.next,
         ...(step && { draw: { step, proposer } }),
         ...plan.bend?.block,
       }).roots

@@ -35,6 +35,10 @@ export function withStep(draw: DrawStep): BlockPlan {
   return { bend: { body: (body) => ({ ...body, draw }) } }
 }
 
+export function withProof(proof: ConfigurationProof): BlockPlan {
+  return { bend: { body: (body) => ({ ...body, proof }) } }
+}
+
 /** Two shards whose ledgers and seats are those of the validators' code. Logs are kept by seat. */
 export class ReconfiguredNetwork extends FixtureNetwork {
   readonly chain: Configurations
@@ -85,10 +89,10 @@ export class ReconfiguredNetwork extends FixtureNetwork {
     const sent = this.chain.newest
     for (const step of [this.deal(), this.deal(true)]) zero.extend(withStep(step))
     zero.extend({ batches: [zero.batch(0, [this.request(1, this)])] })
-    one.extend({ imports: [zero.bundle(1, sent)] })
-    one.extend()
-    const links = [commitEnd(zero), commitEnd(one)] as const
-    const proof = proofOfLink(links[0])
+    const last = commitEnd(zero)
+    const proof = proofOfLink(last)
+    one.extend(withProof(proof))
+    const links = [last, commitEnd(one)]
     this.chain.add(proof)
     for (const own of this.proofs) own.push(proof)
     this.newcomers = []

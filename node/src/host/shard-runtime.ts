@@ -277,7 +277,6 @@ export class ShardRuntime {
     this.#chain.index.add(record, position)
     if (record.kind === 'epochStart') {
       this.#snapshots.onEpochStart(record)
-      this.#relay.onEpochStart()
       this.#services.membership?.mover.onEpochStart(record.link)
     }
     if (record.kind === 'batch') {

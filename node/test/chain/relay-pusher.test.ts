@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { blockHashOf } from '@shardnet/protocol/wire'
 import {
   blockOf,
   bundleOf,
@@ -27,7 +26,7 @@ test('a resend that no block can name is acknowledged, even if some of it is new
   const seat = { validator: 0, committeeSizes: [4, 4] }
   const relay = new RelayPusher(destination, seat, { nowMs: () => nowMs, push }, null)
   const { header, certificate } = bundleOf(destination, 0, 0)
-  relay.onExecuted({ proposal: { header }, hash: blockHashOf(header), certificate, imports: [] })
+  relay.onExecuted({ proposal: { header }, certificate, imports: [] })
 
   const isAnswered = (repeated: number, added: number): boolean => {
     nowMs += 60_000

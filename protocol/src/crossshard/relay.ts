@@ -1,10 +1,7 @@
 import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
-import { REPEATED_MESSAGES_MAX } from '../consensus/state/ordering.ts'
 import { must, mustHold } from '../primitives/errors.ts'
-import type { Hash } from '../primitives/hash.ts'
 import { Random } from '../primitives/random.ts'
-import type { BlockHeader } from '../wire/block.ts'
-import type { Certificate } from '../wire/certificate.ts'
+import type { BlockHeader, CertifiedHeader } from '../wire/block.ts'
 import { faultyMaxOf } from '../wire/committee.ts'
 import { MESSAGES_PER_BUNDLE_MAX, type PairState } from '../wire/import-bundle.ts'
 
@@ -51,36 +48,19 @@ export interface RelayParameters {
   readonly acknowledgeMs: number
 }
 
-/**
- * A bundle to make (`ledger.bundleRange(exposedHeight, destination, first, countMax)`) and to push
- * to those validators.
- */
-export interface RelayOrder {
+/** A bundle to make, of messages that the header shows, and to push to those validators. */
+export interface RelayOrder extends CertifiedHeader {
   readonly destination: number
   readonly validators: readonly number[]
-  readonly exposedHeight: number
   readonly first: number
   /** 0 makes a bundle that only acknowledges. */
   readonly countMax: number
-  readonly header: BlockHeader
-  readonly certificate: Certificate
 }
 
-/**
- * A block of ours with its own commit certificate, and what our ledger says about the height that
- * its header exposes.
- */
-export interface RelayCommit {
-  readonly header: BlockHeader
-  readonly hash: Hash
-  readonly certificate: Certificate
-  /**
-   * `ledger.pairsAt(header.executed.height)`; null when we have not executed that far, and others
-   * must relay.
-   */
+/** A block of ours with its own commit certificate. */
+export interface RelayCommit extends CertifiedHeader {
+  /** What its outbox root covers; null when our ledger lacks that, and others must relay. */
   readonly pairs: readonly (PairState | null)[] | null
-  /** Another height with the same outbox root, if `pairs` is of that. */
-  readonly exposedHeight?: number
   readonly nowMs: number
 }
 
@@ -104,10 +84,7 @@ interface Route {
   latestMs: number
 }
 
-interface Exposed {
-  readonly exposedHeight: number
-  readonly header: BlockHeader
-  readonly certificate: Certificate
+interface Exposed extends CertifiedHeader {
   readonly pairs: readonly (PairState | null)[]
   /** By our own clock. */
   readonly sinceMs: number
@@ -157,12 +134,12 @@ export class Relay {
    * from now on.
    */
   onCommitted(commit: RelayCommit): RelayOrder[] {
-    const { header, certificate, pairs, nowMs, exposedHeight = header.executed.height } = commit
+    const { header, certificate, pairs, nowMs } = commit
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (pairs === null || header.executed.height <= (this.#exposed?.header.executed.height ?? 0))
       return []
     const before = this.#exposed?.header ?? null
-    this.#exposed = { header, certificate, pairs, exposedHeight, sinceMs: this.#nowMs }
+    this.#exposed = { header, certificate, pairs, sinceMs: this.#nowMs }
     const orders: RelayOrder[] = []
     for (const route of this.#routes)
       if (before === null || this.#isDue(route, before, header))
@@ -269,32 +246,7 @@ export class Relay {
     route.attempt += 1
     route.timeoutMs = Math.min(route.timeoutMs * 2, this.#parameters.resendMaxMs)
     this.#setDeadline(route)
-    return this.#nowMs >= (this.#exposed?.sinceMs ?? 0) + this.#parameters.resendMaxMs
-      ? this.#resendWithoutBlocks(route, pair)
-      : this.#sendFrom(route, pair, route.acknowledged)
-  }
-
-  /**
-   * Only a block of ours takes an acknowledgement, and a new committee may be unable to commit
-   * before the destination has all our messages. So the destination may stand anywhere in the
-   * outbox: each attempt draws one window of it, in bundles too short to repeat too much. Of a
-   * window above the least, a link's queue could drop the same end every time.
-   */
-  #resendWithoutBlocks(route: Route, pair: PairState): RelayOrder[] {
-    this.#noteReported(route, pair)
-    const place = this.#placeAt(route, route.acknowledged)
-    if (place === null) return []
-    const windows = Math.ceil((pair.outSequence - route.acknowledged) / UNDER_WAY_MIN)
-    // In rotation, a window could meet the same dead receivers every time. The first is always
-    // answered, which is all that a shard needs if it is only idle.
-    const random = new Random(route.attempt, 'relay window')
-    const window = windows === 1 || random.chance(1 / 2) ? 0 : 1 + random.below(windows - 1)
-    const from = route.acknowledged + window * UNDER_WAY_MIN
-    const end = Math.min(pair.outSequence, from + UNDER_WAY_MIN)
-    const orders: RelayOrder[] = []
-    for (let first = from; first < end; first += REPEATED_MESSAGES_MAX)
-      orders.push(this.#orderTo(route, first, REPEATED_MESSAGES_MAX, place))
-    return orders
+    return this.#sendFrom(route, pair, route.acknowledged)
   }
 
   /** A bundle without messages, when the other side should know more about what we took. */
@@ -352,7 +304,7 @@ export class Relay {
   }
 
   #orderTo(route: Route, first: number, countMax: number, place: number): RelayOrder {
-    const { header, certificate, exposedHeight } = must(this.#exposed, 'something is exposed')
+    const { header, certificate } = must(this.#exposed, 'something is exposed')
     const { destination } = route
     const size = must(this.#parameters.committeeSizes[destination], 'size of a committee')
     const isLarge = size > ALL_TO_ALL_SIZE_MAX
@@ -362,15 +314,7 @@ export class Relay {
     const count = Math.min(RECEIVERS_PER_SENDER, size)
     const apart = isLarge ? Math.floor(size / count) : 1
     const validators = Array.from({ length: count }, (_, i) => (start + i * apart) % size)
-    return {
-      destination,
-      validators,
-      exposedHeight,
-      first,
-      countMax,
-      header,
-      certificate,
-    }
+    return { destination, validators, first, countMax, header, certificate }
   }
 
   #noteReported(route: Route, pair: PairState): void {

@@ -4,7 +4,6 @@ import type { CreditOutcome } from '../wire/commit-event.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 import {
   isForEscrow,
-  isOfReconfiguration,
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
   readOutboxMessage,
@@ -59,10 +58,9 @@ export function executeImport(
       executor.drain.onMarker(arena.bytes.subarray(at, at + OUTBOX_MESSAGE_BYTES))
       continue
     }
-    if (isOfReconfiguration(kind)) {
-      executor.reconfiguration.onMessage(
-        readOutboxMessage(new ByteReader(arena.bytes.subarray(at))),
-      )
+    if (kind === outboxMessageKind.report) {
+      const { deadline } = readOutboxMessage(new ByteReader(arena.bytes.subarray(at)))
+      executor.reconfiguration.onReport(source, deadline)
       continue
     }
     // mutant: redeemed-twice

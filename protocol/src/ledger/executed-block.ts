@@ -2,6 +2,7 @@ import type { DrawProgress } from '../membership/draw.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { CommitEvent } from '../wire/commit-event.ts'
+import type { Configuration } from '../wire/configuration.ts'
 import type { DrawStep } from '../wire/draw-step.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 
@@ -30,6 +31,8 @@ export interface CommittedBlock {
   readonly batches: readonly CommittedBatch[]
   /** Its step of a draw, with the seat of its proposer. */
   readonly draw?: { readonly step: DrawStep; readonly proposer: number }
+  /** The configuration whose proof it carries. */
+  readonly next?: Configuration | undefined
 }
 
 /** The result of executing a block: the new roots, and the event for clients. */

@@ -10,10 +10,8 @@ import {
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
-import { hashOfBytes } from '../primitives/hash.ts'
-import { slotRangeOf } from '../wire/committee.ts'
 import type { Configuration } from '../wire/configuration.ts'
-import { type OutboxMessage, outboxMessageKind } from '../wire/outbox-message.ts'
+import { outboxMessageKind } from '../wire/outbox-message.ts'
 import type { RegisterRequest } from '../wire/register-request.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import { systemCell } from './cell-limits.ts'
@@ -41,9 +39,9 @@ interface Schedule {
 const NO_DRAW = { attempt: 0, dealings: 0, blocks: 0 } as const
 
 /**
- * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it
- * and announces it, and draws no other until every shard has reported that it runs under this one.
- * All its state lies in system cells, so checkpoints and snapshots carry it.
+ * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it,
+ * the other shards take it from a block, and no other is drawn until every shard has reported that
+ * it runs under this one. All its state lies in system cells, so checkpoints and snapshots carry it.
  */
 export class ReconfigurationExecutor {
   readonly registrations: Registrations
@@ -101,12 +99,12 @@ export class ReconfigurationExecutor {
     return result
   }
 
-  /** An announcement or a report. One out of turn, from a captured shard, is ignored. */
-  onMessage({ kind, source, deadline: number, from }: OutboxMessage): void {
-    if (this.#rules.everyMs === 0) return
-    if (kind === outboxMessageKind.report) return this.#onReport(source, number)
-    if (source === 0 && number === this.#applied + 1 && number === this.#newest.number + 1)
-      this.#setConfiguration({ number, randomness: hashOfBytes(from) }, this.#applied)
+  /** A shard runs under this configuration. A report out of turn is ignored. */
+  onReport(source: number, configuration: number): void {
+    if (!this.isApplying || configuration !== this.#newest.number) return
+    const reports = this.#reports().slice()
+    reports[source >> 3] = (reports[source >> 3] ?? 0) | (1 << (source & 7))
+    this.#cells.write(systemCell.reports, reports)
   }
 
   /** Ends a block that is no closing block. A stop pauses a draw, so a cancel cannot replace it. */
@@ -116,9 +114,10 @@ export class ReconfigurationExecutor {
     const { configuration = 0 } = block
     if (configuration > this.#applied) {
       this.#setConfiguration(this.#newest, configuration)
-      if (shard === 0) this.#onReport(shard, configuration)
-      else this.#send(outboxMessageKind.report, 0)
+      if (shard === 0) this.onReport(shard, configuration)
+      else this.#report(configuration)
     }
+    if (block.next !== undefined) this.#setConfiguration(block.next, this.#applied)
     // mutant: draws-while-stopped
     if (shard !== 0 || isStopped) return
     const before = this.#schedule()
@@ -158,7 +157,7 @@ export class ReconfigurationExecutor {
     }
     const randomness = randomnessOf(draw)
     if (randomness !== null) {
-      this.#announce({ number: this.#newest.number + 1, randomness })
+      this.#beginApplying({ number: this.#newest.number + 1, randomness })
       return { ...schedule, ...NO_DRAW, phase: 'applying' }
     }
     const blocks = isFixed(draw) ? schedule.blocks + 1 : 0
@@ -166,18 +165,10 @@ export class ReconfigurationExecutor {
     return { ...schedule, ...NO_DRAW, attempt: schedule.attempt + 1 }
   }
 
-  #announce(configuration: Configuration): void {
+  #beginApplying(configuration: Configuration): void {
     const { shards } = this.#parameters
     this.#setConfiguration(configuration, this.#applied)
     this.#cells.write(systemCell.reports, new Uint8Array(Math.ceil(shards / 8)))
-    for (let other = 1; other < shards; other++) this.#send(outboxMessageKind.announcement, other)
-  }
-
-  #onReport(source: number, configuration: number): void {
-    if (!this.isApplying || configuration !== this.#newest.number) return
-    const reports = this.#reports().slice()
-    reports[source >> 3] = (reports[source >> 3] ?? 0) | (1 << (source & 7))
-    this.#cells.write(systemCell.reports, reports)
   }
 
   #unreported(): number[] {
@@ -187,24 +178,23 @@ export class ReconfigurationExecutor {
   }
 
   #reports(): Uint8Array {
-    return must(this.#cells.read(systemCell.reports), 'an announcement begins the reports')
+    return must(this.#cells.read(systemCell.reports), 'a new configuration begins the reports')
   }
 
-  /** It ignores the window, as a marker does: each is answered before the next one is sent. */
-  #send(kind: number, destination: number): void {
-    const { shard, shards } = this.#parameters
-    const { number, randomness } = this.#newest
-    const writer = new ByteWriter().u8(kind).u8(0).u16(shard).u32(number).raw(new Uint8Array(16))
-    writer.hash(randomness).u16(slotRangeOf(destination, shards).first).raw(new Uint8Array(38))
-    const outbox = this.#pairs.outboxOf(destination)
+  /** It ignores the window, as a marker does: shard 0 takes each before another one is due. */
+  #report(configuration: number): void {
+    const writer = new ByteWriter().u8(outboxMessageKind.report).u8(0).u16(this.#parameters.shard)
+    writer.u32(configuration).raw(new Uint8Array(88))
+    const outbox = this.#pairs.outboxOf(0)
     const at = outbox.extend()
     outbox.bytes.set(writer.finish(), at)
   }
 
-  #setConfiguration(newest: Configuration, applied: number): void {
-    const writer = new ByteWriter().u32(newest.number).hash(newest.randomness).u32(applied)
+  /** Keeps no keys: only the headers of shard 0 show them, from its registrations. */
+  #setConfiguration({ number, randomness }: Configuration, applied: number): void {
+    const writer = new ByteWriter().u32(number).hash(randomness).u32(applied)
     this.#cells.write(systemCell.configuration, writer.finish())
-    this.#newest = newest
+    this.#newest = { number, randomness }
     this.#applied = applied
   }
 

@@ -4,7 +4,7 @@ import {
   type ConfigurationProof,
   readCertifiedHeader,
   writeCertifiedHeader,
-} from '../wire/configuration-proof.ts'
+} from '../wire/block.ts'
 import { type EpochLink, readEpochLink, writeEpochLink } from '../wire/epoch-link.ts'
 import { CERTIFICATES_PER_REPLY_MAX, PEER_FORMAT_VERSION } from '../wire/peer-message.ts'
 

@@ -1,6 +1,6 @@
 import { must, mustHold } from '../primitives/errors.ts'
 import { isSameSeat } from '../routing/table.ts'
-import { configurationAfter } from '../wire/block.ts'
+import { configurationAfter, type ConfigurationProof } from '../wire/block.ts'
 import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
 import {
   type Committee,
@@ -9,7 +9,6 @@ import {
   seatName,
   type ValidatorId,
 } from '../wire/committee.ts'
-import type { ConfigurationProof } from '../wire/configuration-proof.ts'
 import type { Configuration } from '../wire/configuration.ts'
 import { drawMoves } from './cuckoo.ts'
 

@@ -6,7 +6,7 @@ import {
   type ConfigurationProof,
   readCertifiedHeader,
   writeCertifiedHeader,
-} from '../wire/configuration-proof.ts'
+} from '../wire/block.ts'
 import { type EpochLink, readEpochLink, writeEpochLink } from '../wire/epoch-link.ts'
 
 /** What a validator keeps of its network's membership, outside of the pruned log. */

@@ -2,6 +2,7 @@ import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
+import { readCertificate, writeCertificate, type Certificate } from './certificate.ts'
 import { isSameNext, readNext, writeNext, type Configuration } from './configuration.ts'
 import { isSameDrain, readDrain, writeDrain, type Drain } from './drain.ts'
 import { readDrawStep, writeDrawStep, type DrawStep } from './draw-step.ts'
@@ -82,6 +83,18 @@ export function configurationAfter({ executed }: Pick<BlockHeader, 'executed'>):
   return executed.roots.next?.number ?? 0
 }
 
+/** A header with its own commit certificate: what every proof begins with. */
+export interface CertifiedHeader {
+  readonly header: BlockHeader
+  readonly certificate: Certificate
+}
+
+/**
+ * Configuration c with its proof: a header of shard 0 that shows it as `next`, and a commit
+ * certificate of that shard's committee under c − 1. `Configurations.check` verifies it.
+ */
+export type ConfigurationProof = CertifiedHeader
+
 /** A batch as a block names it. */
 export interface BatchReference {
   readonly author: number
@@ -135,6 +148,8 @@ export interface BlockBody {
   readonly mark?: ClosingMark | EpochEndMark | FillerMark
   /** Only in shard 0, and never beside a mark. */
   readonly draw?: DrawStep
+  /** The next configuration, which closes the epoch. Never in shard 0, nor beside a mark. */
+  readonly proof?: ConfigurationProof
 }
 
 /** The body of a block that orders nothing. */
@@ -173,6 +188,17 @@ export function readBlockHeader(reader: ByteReader): BlockHeader {
   }
 }
 
+/** Writes the header, then the certificate. */
+export function writeCertifiedHeader(writer: ByteWriter, proof: CertifiedHeader): void {
+  writeBlockHeader(writer, proof.header)
+  writeCertificate(writer, proof.certificate)
+}
+
+/** Reads both without verifying them; use with `decodeWith`. */
+export function readCertifiedHeader(reader: ByteReader): CertifiedHeader {
+  return { header: readBlockHeader(reader), certificate: readCertificate(reader) }
+}
+
 export function writeImportReference(writer: ByteWriter, item: ImportReference): void {
   writer.u16(item.source).u64(item.first).u32(item.count).u64(item.acknowledged).hash(item.digest)
 }
@@ -193,8 +219,9 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   writer.list(body.batches, (to, item) =>
     to.u16(item.author).u64(item.sequence).u32(item.length).hash(item.digest),
   )
-  const { mark, draw } = body
+  const { mark, draw, proof } = body
   if (mark === undefined && draw !== undefined) writeDrawStep(writer.u8(4), draw)
+  else if (mark === undefined && proof !== undefined) writeCertifiedHeader(writer.u8(5), proof)
   else if (mark === undefined) writer.u8(0)
   else if (mark.kind === 'end') writer.u8(1).hash(mark.previous)
   else if (mark.kind === 'filler') writer.u8(2).hash(mark.end)
@@ -217,6 +244,7 @@ export function readBlockBody(reader: ByteReader): BlockBody {
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
   if (mark === 3) return { ...body, mark: { kind: 'closing' } }
   if (mark === 4) return { ...body, draw: readDrawStep(reader) }
+  if (mark === 5) return { ...body, proof: readCertifiedHeader(reader) }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)
   return body.imports.length + body.batches.length === 0 ? EMPTY_BODY : body
 }

@@ -8,6 +8,7 @@ import {
   readBlockHeader,
   writeBlockHeader,
   type BlockHeader,
+  type CertifiedHeader,
   type EpochEndMark,
 } from './block.ts'
 import { readCertificate, writeCertificate, type Certificate } from './certificate.ts'
@@ -51,6 +52,11 @@ export function readEpochLink(reader: ByteReader): EpochLink {
     filler: reader.optional(readBlockHeader),
     certificate: readCertificate(reader),
   }
+}
+
+/** The certified header of a link. If shard 0 changes its configuration there, this proves it. */
+export function proofOfLink({ header, filler, certificate }: EpochLink): CertifiedHeader {
+  return { header: filler ?? header, certificate }
 }
 
 /** Why a link proves nothing. */

@@ -29,6 +29,10 @@ export {
   readBlockHeader,
   writeBlockBody,
   writeBlockHeader,
+  type CertifiedHeader,
+  type ConfigurationProof,
+  readCertifiedHeader,
+  writeCertifiedHeader,
 } from './block.ts'
 export { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX, cellOffsetOf, systemKeyOf } from './cell-form.ts'
 export {
@@ -109,7 +113,6 @@ export {
   readOutboxMessage,
   writeOutboxMessage,
   isWellFormed,
-  isOfReconfiguration,
   outboxMessageKind,
 } from './outbox-message.ts'
 export {
@@ -184,6 +187,7 @@ export {
   type EpochLink,
   type EpochStart,
   checkEpochLink,
+  proofOfLink,
   readEpochLink,
   writeEpochLink,
 } from './epoch-link.ts'
@@ -197,10 +201,3 @@ export {
   registerRequestAt,
   signClaim,
 } from './register-request.ts'
-export {
-  type CertifiedHeader,
-  type ConfigurationProof,
-  proofOfLink,
-  readCertifiedHeader,
-  writeCertifiedHeader,
-} from './configuration-proof.ts'

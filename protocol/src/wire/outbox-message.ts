@@ -27,10 +27,8 @@ export const outboxMessageKind = {
   return: 4,
   /** A round of a drain; `marker.ts` has its fields. */
   marker: 5,
-  /** From shard 0: a configuration, its number as `deadline` and its randomness as `from`. */
-  announcement: 6,
-  /** To shard 0, with the same fields: the source runs under that configuration. */
-  report: 7,
+  /** To shard 0: the source runs under the configuration whose number stands as `deadline`. */
+  report: 6,
 } as const
 
 /** A decoded cross-shard message; {@link OUTBOX_MESSAGE_BYTES} has the layout. */
@@ -72,11 +70,6 @@ export function isForEscrow(kind: number): boolean {
   return kind === outboxMessageKind.deposit || kind === outboxMessageKind.refusal
 }
 
-/** Whether the message is an announcement or a report, and so carries no money. */
-export function isOfReconfiguration(kind: number): boolean {
-  return kind === outboxMessageKind.announcement || kind === outboxMessageKind.report
-}
-
 /**
  * Whether an honest shard can have sent the message. The first payer's lock transaction executes in
  * the coordinator shard, so no deposit has index 0.
@@ -84,7 +77,7 @@ export function isOfReconfiguration(kind: number): boolean {
 export function isWellFormed(message: OutboxMessage): boolean {
   const { kind, index, deadline, amount } = message
   if (kind === outboxMessageKind.marker) return isMarkerWellFormed(message)
-  if (isOfReconfiguration(kind)) return amount === 0 && index === 0 && deadline >= 1
+  if (kind === outboxMessageKind.report) return amount === 0 && index === 0 && deadline >= 1
   if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
   if (isForEscrow(kind)) return index >= 1 && index < LOCKS_MAX
   return (kind === outboxMessageKind.credit || kind === outboxMessageKind.return) && deadline === 0

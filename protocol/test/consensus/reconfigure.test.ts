@@ -8,8 +8,14 @@ import { step } from '../../src/consensus/step.ts'
 import { merklePathOf, merkleRootOf, packHashes } from '../../src/ledger/merkle.ts'
 import { createStandInCrypto } from '../../src/memory/stand-in-crypto.ts'
 import { must } from '../../src/primitives/errors.ts'
-import { ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
-import { bodyRootOf, EMPTY_BODY } from '../../src/wire/block.ts'
+import { bytesOfHash, ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
+import {
+  blockHashOf,
+  bodyRootOf,
+  type ConfigurationProof,
+  EMPTY_BODY,
+} from '../../src/wire/block.ts'
+import { proposerOf } from '../../src/wire/committee.ts'
 import { type Drain, drainRound } from '../../src/wire/drain.ts'
 import { checkEpochLink, type EpochLink } from '../../src/wire/epoch-link.ts'
 import {
@@ -56,8 +62,8 @@ function linkOf(configuration: number, previous: Hash, epoch = configuration): E
   }
 }
 
-/** A member that has joined the epoch of `NOW`, and waits for the check of its log. */
-function memberOf(self: number, newest: number) {
+/** A member that has joined the epoch of `NOW`. By default it waits for the check of its log. */
+function memberOf(self: number, newest: number, isLogNewest = false) {
   const configurations = knownThrough(newest)
   const recovery = new Recovery(
     {
@@ -89,7 +95,7 @@ function memberOf(self: number, newest: number) {
   })
   const replica = recovery.finish()
   const feed = (input: Input) => step(replica, input, CLOCK)
-  feed({ kind: 'start', nonce: 1 })
+  feed({ kind: 'start', nonce: 1, isLogNewest })
   const learn = () => {
     configurations.add(must(TRUTH.proofOf(configurations.newest + 1), 'a proof'))
     return feed({ kind: 'configured' })
@@ -99,7 +105,7 @@ function memberOf(self: number, newest: number) {
 }
 
 /** An acknowledgement by shard 0. */
-function bundleOf(configuration: number, next = configuration): ImportBundle {
+function bundleOf(configuration: number): ImportBundle {
   const pair = {
     accumulator: ZERO_HASH,
     outSequence: 0,
@@ -109,7 +115,7 @@ function bundleOf(configuration: number, next = configuration): ImportBundle {
     acknowledged: 0,
   }
   const leaves = packHashes([ZERO_HASH, pairLeafOf(pair), ZERO_HASH])
-  const header = headerOf(0, configuration, next)
+  const header = headerOf(0, configuration, configuration)
   const roots = { ...header.executed.roots, outbox: merkleRootOf(leaves) }
   const range = { first: 0, count: 0, messages: new Uint8Array(0), proof: [] }
   return {
@@ -225,13 +231,62 @@ test('a bundle that came too early is fetched again only once its configuration 
   assert.equal(asksAt(CLOCK.monotonicMs + 20_000), true)
 })
 
-test('the bundle that announces a configuration is its proof', () => {
-  const bundle = bundleOf(NOW, NOW + 1)
-  const proof = { header: bundle.header, certificate: bundle.certificate }
-  assert.deepEqual(only('needConfiguration', memberOf(STAYER, NOW).push(bundle)), [
-    { kind: 'needConfiguration', proof },
-  ])
+/** The proposer of the first view of the epoch, and another member. */
+const PROPOSER = proposerOf(10 * (NOW - 1) + 1, 4)
+const VOTER = (PROPOSER + 1) % 4
+const NEXT_PROOF = must(TRUTH.proofOf(NOW + 1), 'a proof')
+
+const loggedIn = (effects: readonly Effect[]) =>
+  effects.flatMap((effect) => (effect.kind === 'persist' ? effect.records : []))
+
+/** The block that the first proposer of the epoch makes once it has the next configuration. */
+function firstProposal() {
+  const { replica } = memberOf(PROPOSER, NOW + 1, true)
+  return must(replica.blocks.get(replica.tree.ofView.get(replica.view) ?? ZERO_HASH), 'a block')
+}
+
+/** That block with another proof, as its proposer signs it. */
+function proposalWith(proof: ConfigurationProof): Input {
+  const honest = must(firstProposal().proposal, 'a proposal')
+  const body = { ...EMPTY_BODY, proof }
+  const header = { ...honest.header, bodyRoot: bodyRootOf(body) }
+  const crypto = createStandInCrypto(must(membersOf(NOW)[PROPOSER], 'a member'))
+  const signature = crypto.signPeer(bytesOfHash(blockHashOf(header)))
+  const proposal = { ...honest, header, body, signature }
+  return { kind: 'message', from: PROPOSER, message: { kind: 'proposal', proposal } }
+}
+
+test('a proposer puts the proof of the next configuration into a block that closes the epoch', () => {
+  const { body, height, ordering } = firstProposal()
+  assert.deepEqual(body.proof, NEXT_PROOF)
+  assert.deepEqual(ordering?.epoch, { kind: 'closed', height })
 })
+
+test('a member votes for a block with a proof only when it has stored that proof', () => {
+  const { feed, learn } = memberOf(VOTER, NOW, true)
+  const effects = feed(proposalWith(NEXT_PROOF))
+  assert.deepEqual(only('needConfiguration', effects), [
+    { kind: 'needConfiguration', proof: NEXT_PROOF },
+  ])
+  assert.deepEqual(loggedIn(effects), [])
+  assert.ok(loggedIn(learn()).some(({ kind }) => kind === 'vote'))
+})
+
+for (const [name, proof] of [
+  ['the present configuration', must(TRUTH.proofOf(NOW), 'a proof')],
+  ['a configuration that skips one', certify(headerOf(0, NOW, NOW + 2))],
+  ['a configuration by its own shard', certify(headerOf(SHARD, NOW, NOW + 1))],
+  ['a configuration by the first committee of shard 0', certify(headerOf(0, 0, NOW + 1))],
+  [
+    'a header that is not certified',
+    { ...NEXT_PROOF, header: { ...NEXT_PROOF.header, timeMs: 2 } },
+  ],
+] as const)
+  test(`a block with the proof of ${name} is refused, also by a member that has the true one`, () => {
+    const effects = memberOf(VOTER, NOW + 1, true).feed(proposalWith(proof))
+    const note = { kind: 'refused', from: PROPOSER, message: 'proposal', code: 'wrongBody' }
+    assert.deepEqual(effects, [{ kind: 'note', note }])
+  })
 
 test('a new committee keeps no bundle that is too old, and nothing against a newcomer', () => {
   const { push, replica, link } = memberOf(STAYER, NOW + 1)

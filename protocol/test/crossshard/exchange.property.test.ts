@@ -11,7 +11,6 @@ import {
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import type { Ledger } from '../../src/ledger/ledger.ts'
 import { must } from '../../src/primitives/errors.ts'
-import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import { importRangeOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
 import {
   batchOf,
@@ -92,7 +91,7 @@ class Shard {
       for (let other = 0; other < SHARDS; other++)
         if (other !== this.index) relay.onAcknowledged(other, this.ledger.acknowledgedOf(other))
       const orders = [
-        ...relay.onCommitted({ header, hash: ZERO_HASH, certificate, pairs, nowMs }),
+        ...relay.onCommitted({ header, certificate, pairs, nowMs }),
         ...relay.onTick(nowMs),
       ]
       return orders.map((order) => ({ ...order, by }))
@@ -102,7 +101,7 @@ class Shard {
   /** The bundle of an order, as the host makes it. */
   bundleOf(order: RelayOrder): ImportBundle | null {
     const range = this.ledger.bundleRange(
-      order.exposedHeight,
+      order.header.executed.height,
       order.destination,
       order.first,
       order.countMax,

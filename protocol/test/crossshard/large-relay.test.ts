@@ -43,7 +43,6 @@ class Relays {
     return this.ask((relay) =>
       relay.onCommitted({
         header,
-        hash: ZERO_HASH,
         certificate,
         pairs,
         nowMs: nowMs + this.#random.float() * lateMaxMs,

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { repeatsTooMuch } from '../../src/consensus/state/ordering.ts'
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { PairState } from '../../src/wire/import-bundle.ts'
@@ -26,19 +25,15 @@ function pairOf(outSequence: number, inNext = 0): PairState {
 
 /** The seven validators of shard 0, which all see the same. */
 class Committee {
-  readonly relays: readonly Relay[]
-
-  constructor(outboxWindow = PARAMETERS.outboxWindow) {
-    this.relays = Array.from(
-      { length: 7 },
-      (_, validator) => new Relay({ ...PARAMETERS, outboxWindow, validator }),
-    )
-  }
+  readonly relays = Array.from(
+    { length: 7 },
+    (_, validator) => new Relay({ ...PARAMETERS, validator }),
+  )
 
   commit(height: number, pair: PairState, nowMs: number): Sent[] {
     const header = headerOf(source, height)
     return this.#all((relay) =>
-      relay.onCommitted({ header, hash: ZERO_HASH, certificate, pairs: [null, pair], nowMs }),
+      relay.onCommitted({ header, certificate, pairs: [null, pair], nowMs }),
     )
   }
 
@@ -68,7 +63,6 @@ test('new messages are pushed by f + 1 validators, each to two of the destinatio
   assert.equal(sendersOf(sent).length, 3)
   for (const order of sent) {
     assert.equal(order.destination, 1)
-    assert.equal(order.exposedHeight, 5)
     assert.equal(order.header.executed.height, 5)
     assert.deepEqual([order.first, order.countMax], [0, 4096])
     assert.equal(new Set(order.validators).size, 2)
@@ -102,10 +96,7 @@ test('nothing is pushed when nothing new is exposed, when the header is older, o
   assert.deepEqual(committee.commit(6, pairOf(10), 10), [])
   const header = headerOf(source, 9)
   for (const relay of committee.relays) {
-    assert.deepEqual(
-      relay.onCommitted({ header, hash: ZERO_HASH, certificate, pairs: null, nowMs: 20 }),
-      [],
-    )
+    assert.deepEqual(relay.onCommitted({ header, certificate, pairs: null, nowMs: 20 }), [])
   }
 })
 
@@ -118,7 +109,7 @@ test('without an acknowledgement other validators push again after 1, 2, 4, 8 an
     assert.deepEqual(committee.tick(nowMs + waitMs - 1), [])
     nowMs += waitMs
     const sent = committee.tick(nowMs)
-    assert.ok(sent.every((order) => order.first === 0 && order.exposedHeight === 6))
+    assert.ok(sent.every((order) => order.first === 0 && order.header.executed.height === 6))
     senders.push(sendersOf(sent))
   }
   assert.ok(senders.every((set) => set.length === 3))
@@ -217,36 +208,4 @@ test('of an outbox that escrows made long, four bundles are under way at a time'
   assert.deepEqual(bundlesOf(committee.tick(1000)), [0, 1, 2, 3])
   committee.acknowledge(2 * 4096)
   assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
-})
-
-for (const [name, outSequence, taken, outboxWindow] of [
-  ['most of a bundle', 600, 599],
-  ['a full window', 16_385, 16_384],
-  ['a part of three windows', 40_000, 4_000],
-  ['more of a large window than a link queues', 98_304, 90_000, 98_304],
-] as const)
-  test(`a shard that cannot commit delivers its outbox to one that took ${name}`, () => {
-    const committee = new Committee(outboxWindow)
-    committee.commit(1, pairOf(outSequence), 0)
-    let inNext: number = taken
-    for (let attempt = 1; attempt <= 20; attempt++) {
-      const sent = committee.tick(attempt * PARAMETERS.resendMaxMs)
-      const ofOne = sent.filter(({ by }) => by === sent[0]?.by)
-      assert.ok(ofOne.reduce((sum, { countMax }) => sum + countMax, 0) <= 16_384)
-      for (const { first, countMax } of ofOne) {
-        const count = Math.min(countMax, outSequence - first)
-        if (first <= inNext && !repeatsTooMuch({ first, count }, inNext)) inNext = first + count
-      }
-    }
-    assert.equal(inNext, outSequence)
-  })
-
-test('an idle shard often resends the beginning of its outbox, however long that is', () => {
-  const committee = new Committee(2 ** 20)
-  committee.commit(1, pairOf(2 ** 20), 0)
-  const firsts = Array.from(
-    { length: 100 },
-    (_, attempt) => committee.tick((attempt + 1) * PARAMETERS.resendMaxMs)[0]?.first,
-  )
-  assert.ok(firsts.filter((first) => first === 0).length > 33)
 })

@@ -81,21 +81,19 @@ test('a stop pauses a draw, however long, so the owner cannot have another one',
   assert.deepEqual(nextOf(network.finish()), nextOf(drawn()))
 })
 
-test('only shard 0 announces, only the next configuration, and only where committees change', () => {
-  const fields = { index: 0, tag: new Uint8Array(8), nonce: 0, amount: 0 }
-  const body = {
-    ...fields,
-    kind: outboxMessageKind.announcement,
-    from: seeded('r'),
-    to: seeded(''),
-  }
-  const announce = (to: Shards, source: number, deadline: number) =>
-    to.forge(source, 1, [{ ...body, source, deadline }]).roots.next?.number
-  const network = new DrawingShards()
-  assert.deepEqual([announce(network, 2, 1), announce(network, 0, 2)], [undefined, undefined])
-  assert.deepEqual([announce(network, 0, 1), announce(network, 0, 2)], [1, 1])
+test('a configuration goes through no outbox, and a report counts only for the newest one', () => {
+  const network = drawn()
+  assert.equal(network.at(0).unacknowledgedOf(1), 0)
+  const fields = { index: 0, tag: new Uint8Array(8), nonce: 0, amount: 0, source: 1 }
+  const body = { ...fields, kind: outboxMessageKind.report, from: seeded(''), to: seeded('') }
+  const report = (deadline: number) => network.forge(1, 0, [{ ...body, deadline }]).drawProgress
+  assert.deepEqual(report(2), { kind: 'applying', waitsFor: [0, 1, 2] })
+  assert.deepEqual(report(1), { kind: 'applying', waitsFor: [0, 2] })
+})
+
+test('a ledger takes no configuration where committees are fixed', () => {
   const fixed = new Shards()
-  assert.equal(announce(fixed, 0, 1), undefined)
+  assert.equal(fixed.execute(1, { next: nextOf(drawn())[0] }).roots.next, undefined)
   assert.equal(fixed.execute(0, {}).drawProgress, null)
   assert.deepEqual([fixed.at(0).cellCount, fixed.at(1).cellCount], [0, 0])
 })

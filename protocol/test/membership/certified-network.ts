@@ -4,10 +4,9 @@ import { asciiBytes } from '../../src/primitives/bytes.ts'
 import { must } from '../../src/primitives/errors.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
 import { Random } from '../../src/primitives/random.ts'
-import { blockHashOf, type BlockHeader } from '../../src/wire/block.ts'
+import { blockHashOf, type BlockHeader, type ConfigurationProof } from '../../src/wire/block.ts'
 import { bitmapOf, contextHashOf, votePreimage } from '../../src/wire/certificate.ts'
 import { committeeAt, committeeHashOf } from '../../src/wire/committee.ts'
-import type { ConfigurationProof } from '../../src/wire/configuration-proof.ts'
 
 export const hashOf = (text: string): Hash => domainHash('test', asciiBytes(text))
 export const ROOTS = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }

@@ -6,6 +6,7 @@ import { seatName } from '@shardnet/protocol/wire'
 import { NetworkFaults } from '../src/faults/network-faults.ts'
 import {
   cut,
+  isVoting,
   nextMove,
   progress,
   runScript,
@@ -16,6 +17,7 @@ import { MOVE_SCENARIOS } from '../src/reconfigure/move-scenarios.ts'
 import { runGenerations } from '../src/reshard/generations.ts'
 import { parseOptions } from '../src/run/options.ts'
 import { isForkSeed, planOfSeed, reconfigureSeedAt } from '../src/run/seed-rule.ts'
+import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 import type { World } from '../src/world/world.ts'
 import { fillOutbox, LONG_OUTBOX_PLAN } from './long-outbox.ts'
 
@@ -33,7 +35,7 @@ for (const [name, messages, cutFrom] of [
   ['messages whose acknowledgements were lost', 512, 1],
   ['a full window', LONG_OUTBOX_PLAN.outboxWindow, 0],
 ] as const)
-  test(`shard 0 gets the newcomer that it needs when the announcement follows ${name}`, () => {
+  test(`shard 0 gets the newcomer that it needs while its outbox holds ${name}`, () => {
     let hasMoved = false
     function* script(world: World): Script {
       const cutOff = (shard: number) =>
@@ -59,6 +61,24 @@ for (const [name, messages, cutFrom] of [
       if (hasMoved) return
     }
     assert.fail('no first draw moves anybody')
+  })
+
+for (const sleepMs of [0, 20_000])
+  test(`a shard without traffic that sleeps ${sleepMs} ms asks for a proof that it has missed`, () => {
+    function* script(world: World): Script {
+      const { number, first, second } = yield* nextMove(world)
+      // The leaver's own questions would tell shard 1 of the configuration.
+      first.leaver.crash('kill')
+      const mend = cut(world, first.stayers, [second.leaver, ...second.stayers])
+      yield ['shard 0 hands over', () => first.stayers.every((one) => isVoting(one, number))]
+      mend()
+      const mendedMs = world.queue.nowMs
+      yield ['shard 1 hands over', () => second.stayers.every((one) => one.configuration >= number)]
+      assert.ok(world.queue.nowMs - mendedMs < 5_000)
+    }
+    const timing = { ...drawFocusedPlan(1, { faults: [] }).timing, sleepMs }
+    const { violation } = runScript(1, script, null, { load: LONG_OUTBOX_PLAN.load, timing })
+    assert.equal(violation, null, violation?.message)
   })
 
 test('a partition after a move cuts the links of those who sit in the shard now', (context) => {

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import type { Forwarded } from '@shardnet/protocol/routing'
-import type { EpochLink, ImportBundle, Seat } from '@shardnet/protocol/wire'
+import type { ImportBundle, Seat } from '@shardnet/protocol/wire'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import type { ProcessServices } from '../process-services.ts'
 import { routingOptionsOf } from '../routing-options.ts'
@@ -14,19 +14,16 @@ const TICK_MS = 250
 export class RelayHost {
   readonly #pusher: RelayPusher
   readonly #hasOtherShards: boolean
-  /** Of the current epoch, in a network that reconfigures. */
-  readonly #link: () => EpochLink | null | undefined
   #timer: NodeJS.Timeout | null = null
 
   constructor(
-    { ledger, index }: Pick<OpenedChain, 'ledger' | 'index'>,
+    { ledger }: Pick<OpenedChain, 'ledger'>,
     { finder, membership }: Pick<ProcessServices, 'finder' | 'membership'>,
     setup: NodeSetup,
   ) {
     const { committees, protocol } = setup.genesis
     const committeeSizes = committees.map(({ members }) => members.length)
     this.#hasOtherShards = committees.length > 1
-    this.#link = () => membership && index.parts.at(-1)?.link
     const seat = { validator: setup.config.validator, committeeSizes }
     const ports: RelayPorts = {
       nowMs: () => performance.now(),
@@ -41,7 +38,6 @@ export class RelayHost {
 
   start(): void {
     this.#pusher.start()
-    this.onEpochStart()
     if (this.#hasOtherShards) this.#timer = setInterval(() => this.#pusher.tick(), TICK_MS)
   }
 
@@ -51,13 +47,6 @@ export class RelayHost {
 
   onExecuted(execution: Execution): void {
     this.#pusher.onExecuted(execution)
-    if (execution.proposal.body.mark?.kind === 'end') this.onEpochStart()
-  }
-
-  /** Relays from the link once it is both logged and executed, whichever comes last. */
-  onEpochStart(): void {
-    const link = this.#link()
-    if (link) this.#pusher.onLink(link)
   }
 
   onBundle(bundle: ImportBundle): void {

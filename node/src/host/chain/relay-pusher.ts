@@ -2,14 +2,7 @@ import { repeatsTooMuch } from '@shardnet/protocol/consensus'
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
-import {
-  blockHashOf,
-  type EpochLink,
-  proofOfLink,
-  type ImportBundle,
-  encodePeerMessage,
-  type Seat,
-} from '@shardnet/protocol/wire'
+import { encodePeerMessage, type ImportBundle, type Seat } from '@shardnet/protocol/wire'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */
@@ -77,10 +70,9 @@ export class RelayPusher {
    */
   onExecuted({
     proposal,
-    hash,
     certificate,
     imports,
-  }: Pick<Execution, 'hash' | 'certificate' | 'imports'> & {
+  }: Pick<Execution, 'certificate' | 'imports'> & {
     readonly proposal: Pick<Execution['proposal'], 'header'>
   }): void {
     for (const { header } of imports)
@@ -90,26 +82,7 @@ export class RelayPusher {
     const { header } = proposal
     const pairs = this.#ledger.pairsAt(header.executed.height)
     const nowMs = this.#ports.nowMs()
-    this.#push(this.#relay.onCommitted({ header, hash, certificate, pairs, nowMs }))
-  }
-
-  /**
-   * The ledger has executed the epoch that this link ends. A new committee may be unable to commit
-   * before another shard has had its messages, and then the link is the only proof of them.
-   */
-  onLink(link: EpochLink): void {
-    const { header, certificate } = proofOfLink(link)
-    // Closing blocks change nothing, and a restored ledger knows only the last of them.
-    const pairs = this.#ledger.pairsAt(link.header.height)
-    const commit = {
-      header,
-      hash: blockHashOf(header),
-      certificate,
-      pairs,
-      exposedHeight: link.header.height,
-    }
-    // mutant: relay-needs-block
-    this.#push(this.#relay.onCommitted({ ...commit, nowMs: this.#ports.nowMs() }))
+    this.#push(this.#relay.onCommitted({ header, certificate, pairs, nowMs }))
   }
 
   /**
@@ -134,8 +107,8 @@ export class RelayPusher {
 
   #push(orders: readonly RelayOrder[]): void {
     for (const order of orders) {
-      const { destination, validators, exposedHeight, first, countMax, header, certificate } = order
-      const range = this.#ledger.bundleRange(exposedHeight, destination, first, countMax)
+      const { destination, validators, first, countMax, header, certificate } = order
+      const range = this.#ledger.bundleRange(header.executed.height, destination, first, countMax)
       if (range === null) continue
       const frame = encodePeerMessage({
         kind: 'import',

@@ -33,8 +33,8 @@ export interface BlockRow {
 
 /**
  * One transaction of an executed block, or the part of one that arrived from another shard: a
- * credit, a deposit, refusal or return of a deal, a marker of a drain, or the announcement or
- * report of a configuration.
+ * credit, a deposit, refusal or return of a deal, a marker of a drain, or the report
+ * of a configuration.
  */
 export type TransactionRow = {
   /** First 8 bytes of its signature. */
@@ -45,7 +45,7 @@ export type TransactionRow = {
   | { readonly kind: 'credit' | UntaggedKind; readonly source: number }
 )
 
-const SYSTEM_KINDS = ['marker', 'announcement', 'report'] as const
+const SYSTEM_KINDS = ['marker', 'report'] as const
 type UntaggedKind = 'dealMessage' | (typeof SYSTEM_KINDS)[number]
 
 /** A duration and when it ended, in monotonic milliseconds. */

@@ -197,7 +197,6 @@ const ARRIVALS = {
   credit: { text: 'credit', state: 'good' },
   dealMessage: { text: 'part of a deal' },
   marker: { text: 'marker of a drain' },
-  announcement: { text: 'next configuration' },
   report: { text: 'configuration applied' },
 }
 

@@ -24,6 +24,8 @@ import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
 /** How often a host calls {@link Mover.tick}. */
 export const MOVER_TICK_MS = 500
+/** Ticks between two requests to shard 0 while the own shard commits or sleeps. */
+const POLL_TICKS = 4
 /** Frames of one validator that are read, each second and at once. */
 const FRAMES_PER_SECOND = 20
 /** Questions each second to a validator that claims to be ahead. */
@@ -94,6 +96,7 @@ export class Mover {
   #pagingUntilMs = -Infinity
   #tip = { height: -1, sinceMs: 0 }
   #turn = 0
+  #ticks = 0
 
   constructor(options: MoverOptions, ports: MoverPorts) {
     this.#options = options
@@ -109,7 +112,10 @@ export class Mover {
     this.advance()
   }
 
-  /** A validator whose shard seems to stand may have been left behind, and nobody hears it then. */
+  /**
+   * A validator whose shard seems to stand may have been left behind, and nobody hears it then.
+   * Any other one may have missed the proof that shard 0 sends only once.
+   */
   tick(): void {
     this.advance()
     if (this.#shard === null) return
@@ -119,7 +125,8 @@ export class Mover {
     if (tip.height !== this.#tip.height || isAsleep)
       this.#tip = { height: tip.height, sinceMs: nowMs }
     const isStanding = nowMs - this.#tip.sinceMs > parameters.timing.idleBlockIntervalMs
-    if (isStanding || this.#shard.isJoining()) this.#askInTurn()
+    if (isStanding || this.#shard.isJoining()) return this.#askInTurn()
+    if (parameters.shard !== 0 && ++this.#ticks % POLL_TICKS === 0) this.#askReference(++this.#turn)
   }
 
   /** Takes a frame for which `isConfigurationFrame` holds, and drops a malformed one. */
@@ -247,6 +254,7 @@ export class Mover {
         this.#ask(askNext)
       }
       this.#tellLeavers()
+      if (entries.configurations.length > 0) this.#tellOtherShards()
       this.#shard?.feed({ kind: 'configured' })
       this.#ports.changed()
       this.advance()
@@ -262,6 +270,18 @@ export class Mover {
       const id = configurations.idAt({ shard, validator }, configuration)
       if (configurations.seatOf(id, configuration + 1).shard !== shard)
         this.#answer(id, { newest: configuration, shard, configuration })
+    }
+  }
+
+  /** A member of shard 0 sends the proof that ends its committee to one member of each shard. */
+  #tellOtherShards(): void {
+    if (this.#shard === null) return
+    const { shard: own, validator, configuration } = assignmentOf(this.#shard)
+    const proof = this.#configurations.proofOf(configuration + 1)
+    if (own !== 0 || proof === null || this.#configurations.newest > configuration + 1) return
+    for (let shard = 1; shard < this.#options.trust.committees.length; shard++) {
+      const to = this.#configurations.idAt({ shard, validator }, configuration)
+      this.#send(to, { kind: 'configurations', proofs: [proof], link: null })
     }
   }
 
@@ -286,8 +306,15 @@ export class Mover {
     const turn = ++this.#turn
     for (const step of [2 * turn - 1, 2 * turn])
       this.#ask(configurations.idAt({ shard, validator: (validator + step) % size }, configuration))
-    const reference = { shard: 0, validator: (validator + turn) % size }
-    this.#ask(configurations.idAt(reference, configurations.newest))
+    this.#askReference(turn)
+  }
+
+  /** The committee that certifies the next configuration serves it, wherever its members sit. */
+  #askReference(turn: number): void {
+    if (this.#shard === null) return
+    const { self, size } = this.#shard.replica.parameters
+    const seat = { shard: 0, validator: (self + turn) % size }
+    this.#ask(this.#configurations.idAt(seat, this.#configurations.newest))
   }
 
   #ask(to: ValidatorId): void {

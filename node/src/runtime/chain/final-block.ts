@@ -85,6 +85,7 @@ export function* gatherBlock(
     imports,
     batches,
     ...(body.draw && { draw: { step: body.draw, proposer: header.proposer } }),
+    next: body.proof?.header.executed.roots.next,
   }
 }
 

@@ -69,6 +69,10 @@ export function epochVectors(): VectorFile {
         header: drawn,
         certificate: commitOf(drawn),
       }),
+      vectorOf('body with the proof of configuration 1', 'blockBody', {
+        ...EMPTY_BODY,
+        proof: { header: drawn, certificate: commitOf(drawn) },
+      }),
       vectorOf('link by a filler', 'epochLink', {
         header,
         mark,
@@ -84,7 +88,7 @@ export function epochVectors(): VectorFile {
     ),
     signatures: [],
     refused: [
-      refusedOf('mark 5', 'blockBody', Uint8Array.of(0, 0, 0, 0, 5)),
+      refusedOf('mark 6', 'blockBody', Uint8Array.of(0, 0, 0, 0, 6)),
       refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
       refusedOf(
         'a presence byte of 2',

@@ -20,7 +20,7 @@ import {
 } from '../violation.ts'
 import { announceImport, onRelayedAgain, PUSHED_MESSAGES_MAX } from './announce.ts'
 import { excludeHolder, serveHeld } from './fetch.ts'
-import { isCheckable, offerConfiguration } from './reconfigure.ts'
+import { isCheckable } from './reconfigure.ts'
 import { trustOf } from '../parameters.ts'
 
 /**
@@ -163,7 +163,6 @@ function takeChecked(
   const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
-  offerConfiguration(replica, bundle)
   // The budgets for bundles, or the allowance of a proposer, bound these checks.
   replica.budgets.waive()
   const range = referenceOf(bundle)

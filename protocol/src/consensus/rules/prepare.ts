@@ -21,6 +21,7 @@ import { isInWindow } from './batch-quota.ts'
 import { checkSpace, isUnderWay, missingOf, orderingOf } from './block-body.ts'
 import { keepShare } from './draw.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
+import { nextProofOf, offerConfiguration } from './reconfigure.ts'
 import { castVote } from './sign.ts'
 import type { BatchHeader } from '../../wire/batch.ts'
 
@@ -42,6 +43,10 @@ export function tryPrepare(replica: Replica): void {
   const verdict = checkBlock(replica, entry, entry.proposal)
   if (verdict === 'wait') return
   if (verdict !== 'valid') return refuseOnce(replica, entry, verdict)
+  const { proof } = entry.body
+  // Stored first, so that f + 1 honest members can hand over and serve it, with or without shard 0.
+  if (proof !== undefined && nextProofOf(replica) === null)
+    return void offerConfiguration(replica, proof)
   // mutant: vote-without-share
   if (!keepShare(replica, entry.proposal)) return
   // mutant: unlogged-block

@@ -32,6 +32,7 @@ import { chooseBatches } from './choose-batches.ts'
 import { chooseDrawStep } from './draw.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { hasParcels, packParcels } from './receive-parcel.ts'
+import { nextProofOf } from './reconfigure.ts'
 import { closingBodyOf } from '../state/epoch-progress.ts'
 
 /**
@@ -61,9 +62,11 @@ export function tryPropose(replica: Replica): void {
   const draft = draftOn(replica, parent, ordering)
   // Only the end of the epoch frees our disk.
   const isPressed = replica.diskLevel !== 'ample' && replica.parameters.epochLimits.epochBlocks > 0
+  // Not work that voters count on: they may have the proof before the proposer does.
+  const hasProof = ordering.epoch.kind === 'open' && nextProofOf(replica) !== null
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
-    parent.height === 0 || draft.hasWork || isPressed || hasParcels(replica)
+    parent.height === 0 || draft.hasWork || isPressed || hasProof || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
   if (replica.nowMs >= earliestMs) propose(replica, draft)
@@ -289,7 +292,8 @@ function propose(replica: Replica, draft: Draft): void {
   const ordered = withParcels(replica, draft)
   const isOpen = ordered.mark === undefined && mayOrder(replica, parent, executed.height)
   const draw = isOpen ? chooseDrawStep(replica) : null
-  const body = draw === null ? ordered : { ...ordered, draw }
+  const proof = ordered.mark === undefined ? nextProofOf(replica) : null
+  const body = draw ? { ...ordered, draw } : proof ? { ...ordered, proof } : ordered
   const header: BlockHeader = {
     context: parameters.context,
     shard: parameters.shard,

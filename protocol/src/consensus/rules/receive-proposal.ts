@@ -18,6 +18,7 @@ import { isPeerSignatureValid } from './check-signature.ts'
 import { isStepAllowed } from './draw.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
+import { isProofValid } from './reconfigure.ts'
 import { noticeOwnProposal } from './sign.ts'
 
 /**
@@ -55,6 +56,8 @@ export function onProposal(
   const violation = acceptCarried(replica, proposal)
   if (violation !== null) return excludeHolder(replica, hash, from, violation)
   if (isKnown) return NOTHING_NEW
+  const { proof } = proposal.body
+  if (proof !== undefined && !isProofValid(replica, proof)) return 'wrongBody'
   if (!admitView(replica, hash, proposal) && !isWanted) return 'secondProposal'
   const settled = withSettledCertificates(replica, proposal)
   if (settled === null) return excludeHolder(replica, hash, from, 'badCertificate')

@@ -2,9 +2,10 @@
  * A replica's part in a reconfiguration. A committee changes only between two epochs, so each epoch
  * is one instance of Simplex with fixed members. See docs/explanation/reconfiguration.md.
  */
-import { configurationAfter } from '../../wire/block.ts'
-import { proofOfLink, type ConfigurationProof } from '../../wire/configuration-proof.ts'
-import type { EpochLink } from '../../wire/epoch-link.ts'
+import { configurationAfter, type ConfigurationProof } from '../../wire/block.ts'
+import { checkCommitCertificate } from '../../wire/check-commit.ts'
+import { type EpochLink, proofOfLink } from '../../wire/epoch-link.ts'
+import { trustOf } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 
 /** In network delays: the pause between two requests for a configuration. */
@@ -26,12 +27,24 @@ export function seatAfter(replica: Replica, link: EpochLink): 'ours' | 'taken' |
   return 'unknown'
 }
 
+/** The proof that a block of our epoch has to carry, once we know it. Shard 0 needs none. */
+export function nextProofOf({ parameters }: Replica): ConfigurationProof | null {
+  const { configurations, configuration, shard } = parameters
+  return shard === 0 ? null : (configurations?.proofOf(configuration + 1) ?? null)
+}
+
+/** Whether a block of our epoch may carry this proof. Costs at most one pairing. */
+export function isProofValid({ parameters }: Replica, proof: ConfigurationProof): boolean {
+  const { header, certificate } = proof
+  const { configurations, configuration, shard } = parameters
+  if (shard === 0 || configurations === undefined) return false
+  if (header.configuration !== configuration || configurationAfter(header) !== configuration + 1)
+    return false
+  return checkCommitCertificate(header, certificate, 0, trustOf(parameters)) === null
+}
+
 /** Hands a verified header to the host if it proves the next configuration, and says whether. */
-export function offerConfiguration(
-  replica: Replica,
-  { header, certificate }: ConfigurationProof,
-): boolean {
-  const proof = { header, certificate }
+export function offerConfiguration(replica: Replica, proof: ConfigurationProof): boolean {
   if (replica.parameters.configurations?.isNext(proof) !== true) return false
   if (replica.handover.proofs.take(replica.nowMs, pauseMsOf(replica)))
     replica.emit({ kind: 'needConfiguration', proof })

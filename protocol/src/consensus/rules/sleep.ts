@@ -9,6 +9,7 @@ import type { BlockEntry } from '../state/block-tree.ts'
 import { nextViewOf } from './announce.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { beginViewAt } from './enter-view.ts'
+import { nextProofOf } from './reconfigure.ts'
 
 /** A member that starts enters its first views later than the others, and would wake later. */
 const START_VIEWS = 2
@@ -103,6 +104,7 @@ function isBlockAwaited(replica: Replica): boolean {
     // An empty block in which an escrow times out fills an outbox too.
     roots?.outbox !== shown?.outbox ||
     roots?.next?.number !== shown?.next?.number ||
+    nextProofOf(replica) !== null ||
     isStopped(roots?.drain)
   )
 }

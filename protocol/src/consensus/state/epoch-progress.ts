@@ -62,7 +62,8 @@ export function applyProgress(
   if (body.mark !== undefined) return null
   const { epochBlocks, epochBytes } = parameters.epochLimits
   if (epochBlocks === 0) return parent
-  if (configurationAfter({ executed }) > parameters.configuration) return { kind: 'closed', height }
+  const isNextShown = configurationAfter({ executed }) > parameters.configuration
+  if (isNextShown || body.proof !== undefined) return { kind: 'closed', height }
   let bytes = parent.bytes + drawBytesOf(body.draw)
   for (const item of [...body.batches, ...body.imports]) bytes += loggedBytesOf(item)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes

@@ -51,7 +51,7 @@ export type OrderingViolation =
   | 'unknownSource'
 
 /** Messages of one source that the bundles of a block may repeat beyond those that they add. */
-export const REPEATED_MESSAGES_MAX = 256
+const REPEATED_MESSAGES_MAX = 256
 
 /** A list of the parent's state, copied at the first change: else both blocks share it. */
 class Counters {

@@ -70,7 +70,7 @@ export class DrawingShards extends Shards {
 
   apply(shards: readonly number[], configuration: number): this {
     for (const shard of shards) {
-      if (shard > 0) this.deliver(0, shard)
+      if (shard > 0) this.execute(shard, { next: this.at(0).roots.next })
       this.execute(shard, { configuration })
       if (shard > 0) this.deliver(shard, 0)
     }

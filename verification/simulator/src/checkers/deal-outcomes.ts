@@ -6,7 +6,6 @@ import {
   isStopped,
   isWithoutTrace,
   OUTBOX_MESSAGE_BYTES,
-  isOfReconfiguration,
   outboxMessageKind,
   readOutboxMessage,
   resultNameOf,
@@ -112,7 +111,7 @@ export class DealOutcomes {
   }
 
   #onMessage({ kind, index, tag, from, to, amount }: OutboxMessage): void {
-    if (kind === outboxMessageKind.marker || isOfReconfiguration(kind)) return
+    if (kind === outboxMessageKind.marker || kind === outboxMessageKind.report) return
     const isReturn = kind === outboxMessageKind.return
     if (!isReturn && kind !== outboxMessageKind.credit) {
       const name = kind === outboxMessageKind.deposit ? 'deposit' : 'refusal'

@@ -44,7 +44,7 @@ export class EpochOrder {
   onFinal({ hash, proposal }: CommitEffect): void {
     const { height, shard, executed } = proposal.header
     const finished = finishedAttemptOf(executed.roots.drain, shard)
-    const { batches, imports, mark, draw } = proposal.body
+    const { batches, imports, mark, draw, proof } = proposal.body
     const fault = this.#faultOf(proposal)
     this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
     if (mark?.kind === 'end') {
@@ -63,7 +63,7 @@ export class EpochOrder {
       this.#closedAt = height
       return this.#counts.add('epoch end: by a drain')
     }
-    if ((executed.roots.next?.number ?? 0) > proposal.header.configuration) {
+    if (proof || (executed.roots.next?.number ?? 0) > proposal.header.configuration) {
       this.#closedAt = height
       return this.#counts.add('epoch end: by a configuration')
     }

@@ -43,7 +43,7 @@ export class Moves {
   readonly #voted = new Set<string>()
   /** By shard: the last executed block, and the configuration that its ledger knows. */
   readonly #tips: ({ readonly header: BlockHeader; readonly next: number } | undefined)[] = []
-  /** By pair: all messages, and those through the last that is no announcement or report. */
+  /** By pair: all messages, and those through the last that is no report. */
   readonly #sent = new Map<string, { readonly all: number; readonly ofClients: number }>()
 
   constructor(
@@ -83,7 +83,7 @@ export class Moves {
     return reconfigureEveryMs === undefined || reshard ? 0 : this.configurations.newest + draws
   }
 
-  /** What has to arrive before a world is at rest: announcements and reports never end. */
+  /** What has to arrive before a world is at rest: reports never end. */
   clientMessagesOf(source: number, destination: number): number {
     return this.#sent.get(`${source} ${destination}`)?.ofClients ?? 0
   }
@@ -95,30 +95,32 @@ export class Moves {
     const tip = this.#tips[shard]
     if (header.height !== (tip?.header.height ?? 0) + 1) return
     const next = executed.roots.next?.number ?? 0
-    const announces = shard === 0 && next > (tip?.next ?? 0)
+    const isDrawn = shard === 0 && next > (tip?.next ?? 0)
     const reports = configuration > this.configurationOf(shard)
     this.#tips[shard] = { header, next }
     for (const [other, { sent }] of replay.channels.entries()) {
       const { all = 0, ofClients = 0 } = this.#sent.get(`${shard} ${other}`) ?? {}
-      const end = sent.size - Number(announces || (reports && other === 0))
+      const end = sent.size - Number(reports && other === 0)
       this.#sent.set(`${shard} ${other}`, {
         all: sent.size,
         ofClients: end > all ? end : ofClients,
       })
-      if (announces && this.configurationOf(other) < next - 1)
+      if (isDrawn && this.configurationOf(other) < next - 1)
         this.#report(
           `configuration ${next} is drawn before shard ${other} has begun the one before`,
         )
     }
+    const { proof } = effect.proposal.body
+    if (proof && (shard === 0 || next !== configuration + 1 || !this.#isCertified(proof)))
+      this.#report(`shard ${shard} orders a configuration that shard 0 has not certified`)
     if (block.imports.some((bundle) => Math.abs(bundle.header.configuration - configuration) > 1))
       this.#report(`shard ${shard} orders a bundle of a committee that is not in force`)
   }
 
   onConfigured({ name }: Machine, proof: ConfigurationProof): void {
-    const { header, certificate } = proof
-    const { next } = header.executed.roots
+    const { next } = proof.header.executed.roots
     const facts = must(this.#facts[0], 'there is a shard 0')
-    if (!facts.isProofOf(certificate, header) || next?.number !== header.configuration + 1)
+    if (next === undefined || !this.#isCertified(proof))
       return this.#report(`${name} stores a configuration that shard 0 has not certified`)
     if (this.configurations.at(next.number) === null) {
       this.configurations.add(proof)
@@ -130,6 +132,11 @@ export class Moves {
       configurationHashOf(this.configurations.at(next.number) ?? next) !== configurationHashOf(next)
     )
       this.#report(`${name} stores a second configuration ${next.number}`)
+  }
+
+  #isCertified({ header, certificate }: ConfigurationProof): boolean {
+    const isNext = header.executed.roots.next?.number === header.configuration + 1
+    return isNext && this.#facts[0]?.isProofOf(certificate, header) === true
   }
 
   #checkMovers(shard: number, number: number, faultyMax: number): void {

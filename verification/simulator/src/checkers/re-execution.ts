@@ -258,6 +258,7 @@ class ShardReplay {
       hasMark: effect.proposal.body.mark !== undefined,
       header: effect.proposal.header,
       draw: effect.proposal.body.draw,
+      next: effect.proposal.body.proof?.header.executed.roots.next,
       imports: block.imports.map(({ header, pair, first, messages }) => ({
         source: header.shard,
         acknowledged: pair.inNext,

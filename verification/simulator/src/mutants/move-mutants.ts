@@ -54,11 +54,6 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
     edits: { 'seat-by-receiver': ['sender, configuration', 'sender, own.configuration'] },
   },
   {
-    name: 'moves: the relay needs a block of the new committee',
-    move: 'shard 0 needs its newcomer, whose shard has missed the announcement',
-    edits: { 'relay-needs-block': '' },
-  },
-  {
     name: 'moves: a log is checked only in its own committee',
     move: 'a member restarts when too few of its former committee are left',
     edits: { 'check-in-old-committee': ['isReconfiguring(link)', 'false'] },

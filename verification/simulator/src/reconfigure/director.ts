@@ -41,6 +41,7 @@ export function runScript(
       ...plan,
       kind: 'safety',
       shards: 2,
+      checkpointMs: plan.checkpointMs ?? 5_000,
       epochs: { ...NO_EPOCHS, epochBlocks: 1_000 },
       load: { ...plan.load, pauseMs: 2_000, crossShare: 0.5 },
       faultPhaseMs: Infinity,

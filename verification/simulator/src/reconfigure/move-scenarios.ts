@@ -106,7 +106,7 @@ export const MOVE_SCENARIOS = {
     yield* progress(world, 1, dead)
   },
 
-  *'shard 0 needs its newcomer, whose shard has missed the announcement'(world) {
+  *'shard 0 needs its newcomer, whose shard has missed the proof'(world) {
     const { number, first, second } = yield* nextMove(world)
     const [dead, ...alive] = first.stayers
     dead.crash('kill')
@@ -116,6 +116,25 @@ export const MOVE_SCENARIOS = {
     for (const machine of alive) machine.restart()
     mend()
     yield* progress(world, 1, dead)
+  },
+
+  *'shard 0 needs its newcomer, and restarts from checkpoints of the new epoch'(world) {
+    const { number, first, second } = yield* nextMove(world)
+    const [dead, ...alive] = first.stayers
+    const near = [first.leaver, ...first.stayers]
+    const far = [second.leaver, ...second.stayers]
+    const mends = [cut(world, near, far), cut(world, far, near)]
+    const hasSaved = ({ folder, process }: Machine) =>
+      (folder.checkpointHeight ?? 0) > (process?.replica.parameters.base.height ?? Infinity)
+    yield [
+      'shard 0 hands over, and saves checkpoints',
+      () => alive.every((one) => isVoting(one, number) && hasSaved(one)),
+    ]
+    dead.crash('kill')
+    for (const machine of alive) machine.restart()
+    for (const mend of mends) mend()
+    yield* votesOf(second.leaver, number)
+    yield* blocksOf(world, 0)
   },
 
   *'a member restarts when too few of its former committee are left'(world) {

@@ -23,7 +23,6 @@ type BlockOwner = Parameters<typeof gatherBlock>[1] & {
   readonly relay: RelayPusher
   readonly snapshots: MachineSnapshots
   readonly api: { tryPack(): void }
-  relayFromLink(): void
   feed(input: Input): void
   lookUp<Result>(lookup: Lookup<Result>): Result
   whenLogged(done: () => void): void
@@ -89,9 +88,8 @@ export class BlockQueue {
     this.#process.snapshots.onExecuted(effect.proposal)
     this.#process.feed(executedInputOf(executed))
     if (machine.process !== this.#process || machine.edge('executed')) return
-    const { hash, proposal, certificate } = effect
-    relay.onExecuted({ hash, proposal, certificate, imports: block.imports })
-    if (proposal.body.mark?.kind === 'end') this.#process.relayFromLink()
+    const { proposal, certificate } = effect
+    relay.onExecuted({ proposal, certificate, imports: block.imports })
     this.#process.api.tryPack()
     if (!this.#process.snapshots.retention.isHoldingCheckpoint) this.#considerSaving()
   }

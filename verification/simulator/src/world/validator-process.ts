@@ -140,7 +140,6 @@ export class ValidatorProcess {
     this.snapshots.work()
     if (this.#opened.source === 'peers') return this.#findState()
     this.relay.start()
-    this.relayFromLink()
     if (this.machine.process !== this) return
     if (shards > 1) this.#tickRelay()
     const { random, isLogChecked } = this.machine
@@ -150,11 +149,6 @@ export class ValidatorProcess {
     this.feed({ kind: 'paced', stretch: pace.between(1, STRETCH_MAX) })
     const join = () => this.#join ?? this.#fetchState(this.replica.parameters.epoch + 1)
     this.diskGuard = startDiskGuard(this, this.#opened.log, join)
-  }
-
-  relayFromLink(): void {
-    const link = this.membership && this.index.parts.at(-1)?.link
-    if (link) this.relay.onLink(link)
   }
 
   onFrame(sender: Seat, frame: Frame): void {
@@ -316,10 +310,7 @@ export class ValidatorProcess {
       machine.ports.watch.onDurable(machine, records)
       if (isStart && machine.edge('epoch start logged')) return
       if (isStart) machine.guarded(() => this.snapshots.work())
-      if (records[0]?.kind === 'epochStart') {
-        this.relayFromLink()
-        this.membership?.mover.onEpochStart(records[0].link)
-      }
+      if (records[0]?.kind === 'epochStart') this.membership?.mover.onEpochStart(records[0].link)
       this.feed({ kind: 'persisted', id })
     })
     this.diskGuard?.onAppended(encoded)
