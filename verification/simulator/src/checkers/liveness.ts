@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { Machine } from '../world/machine.ts'
+import type { WorldPlan } from '../world/world-plan.ts'
 import type { Checkers } from './checkers.ts'
 
 /** Heights that a validator may be behind the newest one while blocks go on. */
@@ -30,6 +31,7 @@ export function firstUnmet(
   obligations: Obligations,
   { agreement, reExecution, moves }: Checkers,
   machines: readonly (readonly Machine[])[],
+  { lasting }: WorldPlan,
 ): string | null {
   for (const [shard, ofShard] of machines.entries()) {
     const height = agreement.heightOf(shard)
@@ -42,7 +44,8 @@ export function firstUnmet(
     for (const machine of ofShard) {
       if (machine.state === 'lost' || obligations.isExcused(machine)) continue
       const own = machine.process?.ledger.height ?? 0
-      if (own + HEIGHTS_BEHIND_MAX < height)
+      // Behind a slow link a validator stays as many blocks behind as the others make meanwhile.
+      if (own < (lasting?.network.isUneven ? target : height - HEIGHTS_BEHIND_MAX))
         return `${machine.name} is at height ${own} of ${height}`
       if (machine.process?.replica.canVote !== true) return `${machine.name} does not vote`
     }

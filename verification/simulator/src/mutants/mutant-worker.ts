@@ -10,6 +10,7 @@ import type { SearchMessage, Mutant, MutantResult } from './mutant.ts'
 const { mutant, seedsMax } = workerData as { readonly mutant: Mutant; readonly seedsMax: number }
 const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
+const { withLastingLinks } = await import('../world/lasting-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
@@ -45,7 +46,10 @@ function inTestnets(seed: number): Violation | null {
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
   if (mutant.drawing)
     return createWorld(reconfiguring(drawWorldPlan(seed, mutant.drawing), 1_000)).run().violation
-  return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)
+  const plan = drawWorldPlan(seed, mutant.changes)
+  return (
+    createWorld(mutant.changes ? plan : withLastingLinks(plan)).run().violation ?? inTwins(seed)
+  )
 }
 
 function inLoneVoter(seed: number, rule: string): Violation | null {

@@ -7,6 +7,13 @@ import { ONE_EPOCH, type Mutant } from './mutant.ts'
  */
 export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   {
+    name: 'timeouts that do not grow on slow links without work',
+    edits: {
+      'unmeasured-idle-turn': 'if (isAveraged || nowMs - dueAtMs < 100) $&',
+      'constant-timeout': [' * 2 ** roundsWithoutCommit(replica)', ''],
+    },
+  },
+  {
     name: 'no capacity for a check ends the process',
     edits: {
       'unchecked-is-defect':

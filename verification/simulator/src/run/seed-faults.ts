@@ -27,6 +27,7 @@ export function namesOf(variant: string): readonly string[] {
 
 /** Parts of the fault phase that a world can be without: both of them leave a quarter of it. */
 const FAULT_PHASE_PARTS = ['second half of the fault phase', 'second quarter of the fault phase']
+const LASTING_LINKS = 'links that never heal'
 const OTHER_SHARDS = 'other shards'
 
 /** Names of the faults that a world has, and that `--without` takes. */
@@ -41,6 +42,7 @@ export function faultsOf(plan: WorldPlan): string[] {
   return [
     ...plan.faults.keys(),
     ...network.map(([name]) => name),
+    ...(plan.lasting ? [LASTING_LINKS] : []),
     ...odd,
     ...cross,
     ...deals,
@@ -60,8 +62,10 @@ export function planWithout(seed: number, without: readonly string[]): WorldPlan
   const healthy = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare
   const crossShare = isOut('cross-shard transfers') ? 0 : plan.load.crossShare
+  const { lasting, ...healing } = plan
   return {
-    ...plan,
+    ...healing,
+    ...(lasting && !isOut(LASTING_LINKS) && { lasting }),
     shards: isOut(OTHER_SHARDS) ? 1 : plan.shards,
     faultPhaseMs: plan.faultPhaseMs / 2 ** FAULT_PHASE_PARTS.filter(isOut).length,
     faults: new Map([...plan.faults].filter(([kind]) => !isOut(kind))),

@@ -1,5 +1,6 @@
 import { drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
+import { withLastingLinks } from '../world/lasting-plan.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
 
 /** One seed of so many is run twice, and one is the world with too many Byzantine validators. */
@@ -38,7 +39,8 @@ export function reconfigureSeedAt(n: number): number {
 
 /** The world that a seed stands for, unless it forks. */
 export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
-  if (seed > RECONFIGURE_BASE) return { ...drawReconfiguringWorld(seed), ...changes }
-  if (!isReshardSeed(seed)) return drawWorldPlan(seed, changes)
+  if (seed > RECONFIGURE_BASE)
+    return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })
+  if (!isReshardSeed(seed)) return withLastingLinks(drawWorldPlan(seed, changes))
   return { ...drawReshardingWorld(seed), ...changes }
 }

@@ -6,6 +6,10 @@ export interface NetworkPlan {
   readonly delayMinMs: number
   /** Mean of what comes on top. */
   readonly delayMeanMs: number
+  /** What every link adds to each message, in milliseconds. */
+  readonly linkDelayMs?: number
+  /** Each direction of each link adds its own fixed fraction of `linkDelayMs`. */
+  readonly isUneven?: boolean
   readonly dropRate: number
   /** Probability that a message takes a heavy-tailed delay (Pareto) instead. */
   readonly tailRate: number

@@ -28,6 +28,8 @@ export class Network {
   readonly #faults: (readonly LinkFault[] | null)[]
   /** Arrival time of the newest message on the link, to count those that overtake. */
   readonly #newest: Float64Array
+  /** By link: its fraction of an uneven delay, drawn at its first message. */
+  readonly #fractions: number[] = []
 
   constructor(parts: {
     readonly plan: NetworkPlan
@@ -56,10 +58,10 @@ export class Network {
     const factor = this.#factorOf(link)
     if (factor === CUT) return this.#counts.add('cut message')
     if (plan.dropRate > 0 && random.chance(plan.dropRate)) return this.#counts.add('drop')
-    this.#arrive(link, this.#delayOf(factor), { from, to, frame })
+    this.#arrive(link, this.#delayOf(link, factor), { from, to, frame })
     if (plan.duplicateRate > 0 && random.chance(plan.duplicateRate)) {
       this.#counts.add('duplicate')
-      this.#arrive(link, this.#delayOf(factor), { from, to, frame })
+      this.#arrive(link, this.#delayOf(link, factor), { from, to, frame })
     }
     if (plan.replayRate > 0 && random.chance(plan.replayRate)) {
       this.#counts.add('late replay')
@@ -119,7 +121,7 @@ export class Network {
     return place(from) * this.#seats + place(to)
   }
 
-  #delayOf(factor: number): number {
+  #delayOf(link: number, factor: number): number {
     const { plan } = this
     const random = this.#random
     let delayMs = plan.delayMinMs + random.exponential(plan.delayMeanMs)
@@ -129,7 +131,10 @@ export class Network {
       delayMs = Math.min(plan.tailMaxMs, 20 / (1 - random.float()))
     }
     if (factor !== 1) this.#counts.add('slow message')
-    return delayMs * factor
+    if (plan.linkDelayMs === undefined) return delayMs * factor
+    // The square makes most uneven links fast, and a few slow.
+    const fraction = plan.isUneven ? (this.#fractions[link] ??= random.float() ** 2) : 1
+    return delayMs * factor + plan.linkDelayMs * fraction
   }
 
   #arrive(

@@ -3,6 +3,7 @@ import type { Character } from '../composer/habits.ts'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
 import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
+import type { LastingPlan } from './lasting-plan.ts'
 import { drawNetworkPlan, type NetworkPlan } from './network-plan.ts'
 import type { ReshardPlan } from './reshard-plan.ts'
 import { Random } from '@shardnet/protocol/primitives'
@@ -48,6 +49,8 @@ export interface WorldPlan {
   /** With reconfiguration: most wipes take the keys too, and the owner registers new ones. */
   readonly isLosingKeys?: boolean
   readonly network: NetworkPlan
+  /** What the links are like after the fault phase; without it they heal. */
+  readonly lasting?: LastingPlan
   readonly faults: FaultPlan
   /**
    * A liveness run asks for progress beside machines that never get well, before it asks for

@@ -1,6 +1,6 @@
-import { TIMEOUTS_MAX } from '@shardnet/protocol/consensus'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
+import { BlockGaps } from '../checkers/block-gaps.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
@@ -50,8 +50,6 @@ const MANY_ESCROWS_AT_MS = 150
 const STOPPED_ONE_IN = 4
 /** While a resharding waits for timeouts and resends, a busy load would only add blocks. */
 const ENDING_PAUSE_FACTOR = 4
-/** Reading a log and executing it again, at the end of which a validator takes part. */
-const START_MAX_MS = 10_000
 
 /** One simulated testnet: machines, network, clients, faults and checkers on one event queue. */
 export class World {
@@ -74,6 +72,7 @@ export class World {
   readonly #actors: (Actor | null)[]
   readonly #adversarySeats: ReadonlySet<string>
   #isLoadOver = false
+  #idleUntilMs = 0
   /** Arrivals of clients at stopped shards. */
   #stopped = 0
   readonly #load: Load
@@ -245,7 +244,8 @@ export class World {
       if (this.#isSilent()) return
       const { agreement, drains } = this.checkers
       // Admission refuses most of what comes to a stopped shard, but a slow validator takes some.
-      if (!isStopped(drains.of(shard)) || this.#stopped++ % STOPPED_ONE_IN === 0)
+      const isTaken = !isStopped(drains.of(shard)) || this.#stopped++ % STOPPED_ONE_IN === 0
+      if (isTaken && this.queue.nowMs >= this.#idleUntilMs)
         this.#load.arrive(shard, this.machines[shard] ?? [], agreement.heightOf(shard))
       this.#arriveLater(shard)
     })
@@ -289,11 +289,13 @@ export class World {
   /** All links heal, who can start starts. Then all of it is obligations. */
   #recover(): void {
     const { machines, plan } = this
-    const { clients, reExecution, moves, drains } = this.checkers
+    const { agreement, clients, reExecution, moves, drains } = this.checkers
     this.#heal(() => false)
     this.trace.line(() => 'the faults are over')
     const obligations: Obligations = {
-      heights: machines.map(() => plan.targetHeight),
+      heights: machines.map(
+        (_, of) => plan.targetHeight + (plan.lasting ? agreement.heightOf(of) : 0),
+      ),
       configuration: moves.targetAfter(1),
       sentOf: (shard, other) => moves.clientMessagesOf(shard, other),
       transfers: () => clients.openOf((machine) => machine.isUp),
@@ -329,43 +331,38 @@ export class World {
     if (open !== null && this.#verdict.isClean) this.#verdict.report('I16 capacity', open)
   }
 
+  /** Where the links stay slow, an idle spell follows. */
   #heal(stays: (machine: Machine) => boolean): void {
+    const { lasting } = this.plan
     const machines = this.machines.flat()
     const left = new Set(machines.filter(stays).map(({ name }) => name))
-    this.network.heal(HEALTHY_NETWORK, (seat) => left.has(seatName(seat)))
+    this.network.heal(lasting?.network ?? HEALTHY_NETWORK, (seat) => left.has(seatName(seat)))
     for (const machine of machines) if (!stays(machine)) machine.makeHealthy()
+    if (lasting === undefined) return
+    this.counts.add('links that never heal')
+    this.#idleUntilMs = this.queue.nowMs + lasting.idleMs
+    this.#runUntil(this.#idleUntilMs, () => false)
   }
 
-  /** A block of every shard within the bound, its heights, and then everything else. */
+  /** A new block of every shard, its heights, and then everything else, with no gap too long. */
   #demand(obligations: Obligations, when: string, onHeights: () => void = () => {}): void {
-    const { agreement } = this.checkers
-    const { machines } = this
-    const before = machines.map((_, shard) => agreement.heightOf(shard))
-    const boundMs = this.#progressBoundMs()
-    const isLive = this.#runUntil(this.queue.nowMs + boundMs, () =>
-      before.every((height, shard) => agreement.heightOf(shard) > height),
-    )
-    if (!isLive) return this.#fail(`no new block within ${boundMs} ms ${when}`)
+    const { checkers, machines, plan, queue } = this
+    const { agreement } = checkers
+    const gaps = new BlockGaps(plan, agreement, queue.nowMs)
+    const heights = obligations.heights.map((at, of) => Math.max(at, agreement.heightOf(of) + 1))
     // A wiped validator waits for the epoch's end, and every other idle view may be skipped.
-    const epochMs = 2 * this.plan.epochs.epochBlocks * this.plan.timing.idleBlockIntervalMs
-    const endMs = this.queue.nowMs + Math.max(RECOVERY_MS_MAX, epochMs)
-    this.#runUntil(endMs, () =>
-      obligations.heights.every((height, shard) => agreement.heightOf(shard) >= height),
-    )
+    const viewMs = plan.timing.idleBlockIntervalMs + 3 * (plan.lasting?.network.linkDelayMs ?? 0)
+    const endMs =
+      queue.nowMs + gaps.boundMs + RECOVERY_MS_MAX + 2 * plan.epochs.epochBlocks * viewMs
+    const stalled = () => gaps.firstStalled(queue.nowMs)
+    const reach = (isMet: () => boolean) =>
+      this.#runUntil(endMs, () => stalled() !== null || isMet())
+    reach(() => heights.every((height, shard) => agreement.heightOf(shard) >= height))
     onHeights()
-    const unmet = () => firstUnmet(obligations, this.checkers, machines)
-    if (!this.#runUntil(endMs, () => unmet() === null)) this.#fail(`${unmet()} ${when}`)
-  }
-
-  /** I11: n views at the longest timeout, and the time that starting takes. */
-  #progressBoundMs(): number {
-    const { viewTimeoutMs, networkDelayMs } = this.plan.timing
-    const longestMs = viewTimeoutMs * TIMEOUTS_MAX
-    return this.plan.size * longestMs + 6 * networkDelayMs + START_MAX_MS
-  }
-
-  #fail(message: string): void {
-    if (this.#verdict.isClean) this.#verdict.report('I11 liveness', message)
+    const unmet = () => firstUnmet({ ...obligations, heights }, checkers, machines, plan)
+    reach(() => unmet() === null)
+    const problem = this.#verdict.isClean ? (stalled() ?? unmet()) : null
+    if (problem !== null) this.#verdict.report('I11 liveness', `${problem} ${when}`)
   }
 
   #result(): RunResult {

@@ -1,0 +1,46 @@
+import { Random } from '@shardnet/protocol/primitives'
+import { HEALTHY_NETWORK, type NetworkPlan } from './network-plan.ts'
+import type { WorldPlan } from './world-plan.ts'
+
+/** Links that stay slow or lossy after the fault phase. Every shard has to progress on them. */
+export interface LastingPlan {
+  readonly network: NetworkPlan
+  /** How long clients send nothing after the fault phase, in milliseconds. */
+  readonly idleMs: number
+}
+
+/** Of the worlds that demand progress, which makes a quarter of all. */
+const LASTING_SHARE = 0.36
+/** The longest delay of a link, as a multiple of the view timeout. */
+const DELAY_TIMEOUTS_MAX = 3
+/** A block takes a few delays, and a world stays affordable with fewer blocks and clients. */
+const TARGET_HEIGHT_MAX = 15
+const CLIENT_PAUSE_DELAY_MS = 500
+
+/** Gives some of the drawn worlds links that never heal, and returns the others unchanged. */
+export function withLastingLinks(plan: WorldPlan): WorldPlan {
+  const random = new Random(plan.seed, 'lasting links')
+  if (plan.kind !== 'liveness' || plan.reshard || !random.chance(LASTING_SHARE)) return plan
+  const longestMs = DELAY_TIMEOUTS_MAX * plan.timing.viewTimeoutMs
+  // Half of the delays are spread over all orders of magnitude, and half lie around the timeout.
+  const linkDelayMs = random.chance(0.5)
+    ? longestMs ** random.float()
+    : random.between(1, longestMs)
+  // A member far behind the others cannot take part in epochs that end before it hears of them.
+  const { epochBlocks, isFocused } = plan.epochs
+  const isUneven = !isFocused && (epochBlocks === 0 || epochBlocks >= 20) && random.chance(0.7)
+  const dropRate = random.chance(0.35) ? random.pick([0.01, 0.05, 0.2]) : 0
+  const links = { linkDelayMs, isUneven }
+  const slowdown = 1 + linkDelayMs / CLIENT_PAUSE_DELAY_MS
+  return {
+    ...plan,
+    lasting: {
+      network: { ...HEALTHY_NETWORK, ...links, dropRate },
+      idleMs: random.pick([0, 30_000, 90_000]),
+    },
+    network: { ...plan.network, ...(random.chance(0.3) && links) },
+    load: { ...plan.load, pauseMs: plan.load.pauseMs * Math.sqrt(slowdown) },
+    targetHeight: Math.min(plan.targetHeight, TARGET_HEIGHT_MAX),
+    hasTableFilling: false,
+  }
+}
