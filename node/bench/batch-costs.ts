@@ -11,8 +11,9 @@ import { addressOf, encodeTransfer, networkTagOf, SIGNATURE_BYTES } from '@shard
 import { DEFAULT_PROTOCOL } from '../src/config/protocol-checks.ts'
 import { peerKeyOfSeed } from '../src/config/validator-keys.ts'
 import { AdmissionQueue } from '../src/runtime/batches/admission-queue.ts'
-import { BatchChecker } from '../src/runtime/batches/batch-checker.ts'
+import { type BatchCheck, BatchChecker } from '../src/runtime/batches/batch-checker.ts'
 import { createPeerSigner } from '../src/host/crypto/peer-signatures.ts'
+import { createSignaturePort, processClock, processHashes } from '../src/host/runtime-ports.ts'
 import { liveKernel } from '../src/host/signatures/kernel.ts'
 import { SignaturePool } from '../src/host/signatures/signature-pool.ts'
 import { type Cost, medianCostOf } from './median-cost.ts'
@@ -77,7 +78,10 @@ function checkingCostOf(pool: SignaturePool, body: Uint8Array): Promise<Cost> {
   const signed = { header, signature: new Uint8Array(0) }
   return medianCostOf(async () => {
     // A new checker, because each remembers the bodies that it has checked.
-    const checked = await new BatchChecker(pool, NETWORK_ID, RULES).check({ signed, body })
+    const checker = new BatchChecker(createSignaturePort(pool), NETWORK_ID, RULES)
+    const checked = await new Promise<BatchCheck>((done, failed) =>
+      checker.check({ signed, body }, { done, failed }),
+    )
     mustHold(checked.verdict === 'valid' && checked.signatures === COUNT, 'the batch is valid')
   })
 }
@@ -89,7 +93,9 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
   const queue: AdmissionQueue = new AdmissionQueue(
     { ...options, pendingTransactionsMax: 8 * COUNT, backlogMsMax: 1_000 },
     {
-      pool,
+      clock: processClock,
+      signatures: createSignaturePort(pool),
+      processor: processHashes,
       // Every batch is on disk and executed at once, so its nonces are free for the next round.
       pack: ({ bodyHash, count }) =>
         queueMicrotask(() => {

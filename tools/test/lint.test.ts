@@ -46,8 +46,17 @@ const planted: readonly (readonly [rule: string, folder: string, source: string]
   ['no-nodejs-modules', 'client/src', "import { x } from 'node:os'\nexport const y = x"],
   ['no-restricted-globals', 'client/src', 'export const x = Buffer.alloc(2)'],
   ['no-async-await', 'core', 'export async function f() { return 1 }'],
+  ['no-restricted-globals', 'runtime', 'setTimeout(() => 2, 5)'],
+  ['no-restricted-globals', 'runtime', 'export const now = () => performance.now()'],
+  ['no-restricted-globals', 'runtime', 'export const x = Promise.resolve(2)'],
+  ['no-restricted-properties', 'runtime', 'export const y = Math.random()'],
+  ['no-restricted-imports', 'runtime', "export { randomBytes } from 'node:crypto'"],
+  ['no-async-await', 'runtime', 'export async function g() { return 1 }'],
   ...(
     [
+      ['runtime', '../host/x.ts'],
+      ['runtime', 'node:net'],
+      ['runtime', 'pino'],
       ['a', '@shardnet/audit'],
       ['node/src/config', '../client/x.ts'],
       ['operator/src/plan', '../client/x.ts'],
@@ -66,7 +75,11 @@ const planted: readonly (readonly [rule: string, folder: string, source: string]
   ]),
 ]
 
-const folders: Readonly<Record<string, string>> = { a: 'node/src/host', core: 'protocol/src' }
+const folders: Readonly<Record<string, string>> = {
+  a: 'node/src/host',
+  core: 'protocol/src',
+  runtime: 'node/src/runtime',
+}
 
 describe('each lint rule we rely on fires', () => {
   let project = ''

@@ -1,8 +1,7 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { isNextBlockAwaited, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
-import { refusalCode } from '@shardnet/client/rpc'
+import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import type { Moved } from '@shardnet/protocol/wire'
-import type { AdmissionQueue } from '../runtime/batches/admission-queue.ts'
+import type { Runtime } from '../runtime/runtime.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import { configurationStatusOf } from './membership/configuration-lookups.ts'
@@ -31,14 +30,12 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 
   readonly replica: Replica
   readonly network: Transport
   readonly live: LiveStats
-  readonly transactions: AdmissionQueue
+  readonly runtime: Runtime
   readonly chain: OpenedChain
   readonly snapshots: SnapshotHost
   readonly disk: DiskGuard
   /** Where the validator is about to go; null while it keeps its seat. */
   move(): Moved | null
-  /** Tells the replica that a client waits for the next block. */
-  awaitBlock(): void
 }
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
@@ -99,9 +96,7 @@ export class LocalApi implements ValidatorApi {
   }
 
   keepAwake(): void {
-    const { replica } = this.#parts
-    // Anybody may ask as often as they like, and one input for each view is enough.
-    if (!isNextBlockAwaited(replica)) this.#parts.awaitBlock()
+    this.#parts.runtime.keepAwake()
   }
 
   joining(): string | null {
@@ -123,16 +118,7 @@ export class LocalApi implements ValidatorApi {
   }
 
   submit(submission: Submission): SubmitAnswer {
-    const { replica, transactions, disk } = this.#parts
-    this.keepAwake()
-    const isVoting = replica.canVote && this.joining() === null
-    if (isVoting && disk.state === 'ample') return transactions.submit(submission)
-    // Not `busy`, after which a client comes back: this may last for an epoch.
-    const { count, firstReference, listener } = submission
-    const code = isVoting ? refusalCode.DISK_LOW : refusalCode.NOT_VOTING
-    for (let index = 0; index < count; index++)
-      listener.onRefused((firstReference + index) >>> 0, code)
-    return { kind: 'taken' }
+    return this.#parts.runtime.submit(submission)
   }
 
   live(): LiveReading {
@@ -173,11 +159,9 @@ export class LocalApi implements ValidatorApi {
     return () => void this.#preparedListeners.delete(listener)
   }
 
-  /** A block is executed. Subscribers and waiting transactions need the next one too. */
+  /** A block is executed. Subscribers need the next one too. */
   onExecuted(): void {
-    const { ring, transactions } = this.#parts
-    if (ring.hasListeners || this.#preparedListeners.size + transactions.pending > 0)
-      this.keepAwake()
+    if (this.#parts.ring.hasListeners || this.#preparedListeners.size > 0) this.keepAwake()
   }
 
   /** A block got its prepare certificate. */

@@ -1,38 +1,27 @@
 import { randomInt } from 'node:crypto'
+import { performance } from 'node:perf_hooks'
+import { type LogRecord, encodeLogRecord, type Moved } from '@shardnet/protocol/wire'
 import { type NodeSetup, formRulesOf } from '../config/node-setup.ts'
-import {
-  batchDigestOf,
-  importDigestOf,
-  type ImportBundle,
-  type LogRecord,
-  encodePeerMessage,
-  encodeLogRecord,
-  type Moved,
-} from '@shardnet/protocol/wire'
-import { BatchChecker } from '../runtime/batches/batch-checker.ts'
-import type { AdmissionQueue } from '../runtime/batches/admission-queue.ts'
-import { createAdmissionQueue } from './create-admission-queue.ts'
+import type { Execution } from '../runtime/chain/block-executor.ts'
+import type { CommitEffect } from '../runtime/chain/final-block.ts'
+import { secondsSinceArrival } from '../runtime/consensus/arrival.ts'
+import type { TransportPort } from '../runtime/ports.ts'
+import { Runtime, type RuntimeListener } from '../runtime/runtime.ts'
 import { BufferCollector } from './buffer-collector.ts'
-import { BlockExecutor, type Execution } from '../runtime/chain/block-executor.ts'
-import { BodyCache } from '../runtime/chain/body-cache.ts'
 import { CertifiedHeaders } from './chain/certified-headers.ts'
 import { ChainReader } from './chain/chain-reader.ts'
 import { DecisionCache } from './chain/decision-cache.ts'
-import { type CommitEffect, executedInputOf } from '../runtime/chain/final-block.ts'
 import { openChain, type OpenedChain } from './chain/opened-chain.ts'
 import { PeerAnswers } from './chain/peer-answers.ts'
 import { ReceiptCache } from './chain/receipt-cache.ts'
 import { RelayHost } from './chain/relay-host.ts'
-import { secondsSinceArrival } from '../runtime/consensus/arrival.ts'
-import { createProcessorBudget } from './consensus/processor-budget.ts'
-import { ReplicaDriver, type DriverPorts } from '../runtime/consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
 import { LocalApi } from './local-api.ts'
 import type { SeatedShard } from './membership/mover.ts'
-import type { Purpose } from './network/purpose.ts'
 import type { ProcessServices } from './process-services.ts'
 import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
+import { createRuntimePorts } from './runtime-ports.ts'
 import { createFramePorts } from './shard-frames.ts'
 import type { WatchedShard } from './validator-metrics.ts'
 import type { FramePorts } from './peer-frames.ts'
@@ -43,10 +32,9 @@ import { SnapshotHost } from './snapshot/snapshot-host.ts'
 const BODY_BYTES_MAX = 8 * 1_048_576
 
 /**
- * A validator's part in one shard: log, ledger, replica and relay, with their caches and timers.
+ * Hosts a {@link Runtime} for one seat in a shard. It gives it the process's ports, and connects it
+ * to relay, snapshots, metrics and the caches that the RPC server reads.
  * Its lifecycle is `open`, `catchUp`, `start`, `stopIntake`, `stopConsensus`, `close`, once each.
- *
- * A transaction enters through `api.submit`; the steps below are numbered as in ARCHITECTURE.md.
  */
 export class ShardRuntime {
   /** What the RPC server calls. */
@@ -55,19 +43,15 @@ export class ShardRuntime {
   readonly frames: FramePorts
   readonly #services: ProcessServices
   readonly #chain: OpenedChain
-  readonly #bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
-  readonly #bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly #ring = new CommitRing(RING_RULES)
   readonly #live = new LiveStats()
   readonly #buffers = new BufferCollector()
   readonly #decisions = new DecisionCache()
   readonly #headers = new CertifiedHeaders()
   readonly #receipts: ReceiptCache
-  readonly #executor: BlockExecutor
   readonly #relay: RelayHost
-  readonly #transactions: AdmissionQueue
-  readonly #driver: ReplicaDriver
-  readonly #checker: BatchChecker
+  readonly #runtime: Runtime
+  readonly #transport: TransportPort
   readonly #answers: PeerAnswers
   readonly #snapshots: SnapshotHost
   readonly #disk: DiskHost
@@ -82,29 +66,35 @@ export class ShardRuntime {
     const reader = new ChainReader(chain.log, chain.index)
     this.#services = services
     this.#chain = chain
-    this.#checker = new BatchChecker(services.signatures, networkId, formRulesOf(setup))
     this.#answers = this.#createPeerAnswers(reader)
     this.#receipts = new ReceiptCache(reader, networkId, chain.results, ledger)
-    this.#executor = new BlockExecutor({
-      ledger,
-      reader,
-      bodies: this.#bodies,
-      bundles: this.#bundles,
-      executed: (execution) => this.#onExecuted(execution),
-      fatal: services.onFatal,
-    })
     this.#snapshots = new SnapshotHost(setup, chain, services)
     this.#disk = new DiskHost(chain, {
       logger: services.logger,
-      feed: (input) => this.#driver.feed(input),
+      feed: (input) => this.#runtime.driver.feed(input),
       prune: () => this.#snapshots.work(),
       join: () => this.#join(),
     })
     this.#logDrain = logDrain(ledger, services.logger)
     this.#relay = new RelayHost(chain, services, setup)
-    this.#driver = new ReplicaDriver(replica, this.#driverPorts(), createProcessorBudget(setup))
-    this.#transactions = createAdmissionQueue(setup, services, chain, this.#driver)
-    const parts = { driver: this.#driver, relay: this.#relay, answers: this.#answers }
+    const ports = createRuntimePorts(chain, services, { reader, disk: this.#disk })
+    this.#transport = ports.transport
+    this.#runtime = new Runtime(
+      {
+        replica,
+        ledger,
+        index: chain.index,
+        rules: formRulesOf(setup),
+        batchAgeMs: genesis.protocol.batchAgeMs,
+        pendingTransactionsMax: config.limits.pendingTransactionsMax,
+        bodyBytesMax: BODY_BYTES_MAX,
+        hasDirectPath: true,
+      },
+      ports,
+      this.#createListener(),
+    )
+    if (!chain.hasState) this.#runtime.stop()
+    const parts = { driver: this.#runtime.driver, relay: this.#relay, answers: this.#answers }
     const storage = { snapshots: this.#snapshots, disk: this.#disk.guard }
     const isRunning = () => this.#isRunning
     this.frames = createFramePorts({ ...parts, ...storage, isRunning }, services)
@@ -123,8 +113,7 @@ export class ShardRuntime {
       chain,
       ...storage,
       move: () => this.#move,
-      transactions: this.#transactions,
-      awaitBlock: () => this.#driver.feed({ kind: 'awaited' }),
+      runtime: this.#runtime,
     })
   }
 
@@ -161,7 +150,7 @@ export class ShardRuntime {
       replica: this.#chain.replica,
       index: this.#chain.index,
       isJoining: () => this.#snapshots.joining !== null,
-      feed: (input) => this.#driver.feed(input),
+      feed: (input) => this.#runtime.driver.feed(input),
       move: (record) => {
         const { kind: _, ...to } = record
         this.#services.logger.info({ to }, 'moving')
@@ -174,7 +163,7 @@ export class ShardRuntime {
 
   /** What the metrics read at every scrape. */
   get watched(): WatchedShard {
-    const [chain, transactions, disk] = [this.#chain, this.#transactions, this.#disk.guard]
+    const [chain, transactions, disk] = [this.#chain, this.#runtime.admission, this.#disk.guard]
     return { chain, transactions, disk, isStandby: () => this.isStandby }
   }
 
@@ -188,7 +177,8 @@ export class ShardRuntime {
     for (const block of results.all()) this.#decisions.add(block)
     if (inherited !== null && replica.tip.height === 0)
       logger.info({ ...inherited, configurations: undefined }, 'ledger inherited')
-    if (hasState) await this.#executor.catchUp()
+    if (hasState)
+      await new Promise<void>((done, failed) => this.#runtime.executor.catchUp({ done, failed }))
     this.#snapshots.work()
     logger.info(
       { ...summary, height: replica.tip.height, view: replica.view, votes: replica.canVote },
@@ -205,20 +195,20 @@ export class ShardRuntime {
     this.#isRunning = true
     if (this.#chain.hasState) this.#relay.start()
     else this.#join()
-    this.#driver.feed({ kind: 'start', nonce: randomInt(2 ** 48 - 1) })
+    this.#runtime.start({ nonce: randomInt(2 ** 48 - 1) })
     if (this.#chain.hasState) this.#disk.start()
   }
 
   /** Takes no more transactions or frames, and relays no more bundles. */
   stopIntake(): void {
     this.#isRunning = false
-    this.#transactions.close()
+    this.#runtime.admission.close()
     this.#relay.stop()
   }
 
   /** Stops the replica and its timers. Call it before the network stops. */
   stopConsensus(): void {
-    this.#driver.stop()
+    this.#runtime.driver.stop()
     this.#disk.stop()
   }
 
@@ -230,7 +220,7 @@ export class ShardRuntime {
   /** Finishes the block in execution, saves a checkpoint, logs a move, and closes the folder. */
   async close(): Promise<void> {
     const { store, log } = this.#chain
-    await this.#executor.stop()
+    await new Promise<void>((done) => this.#runtime.executor.stop(done))
     await this.#snapshots.stop()
     await store.close()
     try {
@@ -243,65 +233,49 @@ export class ShardRuntime {
     }
   }
 
-  /** Steps 2 to 5: the replica logs the batch, sends it, and orders it. These are its effects. */
-  #driverPorts(): DriverPorts {
+  #createListener(): RuntimeListener {
     const { metrics, logger, onFatal } = this.#services
     return {
-      append: (records, beginsSegment) => this.#disk.append(records, beginsSegment),
-      logged: (record, position) => this.#onLogged(record, position),
-      send: (to, purpose, frame) => this.#send(to, purpose, frame),
-      check: (effect) => void this.#check(effect),
-      parcelEnded: (effect) => this.#transactions.onParcelEnded(effect),
-      commit: (effect) => this.#onCommitted(effect),
-      prepared: ({ header, hash }) => {
+      onLogged: (records) => {
+        for (const record of records) this.#onLogged(record)
+      },
+      onCommitted: (effect) => this.#onCommitted(effect),
+      onExecuted: (execution) => this.#onExecuted(execution),
+      onRequest: ({ to, request }) => void this.#answers.answer(to, request),
+      onStateNeeded: () => this.#join(),
+      onReconfiguration: (effect) => this.#services.membership?.mover.onEffect(effect),
+      onFatal,
+      onPrepared: ({ header, hash }) => {
         metrics.onPrepared(header, hash)
         this.api.announcePrepared({ height: header.height, view: header.view, blockHash: hash })
       },
-      serve: ({ to, request }) => void this.#answers.answer(to, request),
-      batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
-      needState: () => this.#join(),
-      reconfigure: (effect) => this.#services.membership?.mover.onEffect(effect),
-      note: (note) => {
-        metrics.onNote(note, logger)
-        if (note.kind === 'logConfirmed') this.#transactions.tryPack()
+      onNote: (note) => metrics.onNote(note, logger),
+      onStepped: (seconds) => metrics.onStep(seconds),
+      onPacked: (count) => metrics.onPacked(count),
+      onBatchChecked: (answer) => metrics.onChecked(answer),
+      onTransactionsChecked: (valid, invalid) => metrics.onSignatures(valid + invalid, invalid),
+      onOwnBatchExecuted: (ageMs) => {
+        metrics.onOwnBatchOrdered(ageMs)
+        this.#live.onOwnBatch(ageMs)
       },
-      stepped: (seconds) => metrics.onStep(seconds),
-      fatal: onFatal,
     }
   }
 
-  /**
-   * Steps 2, 3: a record is durable. It can be served to peers, and its body is kept for execution.
-   */
-  #onLogged(record: LogRecord, position: number): void {
-    this.#chain.index.add(record, position)
-    if (record.kind === 'epochStart') {
-      this.#snapshots.onEpochStart(record)
-      this.#services.membership?.mover.onEpochStart(record.link)
-    }
-    if (record.kind === 'batch') {
-      this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
-      this.#buffers.onBatch(record.body.length)
-    }
-    if (record.kind !== 'import') return
-    const { bundle } = record
-    this.#bundles.put(importDigestOf(bundle), bundle, bundle.messages.length + 2048)
+  #onLogged(record: LogRecord): void {
+    if (record.kind === 'batch') this.#buffers.onBatch(record.body.length)
+    if (record.kind !== 'epochStart') return
+    this.#snapshots.onEpochStart(record)
+    this.#services.membership?.mover.onEpochStart(record.link)
   }
 
-  /** Step 6: a block is committed, and waits for the executor. */
   #onCommitted(effect: CommitEffect): void {
     const { metrics, signatures } = this.#services
-    this.#chain.index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
     metrics.onCommitted(effect)
-    this.#live.onCommitted(secondsSinceArrival(this.#chain.replica, effect.hash))
-    this.#executor.enqueue(effect)
+    this.#live.onCommitted(secondsSinceArrival(this.#chain.replica, effect.hash, performance.now()))
     signatures.warmUp()
-    this.#transactions.tryPack()
   }
 
-  /**
-   * Steps 7, 8: a block is executed. Clients get its commit event, and other shards its messages.
-   */
+  /** Clients get the commit event of an executed block, and other shards its messages. */
   #onExecuted(execution: Execution): void {
     const { metrics } = this.#services
     const { executed, notice, proposal, certificate } = execution
@@ -314,26 +288,17 @@ export class ShardRuntime {
     metrics.onExecuted(execution)
     this.#logDrain()
     this.#snapshots.onExecuted(proposal)
-    if (!this.#isRunning) return this.#chain.noteExecuted(executed.height, executed.roots)
+    if (!this.#isRunning) return
     this.api.onExecuted()
-    this.#driver.feed(executedInputOf(executed))
     this.#live.onExecuted(execution)
     this.#relay.onExecuted(execution)
-    for (const [at, { results }] of executed.event.batches.entries()) {
-      const digest = proposal.body.batches[at]?.digest
-      if (digest === undefined) continue
-      const ageMs = this.#transactions.onBatchExecuted(digest, results)
-      if (ageMs === null) continue
-      metrics.onOwnBatchOrdered(ageMs)
-      this.#live.onOwnBatch(ageMs)
-    }
   }
 
   #createPeerAnswers(reader: ChainReader): PeerAnswers {
     const { logger, onFatal } = this.#services
     return new PeerAnswers(reader, {
       reply: (to, message) => {
-        if (this.#isRunning) this.#send([to], 'sync', encodePeerMessage(message))
+        if (this.#isRunning) this.#runtime.send([to], 'sync', message)
       },
       unreadable: (error) =>
         logger.error({ err: error }, 'a peer asked for a record that is damaged here'),
@@ -341,31 +306,11 @@ export class ShardRuntime {
     })
   }
 
-  /** Checks another member's batch or parcel, and gives the replica the verdict. */
-  async #check(effect: Parameters<DriverPorts['check']>[0]): Promise<void> {
-    try {
-      const answer = await this.#checker.answer(effect)
-      this.#services.metrics.onChecked(answer)
-      this.#driver.feed(answer.input)
-    } catch (error) {
-      if (this.#isRunning) this.#services.onFatal(error)
-    }
-  }
-
-  #send(to: 'all' | readonly number[], purpose: Purpose, frame: Uint8Array): void {
-    const { network, membership } = this.#services
-    const { shard, self, size } = this.#chain.replica.parameters
-    const seats = to === 'all' ? Array.from({ length: size }, (_, index) => index) : to
-    const others = seats.filter((index) => index !== self)
-    if (membership !== null) return membership.send(shard, others, purpose, frame)
-    for (const validator of others) network.send({ shard, validator }, purpose, frame)
-  }
-
   /** Leaves consensus, and fetches a snapshot from the peers. */
   #join(): void {
     this.stopConsensus()
-    this.#transactions.close()
-    this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
+    this.#runtime.admission.close()
+    this.#snapshots.join((to, frame) => this.#transport.send([to], 'sync', frame))
     this.#services.membership?.mover.advance()
     // Now, and not when the successor's first transactions wait for it.
     if (this.isStandby) this.#services.signatures.warmUp()

@@ -276,7 +276,7 @@ export class ValidatorMetrics {
 
   #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): void {
     if (this.#watched === null) return
-    const seconds = secondsSinceArrival(this.#watched.chain.replica, hash)
+    const seconds = secondsSinceArrival(this.#watched.chain.replica, hash, performance.now())
     if (seconds === null) return
     this.metrics.handles.certificateSeconds.observe(seconds, { certificate })
   }

@@ -15,6 +15,7 @@ import { peerKeyOfSeed, privateKeyOfSeed } from '../../src/config/validator-keys
 import type { AdmissionPorts } from '../../src/runtime/batches/admission-ports.ts'
 import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { createSignaturePort, processClock, processHashes } from '../../src/host/runtime-ports.ts'
 
 const NETWORK_ID = domainHash('test/admission', Uint8Array.of(1))
 
@@ -75,7 +76,9 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       backlogMsMax: 1,
     },
     {
-      pool,
+      clock: processClock,
+      signatures: createSignaturePort(pool),
+      processor: processHashes,
       pack: () => setImmediate(() => queue.onBatchLogged(digestOf(++sequence), null)),
       capacity: () => 8,
       sendParcel: () => undefined,

@@ -1,33 +1,49 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BatchChecker } from '../../src/runtime/batches/batch-checker.ts'
+import { type BatchCheck, BatchChecker } from '../../src/runtime/batches/batch-checker.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'
 import { fixedBatchBody } from '../wire/support/transaction-vectors.ts'
 import { formRules } from '../wire/support/transfer-codec.ts'
 import { hashOfBytes, sha256 } from '@shardnet/protocol/primitives'
+import { createSignaturePort } from '../../src/host/runtime-ports.ts'
+
+function verdictOf(checker: BatchChecker, batch: Parameters<BatchChecker['check']>[0]) {
+  return new Promise<BatchCheck>((done, failed) => checker.check(batch, { done, failed }))
+}
+
+test('a body that comes again while it is checked waits for that verdict', async () => {
+  await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
+  const { networkId, count } = signedBatch.header
+  const checker = new BatchChecker(createSignaturePort(pool), networkId, formRules)
+  const batch = { signed: signedBatch, body: fixedBatchBody() }
+  assert.deepEqual(await Promise.all([verdictOf(checker, batch), verdictOf(checker, batch)]), [
+    { verdict: 'valid', signatures: count },
+    { verdict: 'valid', signatures: 0 },
+  ])
+})
 
 test('a batch for which the pool has no capacity is neither valid nor wrong, and is checked later', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 1 })
   const { networkId } = signedBatch.header
-  const checker = new BatchChecker(pool, networkId, formRules)
+  const checker = new BatchChecker(createSignaturePort(pool), networkId, formRules)
   const batch = { signed: signedBatch, body: fixedBatchBody() }
   const earlier = Array.from({ length: 4 }, () =>
     pool.verify({ ...jobOf(signedRows(20)), verdict: 'all' }),
   )
-  assert.deepEqual(await checker.check(batch), { verdict: 'unchecked', signatures: 0 })
+  assert.deepEqual(await verdictOf(checker, batch), { verdict: 'unchecked', signatures: 0 })
   await Promise.all(earlier)
-  assert.equal((await checker.check(batch)).verdict, 'valid')
+  assert.equal((await verdictOf(checker, batch)).verdict, 'valid')
 })
 
 test('a body that comes again costs no signature, and lends its verdict to no other', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
   const { header } = signedBatch
-  const bodies = new BatchChecker(pool, header.networkId, formRules)
+  const bodies = new BatchChecker(createSignaturePort(pool), header.networkId, formRules)
   const check = async (body: Uint8Array, changes: Partial<typeof header> = {}) => {
     const signed = { ...signedBatch, header: { ...header, ...changes } }
-    const found = await bodies.check({ signed, body })
+    const found = await verdictOf(bodies, { signed, body })
     return `${found.verdict} ${found.signatures}`
   }
   const good = fixedBatchBody()

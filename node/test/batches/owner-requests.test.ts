@@ -14,6 +14,7 @@ import { AccountSigner } from '@shardnet/client'
 import { refusalNameOf } from '@shardnet/client/rpc'
 import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { createSignaturePort, processClock, processHashes } from '../../src/host/runtime-ports.ts'
 
 const networkId = domainHash('test/owner', Uint8Array.of(1))
 const successor = { networkId: domainHash('test/owner', Uint8Array.of(2)), shards: 2 }
@@ -64,7 +65,9 @@ class Shard {
       backlogMsMax: 1_000,
     },
     {
-      pool,
+      clock: processClock,
+      signatures: createSignaturePort(pool),
+      processor: processHashes,
       pack: ({ body }) => {
         this.capacity--
         this.queue.onBatchLogged(digestOf(this.bodies.push(body)), null)

@@ -3,12 +3,13 @@ import { test } from 'node:test'
 import { Random } from '@shardnet/protocol/primitives'
 import { offsetOf } from '@shardnet/protocol/wire'
 import { PendingNonces } from '../../src/runtime/batches/pending-nonces.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 const OFFSET = 3
 
 test('pending nonces behave as a set while they grow, thin out and run empty', () => {
   const random = new Random(1, 'pending nonces')
-  const [nonces, model] = [new PendingNonces(), new Set<number>()]
+  const [nonces, model] = [new PendingNonces(tableHash), new Set<number>()]
   const view = new DataView(new ArrayBuffer(OFFSET + 64))
   const write = (key: number): number => {
     view.setUint8(OFFSET + offsetOf.payerKey, key & 0xff)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SignatureCheck } from '../../src/runtime/batches/signature-check.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { createSignaturePort, processClock } from '../../src/host/runtime-ports.ts'
 
 /** Transactions of a new connection. */
 function runOf(count: number) {
@@ -20,7 +21,8 @@ test('unauthenticated clients exceed the capacity for checked transactions by on
   context.after(() => pool.close())
   const firstJob = Promise.withResolvers<number>()
   const check = new SignatureCheck(new Uint8Array(32), {
-    pool,
+    clock: processClock,
+    signatures: createSignaturePort(pool),
     capacity: () => -250,
     neededInMs: () => 0,
     takeNonce: () => true,
@@ -39,7 +41,8 @@ test('known clients get as many checks beyond the capacity as new connections ta
   const pool = SignaturePool.start({ workers: 1, jobsMax: 16 })
   context.after(() => pool.close())
   const check = new SignatureCheck(new Uint8Array(32), {
-    pool,
+    clock: processClock,
+    signatures: createSignaturePort(pool),
     capacity: () => 0,
     neededInMs: () => 0,
     takeNonce: () => true,

@@ -12,6 +12,7 @@ import * as fc from 'fast-check'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { arbitraries } from '../wire/support/arbitraries.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>
   must(fc.sample(arbitrary, { seed: 1, numRuns: 1 })[0], 'a sample')
@@ -24,7 +25,7 @@ test('long blocks without a commit certificate are served only as far as a frame
   const path = Array.from({ length: 9 }, () => ZERO_HASH)
   const shares = Array.from({ length: 171 }, (_, member) => ({ member, value: ZERO_HASH, path }))
   const draw = { context: ZERO_HASH, kind: 'void', dealer: 0, shares } as const
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   const log: Uint8Array[] = []
   const append = (record: LogRecord) => index.add(record, log.push(encodeLogRecord(record)) - 1)
   const heights = Array.from({ length: 50 }, (_, at) => at + 1)

@@ -7,13 +7,14 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { LogReplay } from '../../src/host/chain/log-replay.ts'
 import { Cluster } from '@shardnet/protocol/testing'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 test('a validator that restarts from a checkpoint serves the blocks below it too', () => {
   const cluster = new Cluster(4, 41)
   cluster.run(12_000)
   const machine = cluster.machine(0)
   const checkpoint = machine.executed.slice(0, 5)
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   const replay = new LogReplay(index, new Recovery(cluster.optionsOf(0), checkpoint))
   const disk = machine.disk.map(encodeLogRecord)
   for (const [position, bytes] of disk.entries()) assert.equal(replay.take(position, bytes), null)

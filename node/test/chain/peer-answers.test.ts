@@ -13,11 +13,12 @@ import { Cluster } from '@shardnet/protocol/testing'
 import { Forge } from '@shardnet/protocol/testing'
 import { FaultyFiles } from '../log/faulty-files.ts'
 import { FOLDER, openLog } from '../log/open-log.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 test('a damaged old record is told once and ends nothing; what is whole is still served', async () => {
   const files = new FaultyFiles()
   const { log } = await openLog(files)
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   const forge = new Forge(new Cluster(4, 1))
   const digests = []
   for (const text of ['spoiled', 'whole']) {
@@ -47,7 +48,7 @@ test('a damaged old record is told once and ends nothing; what is whole is still
 
 test('a member that asks for much does not keep another one waiting', async () => {
   const { log } = await openLog(new FaultyFiles())
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   const record: LogRecord = new Forge(new Cluster(4, 1)).batch(1, 1, 'one')
   const [position] = await log.append([encodeLogRecord(record)])
   index.add(record, position ?? 0)

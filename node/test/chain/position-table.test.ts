@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import * as fc from 'fast-check'
 import { PositionTable } from '../../src/runtime/chain/position-table.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 /** They differ in one byte, wherever it is. */
 const HASHES = Array.from({ length: 160 }, (_, at) =>
@@ -17,7 +18,7 @@ test('property: a table answers as a map does, while it grows and forgets', () =
   })
   fc.assert(
     fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
-      const [table, map] = [new PositionTable(), new Map<string, number>()]
+      const [table, map] = [new PositionTable(tableHash), new Map<string, number>()]
       for (const { hash, position, isDrop } of steps) {
         table.set(hash, position)
         map.set(hash, position)

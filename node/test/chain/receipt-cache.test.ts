@@ -30,6 +30,7 @@ import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { ReceiptCache } from '../../src/host/chain/receipt-cache.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'
 import { startOf } from '../snapshot/epoch-ends.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 const NETWORK_ID = domainHash('test/receipts', Uint8Array.of(1))
 const SOME_HASH = domainHash('test/receipts', Uint8Array.of(2))
@@ -65,7 +66,7 @@ interface Claims {
 
 /** A log and a checkpoint in memory. Each header shows the roots of three heights below. */
 class Chain {
-  readonly index = new ChainIndex()
+  readonly index = new ChainIndex(tableHash)
   readonly unreadable = new Set<number>()
   /** The heights of the batches that were read. */
   readonly reads: number[] = []

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Recovery, UNORDERED_BATCHES_MAX, type Replica } from '@shardnet/protocol/consensus'
+import { Recovery, step, UNORDERED_BATCHES_MAX, type Replica } from '@shardnet/protocol/consensus'
 import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
 import { Random, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { ReplicaDriver } from '../../src/runtime/consensus/replica-driver.ts'
+import { processClock, processHashes } from '../../src/host/runtime-ports.ts'
 
 function createVoter(): Replica {
   const random = new Random(1, 'keys')
@@ -36,24 +37,18 @@ test('batches that are packed during a step stay within the window of their auth
   const driver: ReplicaDriver = new ReplicaDriver(
     createVoter(),
     {
-      append: () => new Promise(() => {}),
+      clock: processClock,
+      log: { append: ignore },
+      processor: { step, budget: { isCrowded: false, takeSpentMs: () => 0 }, ...processHashes },
+    },
+    {
       logged: ignore,
-      send: ignore,
-      check: ignore,
-      parcelEnded: ignore,
-      commit: ignore,
-      prepared: ignore,
-      serve: ignore,
-      batchLogged: ignore,
-      reconfigure: () => {},
-      needState: ignore,
-      note: () => {
+      run: () => {
         for (; waiting > 0 && driver.capacity > 0; waiting--) driver.feed(batch)
       },
       stepped: ignore,
       fatal: (error) => assert.ifError(error),
     },
-    { isCrowded: false, takeSpentMs: () => 0 },
   )
   t.after(() => driver.stop())
   driver.feed({ kind: 'start', nonce: 1, isLogNewest: true })

@@ -27,6 +27,7 @@ import { ConfigurationFile } from '../../src/host/membership/configuration-file.
 import { Mover } from '../../src/host/membership/mover.ts'
 import { certify, ledgerOf } from '../client/certified-state.ts'
 import { genesis, keysOf, networkId } from '../wire/support/fixed-testnet.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 const ledger = ledgerOf(0, 1)
 const IDS = [0, 1].flatMap((shard) => [0, 1, 2, 3].map((validator) => ({ shard, validator })))
@@ -95,7 +96,7 @@ function validatorOf(id: ValidatorId, { isWiped = false, link = null as EpochLin
   )
   mover.seat({
     replica: recovery.finish(),
-    index: new ChainIndex(),
+    index: new ChainIndex(tableHash),
     isJoining: () => false,
     feed: (input) => (seen.links += 'link' in input ? 1 : 0),
     move: (record) => seen.moves.push(record),

@@ -6,10 +6,11 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { blockLookups } from '../../src/host/rpc/lookups.ts'
 import { startOf } from '../snapshot/epoch-ends.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 test('a final block is null before it is durable, pruned if it goes during the read, and may be damaged', async () => {
   const { header } = startOf(1).link
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   let read = (): Promise<never> => Promise.reject(new LogError('damaged', 'The checksum differs.'))
   const lookups = blockLookups(new ChainReader({ read: () => read() }, index))
   const block = async () => (await lookups.shardnet_getBlock({ height: 1 }))()

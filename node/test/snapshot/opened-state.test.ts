@@ -9,6 +9,7 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { openState } from '../../src/host/chain/opened-state.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
 import { context, snapshotOf, startOf } from './epoch-ends.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 const parent = await mkdtemp(join(tmpdir(), 'shardnet-opened-'))
 after(() => rm(parent, { recursive: true, force: true }))
@@ -20,7 +21,7 @@ async function folderWith(snapshots: Readonly<Record<number, Uint8Array>>) {
   await mkdir(folder.path)
   for (const [epoch, bytes] of Object.entries(snapshots))
     await writeFile(folder.pathOf(Number(epoch)), bytes)
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   index.add({ kind: 'epochStart', ...startOf(4) }, 1)
   const warnings: string[] = []
   const start = async (configuration = 0) => {

@@ -14,6 +14,7 @@ import { SnapshotManager } from '../../src/host/snapshot/snapshot-manager.ts'
 import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
 import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
 
 async function managerOf({
   diskBytesMax = 2 ** 20,
@@ -26,7 +27,7 @@ async function managerOf({
   const options = { directory: '/log', networkId: ZERO_HASH, files }
   const { log, recovered } = await WriteAheadLog.open(options)
   assert.ok((await recovered[Symbol.asyncIterator]().next()).done)
-  const [index, folder] = [new ChainIndex(), new SnapshotFolder('/snapshot', files)]
+  const [index, folder] = [new ChainIndex(tableHash), new SnapshotFolder('/snapshot', files)]
   const retention = new Retention(
     { context, index, ledger, log, diskBytesMax, pruneBytes, partsMax, freeBytes, isSuccessor },
     await folder.open(),

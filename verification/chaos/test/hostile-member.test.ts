@@ -17,7 +17,8 @@ import {
   type Proposal,
   readPeerMessage,
 } from '@shardnet/protocol/wire'
-import { checkBatchFormat, createCrypto } from '@shardnet/node/parts'
+import { createCrypto } from '@shardnet/node/parts'
+import { checkBatchFormat } from '@shardnet/node/runtime'
 import { Forger } from '../src/attack/forger.ts'
 import { HostileMember, type Network, takeOver } from '../src/attack/hostile-member.ts'
 

@@ -32,6 +32,7 @@ import { loadFundedState, loadInheritedState, NO_FIRST_STATE } from './first-sta
 import { ledgerParametersOf } from './ledger-parameters.ts'
 import { LogReplay } from './log-replay.ts'
 import { openState, type OpenedState } from './opened-state.ts'
+import { tableHash } from '../table-hash.ts'
 
 /** A validator's data folder, read to its end. The blocks above the ledger's height come first. */
 export interface OpenedChain extends OpenedState {
@@ -44,8 +45,6 @@ export interface OpenedChain extends OpenedState {
   readonly replica: Replica
   /** What this validator took from the predecessor; null if nothing. */
   readonly inherited: Inherited | null
-  /** Reports to the replica, before it starts, that a block of the log was executed. */
-  noteExecuted(height: number, roots: Roots): void
   readonly summary: {
     readonly records: number
     readonly readMs: number
@@ -113,9 +112,8 @@ export async function openChain(
   const space = { diskBytesMax, freeBytes, pruneBytes: reserve.prune }
   const rules = { context, index, ledger: state.ledger, log, isSuccessor, ...space }
   const retention = new Retention(rules, await folder.open())
-  const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
   for (const { height, roots } of [...state.roots.entries, state.ledger])
-    noteExecuted(height, roots)
+    recovery.executed(height, roots)
   const snapshots = { context, folder, retention, log }
   const [replica, { inherited }] = [recovery.finish(), first]
   onFailure.move()
@@ -128,7 +126,6 @@ export async function openChain(
     reserve,
     replica,
     inherited,
-    noteExecuted,
     summary,
   }
 }
@@ -149,7 +146,7 @@ export async function openLog(options: LogOptions, snapshots: SnapshotFolder): P
 }
 
 async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, folder: string) {
-  const index = new ChainIndex()
+  const index = new ChainIndex(tableHash)
   const replay = new LogReplay(index, recovery)
   const take = (position: number, bytes: Uint8Array): void => {
     const problem = replay.take(position, bytes)

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import type { NodeSetup } from '../../config/node-setup.ts'
+import type { ProcessorBudget } from '../../runtime/ports.ts'
 
 /** The part of a machine's cores that its validators use at light load, together. */
 const MACHINE_SHARE = 0.62
@@ -7,16 +8,6 @@ const MACHINE_SHARE = 0.62
 const PROCESS_CORES_MAX = 0.8
 /** Validators for each core above which a machine is crowded. */
 const CROWDED_PER_CORE = 4
-
-/** The processor time that a validator may spend on frequent blocks at light load. */
-export interface ProcessorBudget {
-  /** So many validators share the machine that even the usual pause would fill its cores. */
-  readonly isCrowded: boolean
-  /**
-   * Milliseconds in which the budget earns the processor time that was used since the last call.
-   */
-  takeSpentMs(): number
-}
 
 /** The seats that run in this process, which is the unit that processor time is known for. */
 const seatsHere = new Set<string>()

@@ -1,19 +1,8 @@
 /**
- * The parts of a validator that need no process, real disk or network. The simulator and the
- * audit's tests run the same code as `host` through them.
+ * The parts of the host that need no process, real disk or network. The simulator runs them beside
+ * the runtime, and the audit's tests use them too.
  */
 
-export { checkBatchFormat, checkParcelFormat } from '../../runtime/batches/batch-checker.ts'
-export { BodyCache } from '../../runtime/chain/body-cache.ts'
-export { ChainIndex } from '../../runtime/chain/chain-index.ts'
-export {
-  executedInputOf,
-  executeFinal,
-  findUnexecuted,
-  gatherBlock,
-  type CommitEffect,
-} from '../../runtime/chain/final-block.ts'
-export { findAnswer, type Lookup } from '../../runtime/chain/log-lookup.ts'
 export { LogReplay } from '../chain/log-replay.ts'
 export { RelayPusher } from '../chain/relay-pusher.ts'
 export { RootsHistory } from '../chain/roots-history.ts'
@@ -24,7 +13,6 @@ export { assignmentOf, Mover, MOVER_TICK_MS } from '../membership/mover.ts'
 export { FOREIGN_LIMITS } from '../network/foreign-link-slots.ts'
 export { SuccessorOffers } from '../resharding/successor-offers.ts'
 export { tableHash } from '../table-hash.ts'
-export type { CommitNotice } from '../../runtime/chain/final-block.ts'
 export { stateSourcesOf } from '../chain/state-sources.ts'
 export { DISK_TICK_MS, DiskGuard } from '../snapshot/disk-guard.ts'
 export { Retention, type DiskStep } from '../snapshot/retention.ts'

@@ -60,6 +60,7 @@ export class AdmissionLimit {
 
   /** Most transactions that may wait now. */
   get count(): number {
+    // mutant: fixed-admission
     return Math.min(this.#countMax, Math.max(COUNT_MIN, Math.round(this.#pace * WORK_MS)))
   }
 

@@ -1,10 +1,12 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Drain, RegisterRequest, ResultCode, FormRules } from '@shardnet/protocol/wire'
-import type { SignatureChecks } from '../../host/signatures/signature-pool.ts'
+import type { ClockPort, ProcessorPort, SignaturePort } from '../ports.ts'
 
 /** What the admission queue needs from the rest of the validator. */
 export interface AdmissionPorts {
-  readonly pool: SignatureChecks
+  readonly clock: ClockPort
+  readonly signatures: SignaturePort
+  readonly processor: Pick<ProcessorPort, 'hashRows' | 'tableHash'>
   /** Hands a checked body to the replica. */
   pack(packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number }): void
   /** Batches of ours that may still be under way. */
@@ -17,10 +19,7 @@ export interface AdmissionPorts {
   }): void
   /** Bytes that may take the direct path now. */
   parcelCapacity(): number
-  /**
-   * When the next block may be proposed, on the clock of `performance.now()`; another time for each
-   * block.
-   */
+  /** When the next block may be proposed, on `clock`; another time for each block. */
   blockDueAtMs(): number
   executedHeight(): number
   /** Of the executed ledger. */

@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { performance } from 'node:perf_hooks'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import type { Effect } from '@shardnet/protocol/consensus'
 import { PayerAddresses } from '@shardnet/protocol/ledger'
@@ -16,8 +15,8 @@ import {
   transactionLengthAt,
   type Arena,
 } from '@shardnet/protocol/wire'
-import { rowHashing } from '../../host/row-hashing.ts'
 import type { Submission, SubmitAnswer, SubmitListener } from './submission.ts'
+import type { ClockPort, Timer } from '../ports.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { AdmissionOptions, AdmissionPorts } from './admission-ports.ts'
 import type { CheckCapacity } from './check-queue.ts'
@@ -29,12 +28,12 @@ import { isNextOf, keptOf, placesOf, type Unchecked } from './unchecked.ts'
 import { UnderWay } from './under-way.ts'
 
 /** Growth of the age at which a batch leaves, for each of our batches that is under way. */
-const AGE_GROWTH = 1.5
+export const AGE_GROWTH = 1.5
 
 /**
  * Time for a quorum of slow machines to check and log a batch, so that a proposer may name it.
  */
-const LEAD_MS = 100
+export const LEAD_MS = 100
 
 /**
  * What may wait while the backlog is full: enough for clients to take turns. More would wait so
@@ -50,8 +49,9 @@ const PLACES_BEHIND_BACKLOG = 256
 export class AdmissionQueue {
   readonly #options: AdmissionOptions
   readonly #ports: AdmissionPorts
-  readonly #nonces = new PendingNonces()
-  readonly #payers = new PayerAddresses(rowHashing.hashRows)
+  readonly #clock: ClockPort
+  readonly #nonces: PendingNonces
+  readonly #payers: PayerAddresses
   readonly #requests: OwnerRequests
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
@@ -61,7 +61,7 @@ export class AdmissionQueue {
   #placesChecked = 0
   /** When the block was due that our last batch was for. */
   #packedForMs = 0
-  #ageTimer: NodeJS.Timeout | null = null
+  #ageTimer: Timer | null = null
   /** Full batches that wait for the replica's capacity, in order; the owner's come first. */
   readonly #sealed: PackedBatch[] = []
   readonly #underWay = new UnderWay()
@@ -70,11 +70,15 @@ export class AdmissionQueue {
   constructor(options: AdmissionOptions, ports: AdmissionPorts) {
     this.#options = options
     this.#ports = ports
+    this.#clock = ports.clock
+    this.#nonces = new PendingNonces(ports.processor.tableHash)
+    this.#payers = new PayerAddresses(ports.processor.hashRows)
     this.#requests = new OwnerRequests(options.networkId)
     this.#packer = new BatchPacker(options.batchBytesMax)
     this.#limit = new AdmissionLimit(options.pendingTransactionsMax)
     this.#check = new SignatureCheck(bytesOfHash(options.networkId), {
-      pool: ports.pool,
+      clock: ports.clock,
+      signatures: ports.signatures,
       capacity: () => this.#placesFree(),
       neededInMs: () => this.#leavesInMs(),
       // The signature holds: only now the nonce is the payer's own.
@@ -139,7 +143,7 @@ export class AdmissionQueue {
     else this.#check.start()
     if (index === count) return { kind: 'taken' }
     const left = count - index
-    const retryAfterMs = this.#limit.turnAway(client, left, this.pending, performance.now())
+    const retryAfterMs = this.#limit.turnAway(client, left, this.pending, this.#clock.nowMs())
     return { kind: 'full', taken: index, retryAfterMs }
   }
 
@@ -153,11 +157,11 @@ export class AdmissionQueue {
     if (end.kind === 'parcelOrdered')
       return this.#underWay.onParcelOrdered(end.id, end.digest, end.index)
     const packed = this.#underWay.takeParcel(end.id)
-    this.#makeSpace(packed.body.length, performance.now())
+    this.#makeSpace(packed.body.length, this.#clock.nowMs())
     this.#packer.addReturned(packed)
     for (const awaited of packed.awaited) this.#enter(awaited)
     // Those that come back in the same step share the batch.
-    queueMicrotask(() => this.tryPack())
+    this.#clock.setTimer(0, () => this.tryPack())
   }
 
   /**
@@ -165,7 +169,7 @@ export class AdmissionQueue {
    * for its nonce is packed again. Returns the age of what it has of ours; null if it has nothing.
    */
   onBatchExecuted(digest: Hash, results: Uint8Array): number | null {
-    const placed = this.#underWay.takeExecuted(digest, performance.now())
+    const placed = this.#underWay.takeExecuted(digest, this.#clock.nowMs())
     for (const { packed, index: first } of placed) {
       const arena = arenaOf(packed.body)
       for (let index = first, start = 0; index < first + packed.count; index++) {
@@ -177,7 +181,7 @@ export class AdmissionQueue {
     }
     if (placed[0] === undefined) return null
     this.tryPack()
-    return performance.now() - placed[0].packed.packedAtMs
+    return this.#clock.nowMs() - placed[0].packed.packedAtMs
   }
 
   /**
@@ -196,7 +200,7 @@ export class AdmissionQueue {
       this.#hand(packed)
     }
     if (this.#packer.count === 0 || this.#ports.capacity() <= 0) return
-    const nowMs = performance.now()
+    const nowMs = this.#clock.nowMs()
     if (!this.#packer.hasReturned && this.#packer.byteLength <= this.#ports.parcelCapacity())
       return this.#handParcel(this.#packer.take(nowMs))
     const ageMs = nowMs - this.#packer.firstAtMs
@@ -208,10 +212,10 @@ export class AdmissionQueue {
       this.#packedForMs = this.#ports.blockDueAtMs()
       return this.#hand(this.#packer.take(nowMs))
     }
-    this.#ageTimer ??= setTimeout(() => {
+    this.#ageTimer ??= this.#clock.setTimer(waitMs, () => {
       this.#ageTimer = null
       this.tryPack()
-    }, waitMs)
+    })
   }
 
   /**
@@ -222,7 +226,7 @@ export class AdmissionQueue {
   #leavesInMs(): number {
     const dueAtMs = this.#ports.blockDueAtMs()
     const leadMs = this.#packedForMs === dueAtMs ? -LEAD_MS : LEAD_MS
-    return dueAtMs - leadMs - performance.now()
+    return dueAtMs - leadMs - this.#clock.nowMs()
   }
 
   /**
@@ -232,7 +236,7 @@ export class AdmissionQueue {
   close(): void {
     this.#isClosed = true
     this.#check.close()
-    if (this.#ageTimer !== null) clearTimeout(this.#ageTimer)
+    this.#ageTimer?.cancel()
   }
 
   #capacity(): CheckCapacity {
@@ -285,7 +289,7 @@ export class AdmissionQueue {
       body: new Uint8Array(bytes),
       count: 1,
       awaited,
-      packedAtMs: performance.now(),
+      packedAtMs: this.#clock.nowMs(),
       hasReturned: false,
     }
     const behind = this.#sealed.findLastIndex(({ body }) => isOwnerRequest(body, 0))
@@ -300,7 +304,7 @@ export class AdmissionQueue {
    * parcel that came back may be executed already, and a refusal would deny that.
    */
   #refuseWaiting(): void {
-    if (this.#packer.count > 0) this.#sealed.push(this.#packer.take(performance.now()))
+    if (this.#packer.count > 0) this.#sealed.push(this.#packer.take(this.#clock.nowMs()))
     const last = this.#sealed.findLastIndex((it) => it.hasReturned || isOwnerRequest(it.body, 0))
     for (const packed of this.#sealed.splice(last + 1)) {
       const arena = arenaOf(packed.body)
@@ -315,7 +319,7 @@ export class AdmissionQueue {
   /** Packs a run; what does not fit begins the next batch. */
   #accept(run: Unchecked, bytes: Uint8Array): void {
     const { submission, length } = run
-    const nowMs = performance.now()
+    const nowMs = this.#clock.nowMs()
     for (let from = 0; from < run.count;) {
       this.#makeSpace(length, nowMs)
       const count = Math.min(run.count - from, Math.floor(this.#packer.freeBytes / length))
@@ -346,21 +350,21 @@ export class AdmissionQueue {
 
   #hand(packed: PackedBatch): void {
     const { body, count } = packed
-    this.#limit.onLeft(this.#leave(packed), performance.now())
-    this.#underWay.addBatch(packed, performance.now())
+    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs())
+    this.#underWay.addBatch(packed, this.#clock.nowMs())
     this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
   }
 
   #handParcel(packed: PackedBatch): void {
     const { body, count } = packed
-    this.#limit.onLeft(this.#leave(packed), performance.now())
+    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs())
     this.#ports.sendParcel({ id: this.#underWay.addParcel(packed), body, count })
   }
 
   #repack(arena: Arena, offset: number): void {
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
     if (validUntil <= this.#ports.executedHeight()) return this.#nonces.release(arena.view, offset)
-    const [length, nowMs] = [transactionLengthAt(arena, offset), performance.now()]
+    const [length, nowMs] = [transactionLengthAt(arena, offset), this.#clock.nowMs()]
     this.#makeSpace(length, nowMs)
     this.#packer.add(arena.bytes.subarray(offset, offset + length), null, nowMs)
   }

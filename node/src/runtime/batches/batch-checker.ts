@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { BatchVerdict, Effect, Input } from '@shardnet/protocol/consensus'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import { arenaOf, type FormRules } from '@shardnet/protocol/wire'
-import type { SignatureChecks } from '../../host/signatures/signature-pool.ts'
+import type { Completion, SignaturePort } from '../ports.ts'
 import { rowsOfBatch } from './batch-rows.ts'
 
 /**
@@ -40,7 +40,7 @@ export function checkBatchFormat(
 }
 
 /** Checks the static rules of so many transactions; returns their signature rows. */
-export function checkParcelFormat(
+function checkParcelFormat(
   { body, count }: ParcelBytes,
   rules: FormRules,
 ): Uint32Array | 'badForm' {
@@ -55,65 +55,80 @@ export function checkParcelFormat(
  * work.
  */
 export class BatchChecker {
-  readonly #pool: SignatureChecks
+  readonly #signatures: SignaturePort
   readonly #prefix: Uint8Array
   readonly #rules: FormRules
-  /** By the hash that the header claims, oldest first. Only `valid` proves that claim. */
-  readonly #checks = new Map<Hash, Promise<BatchCheck>>()
+  /** Hashes of bodies whose signatures are all valid, oldest first. */
+  readonly #valid = new Set<Hash>()
+  /** By the hash of a body that is being checked: the checks that wait for its verdict. */
+  readonly #waiting = new Map<Hash, (() => void)[]>()
 
-  constructor(pool: SignatureChecks, networkId: Hash, rules: FormRules) {
-    this.#pool = pool
+  constructor(signatures: SignaturePort, networkId: Hash, rules: FormRules) {
+    this.#signatures = signatures
     this.#prefix = bytesOfHash(networkId)
     this.#rules = rules
   }
 
-  /** @throws SignaturePoolError when the pool ends meanwhile. */
-  async check(batch: CheckedBytes): Promise<BatchCheck> {
+  /** Checks a batch. It completes before it returns if no signature has to be verified. */
+  check(batch: CheckedBytes, completion: Completion<BatchCheck>): void {
     const { bodyHash } = batch.signed.header
-    const earlier = this.#checks.get(bodyHash)
-    if (earlier !== undefined && (await earlier).verdict === 'valid') {
-      const form = checkBatchFormat(batch, this.#rules)
-      return { verdict: typeof form === 'string' ? form : 'valid', signatures: 0 }
-    }
-    const check = this.#checkRows(batch.body, checkBatchFormat(batch, this.#rules))
-    this.#checks.set(bodyHash, check)
-    const [oldest = bodyHash] = this.#checks.keys()
-    if (this.#checks.size > BODIES_MAX) this.#checks.delete(oldest)
-    return check
-  }
-
-  /** Checks a batch or a parcel. @throws SignaturePoolError. */
-  async answer(
-    effect: Extract<Effect, { kind: 'checkBatch' | 'checkParcel' }>,
-  ): Promise<CheckAnswer> {
-    if (effect.kind === 'checkBatch') {
-      const { verdict, signatures } = await this.check(effect)
-      return { input: { kind: 'batchChecked', digest: effect.digest, verdict }, signatures }
-    }
-    const { check, from, count, body } = effect
-    const { verdict, signatures } = await this.#checkRows(
-      body,
-      checkParcelFormat(effect, this.#rules),
-    )
-    return { input: { kind: 'parcelChecked', check, from, count, verdict }, signatures }
-  }
-
-  async #checkRows(
-    body: Uint8Array,
-    rows: ReturnType<typeof checkBatchFormat>,
-  ): Promise<BatchCheck> {
-    if (typeof rows === 'string') return { verdict: rows, signatures: 0 }
-    const verdicts = await this.#pool.verify({
-      prefix: this.#prefix,
-      bytes: body,
-      rows,
-      verdict: 'all',
-      isUrgent: true,
+    const waiting = this.#waiting.get(bodyHash)
+    if (waiting !== undefined) return void waiting.push(() => this.check(batch, completion))
+    const rows = checkBatchFormat(batch, this.#rules)
+    if (typeof rows === 'string') return completion.done({ verdict: rows, signatures: 0 })
+    if (this.#valid.has(bodyHash)) return completion.done({ verdict: 'valid', signatures: 0 })
+    const others: (() => void)[] = []
+    this.#waiting.set(bodyHash, others)
+    this.#verify(batch.body, rows, {
+      done: (check) => {
+        this.#waiting.delete(bodyHash)
+        if (check.verdict === 'valid') this.#remember(bodyHash)
+        completion.done(check)
+        for (const checkAgain of others) checkAgain()
+      },
+      failed: (error) => completion.failed(error),
     })
-    if (verdicts === 'full') return { verdict: 'unchecked', signatures: 0 }
-    return {
-      verdict: verdicts.every((verdict) => verdict === 1) ? 'valid' : 'badSignature',
-      signatures: verdicts.length,
-    }
   }
+
+  /** Checks a batch or a parcel, and completes as `check` does. */
+  answer(
+    effect: Extract<Effect, { kind: 'checkBatch' | 'checkParcel' }>,
+    completion: Completion<CheckAnswer>,
+  ): void {
+    const checked: Completion<BatchCheck> = {
+      done: ({ verdict, signatures }) =>
+        completion.done({ input: verdictInput(effect, verdict), signatures }),
+      failed: (error) => completion.failed(error),
+    }
+    if (effect.kind === 'checkBatch') return this.check(effect, checked)
+    const rows = checkParcelFormat(effect, this.#rules)
+    if (typeof rows === 'string') checked.done({ verdict: rows, signatures: 0 })
+    else this.#verify(effect.body, rows, checked)
+  }
+
+  #remember(bodyHash: Hash): void {
+    const [oldest = bodyHash] = this.#valid.add(bodyHash)
+    if (this.#valid.size > BODIES_MAX) this.#valid.delete(oldest)
+  }
+
+  #verify(bytes: Uint8Array, rows: Uint32Array, completion: Completion<BatchCheck>): void {
+    const job = { prefix: this.#prefix, bytes, rows, verdict: 'all', isUrgent: true } as const
+    this.#signatures.verify(job, {
+      done: (verdicts) => {
+        if (verdicts === 'full') return completion.done({ verdict: 'unchecked', signatures: 0 })
+        const verdict = verdicts.every((one) => one === 1) ? 'valid' : 'badSignature'
+        completion.done({ verdict, signatures: verdicts.length })
+      },
+      failed: (error) => completion.failed(error),
+    })
+  }
+}
+
+function verdictInput(
+  effect: Extract<Effect, { kind: 'checkBatch' | 'checkParcel' }>,
+  verdict: BatchCheck['verdict'],
+): CheckAnswer['input'] {
+  if (effect.kind === 'checkBatch') return { kind: 'batchChecked', digest: effect.digest, verdict }
+  const { check, from, count } = effect
+  return { kind: 'parcelChecked', check, from, count, verdict }
 }

@@ -12,10 +12,9 @@ import {
   transactionKind,
 } from '@shardnet/protocol/wire'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
-import { PeerVerifier } from '../../host/crypto/peer-signatures.ts'
 import type { AdmissionPorts } from './admission-ports.ts'
 
-type State = Pick<AdmissionPorts, 'drain' | 'checkRegister'>
+type State = Pick<AdmissionPorts, 'drain' | 'checkRegister' | 'signatures'>
 
 /** Whether the transaction at `offset` claims to be one of the owner's requests. */
 export function isOwnerRequest(bytes: Uint8Array, offset: number): boolean {
@@ -26,12 +25,10 @@ export function isOwnerRequest(bytes: Uint8Array, offset: number): boolean {
 /**
  * Admits the owner's requests, apart from all other transactions: a cancel has the nonce
  * of its request, no account, and must not wait behind a full queue. The signature is checked at
- * once, in the client's turn, so a forgery is never stored. What node:crypto accepts is valid by
- * the rule for batches (ZIP 215) too.
+ * once, in the client's turn, so a forgery is never stored.
  */
 export class OwnerRequests {
   readonly #networkId: Uint8Array
-  readonly #verifier = new PeerVerifier()
   /** Taken and not yet executed. Whatever is replayed, two and one for each validator at most. */
   readonly #pending = new Set<string>()
 
@@ -47,7 +44,7 @@ export class OwnerRequests {
     if (this.#pending.has(keyOf(bytes))) return refusalCode.NONCE_TAKEN
     const key = hexOf(bytes.subarray(offsetOf.payerKey, offsetOf.nonce))
     const signed = joinBytes([this.#networkId, bytes.subarray(0, -SIGNATURE_BYTES)])
-    if (!this.#verifier.verifyPeer(key, signed, bytes.subarray(-SIGNATURE_BYTES)))
+    if (!state.signatures.verifyNow(key, signed, bytes.subarray(-SIGNATURE_BYTES)))
       return refusalCode.BAD_SIGNATURE
     // Only now, because a claim costs a pairing.
     const refusal = isRegister ? registerRefusalOf(bytes, state) : null

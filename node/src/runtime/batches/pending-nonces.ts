@@ -1,5 +1,5 @@
+import type { KeyedHash } from '@shardnet/protocol/primitives'
 import { offsetOf } from '@shardnet/protocol/wire'
-import { tableHash } from '../../host/table-hash.ts'
 
 /** Payer key and nonce lie side by side in a transaction. */
 const KEY_BYTES = offsetOf.validUntil - offsetOf.payerKey
@@ -15,21 +15,27 @@ const SLOTS_MIN = 4_096
  * array with linear probing. Methods take the offset of a transaction.
  */
 export class PendingNonces {
+  readonly #tableHash: KeyedHash
   #words = new Int32Array(SLOTS_MIN * SLOT_WORDS)
   #mask = SLOTS_MIN - 1
   #size = 0
+
+  /** @param tableHash has a secret, because payers choose their keys. */
+  constructor(tableHash: KeyedHash) {
+    this.#tableHash = tableHash
+  }
 
   get size(): number {
     return this.#size
   }
 
   isTaken(view: DataView, offset: number): boolean {
-    return this.#hashAt(this.#slotOf(view, offset, hashOf(view, offset))) !== 0
+    return this.#hashAt(this.#slotOf(view, offset, this.#hashOf(view, offset))) !== 0
   }
 
   /** For a transaction whose signature holds; false when the payer's nonce is taken already. */
   take(view: DataView, offset: number): boolean {
-    const hash = hashOf(view, offset)
+    const hash = this.#hashOf(view, offset)
     const at = this.#slotOf(view, offset, hash) * SLOT_WORDS
     const words = this.#words
     if (words[at] !== 0) return false
@@ -41,7 +47,7 @@ export class PendingNonces {
 
   release(view: DataView, offset: number): void {
     const mask = this.#mask
-    let hole = this.#slotOf(view, offset, hashOf(view, offset))
+    let hole = this.#slotOf(view, offset, this.#hashOf(view, offset))
     if (this.#hashAt(hole) === 0) return
     // Entries that had to pass the hole move into it (Knuth, TAOCP 6.4, algorithm R).
     for (let slot = (hole + 1) & mask; this.#hashAt(slot) !== 0; slot = (slot + 1) & mask) {
@@ -51,6 +57,10 @@ export class PendingNonces {
     }
     this.#words[hole * SLOT_WORDS] = 0
     if (--this.#size === 0 && mask >= SLOTS_MIN) this.#resize(SLOTS_MIN)
+  }
+
+  #hashOf(view: DataView, offset: number): number {
+    return this.#tableHash.of(view, offset + offsetOf.payerKey, KEY_BYTES) || 1
   }
 
   #hashAt(slot: number): number {
@@ -88,11 +98,6 @@ export class PendingNonces {
       this.#copy(old, from, slot)
     }
   }
-}
-
-/** Payers choose their keys, so the hash has a secret. */
-function hashOf(view: DataView, offset: number): number {
-  return tableHash.of(view, offset + offsetOf.payerKey, KEY_BYTES) || 1
 }
 
 function wordOf(view: DataView, offset: number, word: number): number {

@@ -1,10 +1,8 @@
-import { performance } from 'node:perf_hooks'
-import { setTimeout as pause } from 'node:timers/promises'
 import { type Arena, arenaOf } from '@shardnet/protocol/wire'
 import { refusalCode } from '@shardnet/client/rpc'
+import type { ClockPort, SignaturePort, Timer } from '../ports.ts'
 import { releaseBytes } from '../release-bytes.ts'
 import { ROW_WORDS, type SignatureJob } from '../signature-job.ts'
-import type { SignatureChecks } from '../../host/signatures/signature-pool.ts'
 import { writeRow } from './batch-rows.ts'
 import { CheckQueue } from './check-queue.ts'
 import { byteLengthOf, copyRuns, countOf, sliceOf, type Unchecked } from './unchecked.ts'
@@ -28,7 +26,8 @@ const CHECK_MS = 20
 
 /** Where transactions go from a check. */
 export interface SignatureCheckPorts {
-  readonly pool: SignatureChecks
+  readonly clock: ClockPort
+  readonly signatures: SignaturePort
   /** Transactions that may come out of the check now. */
   capacity(): number
   /** Milliseconds until transactions leave for the next block. */
@@ -51,7 +50,7 @@ export class SignatureCheck {
   readonly queue = new CheckQueue()
   readonly #prefix: Uint8Array
   readonly #ports: SignatureCheckPorts
-  #timer: NodeJS.Timeout | null = null
+  #timer: Timer | null = null
   /** The timer does not wait for more. */
   #isSoon = false
   #isCheckingUnauthenticated = false
@@ -68,15 +67,15 @@ export class SignatureCheck {
     if (this.#isClosed || this.queue.waiting === 0) return
     const isEnough = this.queue.waiting >= GATHERED_ROWS
     if (this.#timer !== null && (this.#isSoon || !isEnough)) return
-    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#timer?.cancel()
     this.#isSoon = isEnough
     const leastMs = this.#ports.capacity() > 0 ? GATHER_MS : CHECK_MS
     const gatherMs = isEnough ? leastMs : Math.max(leastMs, this.#ports.neededInMs() - CHECK_MS)
-    this.#timer = setTimeout(() => {
+    this.#timer = this.#ports.clock.setTimer(gatherMs, () => {
       this.#timer = null
       this.#begin(false)
       this.start()
-    }, gatherMs)
+    })
   }
 
   /** The same without waiting for more, for the direct path. */
@@ -87,7 +86,7 @@ export class SignatureCheck {
 
   close(): void {
     this.#isClosed = true
-    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#timer?.cancel()
   }
 
   #begin(isUrgent: boolean): void {
@@ -95,46 +94,39 @@ export class SignatureCheck {
     const unauthenticated = this.#takeUnauthenticated()
     // At least as many, or new connections would take each place before it is free for the others.
     const countMax = Math.max(Math.min(ROWS_PER_JOB_MAX, capacity), countOf(unauthenticated))
-    void this.#check(this.queue.takeKnown(countMax), isUrgent)
-    if (unauthenticated.length > 0) void this.#checkUnauthenticated(unauthenticated)
+    const known = this.queue.takeKnown(countMax)
+    if (known.length > 0) this.#check(known, { ...jobOf(this.#prefix, known), isUrgent })
+    if (unauthenticated.length === 0) return
+    this.#isCheckingUnauthenticated = true
+    this.#check(unauthenticated, jobOf(this.#prefix, unauthenticated), () => {
+      this.#isCheckingUnauthenticated = false
+    })
   }
 
   #takeUnauthenticated(): readonly Unchecked[] {
     if (this.#isCheckingUnauthenticated) return []
     // One job beyond the capacity: known clients cannot keep new ones out, and memory is bounded.
     const countMax = UNAUTHENTICATED_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
-    return this.queue.takeUnauthenticated(countMax, performance.now())
+    return this.queue.takeUnauthenticated(countMax, this.#ports.clock.nowMs())
   }
 
-  async #checkUnauthenticated(runs: readonly Unchecked[]): Promise<void> {
-    this.#isCheckingUnauthenticated = true
-    await this.#check(runs, false)
-    this.#isCheckingUnauthenticated = false
-  }
-
-  async #check(runs: readonly Unchecked[], isUrgent: boolean): Promise<void> {
-    if (runs.length === 0) return
-    try {
-      const job = jobOf(this.#prefix, runs)
-      const verdicts = await this.#verdictsOf({ ...job, isUrgent })
-      if (verdicts !== null) this.#settle(runs, verdicts, arenaOf(job.bytes))
-      releaseBytes(job.bytes)
-    } catch (error) {
-      if (!this.#isClosed) this.#ports.fatal(error)
-    }
-  }
-
-  /**
-   * Waits for capacity: accepted transactions are always checked, and their number is bounded. Null
-   * when nobody needs the answer any more.
-   */
-  async #verdictsOf(job: SignatureJob): Promise<Uint8Array | null> {
-    while (!this.#isClosed) {
-      const verdicts = await this.#ports.pool.verify(job)
-      if (verdicts !== 'full') return this.#isClosed ? null : verdicts
-      await pause(GATHER_MS)
-    }
-    return null
+  /** Retries until there is capacity: what was taken is always checked, and its number is bounded. */
+  #check(runs: readonly Unchecked[], job: SignatureJob, settled?: () => void): void {
+    if (this.#isClosed) return
+    const { clock, signatures } = this.#ports
+    signatures.verify(job, {
+      done: (verdicts) => {
+        if (this.#isClosed) return
+        if (verdicts === 'full')
+          return void clock.setTimer(GATHER_MS, () => this.#check(runs, job, settled))
+        this.#settle(runs, verdicts, arenaOf(job.bytes))
+        releaseBytes(job.bytes)
+        settled?.()
+      },
+      failed: (error) => {
+        if (!this.#isClosed) this.#ports.fatal(error)
+      },
+    })
   }
 
   #settle(runs: readonly Unchecked[], verdicts: Uint8Array, arena: Arena): void {

@@ -1,29 +1,48 @@
-import { performance } from 'node:perf_hooks'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { Certificate, ImportBundle, Proposal } from '@shardnet/protocol/wire'
-import type { CommitNotice } from './final-block.ts'
-import type { BodyCache } from './body-cache.ts'
-import type { ChainReader } from '../../host/chain/chain-reader.ts'
-import { executeFinal, gatherBlock, type CommitEffect, findUnexecuted } from './final-block.ts'
+import {
+  batchDigestOf,
+  importDigestOf,
+  type Certificate,
+  type ImportBundle,
+  type LogRecord,
+  type Proposal,
+} from '@shardnet/protocol/wire'
+import type { Completion, RuntimePorts } from '../ports.ts'
+import { BodyCache } from './body-cache.ts'
+import type { ChainIndex } from './chain-index.ts'
+import {
+  type BodySources,
+  type CommitEffect,
+  type CommitNotice,
+  executeFinal,
+  findUnexecuted,
+  gatherBlock,
+} from './final-block.ts'
+
+/** What a bundle takes in memory beside its messages. */
+const BUNDLE_PROOF_BYTES = 2_048
 
 /** A final block with its execution. */
 export interface Execution {
   readonly hash: Hash
   readonly proposal: Proposal
   readonly certificate: Certificate | null
+  /** The block with the bodies that it names. */
+  readonly block: CommittedBlock
   readonly imports: readonly ImportBundle[]
   readonly executed: ExecutedBlock
   readonly notice: CommitNotice
   readonly seconds: number
 }
 
-/** The source of block bodies, and the listeners for executed blocks. */
-export interface ExecutorPorts {
+interface ExecutorOptions {
   readonly ledger: Ledger
-  readonly reader: ChainReader
-  readonly bodies: BodyCache<Uint8Array>
-  readonly bundles: BodyCache<ImportBundle>
+  readonly index: ChainIndex
+  readonly bodyBytesMax: number
+}
+
+interface ExecutorListener {
   executed(execution: Execution): void
   fatal(error: unknown): void
 }
@@ -32,68 +51,91 @@ export interface ExecutorPorts {
  * Executes final blocks one after the other; bodies that are no longer in memory come from the log.
  */
 export class BlockExecutor {
-  readonly #ports: ExecutorPorts
+  readonly #ledger: Ledger
+  readonly #sources: BodySources
+  readonly #ports: Pick<RuntimePorts, 'clock' | 'log'>
+  readonly #listener: ExecutorListener
   readonly #queue: CommitEffect[] = []
-  #draining: Promise<void> | null = null
+  /** Called when no block is in execution any more. */
+  readonly #onIdle: (() => void)[] = []
+  #isBusy = false
   #isStopped = false
 
-  constructor(ports: ExecutorPorts) {
+  constructor(
+    { ledger, index, bodyBytesMax }: ExecutorOptions,
+    ports: Pick<RuntimePorts, 'clock' | 'log'>,
+    listener: ExecutorListener,
+  ) {
+    this.#ledger = ledger
+    const bodies = new BodyCache<Uint8Array>(bodyBytesMax)
+    this.#sources = { index, bodies, bundles: new BodyCache(bodyBytesMax) }
     this.#ports = ports
+    this.#listener = listener
+  }
+
+  /** Keeps a logged batch or bundle in memory, which saves reading it for its execution. */
+  keepBody(record: LogRecord): void {
+    const { bodies, bundles } = this.#sources
+    if (record.kind === 'batch')
+      bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
+    if (record.kind !== 'import') return
+    const { bundle } = record
+    bundles.put(importDigestOf(bundle), bundle, bundle.messages.length + BUNDLE_PROOF_BYTES)
   }
 
   enqueue(block: CommitEffect): void {
     this.#queue.push(block)
-    this.#draining ??= this.#drain()
+    if (!this.#isBusy) this.#executeNext()
   }
 
-  /** Executes the final blocks that the log has above the ledger's height, before any other. */
-  async catchUp(): Promise<void> {
-    const { reader, ledger } = this.#ports
-    while (!this.#isStopped) {
-      const block = await reader.run(findUnexecuted(reader.index, ledger))
-      if (block === null) return
-      this.enqueue(block)
-      await this.#draining
-    }
+  /**
+   * Executes the final blocks that the log has above the ledger's height, before any other. It
+   * completes early if the executor stops, and fails if the next block cannot be found.
+   */
+  catchUp(completion: Completion<void>): void {
+    this.#ports.log.lookUp(findUnexecuted(this.#sources.index, this.#ledger), {
+      done: (block) => {
+        if (block === null || this.#isStopped) return completion.done()
+        this.#onIdle.push(() => this.catchUp(completion))
+        this.enqueue(block)
+      },
+      failed: (error) => completion.failed(error),
+    })
   }
 
-  /** Ends after the block that is being executed. */
-  async stop(): Promise<void> {
+  /** Calls back after the block that is being executed. No further block is executed. */
+  stop(done: () => void): void {
     this.#isStopped = true
-    await this.#draining
+    if (this.#isBusy) this.#onIdle.push(done)
+    else done()
   }
 
-  async #drain(): Promise<void> {
-    try {
-      for (
-        let next = this.#queue.shift();
-        next !== undefined && !this.#isStopped;
-        next = this.#queue.shift()
-      ) {
-        const { reader } = this.#ports
-        const block = await reader.run(gatherBlock(next, { ...this.#ports, index: reader.index }))
-        this.#execute(next, block)
-      }
-    } catch (error) {
-      this.#isStopped = true
-      this.#ports.fatal(error)
-    } finally {
-      this.#draining = null
+  #executeNext(): void {
+    const next = this.#isStopped ? undefined : this.#queue.shift()
+    this.#isBusy = next !== undefined
+    if (next === undefined) {
+      for (const run of this.#onIdle.splice(0)) run()
+      return
     }
+    this.#ports.log.lookUp(gatherBlock(next, this.#sources), {
+      done: (block) => {
+        this.#execute(next, block)
+        this.#executeNext()
+      },
+      failed: (error) => {
+        this.#isStopped = true
+        this.#listener.fatal(error)
+        this.#executeNext()
+      },
+    })
   }
 
   #execute({ hash, proposal, certificate }: CommitEffect, block: CommittedBlock): void {
-    const startMs = performance.now()
-    const { executed, notice } = executeFinal(this.#ports.ledger, block)
-    const seconds = (performance.now() - startMs) / 1000
-    this.#ports.executed({
-      hash,
-      proposal,
-      certificate,
-      imports: block.imports,
-      executed,
-      notice,
-      seconds,
-    })
+    const { clock } = this.#ports
+    const startMs = clock.nowMs()
+    const result = executeFinal(this.#ledger, block)
+    const seconds = (clock.nowMs() - startMs) / 1000
+    const { imports } = block
+    this.#listener.executed({ hash, proposal, certificate, block, imports, ...result, seconds })
   }
 }

@@ -1,4 +1,4 @@
-import { type Hash, must } from '@shardnet/protocol/primitives'
+import { type Hash, type KeyedHash, must } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
   blockHashOf,
@@ -31,14 +31,22 @@ export interface LogPart {
  * rebuilt at every start.
  */
 export class ChainIndex {
-  readonly #batches = new PositionTable()
-  readonly #imports = new PositionTable()
-  readonly #proposals = new PositionTable()
-  readonly #commitCertificates = new PositionTable()
+  readonly #batches: PositionTable
+  readonly #imports: PositionTable
+  readonly #proposals: PositionTable
+  readonly #commitCertificates: PositionTable
   /** Hash of the final block i + 1 heights above the first part's. */
   readonly #final: Hash[] = []
   readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0, link: null }]
   #moved: Moved | null = null
+
+  /** @param tableHash has a secret, because members can choose among their digests. */
+  constructor(tableHash: KeyedHash) {
+    this.#batches = new PositionTable(tableHash)
+    this.#imports = new PositionTable(tableHash)
+    this.#proposals = new PositionTable(tableHash)
+    this.#commitCertificates = new PositionTable(tableHash)
+  }
 
   /** Notes a record that is on disk at a position. */
   add(record: LogRecord, position: number): void {

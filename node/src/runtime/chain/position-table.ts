@@ -1,5 +1,4 @@
-import { HASH_BYTES, type Hash, writeHex } from '@shardnet/protocol/primitives'
-import { tableHash } from '../../host/table-hash.ts'
+import { HASH_BYTES, type Hash, type KeyedHash, writeHex } from '@shardnet/protocol/primitives'
 
 const HASH_WORDS = HASH_BYTES / 4
 const FIRST_CAPACITY = 32
@@ -15,11 +14,16 @@ const wantedView = new DataView(wanted.buffer)
  * batches, so a hash with a secret says where each lies.
  */
 export class PositionTable {
+  readonly #tableHash: KeyedHash
   #hashes = new Int32Array(FIRST_CAPACITY * HASH_WORDS)
   #positions = new Float64Array(FIRST_CAPACITY)
   /** Open addressing, at most half full: 0 is empty, n is row n - 1. */
   #slots = new Int32Array(2 * FIRST_CAPACITY)
   #count = 0
+
+  constructor(tableHash: KeyedHash) {
+    this.#tableHash = tableHash
+  }
 
   get(hash: Hash): number | undefined {
     writeHex(hash, wantedBytes, 0)
@@ -62,7 +66,11 @@ export class PositionTable {
   /** The slot of the wanted hash, or the empty one where it belongs. */
   #findSlot(): number {
     const mask = this.#slots.length - 1
-    for (let slot = tableHash.of(wantedView, 0, HASH_BYTES) & mask; ; slot = (slot + 1) & mask) {
+    for (
+      let slot = this.#tableHash.of(wantedView, 0, HASH_BYTES) & mask;
+      ;
+      slot = (slot + 1) & mask
+    ) {
       const entry = this.#slots[slot] ?? 0
       if (entry === 0 || this.#isWanted(entry - 1)) return slot
     }

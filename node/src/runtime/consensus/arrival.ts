@@ -1,15 +1,14 @@
-import { performance } from 'node:perf_hooks'
 import type { Replica } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 
 /** How long ago a block's proposal came; null for one that came before this process started. */
-export function secondsSinceArrival({ blocks }: Replica, hash: Hash): number | null {
+export function secondsSinceArrival({ blocks }: Replica, hash: Hash, nowMs: number): number | null {
   const receivedAtMs = blocks.get(hash)?.receivedAtMs ?? 0
-  return receivedAtMs === 0 ? null : Math.max(0, performance.now() - receivedAtMs) / 1000
+  return receivedAtMs === 0 ? null : Math.max(0, nowMs - receivedAtMs) / 1000
 }
 
 /**
- * When the next block may be proposed, on the clock of performance.now(): so long after the newest
+ * When the next block may be proposed, on the monotonic clock: so long after the newest
  * one came as the shard rests between blocks.
  */
 export function blockDueAtMs(replica: Replica): number {

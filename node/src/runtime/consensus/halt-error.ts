@@ -7,9 +7,12 @@ import { writeCertificate, type Certificate } from '@shardnet/protocol/wire'
  */
 export class HaltError extends Error {
   override readonly name = 'HaltError'
+  /** The message without the certificates. */
+  readonly reason: string
 
   constructor(reason: string, certificates: readonly Certificate[]) {
     super([reason, ...certificates.map(textOf)].join('\n  certificate '))
+    this.reason = reason
   }
 }
 

@@ -1,44 +1,29 @@
-import { performance } from 'node:perf_hooks'
-import { must } from '@shardnet/protocol/primitives'
 import {
   ownBatchCapacity,
   parcelCapacity,
   type Effect,
-  type Note,
   type Input,
   type TimerName,
   type Replica,
-  step,
 } from '@shardnet/protocol/consensus'
-import {
-  encodeLogRecord,
-  type LogRecord,
-  encodePeerMessage,
-  kindOfFrame,
-} from '@shardnet/protocol/wire'
-
+import { encodeLogRecord, type LogRecord, kindOfFrame } from '@shardnet/protocol/wire'
+import type { RuntimePorts, Timer } from '../ports.ts'
 import { releaseBytes } from '../release-bytes.ts'
 import { HaltError } from './halt-error.ts'
 import { isOfBlock, Pace } from './pace.ts'
-import type { ProcessorBudget } from '../../host/consensus/processor-budget.ts'
 
-type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
+export type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 
-/** The handlers of a replica's effects. */
-export interface DriverPorts {
-  append(records: readonly Uint8Array[], beginsSegment: boolean): Promise<readonly number[]>
-  /** A record is on disk at a position. */
-  logged(record: LogRecord, position: number): void
-  send(to: EffectOf<'send'>['to'], purpose: EffectOf<'send'>['purpose'], frame: Uint8Array): void
-  check(effect: EffectOf<'checkBatch' | 'checkParcel'>): void
-  parcelEnded(effect: EffectOf<'parcelOrdered' | 'parcelReturned'>): void
-  commit(effect: EffectOf<'commit'>): void
-  prepared(effect: EffectOf<'prepared'>): void
-  serve(effect: EffectOf<'serve'>): void
-  batchLogged(effect: EffectOf<'batchLogged'>): void
-  needState(): void
-  reconfigure(effect: EffectOf<'needConfiguration' | 'leave'>): void
-  note(note: Note): void
+type DriverPorts = Pick<RuntimePorts, 'clock' | 'processor'> & {
+  readonly log: Pick<RuntimePorts['log'], 'append'>
+}
+
+/** What the driver leaves to the runtime. */
+interface DriverListener {
+  /** Records are on disk at these positions. */
+  logged(records: readonly LogRecord[], positions: readonly number[]): void
+  /** Runs an effect. The driver itself persists, sets timers and halts. */
+  run(effect: Exclude<Effect, EffectOf<'persist' | 'setTimer' | 'halt'>>): void
   stepped(seconds: number): void
   /** The process must stop: the log failed, or the replica found an invariant violated. */
   fatal(error: unknown): void
@@ -48,19 +33,23 @@ export interface DriverPorts {
 export class ReplicaDriver {
   readonly replica: Replica
   readonly #ports: DriverPorts
+  readonly #listener: DriverListener
   readonly #pace: Pace
-  readonly #budget: ProcessorBudget
-  readonly #timers = new Map<TimerName, NodeJS.Timeout>()
+  readonly #timers = new Map<TimerName, Timer>()
   readonly #inputs: Input[] = []
   #isStepping = false
   #isStopped = false
 
-  constructor(replica: Replica, ports: DriverPorts, budget: ProcessorBudget) {
+  constructor(replica: Replica, ports: DriverPorts, listener: DriverListener) {
     this.replica = replica
     this.#ports = ports
-    this.#budget = budget
+    this.#listener = listener
     const { timing, faultyMax } = replica.parameters
     this.#pace = new Pace(timing.blockIntervalMs, faultyMax)
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped
   }
 
   /** Batches of our own that may still be made. The replica has not seen those that wait here. */
@@ -72,13 +61,13 @@ export class ReplicaDriver {
   /** Bytes that may take the direct path now. */
   get parcelCapacity(): number {
     if (this.capacity === 0 || this.#inputs.some(({ kind }) => kind === 'parcel')) return 0
-    return parcelCapacity(this.replica, Math.floor(performance.now()))
+    return parcelCapacity(this.replica, Math.floor(this.#ports.clock.nowMs()))
   }
 
   /** False for a member whose frames of this kind cost too much of late: they are not even read. */
   isHeard(member: number, frame: Uint8Array): boolean {
     const kind = kindOfFrame(frame) ?? 'undecodable'
-    return !this.replica.budgets.isOver(member, kind, Math.floor(performance.now()))
+    return !this.replica.budgets.isOver(member, kind, Math.floor(this.#ports.clock.nowMs()))
   }
 
   /** Takes an input; inputs that arise while one is stepped wait their turn. */
@@ -105,92 +94,62 @@ export class ReplicaDriver {
   stop(): void {
     this.#isStopped = true
     this.#inputs.length = 0
-    for (const timer of this.#timers.values()) clearTimeout(timer)
+    for (const timer of this.#timers.values()) timer.cancel()
   }
 
   #stopWith(error: unknown): void {
     this.stop()
-    this.#ports.fatal(error)
+    this.#listener.fatal(error)
   }
 
   #step(input: Input): void {
-    const startMs = performance.now()
-    const effects = step(this.replica, input, {
-      monotonicMs: Math.floor(startMs),
-      wallMs: Date.now(),
-    })
-    for (const effect of effects) this.#run(effect)
-    const tookMs = performance.now() - startMs
+    const { clock, processor } = this.#ports
+    const startMs = clock.nowMs()
+    const now = { monotonicMs: Math.floor(startMs), wallMs: clock.wallMs() }
+    for (const effect of processor.step(this.replica, input, now)) this.#run(effect)
+    const tookMs = clock.nowMs() - startMs
     if (isOfBlock(input)) this.#pace.spend(input.from, tookMs)
-    this.#ports.stepped(tookMs / 1000)
+    this.#listener.stepped(tookMs / 1000)
   }
 
   #run(effect: Effect): void {
-    const ports = this.#ports
-    switch (effect.kind) {
-      case 'persist':
-        return void this.#persist(effect)
-      case 'send':
-        return ports.send(effect.to, effect.purpose, encodePeerMessage(effect.message))
-      case 'checkBatch':
-      case 'checkParcel':
-        return ports.check(effect)
-      case 'parcelOrdered':
-      case 'parcelReturned':
-        return ports.parcelEnded(effect)
-      case 'setTimer':
-        return this.#setTimer(effect)
-      case 'commit':
-        this.#setPace()
-        return ports.commit(effect)
-      case 'prepared':
-        return ports.prepared(effect)
-      case 'serve':
-        return ports.serve(effect)
-      case 'batchLogged':
-        return ports.batchLogged(effect)
-      case 'needState':
-        return ports.needState()
-      case 'needConfiguration':
-      case 'leave':
-        return ports.reconfigure(effect)
-      case 'note':
-        return ports.note(effect.note)
-      case 'halt':
-        return this.#stopWith(new HaltError(effect.reason, effect.certificates))
-    }
+    if (effect.kind === 'persist') return this.#persist(effect)
+    if (effect.kind === 'setTimer') return this.#setTimer(effect)
+    if (effect.kind === 'halt')
+      return this.#stopWith(new HaltError(effect.reason, effect.certificates))
+    if (effect.kind === 'commit') this.#setPace()
+    this.#listener.run(effect)
   }
 
   /** After each final block. */
   #setPace(): void {
     const { direct, nowMs } = this.replica
-    this.#pace.onBlock(this.#budget.takeSpentMs())
+    const { budget } = this.#ports.processor
+    this.#pace.onBlock(budget.takeSpentMs())
     const stretch = direct.isLight(nowMs)
-      ? this.#pace.lightStretch(this.#budget.isCrowded)
+      ? this.#pace.lightStretch(budget.isCrowded)
       : this.#pace.stretch
     this.feed({ kind: 'paced', stretch })
   }
 
   /** Groups are synced in the order of their effects, so `persisted` inputs ascend. */
-  async #persist({ id, records }: EffectOf<'persist'>): Promise<void> {
-    try {
-      const encoded = records.map(encodeLogRecord)
-      const positions = await this.#ports.append(encoded, records[0]?.kind === 'epochStart')
-      for (const bytes of encoded) releaseBytes(bytes)
-      for (const [index, record] of records.entries())
-        this.#ports.logged(record, must(positions[index], 'each record has a position'))
-      this.feed({ kind: 'persisted', id })
-    } catch (error) {
-      if (!this.#isStopped) this.#stopWith(error)
-    }
+  #persist({ id, records }: EffectOf<'persist'>): void {
+    const encoded = records.map(encodeLogRecord)
+    this.#ports.log.append(encoded, records[0]?.kind === 'epochStart', {
+      done: (positions) => {
+        for (const bytes of encoded) releaseBytes(bytes)
+        this.#listener.logged(records, positions)
+        this.feed({ kind: 'persisted', id })
+      },
+      failed: (error) => {
+        if (!this.#isStopped) this.#stopWith(error)
+      },
+    })
   }
 
   #setTimer({ name, sequence, delayMs }: EffectOf<'setTimer'>): void {
-    const earlier = this.#timers.get(name)
-    if (earlier !== undefined) clearTimeout(earlier)
-    this.#timers.set(
-      name,
-      setTimeout(() => this.feed({ kind: 'timer', name, sequence }), delayMs),
-    )
+    const fire = () => this.feed({ kind: 'timer', name, sequence })
+    this.#timers.get(name)?.cancel()
+    this.#timers.set(name, this.#ports.clock.setTimer(delayMs, fire))
   }
 }

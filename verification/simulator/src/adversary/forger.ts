@@ -125,7 +125,7 @@ export class Forger implements Actor {
   }
 
   submit(transfers: readonly ClientTransfer[]): void {
-    this.#machine.submit(transfers)
+    this.#machine.serve((clients) => clients.packUnchecked(transfers))
   }
 
   fillTables(): void {

@@ -13,6 +13,7 @@ export const UNWATCHED: MachineWatch = {
   onMembership: () => {},
   onCommit: () => {},
   onExecuted: () => {},
+  onSubmitted: () => {},
   onAcknowledged: () => {},
   onStopped: () => {},
 }

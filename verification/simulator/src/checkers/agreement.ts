@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Roots, Seat } from '@shardnet/protocol/wire'
-import type { CommitEffect } from '@shardnet/node/parts'
+import type { CommitEffect } from '@shardnet/node/runtime'
 import type { MachineExecution } from '../world/machine-watch.ts'
 import type { Verdict } from './verdict.ts'
 

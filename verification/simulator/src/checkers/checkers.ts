@@ -9,7 +9,7 @@ import {
   type PeerMessage,
   type Seat,
 } from '@shardnet/protocol/wire'
-import { type CommitEffect } from '@shardnet/node/parts'
+import type { CommitEffect, SubmitAnswer } from '@shardnet/node/runtime'
 import { Meters } from '../meters/meters.ts'
 import type { Step } from '../meters/step.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
@@ -25,6 +25,7 @@ import type {
   StopReason,
 } from '../world/machine-watch.ts'
 import type { Predecessor } from '../world/predecessor.ts'
+import { Admission } from './admission.ts'
 import { Agreement } from './agreement.ts'
 import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
@@ -63,6 +64,7 @@ export class Checkers implements MachineWatch {
   readonly archive: readonly Map<number, Uint8Array>[]
   readonly #predecessor: Predecessor | null
   readonly #facts: readonly CommitteeFacts[]
+  readonly #admission: Admission
   readonly #draws: Draws
   readonly #tap: SignatureTap
   readonly logs: LogOrder
@@ -100,6 +102,7 @@ export class Checkers implements MachineWatch {
     this.meters = new Meters(verdict, plan, isHonest)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)
+    this.#admission = new Admission(verdict)
     this.deals = new DealOutcomes(verdict, world)
     this.#draws = new Draws(verdict, world)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
@@ -290,6 +293,11 @@ export class Checkers implements MachineWatch {
     this.drains.take(shard, execution, () => this.reExecution.take(shard, execution))
     this.moves.onExecuted(execution, must(this.reExecution.replays[shard], 'the shard exists'))
     this.clients.take(shard, execution)
+  }
+
+  onSubmitted(machine: Machine, count: number, answer: SubmitAnswer): void {
+    this.#admission.onSubmitted(machine, count, answer)
+    this.clients.onSubmitted(machine)
   }
 
   onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[], isFinal: boolean): void {

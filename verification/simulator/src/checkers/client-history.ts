@@ -17,6 +17,8 @@ export class ClientHistory {
    * clients send some to several.
    */
   readonly #open = new Map<string, Machine[]>()
+  /** Machines that have had clients. */
+  readonly #served = new Set<Machine>()
   readonly #ordered = new Set<string>()
   readonly #effective = new Set<string>()
   /** By shard: the last that was taken. */
@@ -28,6 +30,10 @@ export class ClientHistory {
   constructor(verdict: Verdict, shards: number) {
     this.#verdict = verdict
     this.#heights = Array.from({ length: shards }, () => 0)
+  }
+
+  onSubmitted(machine: Machine): void {
+    this.#served.add(machine)
   }
 
   /**
@@ -63,9 +69,16 @@ export class ClientHistory {
     }
   }
 
-  /** Transfers that one of these validators acknowledged, and that no block has ordered. */
+  /**
+   * Transfers that one of these validators acknowledged and that no block has ordered, and those
+   * that its present process took and has not answered.
+   */
   openOf(isMeant: (machine: Machine) => boolean): string[] {
-    return [...this.#open].flatMap(([tag, machines]) => (machines.some(isMeant) ? [tag] : []))
+    const open = [...this.#open].flatMap(([tag, machines]) => (machines.some(isMeant) ? [tag] : []))
+    const unanswered = [...this.#served].filter(isMeant).flatMap(({ process, name }) => {
+      return process?.clients.unanswered.map(({ tag }) => `${tag} (unanswered by ${name})`) ?? []
+    })
+    return [...open, ...unanswered]
   }
 
   #settle(tag: string, result: string): void {

@@ -1,4 +1,4 @@
-import type { CommitEffect } from '@shardnet/node/parts'
+import type { CommitEffect } from '@shardnet/node/runtime'
 import type { EpochLimits } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type Drain, type EpochStart, type Proposal } from '@shardnet/protocol/wire'

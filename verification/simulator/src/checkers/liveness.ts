@@ -59,7 +59,7 @@ export function firstUnmet(
     }
   }
   const [open] = obligations.transfers()
-  return open === undefined ? null : `the acknowledged transfer ${open} is in no block`
+  return open === undefined ? null : `the transfer ${open} is in no block`
 }
 
 /**

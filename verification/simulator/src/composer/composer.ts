@@ -9,7 +9,7 @@ import {
   type Proposal,
   type Seat,
 } from '@shardnet/protocol/wire'
-import type { CommitEffect } from '@shardnet/node/parts'
+import type { CommitEffect } from '@shardnet/node/runtime'
 import { spoilDealing } from '../adversary/lying-dealer.ts'
 import { UNWATCHED } from '../adversary/unwatched.ts'
 import type { Actor } from '../world/actor.ts'
@@ -86,7 +86,7 @@ export class Composer implements Actor {
   }
 
   submit(transfers: readonly ClientTransfer[]): void {
-    this.#machine.submit(transfers)
+    this.#machine.serve((clients) => clients.packUnchecked(transfers))
   }
 
   onFrame(from: Seat, frame: Frame): void {

@@ -18,6 +18,7 @@ import {
   TRANSACTION_HEADER_BYTES,
   VALIDITY_HEIGHTS_MAX,
 } from '@shardnet/protocol/wire'
+import { AGE_GROWTH, blockDueAtMs, LEAD_MS } from '@shardnet/node/runtime'
 import { COSTS } from './costs.ts'
 import type { ShardContext } from './shard-context.ts'
 import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
@@ -25,9 +26,6 @@ import { writeTag } from './tally.ts'
 
 const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
 const TRANSFERS_PER_BATCH_MAX = Math.floor(DEFAULT_PROTOCOL.batchBytesMax / TRANSFER_BYTES)
-/** As in the host's admission queue. */
-const AGE_GROWTH = 1.5
-const LEAD_MS = 100
 
 /** The validator that clients send to. */
 interface EntryHost {
@@ -194,12 +192,4 @@ export class Entry {
       payload: new Uint8Array(0),
     })
   }
-}
-
-/** As the host's function of that name. */
-function blockDueAtMs({ blocks, tree, tip, parameters, pacemaker }: Replica): number {
-  let newestMs = 0
-  for (const hash of [tip.hash, ...tree.ofView.values()])
-    newestMs = Math.max(newestMs, blocks.get(hash)?.receivedAtMs ?? 0)
-  return newestMs + parameters.timing.blockIntervalMs * pacemaker.stretch
 }

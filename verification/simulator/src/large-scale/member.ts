@@ -1,5 +1,6 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { type CommitEffect, RelayPusher } from '@shardnet/node/parts'
+import { RelayPusher } from '@shardnet/node/parts'
+import { type CommitEffect, isOfBlock, Pace } from '@shardnet/node/runtime'
 import {
   type Effect,
   type Input,
@@ -28,10 +29,6 @@ type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>
 const TICK_MS = 250
 /** A thread that slept so long pays for a whole wake-up, and before that for a part. */
 const COOLING_MS = 20
-/** As in the host's `pace.ts`. */
-const REST_PER_COST = 16
-const PAUSE_MS_MAX = 300
-const NEWEST = 0.05
 /** Headers of TCP, IP and Ethernet, of noise and of yamux. */
 const FRAME_OVERHEAD_BYTES = 100
 
@@ -79,14 +76,15 @@ export class Member {
   #readAtMs: Map<number, number> | null = null
   /** The member that the current step sent to last. */
   #lastReceiver = -1
-  #sinceBlockMs = 0
-  #perBlockMs = 0
+  /** All members are honest here, so what they cost is not told apart. */
+  readonly #pace: Pace
 
   constructor(context: ShardContext, { self, entry, processor, queue }: Placement) {
     const { plan, genesis, shard, chain } = context
     const { networkId, committees, committeeSizes } = genesis
     this.#context = context
     this.#self = self
+    this.#pace = new Pace(plan.timing.blockIntervalMs, 0)
     this.queue = queue
     this.processor = processor
     this.thread = processor.createThread()
@@ -135,9 +133,7 @@ export class Member {
     this.tap?.received(frame)
     const startMs = this.#threadNowMs
     this.feed(input, this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs)))
-    const { kind } = input.message
-    if (kind === 'proposal' || kind === 'vote' || kind === 'partial' || kind === 'certificate')
-      this.#sinceBlockMs += this.thread.freeAtMs - startMs
+    if (isOfBlock(input)) this.#pace.spend(0, this.thread.freeAtMs - startMs)
   }
 
   receiveAcross(frame: CrossFrame, bundle: ImportBundle): void {
@@ -331,23 +327,17 @@ export class Member {
     this.at(this.#compute(execution.costMs), () => {
       const { imports, batches } = execution.block
       execution.doneAtMs.push(this.queue.nowMs)
-      this.#pace()
+      this.#setPace()
       this.feed(execution.input, 0)
       this.#relay.onExecuted({ ...effect, imports })
       this.entry?.onBatchesExecuted(batches.filter(({ author }) => author === this.#self).length)
     })
   }
 
-  /**
-   * The pause between blocks follows what they cost, as in the host; all members are honest here.
-   */
-  #pace(): void {
-    const { blockIntervalMs } = this.#context.plan.timing
-    if (blockIntervalMs >= PAUSE_MS_MAX) return
-    this.#perBlockMs += (this.#sinceBlockMs - this.#perBlockMs) * NEWEST
-    this.#sinceBlockMs = 0
-    const pauseMs = Math.min(this.#perBlockMs * REST_PER_COST, PAUSE_MS_MAX)
-    this.feed({ kind: 'paced', stretch: Math.max(1, pauseMs / Math.max(1, blockIntervalMs)) }, 0)
+  #setPace(): void {
+    this.#pace.onBlock(0)
+    const { stretch } = this.#pace
+    if (stretch !== this.replica.pacemaker.stretch) this.feed({ kind: 'paced', stretch }, 0)
   }
 
   #note(note: Note): void {

@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { type CommitEffect, executedInputOf, checkBatchFormat } from '@shardnet/node/parts'
+import { type CommitEffect, executedInputOf, checkBatchFormat } from '@shardnet/node/runtime'
 import {
   type BatchVerdict,
   type Effect,

@@ -1,6 +1,6 @@
 import { must, type Hash } from '@shardnet/protocol/primitives'
 import { seatName, type LogRecord, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
-import type { CommitEffect } from '@shardnet/node/parts'
+import type { CommitEffect } from '@shardnet/node/runtime'
 import type { Verdict } from '../checkers/verdict.ts'
 import type { Frame } from '../world/frame.ts'
 import type { Machine } from '../world/machine.ts'

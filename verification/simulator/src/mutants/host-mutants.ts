@@ -74,6 +74,10 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'admission holds all that its configuration allows, whatever its pace',
+    edits: { 'fixed-admission': 'return this.#countMax' },
+  },
+  {
     name: 'roots of a checkpoint are lost',
     edits: { 'lost-roots': 'continue' },
   },

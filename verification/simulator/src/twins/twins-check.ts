@@ -8,7 +8,7 @@ import {
   type Seat,
   type VoteKind,
 } from '@shardnet/protocol/wire'
-import { type CommitEffect } from '@shardnet/node/parts'
+import { type CommitEffect } from '@shardnet/node/runtime'
 import { Agreement } from '../checkers/agreement.ts'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
 import { EpochOrder } from '../checkers/epoch-order.ts'

@@ -22,7 +22,7 @@ const BYZANTINE_SHARE = 0.3
 /**
  * A client that sends what no shard may order: a resharding request under its own key, a write to
  * a system cell of this or a future layout, and bytes that were signed for the predecessor. Honest
- * validators check their form first, as admission does. Byzantine ones put them into a batch.
+ * validators refuse them. Byzantine ones put them into a batch.
  */
 export class Intruder {
   readonly #world: OwnerWorld
@@ -93,8 +93,8 @@ export class Intruder {
     const { genesis, machines, counts } = this.#world
     const { shard, bytes } = transfer
     const verdict = checkForm(arenaOf(bytes), 0, must(genesis.forms[shard], 'the shard exists'))
-    if (typeof verdict === 'number') this.#random.pick(machines[shard] ?? []).submit([transfer])
-    else counts.add(`reshard: intruder refused as ${verdict}`)
+    this.#random.pick(machines[shard] ?? []).submit([transfer])
+    if (typeof verdict === 'string') counts.add(`reshard: intruder refused as ${verdict}`)
     const author = this.#byzantine.find(({ seat }) => seat.shard === shard)
     if (author?.submit === undefined || !this.#random.chance(BYZANTINE_SHARE)) return
     counts.add('reshard: intruder handed to a Byzantine author')

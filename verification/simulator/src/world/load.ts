@@ -13,6 +13,7 @@ import type { ClientMemory, ClientTransfer, SimulatedAccount } from './client-tr
 import { DealLoad, type DealWorld } from './deal-load.ts'
 import type { SimulatedGenesis } from './genesis.ts'
 import type { Machine } from './machine.ts'
+import type { OwnerWorld } from './owner.ts'
 import { payerOf, signedTransfer } from './transfer-signature.ts'
 import type { WorldPlan } from './world-plan.ts'
 
@@ -25,6 +26,8 @@ const NONCE_WINDOW = 64
  */
 const PAID_AT_ONCE = 4
 const PAYEES = 12
+/** A flood has frames of so many payments, and ends after the last if no frame is turned away. */
+const FLOOD = { frames: 48, payments: 128 }
 /** So many transactions clients remember, and so often they sign one again for a successor. */
 const REMEMBERED = 32
 const SIGNED_AGAIN_SHARE = 0.4
@@ -74,6 +77,25 @@ export class Load {
     }
   }
 
+  /** Plans the floods of the world, which all go to one validator. */
+  planFloods({
+    queue,
+    machines,
+    checkers,
+  }: Pick<OwnerWorld, 'queue' | 'machines' | 'checkers'>): void {
+    const machine = new Random(this.#plan.seed, 'flood').pick(machines.flat())
+    const frames = () => this.#floodFrames(checkers.agreement.heightOf(0))
+    for (const atMs of this.#plan.load.floodsAtMs ?? [])
+      queue.at(atMs, () => machine.serve((clients) => clients.flood(frames())))
+  }
+
+  *#floodFrames(height: number): Iterable<ClientTransfer[]> {
+    for (let frame = 0; frame < FLOOD.frames; frame++) {
+      this.#submitted += FLOOD.payments
+      yield Array.from({ length: FLOOD.payments }, () => this.#pay(0, height, 1))
+    }
+  }
+
   get submitted(): number {
     return this.#submitted + this.#deals.submittedApart
   }
@@ -111,14 +133,14 @@ export class Load {
     return PAID_AT_ONCE * up.length
   }
 
-  #pay(shard: number, height: number): ClientTransfer {
+  #pay(shard: number, height: number, payeeCount = PAYEES): ClientTransfer {
     const index = this.#random.below(this.#accountsOf(shard).length)
     const payer = this.#accountOf(shard, index)
     const ofShard = must(this.#nonces[shard], 'the shard exists')
     const nonce = must(ofShard[index], 'an account has a nonce')
     ofShard[index] = nonce + 1
     const { address } = this.#random.pick(this.#accountsOf((shard + 1) % this.#plan.shards))
-    const payees = Array.from({ length: PAYEES }, () => ({ address, amount: 1 }))
+    const payees = Array.from({ length: payeeCount }, () => ({ address, amount: 1 }))
     const validUntil = height + VALID_HEIGHTS
     const header = this.#headerOf(payer, { nonce, validUntil })
     const bytes = encodeTransfer({ ...header, fee: 1, payees, payload: new Uint8Array(0) })

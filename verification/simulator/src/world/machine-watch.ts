@@ -9,7 +9,7 @@ import type {
   Seat,
   ValidatorId,
 } from '@shardnet/protocol/wire'
-import type { CommitEffect, CommitNotice } from '@shardnet/node/parts'
+import type { CommitEffect, CommitNotice, SubmitAnswer } from '@shardnet/node/runtime'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Step } from '../meters/step.ts'
 import type { ClientTransfer } from './client-transfer.ts'
@@ -117,6 +117,8 @@ export interface MachineHost {
   readonly slowness: number
   /** What runs: another one after a restart. */
   readonly process: object | null
+  /** True milliseconds for which the thread is still computing. */
+  readonly busyMs: number
   monotonicMs(): number
   wallMs(): number
   logOptions(): MachineLogOptions
@@ -159,6 +161,8 @@ export interface MachineWatch {
   onMembership(machine: MachineHost, event: MembershipEvent): void
   onCommit(machine: MachineHost, effect: CommitEffect): void
   onExecuted(machine: MachineHost, execution: MachineExecution): void
+  /** The machine has answered a client that handed in so many transactions. */
+  onSubmitted(machine: MachineHost, count: number, answer: SubmitAnswer): void
   /** The machine told its clients that it has these, durably. */
   onAcknowledged(machine: MachineHost, transfers: readonly ClientTransfer[], isFinal: boolean): void
   onStopped(machine: MachineHost, reason: StopReason): void

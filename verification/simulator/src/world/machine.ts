@@ -5,6 +5,7 @@ import type { ClientTransfer } from './client-transfer.ts'
 import { Disk } from './disk.ts'
 import type { Frame } from './frame.ts'
 import type { SimulatedKeys } from './genesis.ts'
+import type { MachineClients } from './machine-clients.ts'
 import { MachineLog } from './machine-log.ts'
 import { MainThread } from './main-thread.ts'
 import type { MachineHost, MachinePorts, MachineWorld, StopReason } from './machine-watch.ts'
@@ -136,6 +137,10 @@ export class Machine implements Actor, MachineHost {
     return this.#thread.isPaused
   }
 
+  get busyMs(): number {
+    return this.#thread.busyMs
+  }
+
   /** Milliseconds since this process started, as its own clock says. */
   monotonicMs(): number {
     return (this.world.queue.nowMs - this.#startedAtMs) * this.drift
@@ -190,7 +195,12 @@ export class Machine implements Actor, MachineHost {
 
   /** Clients hand in transfers. */
   submit(transfers: readonly ClientTransfer[]): void {
-    const run = () => this.process?.api.submit(transfers)
+    this.serve((clients) => clients.submit(transfers))
+  }
+
+  /** Lets the clients of the process act when its thread is free; never if no process runs. */
+  serve(act: (clients: MachineClients) => void): void {
+    const run = () => this.guarded(() => this.process && act(this.process.clients))
     if (this.#thread.isFree) run()
     else this.#hold(run)
   }

@@ -24,6 +24,11 @@ export class MainThread {
     return this.#held.length === 0 && this.#mayRun()
   }
 
+  /** Milliseconds until the thread has finished what it was given to compute. */
+  get busyMs(): number {
+    return Math.max(0, this.#busyUntilMs - this.#queue.nowMs)
+  }
+
   get heldCount(): number {
     return this.#held.length
   }

@@ -1,11 +1,6 @@
 import { crc32 } from 'node:zlib'
-import {
-  assignmentOf,
-  ChainIndex,
-  LogReplay,
-  RootsHistory,
-  stateSourcesOf,
-} from '@shardnet/node/parts'
+import { assignmentOf, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/node/parts'
+import { ChainIndex } from '@shardnet/node/runtime'
 import { Recovery, trustOf, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { Ledger } from '@shardnet/protocol/ledger'
 import { LogError, placeOf, recordBytes, type LoggedRecord } from '@shardnet/protocol/log'
@@ -140,7 +135,7 @@ function contextOf(
 }
 
 function replayLog(machine: MachineHost, recovery: Recovery) {
-  const index = new ChainIndex()
+  const index = new ChainIndex(machine.world.genesis.tableHash())
   const replay = new LogReplay(index, recovery)
   const refuse = (problem: string | null): void => {
     if (problem !== null) throw new LogError('damaged', `${machine.name}: ${problem}`)

@@ -170,6 +170,9 @@ export class Owner {
 
   #send(requests: readonly ClientTransfer[]): void {
     const up = (this.#world.machines[0] ?? []).filter(({ isUp }) => isUp)
-    if (up.length > 0) this.#random.pick(up).submit(requests)
+    if (up.length === 0) return
+    const machine = this.#random.pick(up)
+    // A validator takes one request from each submission.
+    for (const request of requests) machine.submit([request])
   }
 }

@@ -1,75 +1,54 @@
-import { ownBatchCapacity, parcelCapacity, step } from '@shardnet/protocol/consensus'
-import type { Effect, Input, Replica, ServeRequest, TimerName } from '@shardnet/protocol/consensus'
+import type { Input, Replica, ServeRequest } from '@shardnet/protocol/consensus'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
-import { must, Random } from '@shardnet/protocol/primitives'
+import { must } from '@shardnet/protocol/primitives'
 import { isForwardFrame } from '@shardnet/protocol/routing'
 import type { Join } from '@shardnet/protocol/snapshot'
+import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
+import { type DiskGuard, RelayPusher } from '@shardnet/node/parts'
 import {
-  encodeLogRecord,
-  encodePeerMessage,
-  batchDigestOf,
-  importDigestOf,
-  type ImportBundle,
-  type LogRecord,
-  type PeerMessage,
-  type Seat,
-} from '@shardnet/protocol/wire'
-import {
-  BodyCache,
   type ChainIndex,
-  type DiskGuard,
+  type Execution,
   findAnswer,
-  RelayPusher,
-  type RootsHistory,
-  type Lookup,
-} from '@shardnet/node/parts'
-import { MachineChecker } from './batch-check.ts'
-import { BlockQueue } from './block-queue.ts'
-import { ClientApi } from './client-api.ts'
+  HaltError,
+  Runtime,
+  type RuntimeListener,
+} from '@shardnet/node/runtime'
 import { Frame } from './frame.ts'
+import { MachineCheckpoints } from './machine-checkpoints.ts'
+import { MachineClients } from './machine-clients.ts'
 import { startDiskGuard } from './machine-guard.ts'
 import { MachineInheritance } from './machine-inheritance.ts'
 import { MachineJoin } from './machine-join.ts'
 import { MachineMembership } from './machine-membership.ts'
+import { MachineRuntimePorts } from './machine-runtime-ports.ts'
 import { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
 import type { OpenedFolder } from './open-folder.ts'
 
-type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
-
+/** So little that some bodies have to be read from the log. */
 const BODY_BYTES_MAX = 65_536
 const RELAY_TICK_MS = 250
 const SERVE_MEAN_MS = 0.5
-const NOTHING = new Uint8Array(0)
-/** The longest rest between blocks, as `pace.ts` of the host allows it, in those of the genesis. */
-const STRETCH_MAX = 6
 
 /**
- * One incarnation of a validator's process: the node's own replica, ledger, relay and log, driven
- * as `host` drives them.
+ * One incarnation of a validator's process: the node's own `Runtime` on simulated ports, with the
+ * relay, snapshots and moves around it as `host` has them.
  */
 export class ValidatorProcess {
   readonly machine: MachineHost
   readonly replica: Replica
   readonly ledger: Ledger
   readonly index: ChainIndex
-  readonly roots: RootsHistory
-  readonly api: ClientApi
+  readonly runtime: Runtime
+  readonly clients: MachineClients
   readonly relay: RelayPusher
-  readonly bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
-  readonly bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly snapshots: MachineSnapshots
   readonly membership: MachineMembership | null
   diskGuard: DiskGuard | null = null
   readonly #opened: OpenedFolder
-  readonly #blocks: BlockQueue
-  readonly #checker: MachineChecker
-  readonly #timers = new Map<TimerName, number>()
-  #inputs: Input[] = []
-  #isStepping = false
-  /** Batches and parcels among the inputs that wait: the replica does not count them yet. */
-  #packed = 0
+  readonly #ports: MachineRuntimePorts
+  readonly #checkpoints: MachineCheckpoints
   /** The replica rests while the state is fetched. */
   #join: MachineJoin | null = null
 
@@ -82,23 +61,24 @@ export class ValidatorProcess {
     this.snapshots = new MachineSnapshots(machine, opened)
     this.ledger = opened.ledger
     this.index = opened.index
-    this.roots = opened.roots
     const { configurations } = this.replica.parameters
     this.membership = configurations ? new MachineMembership(this, opened, configurations) : null
-    this.#blocks = new BlockQueue(this)
-    this.#checker = new MachineChecker(machine, (input) => this.feed(input))
-    this.api = new ClientApi(
+    this.#checkpoints = new MachineCheckpoints(machine, opened)
+    this.#ports = new MachineRuntimePorts(this, opened)
+    this.clients = new MachineClients(machine, this)
+    this.runtime = new Runtime(
       {
-        capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) - this.#packed : 0),
-        pack: (input) => this.feed({ ...input, uplink: plan.uplink ?? null }),
-        parcelCapacity: () =>
-          plan.isDirect && this.#packed === 0
-            ? parcelCapacity(this.replica, Math.floor(machine.monotonicMs()))
-            : 0,
-        sendParcel: (input) => this.feed(input),
-        acknowledged: (...answer) => machine.ports.watch.onAcknowledged(machine, ...answer),
+        replica: this.replica,
+        ledger: opened.ledger,
+        index: opened.index,
+        rules: must(machine.world.genesis.forms[machine.seat.shard], 'the shard exists'),
+        batchAgeMs: plan.batchAgeMs,
+        pendingTransactionsMax: plan.pendingTransactionsMax,
+        bodyBytesMax: BODY_BYTES_MAX,
+        hasDirectPath: plan.isDirect,
       },
-      plan.batchBytesMax,
+      this.#ports,
+      this.#createListener(),
     )
     const committeeSizes = Array.from({ length: plan.shards }, () => plan.size)
     const { validator } = machine.seat
@@ -113,7 +93,7 @@ export class ValidatorProcess {
       },
       plan.isForwarding === true && plan.shards > 2 ? xor : null,
     )
-    if (opened.source !== 'peers') this.#blocks.catchUp(opened.recovery)
+    if (opened.source !== 'peers') this.#catchUp()
   }
 
   /** Whether it is of a successor, and has no state to begin with. */
@@ -128,11 +108,6 @@ export class ValidatorProcess {
     return this.#join?.join ?? null
   }
 
-  /** Calls back when the log proves durably what is executed now. */
-  whenLogged(done: () => void): void {
-    this.#opened.log.synced(done)
-  }
-
   begin(): void {
     const { shards } = this.machine.world.plan
     // Reading the log is part of the start, and delays nobody.
@@ -143,10 +118,7 @@ export class ValidatorProcess {
     if (this.machine.process !== this) return
     if (shards > 1) this.#tickRelay()
     const { random, isLogChecked } = this.machine
-    this.feed({ kind: 'start', nonce: random.uint32(), isLogNewest: !isLogChecked })
-    // How long a validator rests between blocks follows from what they cost it: no two agree.
-    const pace = new Random(this.machine.world.plan.seed, `pace of ${this.machine.name}`)
-    this.feed({ kind: 'paced', stretch: pace.between(1, STRETCH_MAX) })
+    this.runtime.start({ nonce: random.uint32(), isLogNewest: !isLogChecked })
     const join = () => this.#join ?? this.#fetchState(this.replica.parameters.epoch + 1)
     this.diskGuard = startDiskGuard(this, this.#opened.log, join)
   }
@@ -166,34 +138,14 @@ export class ValidatorProcess {
     this.feed({ kind: 'foreignImport', from: from.validator, bundle: message.bundle })
   }
 
-  /** Takes an input; inputs that arise while one is stepped wait their turn. */
   feed(input: Input): void {
-    this.#inputs.push(input)
-    if (input.kind === 'packed' || input.kind === 'parcel') this.#packed++
-    if (this.#isStepping) return
-    this.#isStepping = true
-    try {
-      // The list grows while it is read.
-      for (const next of this.#inputs) {
-        if (this.machine.process !== this || this.#join !== null || this.membership?.isLeaving)
-          return
-        if (next.kind === 'packed' || next.kind === 'parcel') this.#packed--
-        this.#step(next)
-      }
-    } catch (error) {
-      if (!(error instanceof Error)) throw error
-      this.machine.stop({ kind: 'defect', error })
-    } finally {
-      this.#inputs = []
-      this.#isStepping = false
-    }
+    this.runtime.driver.feed(input)
   }
 
-  /** Gives a search in the log its bytes. @throws LogError `damaged`. */
-  lookUp<Result>(lookup: Lookup<Result>): Result {
-    let found = lookup.next(NOTHING)
-    while (found.done !== true) found = lookup.next(this.#opened.log.read(found.value))
-    return found.value
+  #catchUp(): void {
+    const { recovery, roots, ledger } = this.#opened
+    for (const known of [...roots.entries, ledger]) recovery.executed(known.height, known.roots)
+    this.#ports.readAtOnce(() => this.runtime.executor.catchUp({ done() {}, failed: rethrow }))
   }
 
   #onEnvelope(from: Seat, frame: Frame): void {
@@ -228,115 +180,59 @@ export class ValidatorProcess {
       machine.folder.pieces = []
       machine.restart()
     }
+    this.runtime.stop()
     this.#join = new MachineJoin(machine, {
       context: this.#opened.context,
       epochMin,
       configuration: this.membership?.assignment.configuration ?? 0,
-      send: (to, message) => this.#send({ to: [to], message }),
-      save: (draft) => this.snapshots.save(draft, () => this.whenLogged(restart)),
+      send: (to, message) => this.runtime.send([to], 'sync', message),
+      save: (draft) => this.snapshots.save(draft, () => this.#opened.log.synced(restart)),
     })
     this.membership?.mover.advance()
   }
 
-  #step(input: Input): void {
+  #createListener(): RuntimeListener {
     const { machine } = this
-    const clock = { monotonicMs: Math.floor(machine.monotonicMs()), wallMs: machine.wallMs() }
-    const { crypto } = this.#opened
-    const before = crypto.checks
-    const effects = step(this.replica, input, clock)
-    // What was signed and checked keeps the thread: votes need it again, when they are on disk.
-    const costMs = crypto.takeChargedMs()
-    if (costMs > 0) machine.compute(costMs)
-    const checks = crypto.checks - before
-    machine.ports.watch.onStepped(machine, { input, effects, checks, costMs })
-    for (const effect of effects) {
-      if (machine.process !== this || this.membership?.isLeaving || machine.edge(effect.kind))
-        return
-      this.#run(effect)
+    return {
+      onLogged: (records) => this.#onLogged(records),
+      onCommitted: (effect) => machine.ports.watch.onCommit(machine, effect),
+      onExecuted: (execution) => this.#onExecuted(execution),
+      onRequest: ({ to, request }) => this.#reply(to, () => this.#answerTo(request)),
+      onStateNeeded: () => this.#fetchState(this.replica.parameters.epoch + 1),
+      onReconfiguration: (effect) => this.membership?.mover.onEffect(effect),
+      onFatal: (error) => {
+        if (error instanceof HaltError) machine.stop({ kind: 'halt', reason: error.reason })
+        else machine.guarded(() => rethrow(error))
+      },
+      onNote: (note) => {
+        if (note.kind === 'coded') machine.world.counts.add(`chunks: ${note.outcome}`)
+      },
     }
   }
 
-  #run(effect: Effect): void {
+  #onLogged(records: readonly LogRecord[]): void {
     const { machine } = this
-    switch (effect.kind) {
-      case 'persist':
-        return this.#persist(effect)
-      case 'send':
-        return this.#send(effect)
-      case 'checkBatch':
-      case 'checkParcel':
-        return this.#checker.check(effect)
-      case 'parcelOrdered':
-      case 'parcelReturned':
-        machine.world.counts.add(
-          effect.kind === 'parcelOrdered' ? 'parcel ordered' : 'parcel returned',
-        )
-        return this.api.onParcelEnded(effect)
-      case 'setTimer':
-        return this.#setTimer(effect)
-      case 'commit':
-        this.index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
-        machine.ports.watch.onCommit(machine, effect)
-        this.#blocks.enqueue(effect)
-        return this.api.tryPack()
-      case 'serve':
-        return this.#reply(effect.to, () => this.#answerTo(effect.request))
-      case 'batchLogged':
-        if (effect.replaces !== null) return machine.world.counts.add('batch signed anew')
-        return this.api.onBatchLogged()
-      case 'needState':
-        return this.#fetchState(this.replica.parameters.epoch + 1)
-      case 'needConfiguration':
-      case 'leave':
-        return this.membership?.mover.onEffect(effect)
-      case 'halt':
-        return machine.stop({ kind: 'halt', reason: effect.reason })
-      case 'note':
-        if (effect.note.kind === 'coded') machine.world.counts.add(`chunks: ${effect.note.outcome}`)
-        return
-      case 'prepared':
-        return
-    }
+    const [first] = records
+    machine.ports.watch.onDurable(machine, records)
+    if (first?.kind !== 'epochStart' || machine.edge('epoch start logged')) return
+    machine.guarded(() => this.snapshots.work())
+    this.membership?.mover.onEpochStart(first.link)
   }
 
-  #persist({ id, records }: EffectOf<'persist'>): void {
+  #onExecuted(execution: Execution): void {
     const { machine } = this
-    const isStart = records[0]?.kind === 'epochStart'
-    const encoded = records.map(encodeLogRecord)
-    this.#opened.log.append(encoded, isStart, (positions) => {
-      if (machine.process !== this) return
-      for (const [at, record] of records.entries())
-        this.#onLogged(record, must(positions[at], 'a record has a position'))
-      machine.ports.watch.onDurable(machine, records)
-      if (isStart && machine.edge('epoch start logged')) return
-      if (isStart) machine.guarded(() => this.snapshots.work())
-      if (records[0]?.kind === 'epochStart') this.membership?.mover.onEpochStart(records[0].link)
-      this.feed({ kind: 'persisted', id })
-    })
-    this.diskGuard?.onAppended(encoded)
-  }
-
-  /** What is on disk can be served, and will be executed soon. */
-  #onLogged(record: LogRecord, position: number): void {
-    this.index.add(record, position)
-    if (record.kind === 'batch')
-      this.bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
-    if (record.kind === 'import')
-      this.bundles.put(importDigestOf(record.bundle), record.bundle, record.bundle.messages.length)
-  }
-
-  #send({ to, message }: Pick<EffectOf<'send'>, 'to' | 'message'>): void {
-    const { machine } = this
-    const frame = this.#frameOf(encodePeerMessage(message))
-    machine.ports.watch.onSent(machine, frame)
-    const { shard, validator } = machine.seat
-    if (to === 'all') {
-      for (let other = 0; other < this.replica.parameters.size; other++)
-        if (other !== validator) machine.ports.send({ shard, validator: other }, frame)
-      return
-    }
-    for (const other of to)
-      if (other !== validator) machine.ports.send({ shard, validator: other }, frame)
+    const { hash, proposal, certificate, block, executed, notice } = execution
+    const effect = { kind: 'commit', hash, proposal, certificate } as const
+    const isCatchingUp = machine.process !== this
+    this.#opened.roots.add({ height: executed.height, roots: executed.roots })
+    if (isCatchingUp) machine.ports.watch.onCommit(machine, effect)
+    machine.ports.watch.onExecuted(machine, { block, effect, executed, notice })
+    this.snapshots.onExecuted(proposal)
+    if (machine.process !== this || machine.edge('executed')) return
+    this.relay.onExecuted(execution)
+    if (machine.process !== this) return
+    this.clients.packWaiting()
+    if (!this.snapshots.retention.isHoldingCheckpoint) this.#checkpoints.saveIfDue()
   }
 
   #pushAcross(to: Seat, bytes: Uint8Array): void {
@@ -352,27 +248,18 @@ export class ValidatorProcess {
     return new Frame(bytes, !this.machine.world.plan.isDecodingApart)
   }
 
-  #setTimer({ name, sequence, delayMs }: EffectOf<'setTimer'>): void {
-    this.#timers.set(name, sequence)
-    // A rounding error would never move the clock. Node waits a millisecond for it too.
-    const waitMs = delayMs > 0 && delayMs < 1e-6 ? 1 : delayMs
-    this.machine.later(waitMs / this.machine.drift, () => {
-      if (this.#timers.get(name) === sequence) this.feed({ kind: 'timer', name, sequence })
-    })
-  }
-
   #reply(to: number, read: () => PeerMessage | null): void {
     const { machine } = this
     machine.later(machine.random.exponential(SERVE_MEAN_MS) * machine.slowness, () => {
       const message = machine.guarded(read)
-      if (message !== null) this.#send({ to: [to], message })
+      if (message !== null) this.runtime.send([to], 'sync', message)
     })
   }
 
   /** What is damaged here others get from each other, so it ends nothing. */
   #answerTo(request: ServeRequest): PeerMessage | null {
     try {
-      const answer = this.lookUp(findAnswer(this.index, request))
+      const answer = this.#ports.search(findAnswer(this.index, request))
       this.machine.ports.watch.onServed(this.machine, request, answer)
       return answer
     } catch (error) {
@@ -388,4 +275,8 @@ export class ValidatorProcess {
       this.#tickRelay()
     })
   }
+}
+
+function rethrow(error: unknown): never {
+  throw error
 }

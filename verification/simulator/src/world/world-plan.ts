@@ -37,6 +37,9 @@ export interface WorldPlan {
   readonly balance: number
   readonly outboxWindow: number
   readonly batchBytesMax: number
+  readonly batchAgeMs: number
+  /** The capacity of each admission queue. */
+  readonly pendingTransactionsMax: number
   readonly segmentBytesMax: number
   /** Pause between checkpoints of the ledger; null: every restart executes from a snapshot. */
   readonly checkpointMs: number | null
@@ -100,6 +103,8 @@ export interface LoadPlan {
    * follows it; null: they go on.
    */
   readonly silentFromMs: number | null
+  /** Moments at which a client hands one validator as many payments as it takes. */
+  readonly floodsAtMs?: readonly number[]
 }
 
 /** What a caller may fix instead of leaving it to the seed. */
@@ -125,6 +130,8 @@ export interface PlanChanges {
 /** So slow that an author codes unless too many others are as busy. */
 export const SLOW_UPLINK: Uplink = { bytesPerMs: 1, backlogBytes: 0 }
 
+/** As a validator has it by default. */
+const PENDING_TRANSACTIONS_MAX = 8_192
 const CODED_SHARE = 0.5
 /** A batch in chunks is a message from each member to each. */
 const CODED_SIZE_MAX = 20
@@ -133,6 +140,8 @@ const BYZANTINE_ONE_IN = 6
 const COMPOSERS_ONE_IN = 8
 /** The load of a world is always light: the others stand for the batches of a heavy one. */
 const DIRECT_SHARE = 0.6
+const TINY_QUEUE_SHARE = 0.15
+const FLOOD_SHARE = 0.2
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
 const TABLE_FILLING_SHARE = 0.25
@@ -197,6 +206,8 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     balance: random.pick([50, 1_000, 1_000_000]),
     outboxWindow: random.pick([16, 16, 64, 16_384]),
     batchBytesMax: random.pick([1_024, 4_096, 65_536]),
+    batchAgeMs: new Random(seed, 'batch age').pick([1, 50]),
+    pendingTransactionsMax: PENDING_TRANSACTIONS_MAX,
     segmentBytesMax: random.pick([4_096, 16_384, 65_536, 1_048_576]),
     checkpointMs: random.chance(0.5) ? random.between(1_000, 20_000) : null,
     load: {
@@ -232,7 +243,22 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
   const mayForward = changes.shards === undefined && shaped.shards >= 3
   const isForwarding = mayForward && new Random(seed, 'routing').chance(FORWARDING_SHARE)
   const uplink = isCoded && { uplink: SLOW_UPLINK }
-  return { ...shaped, ...uplink, ...(isForwarding && { isForwarding }), ...changes }
+  const overload = Object.keys(changes).length === 0 && drawOverload(shaped)
+  return { ...shaped, ...uplink, ...overload, ...(isForwarding && { isForwarding }), ...changes }
+}
+
+/**
+ * Overloads admission in some worlds: with queues that hold hardly anything, or with a flood of
+ * payments. Only small worlds get a flood, because each member executes its thousands of payments.
+ */
+function drawOverload({ seed, shards, size, load, faultPhaseMs }: WorldPlan): Partial<WorldPlan> {
+  const random = new Random(seed, 'overload')
+  if (random.chance(TINY_QUEUE_SHARE)) return { pendingTransactionsMax: random.pick([1, 4]) }
+  if (shards * size > 4 || !random.chance(FLOOD_SHARE)) return {}
+  const atMs = random.between(0.1, 0.9) * faultPhaseMs
+  const floodsAtMs = random.chance(0.5) ? [atMs] : [atMs, atMs + random.exponential(100)]
+  // Each account has a window of 64 nonces.
+  return { accountsPerShard: 128, batchBytesMax: 65_536, load: { ...load, floodsAtMs } }
 }
 
 function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<WorldPlan> {

@@ -125,6 +125,7 @@ export class World {
     if (plan.hasRogueKey) this.#offerRogueKey()
     for (const actor of this.#actors) actor?.start()
     this.machines.forEach((_, shard) => this.#arriveLater(shard))
+    this.#load.planFloods(this)
     const injector = new Injector(this.queue, this.#targets())
     injector.start()
     if (this.genesis.isSuccessor) injector.disturbFirstStart()

@@ -1,0 +1,98 @@
+import type { Effect, Input, Purpose, Replica, step, Uplink } from '@shardnet/protocol/consensus'
+import type { HashRows } from '@shardnet/protocol/ledger'
+import type { KeyedHash } from '@shardnet/protocol/primitives'
+import type { Lookup } from './chain/log-lookup.ts'
+import type { SignatureJob } from './signature-job.ts'
+
+/**
+ * Everything that the runtime takes from the machine that it runs on. A process and the simulator
+ * each implement these ports. They answer by callbacks, because the simulator's event queue cannot
+ * order the continuations of promises.
+ */
+export interface RuntimePorts {
+  readonly clock: ClockPort
+  readonly log: LogPort
+  readonly transport: TransportPort
+  readonly signatures: SignaturePort
+  readonly processor: ProcessorPort
+}
+
+/**
+ * Receives the result of an operation, always after the call that began it has returned. If the
+ * operation fails or `done` throws, the port calls `failed` or ends the validator itself.
+ */
+export interface Completion<Result> {
+  done(result: Result): void
+  failed(error: unknown): void
+}
+
+/** A timer that was set. Cancelling it after it has fired does nothing. */
+export interface Timer {
+  cancel(): void
+}
+
+export interface ClockPort {
+  /** Monotonic milliseconds, which also advance while the thread computes. */
+  nowMs(): number
+  /** Whole milliseconds since 1970. This clock may jump. */
+  wallMs(): number
+  /** Calls `run` once after the delay, and at the earliest after a millisecond. */
+  setTimer(delayMs: number, run: () => void): Timer
+}
+
+/** The write-ahead log. */
+export interface LogPort {
+  /** Completes with the records' positions when they are durable. Appends complete in order. */
+  append(
+    records: readonly Uint8Array[],
+    beginsSegment: boolean,
+    completion: Completion<readonly number[]>,
+  ): void
+  /** Reads the records that a search asks for, and completes with its result. */
+  lookUp<Result>(lookup: Lookup<Result>, completion: Completion<Result>): void
+  /** False while the disk is too full to take transactions. */
+  hasAmpleSpace(): boolean
+}
+
+/** The connections to the other members of the committee. */
+export interface TransportPort {
+  /** Sends a frame to these members, and may lose it. They never include this validator. */
+  send(members: readonly number[], purpose: Purpose, frame: Uint8Array): void
+  /** Called for each own batch. Returns the state of the uplink, or null if it is not measured. */
+  measureUplink(): Uplink | null
+}
+
+/** Checks the signatures of transactions. */
+export interface SignaturePort {
+  /**
+   * Completes with one byte for each row, which is 1 for a valid signature, or with `full` if
+   * there was no capacity and nothing was checked.
+   */
+  verify(job: SignatureJob, completion: Completion<Uint8Array | 'full'>): void
+  /** Checks one signature on the calling thread. The key is hexadecimal text. */
+  verifyNow(key: string, message: Uint8Array, signature: Uint8Array): boolean
+}
+
+/** How the machine computes. */
+export interface ProcessorPort {
+  /**
+   * The protocol's `step`. The simulator wraps it to charge its cost, and to crash the validator
+   * between two effects.
+   */
+  step(replica: Replica, input: Input, clock: Parameters<typeof step>[2]): Iterable<Effect>
+  readonly budget: ProcessorBudget
+  /** The machine's fastest SHA-256 for many rows; WebAssembly if absent. */
+  readonly hashRows?: HashRows
+  /** A hash with a secret, for tables whose keys an attacker may choose. */
+  readonly tableHash: KeyedHash
+}
+
+/** The processor time that a validator may spend on frequent blocks at light load. */
+export interface ProcessorBudget {
+  /** So many validators share the machine that even the usual pause would fill its cores. */
+  readonly isCrowded: boolean
+  /**
+   * Milliseconds in which the budget earns the processor time that was used since the last call.
+   */
+  takeSpentMs(): number
+}

@@ -1,0 +1,243 @@
+import { refusalCode } from '@shardnet/client/rpc'
+import {
+  isNextBlockAwaited,
+  type Effect,
+  type Input,
+  type Note,
+  type Purpose,
+  type Replica,
+} from '@shardnet/protocol/consensus'
+import type { Ledger } from '@shardnet/protocol/ledger'
+import { must } from '@shardnet/protocol/primitives'
+import {
+  encodePeerMessage,
+  type FormRules,
+  type LogRecord,
+  type PeerMessage,
+} from '@shardnet/protocol/wire'
+import { AdmissionQueue } from './batches/admission-queue.ts'
+import { BatchChecker, type CheckAnswer } from './batches/batch-checker.ts'
+import type { Submission, SubmitAnswer } from './batches/submission.ts'
+import { BlockExecutor, type Execution } from './chain/block-executor.ts'
+import type { ChainIndex } from './chain/chain-index.ts'
+import { type CommitEffect, executedInputOf } from './chain/final-block.ts'
+import { blockDueAtMs } from './consensus/arrival.ts'
+import { type EffectOf, ReplicaDriver } from './consensus/replica-driver.ts'
+import type { Completion, RuntimePorts } from './ports.ts'
+
+/** The state that a runtime continues from, as the log and a checkpoint gave it, and its limits. */
+export interface RuntimeOptions {
+  readonly replica: Replica
+  readonly ledger: Ledger
+  readonly index: ChainIndex
+  readonly rules: FormRules
+  readonly batchAgeMs: number
+  readonly pendingTransactionsMax: number
+  /** Bytes of batch bodies, and as many of bundles, that stay in memory until their execution. */
+  readonly bodyBytesMax: number
+  /** Whether transactions take the direct path when the replica offers it. */
+  readonly hasDirectPath: boolean
+}
+
+/** What the runtime leaves to the rest of the validator. The optional methods are for metrics. */
+export interface RuntimeListener {
+  /** Records are durable and in the index. The replica learns it next. */
+  onLogged(records: readonly LogRecord[]): void
+  onCommitted(effect: CommitEffect): void
+  /** A block is executed, which also happens during `catchUp`. The replica learns it next. */
+  onExecuted(execution: Execution): void
+  /** A member asks for something that the log may have. */
+  onRequest(effect: EffectOf<'serve'>): void
+  /** The replica is too far behind, and needs a snapshot from its peers. */
+  onStateNeeded(): void
+  onReconfiguration(effect: EffectOf<'needConfiguration' | 'leave'>): void
+  /** The validator must stop: a port failed, an assertion failed, or the replica halted. */
+  onFatal(error: unknown): void
+  onPrepared?(effect: EffectOf<'prepared'>): void
+  onNote?(note: Note): void
+  onStepped?(seconds: number): void
+  onPacked?(count: number): void
+  onBatchChecked?(answer: CheckAnswer): void
+  onTransactionsChecked?(valid: number, invalid: number): void
+  /** A batch or parcel of this validator is executed, so long after it was packed. */
+  onOwnBatchExecuted?(ageMs: number): void
+}
+
+/**
+ * Takes a transaction from its submission to its execution, by connecting admission queue, replica,
+ * batch checker and block executor. A process and the simulator both run this class, each with its
+ * own ports. The steps below are numbered as in ARCHITECTURE.md.
+ */
+export class Runtime {
+  readonly driver: ReplicaDriver
+  readonly admission: AdmissionQueue
+  readonly executor: BlockExecutor
+  readonly #options: RuntimeOptions
+  readonly #ports: RuntimePorts
+  readonly #listener: RuntimeListener
+  readonly #checker: BatchChecker
+  #hasStarted = false
+
+  constructor(options: RuntimeOptions, ports: RuntimePorts, listener: RuntimeListener) {
+    const { replica, rules } = options
+    this.#options = options
+    this.#ports = ports
+    this.#listener = listener
+    this.#checker = new BatchChecker(ports.signatures, replica.parameters.networkId, rules)
+    this.admission = this.#createAdmissionQueue()
+    this.driver = new ReplicaDriver(replica, ports, {
+      logged: (records, positions) => this.#onLogged(records, positions),
+      run: (effect) => this.#run(effect),
+      stepped: (seconds) => listener.onStepped?.(seconds),
+      fatal: (error) => listener.onFatal(error),
+    })
+    this.executor = new BlockExecutor(options, ports, {
+      executed: (execution) => this.#onExecuted(execution),
+      fatal: (error) => listener.onFatal(error),
+    })
+  }
+
+  /** Starts the replica. Call it once, after `executor.catchUp`. */
+  start(input: Omit<Extract<Input, { kind: 'start' }>, 'kind'>): void {
+    this.#hasStarted = true
+    this.driver.feed({ kind: 'start', ...input })
+  }
+
+  /** Leaves consensus and takes no more transactions. Committed blocks are still executed. */
+  stop(): void {
+    this.driver.stop()
+    this.admission.close()
+  }
+
+  /** Step 1: a client hands in transactions. */
+  submit(submission: Submission): SubmitAnswer {
+    this.keepAwake()
+    const isVoting = this.#options.replica.canVote && !this.driver.isStopped
+    if (isVoting && this.#ports.log.hasAmpleSpace()) return this.admission.submit(submission)
+    // Not `full`, after which a client comes back: this may last for an epoch.
+    const { count, firstReference, listener } = submission
+    const code = isVoting ? refusalCode.DISK_LOW : refusalCode.NOT_VOTING
+    for (let index = 0; index < count; index++)
+      listener.onRefused((firstReference + index) >>> 0, code)
+    return { kind: 'taken' }
+  }
+
+  /** Tells the replica that a client waits for the next block, so that the shard does not sleep. */
+  keepAwake(): void {
+    // Anybody may ask as often as they like, and one input for each view is enough.
+    if (!isNextBlockAwaited(this.#options.replica)) this.driver.feed({ kind: 'awaited' })
+  }
+
+  /** Sends a message to other members of the committee. */
+  send(to: 'all' | readonly number[], purpose: Purpose, message: PeerMessage): void {
+    const { self, size } = this.#options.replica.parameters
+    const members = to === 'all' ? Array.from({ length: size }, (_, index) => index) : to
+    const others = members.filter((member) => member !== self)
+    this.#ports.transport.send(others, purpose, encodePeerMessage(message))
+  }
+
+  /** Steps 1, 2: the queue checks transactions, and gives the replica batches or parcels of them. */
+  #createAdmissionQueue(): AdmissionQueue {
+    const { replica, ledger, rules, batchAgeMs, pendingTransactionsMax } = this.#options
+    const { networkId, batchBytesMax, timing } = replica.parameters
+    // Longer than a healthy shard takes to execute a batch, so that it limits only an overload.
+    const backlogMsMax = 2 * (timing.viewTimeoutMs + timing.blockIntervalMs)
+    const { clock, signatures, processor, transport } = this.#ports
+    return new AdmissionQueue(
+      { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax, backlogMsMax },
+      {
+        clock,
+        signatures,
+        processor,
+        pack: (packed) => {
+          this.#listener.onPacked?.(packed.count)
+          this.driver.feed({ kind: 'packed', ...packed, uplink: transport.measureUplink() })
+        },
+        capacity: () => this.driver.capacity,
+        sendParcel: (parcel) => this.driver.feed({ kind: 'parcel', ...parcel }),
+        parcelCapacity: () => (this.#options.hasDirectPath ? this.driver.parcelCapacity : 0),
+        blockDueAtMs: () => blockDueAtMs(replica),
+        executedHeight: () => ledger.height,
+        drain: () => ledger.roots.drain,
+        checkRegister: (request) => ledger.registrations.check(request),
+        checkNonce: (view, at, nonce) => ledger.checkNonce(view, at, nonce),
+        checked: (valid, invalid) => this.#listener.onTransactionsChecked?.(valid, invalid),
+        fatal: (error) => this.#listener.onFatal(error),
+      },
+    )
+  }
+
+  /** Steps 2 to 5: the replica sends the batch and orders it. These are its effects. */
+  #run(effect: Exclude<Effect, EffectOf<'persist' | 'setTimer' | 'halt'>>): void {
+    const listener = this.#listener
+    switch (effect.kind) {
+      case 'send':
+        return this.send(effect.to, effect.purpose, effect.message)
+      case 'batchLogged':
+        return this.admission.onBatchLogged(effect.digest, effect.replaces)
+      case 'parcelOrdered':
+      case 'parcelReturned':
+        return this.admission.onParcelEnded(effect)
+      case 'checkBatch':
+      case 'checkParcel':
+        return this.#checker.answer(effect, this.#checked)
+      case 'prepared':
+        return listener.onPrepared?.(effect)
+      case 'commit':
+        return this.#onCommitted(effect)
+      case 'serve':
+        return listener.onRequest(effect)
+      case 'needState':
+        return listener.onStateNeeded()
+      case 'needConfiguration':
+      case 'leave':
+        return listener.onReconfiguration(effect)
+      case 'note':
+        listener.onNote?.(effect.note)
+        if (effect.note.kind === 'logConfirmed') this.admission.tryPack()
+    }
+  }
+
+  /** Step 3: the replica gets the verdict on another member's batch or parcel. */
+  readonly #checked: Completion<CheckAnswer> = {
+    done: (answer) => {
+      this.#listener.onBatchChecked?.(answer)
+      this.driver.feed(answer.input)
+    },
+    failed: (error) => {
+      if (!this.driver.isStopped) this.#listener.onFatal(error)
+    },
+  }
+
+  /** Steps 2, 3: records are durable. Peers can fetch them, and bodies are kept for execution. */
+  #onLogged(records: readonly LogRecord[], positions: readonly number[]): void {
+    for (const [at, record] of records.entries()) {
+      this.#options.index.add(record, must(positions[at], 'each record has a position'))
+      this.executor.keepBody(record)
+    }
+    this.#listener.onLogged(records)
+  }
+
+  /** Step 6: a block is committed, and waits for the executor. */
+  #onCommitted(effect: CommitEffect): void {
+    this.#options.index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
+    this.#listener.onCommitted(effect)
+    this.executor.enqueue(effect)
+    this.admission.tryPack()
+  }
+
+  /** Step 6: a block is executed. The replica gets its roots, and the queue its results. */
+  #onExecuted(execution: Execution): void {
+    const { executed, proposal } = execution
+    this.#listener.onExecuted(execution)
+    if (!this.#hasStarted)
+      return this.#options.replica.execution.add(executed.height, executed.roots)
+    if (this.admission.pending > 0) this.keepAwake()
+    this.driver.feed(executedInputOf(executed))
+    for (const [at, { results }] of executed.event.batches.entries()) {
+      const digest = proposal.body.batches[at]?.digest
+      const ageMs = digest === undefined ? null : this.admission.onBatchExecuted(digest, results)
+      if (ageMs !== null) this.#listener.onOwnBatchExecuted?.(ageMs)
+    }
+  }
+}

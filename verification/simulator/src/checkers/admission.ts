@@ -1,0 +1,44 @@
+import type { SubmitAnswer } from '@shardnet/node/runtime'
+import { must } from '@shardnet/protocol/primitives'
+import type { Machine } from '../world/machine.ts'
+import type { Verdict } from './verdict.ts'
+
+/** The figures of docs/reference/resource-limits.md#admission. */
+const HELD_AT_REST = 2_048
+const WORK_MS = 1_500
+const PACE_MS = 4_000
+const UNAUTHENTICATED_JOB = 256
+const RETRY_MS = { min: 250, max: 30_000 }
+
+/** I32: what an admission queue holds is bounded, and it tells those it turns away when to retry. */
+export class Admission {
+  readonly #verdict: Verdict
+  /** Transactions that each process has taken. */
+  readonly #taken = new WeakMap<object, number>()
+
+  constructor(verdict: Verdict) {
+    this.#verdict = verdict
+  }
+
+  onSubmitted({ process, name, world }: Machine, count: number, answer: SubmitAnswer): void {
+    const running = must(process, 'a process takes transactions')
+    const { pending } = running.runtime.admission
+    const taken = answer.kind === 'taken' ? count : answer.taken
+    const takenInAll = (this.#taken.get(running) ?? 0) + taken
+    this.#taken.set(running, takenInAll)
+    // The pace is highest if all that ever left the queue left just now.
+    const atPace = ((takenInAll - pending) * WORK_MS) / PACE_MS
+    const capacity = Math.min(world.plan.pendingTransactionsMax, Math.max(HELD_AT_REST, atPace))
+    // The capacity holds before the signature check, and again behind it.
+    const limit = Math.round(2 * capacity) + UNAUTHENTICATED_JOB
+    this.#verdict.check(taken === 0 || pending - taken <= limit, 'I32 admission', () => {
+      return `${name} takes transactions while it holds ${pending - taken}, of at most ${limit}`
+    })
+    if (answer.kind === 'taken') return
+    const { retryAfterMs } = answer
+    const isInRange = retryAfterMs >= RETRY_MS.min && retryAfterMs <= RETRY_MS.max
+    this.#verdict.check(isInRange, 'I32 admission', () => {
+      return `${name} tells a client to retry after ${retryAfterMs} ms`
+    })
+  }
+}
