@@ -8,6 +8,8 @@ export interface Source {
   readonly shard: number
   readonly validator: number
   readonly address: string
+  /** Its data token, which it alone is shown. */
+  readonly token: string
 }
 
 /** How long validators get. */
@@ -30,22 +32,15 @@ interface Offered extends Source {
   readonly offer: DataOffer
 }
 
-/** The token of the validators whose ids are of a shard. */
-type TokenOf = (shard: number) => string
-
 interface SeatedSource extends Source {
   /** The shard of its seat, by its own word; that of its id if absent. */
   readonly sitsIn?: number
 }
 
 /** Asks where validators sit. That decides only whose heights and sizes are compared. */
-export function askSeats(
-  sources: readonly Source[],
-  tokenOf: TokenOf,
-  answerMs: number,
-): Promise<SeatedSource[]> {
+export function askSeats(sources: readonly Source[], answerMs: number): Promise<SeatedSource[]> {
   const askOne = async (source: Source) => {
-    const asked = { ...source, token: tokenOf(source.shard), method: 'HEAD', answerMs } as const
+    const asked = { ...source, method: 'HEAD', answerMs } as const
     // Why it does not answer is noted when it is asked for its height.
     const offer = await requestData(asked).catch(() => null)
     offer?.close()
@@ -63,7 +58,6 @@ export class ShardCopies {
   /** The fewest validators among which one is honest. */
   readonly needed: number
   readonly #sources: readonly Source[]
-  readonly #tokenOf: TokenOf
   readonly #patience: Patience
   #heights: readonly number[] = []
   /** Ascending by size. */
@@ -71,14 +65,13 @@ export class ShardCopies {
   readonly #taken: Offered[] = []
 
   constructor(
-    shard: { readonly shard: number; readonly size: number; readonly tokenOf: TokenOf },
+    shard: { readonly shard: number; readonly size: number },
     sources: readonly SeatedSource[],
     patience: Patience,
   ) {
     this.shard = shard.shard
     this.needed = Math.floor((shard.size - 1) / 3) + 1
     this.#sources = sources.filter((one) => (one.sitsIn ?? one.shard) === this.shard)
-    this.#tokenOf = shard.tokenOf
     this.#patience = patience
     const given = new Set(sources.flatMap((one) => (one.shard === this.shard ? one.validator : [])))
     for (let validator = 0; validator < shard.size; validator++) {
@@ -174,12 +167,7 @@ export class ShardCopies {
     const { answerMs } = this.#patience
     const askOne = async (source: Source): Promise<Offered[]> => {
       try {
-        const offer = await requestData({
-          ...source,
-          token: this.#tokenOf(source.shard),
-          method,
-          answerMs,
-        })
+        const offer = await requestData({ ...source, method, answerMs })
         if (offer.shard !== this.shard) {
           this.#leaveOut({ ...source, offer }, `moved to shard ${offer.shard}`)
           return []

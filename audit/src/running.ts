@@ -25,8 +25,6 @@ export interface RunningInput {
   readonly accountsFile: string
   /** See `AuditInput`. */
   readonly originDirectory?: string | undefined
-  /** See `dataTokenOf`. */
-  readonly tokenOf: (shard: number) => string
   /** Gets the copies, which stay there. */
   readonly folder: string
   /** Of all copies; they also leave half of the free space alone. */
@@ -47,7 +45,7 @@ const FREE_SPACE_SHARE = 0.5
  */
 export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
   const patience = { ...PATIENCE, ...input.patience }
-  const askers = await Promise.all(input.generations.map((one) => askerOf(one, input, patience)))
+  const askers = await Promise.all(input.generations.map((one) => askerOf(one, patience)))
   const { all, required } = await reach(askers, input.serving, patience.reachMs)
   if (!isReached(required)) return outcomeOf(all, required, null)
   await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
@@ -67,17 +65,16 @@ type Asker = () => Promise<Copied>
 
 async function askerOf(
   { generation, genesisFile, validators }: RunningGeneration,
-  { tokenOf }: RunningInput,
   patience: Patience,
 ): Promise<Asker> {
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const size = genesis.validatorsPerShard
   const isFixed = genesis.protocol.reconfigureEveryMs === 0
   return async () => {
-    const sources = isFixed ? validators : await askSeats(validators, tokenOf, patience.answerMs)
+    const sources = isFixed ? validators : await askSeats(validators, patience.answerMs)
     const shards = Array.from(
       { length: genesis.shards },
-      (_, shard) => new ShardCopies({ shard, size, tokenOf }, sources, patience),
+      (_, shard) => new ShardCopies({ shard, size }, sources, patience),
     )
     await Promise.all(shards.map((shard) => shard.askHeights()))
     return { generation, genesisFile, shards }

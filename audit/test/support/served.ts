@@ -59,7 +59,8 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     const server = createServer((_request, response) => (conduct ?? honest)(response, answer))
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
-    return [{ shard, validator, address: `127.0.0.1:${(server.address() as AddressInfo).port}` }]
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
+    return [{ shard, validator, address, token: 'token' }]
   }
   try {
     const generations = await Promise.all(
@@ -73,7 +74,6 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
       generations,
       serving,
       accountsFile: must(generations[0], 'a network').accountsFile,
-      tokenOf: () => 'token',
       folder: join(directory, 'copies'),
       ...limits,
       patience: { reachMs: 0, answerMs: 600_000, copyMs: 600_000, ...limits.patience },

@@ -1,10 +1,10 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
 import type { AuditInput } from '@shardnet/audit'
-import { dataTokenOf } from '@shardnet/node/data-copy'
+import { tokenOf } from '@shardnet/node/config'
 import {
-  adminTokenOf,
   commandsFor,
   createScratchFolder,
+  loadTokenSecrets,
   LocalError,
   type LocalPlace,
   testnetFolder,
@@ -37,22 +37,22 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
   const { auditRunning } = await import('@shardnet/audit')
   const { network, accountsFile } = upNetworkOf(status)
   const all = [...status.validators, ...status.otherValidators]
+  const { data } = loadTokenSecrets(testnetFolder(place.home, name))
   const generations = ledgerOf(status).flatMap(({ network: { generation }, genesisFile }) => {
     const own = all.filter((one) => one.generation === generation)
-    const validators = own.map((one) => ({ ...one, address: one.httpAddress }))
+    const validators = own.map((one) => ({
+      ...one,
+      address: one.httpAddress,
+      token: tokenOf(data, one),
+    }))
     return own.length === 0 ? [] : { generation, genesisFile, validators }
   })
-  const token = dataTokenOf(adminTokenOf(testnetFolder(place.home, name).adminTokenFile))
   const scratch = createScratchFolder('shardnet-check-')
   const folder = scratch.path
   const input = { generations, serving: network.generation, accountsFile, folder }
   let safety: SafetyCheck | undefined
   try {
-    safety = await auditRunning({
-      ...input,
-      originDirectory: status.origin?.directory,
-      tokenOf: () => token,
-    })
+    safety = await auditRunning({ ...input, originDirectory: status.origin?.directory })
   } finally {
     if (safety?.kind !== 'failed') scratch.remove()
   }

@@ -50,7 +50,7 @@ const WRITERS = {
   'cli/src/run/monitor.ts': 'fixed names in the folder of a testnet',
   'cli/src/run/report-files.ts': 'looks at what a result or page holds',
   'cli/src/typed-file.ts': 'writes new files, and that of --json after a look at what it holds',
-  'operator/src/local/admin-token.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/admin-secret.ts': 'a fixed name in the folder of a testnet',
   'operator/src/local/ceremony-driver.ts': 'fixed names in the folder of a testnet',
   'operator/src/local/claim.ts': 'fixed names in the folder of a testnet',
   'operator/src/local/control.ts': 'the socket of a testnet',

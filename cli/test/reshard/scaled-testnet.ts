@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AdminClient } from '@shardnet/node/client'
-import { formatAddressBook, loadNodeConfig, writeFileDurably } from '@shardnet/node/config'
+import { formatAddressBook, loadNodeConfig, tokenOf, writeFileDurably } from '@shardnet/node/config'
 import {
   LocalError,
   type ReshardingStatus,
@@ -152,8 +152,10 @@ export function signalAll(validators: readonly ValidatorStatus[], signal: NodeJS
     process.kill(pid ?? assert.fail(`${name} is down`), signal)
 }
 
-async function adminOf({ dataDirectory }: ValidatorStatus): Promise<AdminClient> {
+async function adminOf(validator: ValidatorStatus): Promise<AdminClient> {
+  const { dataDirectory } = validator
   const { admin } = await loadNodeConfig(join(dirname(dataDirectory), 'node.json'))
   assert.ok(admin)
-  return new AdminClient(admin.listen, readFileSync(admin.tokenFile, 'utf8').trim())
+  const secret = readFileSync(join(dataDirectory, '../../../../admin.secret'), 'utf8').trim()
+  return new AdminClient(admin.listen, tokenOf(secret, validator))
 }

@@ -1,4 +1,3 @@
-import { createHmac } from 'node:crypto'
 import { mkdir, open } from 'node:fs/promises'
 import { type IncomingMessage, request } from 'node:http'
 import { dirname, join } from 'node:path'
@@ -15,15 +14,6 @@ export const DATA_HEADERS = {
 /** Names of thousands of segments. */
 const HEADER_BYTES_MAX = 131_072
 const FILE = /^(log\/\d{8}\.log|snapshot\/\d{8}\.state|inherited\.json|configurations)=(\d{1,12})$/
-
-/**
- * The token that may read a validator's data. It follows from the admin token and does not reveal
- * it, so its holder cannot inject faults.
- * @param adminToken the text of the token's file, without the line end.
- */
-export function dataTokenOf(adminToken: string | Uint8Array): string {
-  return createHmac('sha256', adminToken).update('shardnet/data').digest('hex')
-}
 
 /** A validator's answer, of which only the headers are read yet. Nothing in it is proved. */
 export interface DataOffer {
@@ -43,6 +33,7 @@ export interface DataOffer {
 export interface DataRequest {
   /** `host:port` of the HTTP port. */
   readonly address: string
+  /** The data token of this validator. */
   readonly token: string
   /** `HEAD` asks for the headers alone. */
   readonly method: 'GET' | 'HEAD'

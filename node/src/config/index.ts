@@ -97,3 +97,10 @@ export {
   diskReserveOf,
   epochBytesFitting,
 } from './disk-budget.ts'
+export {
+  dataSecretOf,
+  tokenHashesOf,
+  type TokenHolder,
+  tokenOf,
+  type TokenSecrets,
+} from './tokens.ts'

@@ -5,6 +5,7 @@ import { readText } from './files.ts'
 import { ConfigError, parseJson, parseWith } from './problems.ts'
 import { Address } from './address.ts'
 import { SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from '@shardnet/client/genesis'
+import { TokenHashes } from './tokens.ts'
 
 const MEBIBYTE = 1_048_576
 const path = () => z.string().min(1)
@@ -54,10 +55,12 @@ export const NodeConfig = z
     admin: z
       .strictObject({
         listen: Address.describe('Where faults are put in; never the port of RPC.'),
-        tokenFile: path().describe('Who shows what is in it may break this validator.'),
+        tokenHashes: TokenHashes,
       })
       .optional()
-      .describe('Admin API for faults (docs/how-to/faults.md); closed when left out.'),
+      .describe(
+        'Admin API for faults (docs/how-to/faults.md) and GET /v1/data; both are closed when left out.',
+      ),
     diskBytesMax: z
       .int()
       .min(DISK_BYTES_MIN)
@@ -114,9 +117,6 @@ export async function loadNodeConfig(file: string): Promise<NodeConfig> {
     ...(originDirectory === undefined ? {} : { originDirectory: resolve(folder, originDirectory) }),
     keyFile: resolve(folder, config.keyFile),
     peersFile: resolve(folder, config.peersFile),
-    ...(config.admin === undefined
-      ? {}
-      : { admin: { ...config.admin, tokenFile: resolve(folder, config.admin.tokenFile) } }),
   }
 }
 

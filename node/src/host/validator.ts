@@ -70,7 +70,7 @@ export class Validator {
       metrics: services.metrics.metrics,
       listen: parseHostPort(config.listen.http),
       limits: { connectionsMax: config.limits.clientConnectionsMax },
-      data: faults.token === null ? undefined : new DataExport(config.dataDirectory, faults.token),
+      data: config.admin && new DataExport(config.dataDirectory, config.admin.tokenHashes.data),
       onError: (error) => services.logger.error({ err: error }, 'a client could not be served'),
     })
     services.metrics.watch(services)

@@ -8,16 +8,16 @@ import { test, type TestContext } from 'node:test'
 import { pino } from 'pino'
 import { AdminCallError, AdminClient } from '../../src/client/admin-client.ts'
 import { LINK_RULES_MAX } from '../../src/client/link-rule.ts'
-import { ConfigError } from '../../src/config/problems.ts'
-import { Secret } from '../../src/config/secret.ts'
+import { tokenHashesOf, tokenOf } from '../../src/config/tokens.ts'
 import { AdminServer } from '../../src/host/admin/admin-server.ts'
-import { loadAdminToken } from '../../src/host/admin/admin-token.ts'
 import { FaultApi } from '../../src/host/admin/fault-api.ts'
 import { HoldStore } from '../../src/host/admin/hold-store.ts'
 import { LinkRuleStore } from '../../src/host/admin/link-rule-store.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
 
-const TOKEN = 'a-token-of-the-tests-0123'
+const HOLDER = { generation: 1, shard: 0, validator: 0 }
+const TOKEN = tokenOf('admin', HOLDER)
+const tokenHashes = tokenHashesOf({ admin: 'admin', data: 'data' }, HOLDER)
 
 async function startServer(context: TestContext, folder?: string) {
   const home = folder ?? (await mkdtemp(join(tmpdir(), 'shardnet-admin-')))
@@ -27,10 +27,10 @@ async function startServer(context: TestContext, folder?: string) {
   const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
   const file = join(home, 'link-rules.json')
   const links = await LinkRuleStore.open(file, shaper, logger)
-  const token = new Secret(Buffer.from(TOKEN))
+  const tokenHash = tokenHashes.admin
   const holds = await HoldStore.open(join(home, 'holds.json'))
   const listen = { host: '127.0.0.1', port: 0 }
-  const server = new AdminServer({ listen, token, links, holds, isRunning: true, logger })
+  const server = new AdminServer({ listen, tokenHash, links, holds, isRunning: true, logger })
   await server.start()
   context.after(() => server.stop())
   const address = `${server.address.host}:${server.address.port}`
@@ -152,20 +152,6 @@ test('nobody without the token gets in, nor a page of a browser', async (context
   assert.equal((await fetch(url, large)).status, 413)
 })
 
-test('a token that is too short or not there is one sentence that does not quote it', async (context) => {
-  const home = await mkdtemp(join(tmpdir(), 'shardnet-admin-'))
-  context.after(() => rm(home, { recursive: true, force: true }))
-  const file = join(home, 'token')
-  await assert.rejects(loadAdminToken(file), /expected a readable file, got ENOENT/)
-  await writeFile(file, 'short\n')
-  await assert.rejects(loadAdminToken(file), (error) => {
-    assert(error instanceof ConfigError)
-    return !error.message.includes('short')
-  })
-  await writeFile(file, `${TOKEN}\n`)
-  assert.equal(Buffer.from((await loadAdminToken(file)).reveal()).toString(), TOKEN)
-})
-
 test('holds keep the next process waiting until each is released or over', async (context) => {
   const { client, home } = await startServer(context)
   assert.deepEqual(await client.hold('one', 3_600_000), { isRunning: true })
@@ -174,9 +160,7 @@ test('holds keep the next process waiting until each is released or over', async
   await once(probe, 'listening')
   const listen = `127.0.0.1:${(probe.address() as AddressInfo).port}`
   await once(probe.close(), 'close')
-  const tokenFile = join(home, 'token')
-  await writeFile(tokenFile, TOKEN, { mode: 0o600 })
-  const setup = { config: { dataDirectory: home, admin: { listen, tokenFile } } }
+  const setup = { config: { dataDirectory: home, admin: { listen, tokenHashes } } }
   const wait = (stopped: Promise<string>) =>
     FaultApi.awaitHolds(setup, pino({ level: 'silent' }), stopped)
   const never = new Promise<string>(() => undefined)

@@ -134,12 +134,14 @@ test('a pod leads clients to its peers, to gateways and to the Service, and has 
   assert.deepEqual([entryPoints, config.corsOrigins], [['demo:8080'], ['*']])
 })
 
-test('with a token in its Secret, a pod opens the admin API', async (context) => {
+test('with hashes of tokens in its Secret, a pod opens the admin API to its own', async (context) => {
   const places = await mounted(context, 'open')
-  await writeFile(join(places.keys, 'admin-token'), 'ab'.repeat(32))
-  const pod = await setUpPod(POD, 0, places)
+  const hashes = ['0', '1'].map((digit) => ({ admin: digit.repeat(64), data: 'd'.repeat(64) }))
+  await writeFile(join(places.keys, 'token-hashes'), JSON.stringify(hashes))
+  const pod = await setUpPod(POD, 1, places)
   const { config } = await loadNodeSetup(pod.configFile)
   assert.match(config.admin?.listen ?? '', /^(?:0\.0\.0\.0|\[::\]):9090$/)
+  assert.deepEqual(config.admin?.tokenHashes, hashes[1])
 })
 
 test('what is wrong with a pod is told in one sentence', () => {

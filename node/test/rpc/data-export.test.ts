@@ -3,12 +3,13 @@ import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'no
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { dataTokenOf, requestData } from '../../src/client/data-copy.ts'
-import { Secret } from '../../src/config/secret.ts'
+import { requestData } from '../../src/client/data-copy.ts'
+import { tokenHashesOf, tokenOf } from '../../src/config/tokens.ts'
 import { DataExport } from '../../src/host/rpc/data-export.ts'
 import { startServer } from './fixture.ts'
 
-const ADMIN_TOKEN = 'the-token-of-the-admin-api'
+const HOLDER = { generation: 1, shard: 0, validator: 0 }
+const HASHES = tokenHashesOf({ admin: 'admin', data: 'data' }, HOLDER)
 /** More than the sockets buffer, so that the answer is under way while the test goes on. */
 const LARGE = Buffer.alloc(16 * 2 ** 20, 'segment')
 const SERVED = {
@@ -29,9 +30,8 @@ async function validatorWithFiles(context: TestContext) {
     await mkdir(dirname(join(data, name)), { recursive: true })
     await writeFile(join(data, name), content)
   }
-  const token = new Secret(Buffer.from(ADMIN_TOKEN))
-  const running = await startServer({}, { data: new DataExport(data, token) })
-  const ask = (shown = dataTokenOf(ADMIN_TOKEN), address = running.address) =>
+  const running = await startServer({}, { data: new DataExport(data, HASHES.data) })
+  const ask = (shown = tokenOf('data', HOLDER), address = running.address) =>
     requestData({ address, token: shown, method: 'GET', answerMs: 600_000 })
   return { ...running, data, copy, ask }
 }
@@ -50,9 +50,12 @@ test('a copy has log and snapshots as they were when it was asked for, and nothi
   assert.deepEqual([offer.height, errors], [7, []])
 })
 
-test('only the data token gets files, and only of a validator that has an admin token', async (context) => {
+test('only its own data token gets the files of a validator, and none if it has no token', async (context) => {
   const { ask } = await validatorWithFiles(context)
-  for (const token of ['', ADMIN_TOKEN, dataTokenOf('another')])
+  const others = [{ generation: 2 }, { shard: 1 }, { validator: 1 }].map((change) =>
+    tokenOf('data', { ...HOLDER, ...change }),
+  )
+  for (const token of ['', HASHES.data, tokenOf('admin', HOLDER), ...others])
     await assert.rejects(ask(token), /HTTP status 401/)
   await assert.rejects(ask(undefined, (await startServer()).address), /HTTP status 401/)
 })

@@ -1,4 +1,10 @@
-import { draftGenesis, type Genesis, Secret } from '@shardnet/node/config'
+import {
+  dataSecretOf,
+  draftGenesis,
+  type Genesis,
+  Secret,
+  type TokenSecrets,
+} from '@shardnet/node/config'
 import { createHmac } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
@@ -18,10 +24,14 @@ export interface GenesisJob {
   readonly cacheFolder: string
 }
 
-/** The bearer token of the admin API of one shard's validators. */
-export function adminTokenOf(rootSecret: Secret, shard: number): Secret {
-  const mac = createHmac('sha256', rootSecret.reveal()).update(`shardnet/admin/${shard}`)
-  return new Secret(new Uint8Array(mac.digest()))
+/**
+ * The secrets of the tokens of one shard's validators. The cluster that runs the shard gets `admin`
+ * alone; `data` is the same for all shards.
+ */
+export function tokenSecretsOf(rootSecret: Secret, shard: number): TokenSecrets {
+  const root = rootSecret.reveal()
+  const admin = createHmac('sha256', root).update(`shardnet/admin/${shard}`).digest('hex')
+  return { admin, data: dataSecretOf(root) }
 }
 
 /**

@@ -22,7 +22,7 @@ import { isApiError } from '../client/api-error.ts'
 import type { Attempts } from './attempts.ts'
 import { ownerProblem, signedOrder } from './drain-orders.ts'
 import type { GenesisCache } from './genesis-cache.ts'
-import { adminTokenOf } from './genesis.ts'
+import { tokenSecretsOf } from './genesis.ts'
 import { type FoundShard, networkIdOf, type TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import type { NetworkReconciler } from './network-reconciler.ts'
@@ -243,7 +243,7 @@ export class HubActions {
     )
     const keys = {
       secret: shard.network.keys === undefined ? shardSecretOf(secret, shard.shard) : null,
-      adminToken: adminTokenOf(secret, shard.shard),
+      tokens: tokenSecretsOf(secret, shard.shard),
     }
     const { apiVersion, kind, metadata } = owner
     const reference = { apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '' }

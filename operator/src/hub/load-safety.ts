@@ -1,7 +1,7 @@
 import type { V1PodStatus } from '@kubernetes/client-node'
 import { LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
 import { resultOfLog } from '@shardnet/load-generator/pod'
-import { dataTokenOf } from '@shardnet/node/data-copy'
+import { dataSecretOf } from '@shardnet/node/config'
 import { documentOf } from '../api/cluster-object.ts'
 import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
@@ -14,7 +14,6 @@ import { planSafety, safetyBudgetOf } from '../plan/safety-plan.ts'
 import { errorMessage } from '../error-message.ts'
 import { isApiError } from '../client/api-error.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
-import { adminTokenOf } from './genesis.ts'
 import { hasEnded, jobOf, podsOfLoad, problemOfLoad } from './load-pods.ts'
 import { contextOf, type LoadTestHost, type RunningTest } from './load-test-run.ts'
 import { readRoot } from './root-secret.ts'
@@ -93,17 +92,13 @@ async function createJob(
   if (desired?.kind !== 'Testnet' || root === null || loaded === null || serving === undefined)
     return notChecked('the testnet is gone')
   const networks = loaded.ledger()
-  const shards = Math.max(...networks.map(({ network }) => network.shards))
   const { imagePullSecrets } = desired.spec
   const plan = {
     loadTest: { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } },
     networks,
     loaded: firstGeneration,
     serving: serving.generation,
-    // A validator reads its admin token as hexadecimal text.
-    tokens: Array.from({ length: shards }, (_, shard) =>
-      dataTokenOf(Buffer.from(adminTokenOf(root.secret, shard).reveal()).toString('hex')),
-    ),
+    dataSecret: dataSecretOf(root.secret.reveal()),
     image: imageInCluster(loaded.image ?? host.defaultImage, host.defaultImage),
     budget: safetyBudgetOf(result, serving),
   }

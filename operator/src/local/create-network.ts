@@ -7,6 +7,7 @@ import {
   networkIdOf,
   type NodeConfigInput,
   saveValidatorKeys,
+  tokenHashesOf,
   writeFileDurably,
 } from '@shardnet/node/config'
 import { dirname, relative } from 'node:path'
@@ -15,7 +16,7 @@ import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { publish } from './ceremony-driver.ts'
-import { ensureAdminToken } from './admin-token.ts'
+import { ensureAdminSecret, loadTokenSecrets } from './admin-secret.ts'
 import { LOCAL_HOST } from './ports.ts'
 import { ensureRootSecret } from './root-secret.ts'
 import { generationFiles, type TestnetFolder, validatorFiles } from './testnet-folder.ts'
@@ -76,7 +77,8 @@ export async function writeConfigurations(
 ): Promise<void> {
   const { generation } = plan.network
   const hasDealer = plan.network.keys !== 'Distributed'
-  await ensureAdminToken(folder.adminTokenFile)
+  await ensureAdminSecret(folder)
+  const secrets = loadTokenSecrets(folder)
   const shared = generationFiles(folder, plan.network)
   const firstStateIn = (here: string) => {
     if (origin !== undefined) return { originDirectory: relative(here, folder.originDirectory) }
@@ -103,7 +105,7 @@ export async function writeConfigurations(
           : {
               admin: {
                 listen: `${LOCAL_HOST}:${seat.adminPort}`,
-                tokenFile: relative(here, folder.adminTokenFile),
+                tokenHashes: tokenHashesOf(secrets, { ...seat, generation, shard: plan.shard }),
               },
             }),
         corsOrigins: plan.corsOrigins,

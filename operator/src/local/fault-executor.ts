@@ -1,3 +1,4 @@
+import { tokenOf } from '@shardnet/node/config'
 import { spawn } from 'node:child_process'
 import { committeesOf } from '../plan/fault-order.ts'
 import {
@@ -6,7 +7,7 @@ import {
   proposerAmong,
   type SeatReport,
 } from '../plan/fault-plan.ts'
-import { adminTokenOf } from './admin-token.ts'
+import { loadTokenSecrets } from './admin-secret.ts'
 import type { FaultPorts } from './fault-scheduler.ts'
 import { LocalError } from './local-error.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
@@ -87,7 +88,8 @@ export class FaultExecutor implements FaultPorts {
 
   async #clientOf(step: FaultStep) {
     const { AdminClient } = await import('@shardnet/node/client')
-    const address = this.#setOf(step).adminAddressOf(step.target.validator)
+    const set = this.#setOf(step)
+    const address = set.adminAddressOf(step.target.validator)
     if (address === null) {
       const name = this.nameOf(step.target)
       throw new LocalError(
@@ -95,7 +97,8 @@ export class FaultExecutor implements FaultPorts {
         `${name} has no admin API: its testnet was made by an earlier version.`,
       )
     }
-    return new AdminClient(address, adminTokenOf(this.#folder.adminTokenFile))
+    const holder = { ...step.target, generation: set.plan.network.generation }
+    return new AdminClient(address, tokenOf(loadTokenSecrets(this.#folder).admin, holder))
   }
 }
 

@@ -1,4 +1,4 @@
-export { adminTokenOf } from './admin-token.ts'
+export { loadTokenSecrets } from './admin-secret.ts'
 export { commandsFor, seedAdvice, shardnetCommand } from './advice.ts'
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'

@@ -78,7 +78,9 @@ export const LEDGER_FILES = {
 /** A testnet's whole folder. `testnet.json` goes last, so a removal that broke off can go on. */
 export const TESTNET_FILES: OwnFiles = {
   files: named(
-    new RegExp(String.raw`${CLAIM.source}|admin\.token|root\.secret|supervisor\.log|testnet\.json`),
+    new RegExp(
+      String.raw`${CLAIM.source}|admin\.secret|root\.secret|supervisor\.log|testnet\.json`,
+    ),
   ),
   folders: [...LEDGER_FILES.folders, [/^monitor$/, MONITOR], [/^load$/, { files: named(CLAIM) }]],
 }

@@ -12,8 +12,8 @@ export interface TestnetFolder {
   readonly stateFile: string
   /** Secret that the owner's key comes from, and with a dealer those of all validators. */
   readonly secretFile: string
-  /** Token of all validators' admin APIs. */
-  readonly adminTokenFile: string
+  /** Secret that the admin tokens and data tokens of all validators come from. */
+  readonly adminSecretFile: string
   /** The exported snapshots that it began with, if any. */
   readonly originDirectory: string
   readonly supervisorLog: string
@@ -30,7 +30,7 @@ export function testnetFolder(home: string, name: string): TestnetFolder {
     root,
     stateFile: join(root, 'testnet.json'),
     secretFile: join(root, 'root.secret'),
-    adminTokenFile: join(root, 'admin.token'),
+    adminSecretFile: join(root, 'admin.secret'),
     originDirectory: join(root, 'origin'),
     supervisorLog: join(root, 'supervisor.log'),
     logs: join(root, 'logs'),

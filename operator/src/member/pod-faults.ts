@@ -1,4 +1,5 @@
 import { AdminClient } from '@shardnet/node/client'
+import { tokenOf } from '@shardnet/node/config'
 import type { ApiClient } from '../client/api-client.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
@@ -34,8 +35,8 @@ export class PodFaults {
   readonly #hitUntilMs = new Map<string, number>()
   /** Why a validator will not be hit, by the same names. */
   readonly #misses = new Map<string, string>()
-  /** Admin tokens by set, read once in each pass. */
-  readonly #tokens = new Map<string, Promise<string>>()
+  /** Admin secrets by set, read once in each pass. */
+  readonly #secrets = new Map<string, Promise<string>>()
   #firstHitMs: number | undefined
   #undoSinceMs: number | undefined
 
@@ -101,7 +102,7 @@ export class PodFaults {
     steps: readonly PlacedStep[],
     act: (placed: PlacedStep) => Promise<void>,
   ): Promise<ReadonlyMap<string, string>> {
-    this.#tokens.clear()
+    this.#secrets.clear()
     const failures = steps.map(async (placed) => {
       try {
         await act(placed)
@@ -161,14 +162,15 @@ export class PodFaults {
   }
 
   async #adminOf(placed: PlacedStep): Promise<AdminClient> {
-    const { part } = placed
-    const token = this.#tokens.get(part.name) ?? this.#tokenOf(part)
-    this.#tokens.set(part.name, token)
+    const { part, step } = placed
+    const secret = this.#secrets.get(part.name) ?? this.#secretOf(part)
+    this.#secrets.set(part.name, secret)
     const host = validatorHost(podName(placed), this.#namespace)
-    return new AdminClient(`${host}:${PORTS.admin}`, await token)
+    const holder = { ...step.target, generation: part.network.generation }
+    return new AdminClient(`${host}:${PORTS.admin}`, tokenOf(await secret, holder))
   }
 
-  async #tokenOf(part: ShardPlan): Promise<string> {
+  async #secretOf(part: ShardPlan): Promise<string> {
     const named = { namespace: this.#namespace, name: shardSecretName(part) }
     const path = objectPath(RESOURCES.secrets, named)
     const secret = (await this.#client.request({ verb: 'get', path })) as {

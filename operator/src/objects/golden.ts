@@ -57,7 +57,7 @@ export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
     rpcService(shard.network, CONTEXT),
     networkPolicy(shard.network, { port: 30_000, endPort: 32_767 }, CONTEXT),
     ...addressBookConfigMaps(shard.network, book, CONTEXT),
-    shardSecret(shard, { secret: nothing, adminToken: nothing }, CONTEXT),
+    shardSecret(shard, { secret: nothing, tokens: { admin: 'admin', data: 'data' } }, CONTEXT),
     activationsOfShard(shard, 'open', CONTEXT.namespace),
     ...shardChildren(object, 'localhost/shardnet:0.1.0', CONTEXT),
   ]

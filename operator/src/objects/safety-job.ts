@@ -10,7 +10,7 @@ import type { LoadTest } from '../api/load-test.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
 import type { SafetyBudget } from '../plan/safety-plan.ts'
-import { SAFETY_PATHS, type SafetyPod } from '../safety/safety-pod.ts'
+import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from '../safety/safety-pod.ts'
 import { addressBookConfigMaps, addressBookVolume } from './address-book-config-map.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import { genesisParts } from './genesis-config-map.ts'
@@ -27,8 +27,8 @@ export interface SafetyJobPlan extends Pick<SafetyPod, 'loaded' | 'serving'> {
   readonly loadTest: LoadTest
   /** The generations of the loaded ledger that have validators, oldest first. */
   readonly networks: readonly LoadedNetwork[]
-  /** By shard: they may read a validator's data, and nothing else. */
-  readonly tokens: readonly string[]
+  /** Yields the tokens that may read the validators' data, and do nothing else. */
+  readonly dataSecret: string
   readonly image: string
   readonly budget: SafetyBudget
 }
@@ -43,7 +43,7 @@ export function safetyObjects(
   plan: SafetyJobPlan,
   context: BuildContext,
 ): readonly KubernetesObject[] {
-  const { loadTest, networks, tokens, budget } = plan
+  const { loadTest, networks, dataSecret, budget } = plan
   // The testnet's label is what the validators' NetworkPolicy admits clients by.
   const labels = {
     ...testnetLabels(loadTest.spec.testnet),
@@ -54,7 +54,7 @@ export function safetyObjects(
   const books = networks
     .filter(isRemote)
     .flatMap((one) => addressBookConfigMaps(one.network, one.book, context, bookNames(plan, one)))
-  const data = Object.fromEntries(tokens.map((token, shard) => [shard, btoa(token)]))
+  const data = { [DATA_SECRET_KEY]: btoa(dataSecret) }
   const secret: Manifest<V1Secret> = { apiVersion: 'v1', kind: 'Secret', metadata, data }
   const job: Manifest<V1Job> = {
     apiVersion: 'batch/v1',

@@ -1,8 +1,10 @@
-import type { V1Secret } from '@kubernetes/client-node'
-import type { Secret } from '@shardnet/node/config'
+import type { V1Secret, V1Volume } from '@kubernetes/client-node'
+import { type Secret, tokenHashesOf, type TokenSecrets } from '@shardnet/node/config'
 import { mayBeActivated } from '@shardnet/node/pod'
+import type { Wire } from '../api/wire.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
+import { READ_BY_GROUP } from './genesis-volume.ts'
 import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, shardLabels } from './labels.ts'
 import { shardSecretName } from './names.ts'
@@ -11,7 +13,9 @@ import { shardSecretName } from './names.ts'
 export const SHARD_SECRET_KEYS = {
   secret: 'secret',
   activations: 'activations',
-  admin: 'admin-token',
+  tokenHashes: 'token-hashes',
+  /** For the operator that injects faults. No pod mounts it. */
+  admin: 'admin-secret',
 } as const
 
 /**
@@ -20,16 +24,15 @@ export const SHARD_SECRET_KEYS = {
  */
 export type Activations = string
 
-/** What a shard's pods know that others must not. */
+/** What a shard's Secret is made from. */
 export interface ShardKeys {
   /** All keys of the shard's validators come from it; null without a dealer. */
   readonly secret: Secret | null
-  /** What the admin API of its validators asks for. */
-  readonly adminToken: Secret
+  readonly tokens: TokenSecrets
 }
 
 /**
- * The Secret that the pods of one shard mount. Whether an empty disk may still be activated is in
+ * The Secret of one shard, of which its pods mount a part. Whether an empty disk may still be activated is in
  * it too: the hub makes it `open` together with the Shard, and the member's controller closes it,
  * under a manager of its own.
  */
@@ -38,6 +41,10 @@ export function shardSecret(
   keys: ShardKeys,
   context: BuildContext,
 ): Manifest<V1Secret> {
+  const { generation, validatorsPerShard } = shard.network
+  const hashes = Array.from({ length: validatorsPerShard }, (_, validator) =>
+    tokenHashesOf(keys.tokens, { generation, shard: shard.shard, validator }),
+  )
   return {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -49,9 +56,25 @@ export function shardSecret(
     type: 'Opaque',
     data: {
       ...(keys.secret && { [SHARD_SECRET_KEYS.secret]: hexAsBase64(keys.secret) }),
-      [SHARD_SECRET_KEYS.admin]: hexAsBase64(keys.adminToken),
+      [SHARD_SECRET_KEYS.tokenHashes]: btoa(JSON.stringify(hashes)),
+      [SHARD_SECRET_KEYS.admin]: btoa(keys.tokens.admin),
     },
   }
+}
+
+/** The part of a shard's Secret that its pods mount. They do not start without their keys. */
+export function keysVolume(shard: ShardPlan): Wire<V1Volume> {
+  const { secret, tokenHashes, activations } = SHARD_SECRET_KEYS
+  const projectionOf = (keys: readonly string[]) => {
+    return { name: shardSecretName(shard), items: keys.map((key) => ({ key, path: key })) }
+  }
+  const hasDealer = shard.network.keys === undefined
+  const sources = [
+    { secret: projectionOf(hasDealer ? [secret, tokenHashes] : [tokenHashes]) },
+    // A Secret that was restored lacks this key until the member writes it.
+    { secret: { ...projectionOf([activations]), optional: true } },
+  ]
+  return { name: 'keys', projected: { defaultMode: READ_BY_GROUP, sources } }
 }
 
 function hexAsBase64(secret: Secret): string {

@@ -18,13 +18,14 @@ import { addressBookVolume, predecessorBooks } from './address-book-config-map.t
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { ClaimTemplate } from './disk-claims.ts'
 import { genesisParts } from './genesis-config-map.ts'
-import { genesisVolume, READ_BY_GROUP } from './genesis-volume.ts'
+import { genesisVolume } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { Manifest } from './kubernetes-object.ts'
 import { METRICS_PODS, shardLabels, shardSelector } from './labels.ts'
-import { hostPatternOf, PORTS, shardSecretName } from './names.ts'
+import { hostPatternOf, PORTS } from './names.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
+import { keysVolume } from './shard-secret.ts'
 
 /** Where things lie in a validator's pod. */
 const POD_PATHS = {
@@ -206,10 +207,7 @@ function volumesOf(shard: ShardPlan): Wire<V1Volume[]> {
     { name: 'run', emptyDir: { medium: 'Memory', sizeLimit: '64Mi' } },
     { name: 'tmp', emptyDir: { sizeLimit: '64Mi' } },
     genesisVolume(shard.network),
-    {
-      name: 'keys',
-      secret: { secretName: shardSecretName(shard), defaultMode: READ_BY_GROUP },
-    },
+    keysVolume(shard),
     addressBookVolume(shard.network),
     ...(books === null
       ? []

@@ -1,12 +1,12 @@
 import { auditRunning } from '@shardnet/audit'
 import type { SafetyCheck } from '@shardnet/load-generator'
 import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
-import { ensureAccountTable, networkIdOf, parseGenesis } from '@shardnet/node/config'
+import { ensureAccountTable, networkIdOf, parseGenesis, tokenOf } from '@shardnet/node/config'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import { existsSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { SAFETY_PATHS, type SafetyPod } from './safety-pod.ts'
+import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from './safety-pod.ts'
 
 type Mounted = Awaited<ReturnType<typeof mountedOf>>[number]
 
@@ -28,7 +28,6 @@ export async function checkMounted(pod: SafetyPod): Promise<SafetyCheck> {
     generations,
     serving: serving.generation,
     accountsFile: table.file,
-    tokenOf: (shard) => readFileSync(join(SAFETY_PATHS.tokens, String(shard)), 'utf8'),
     folder: join(SAFETY_PATHS.scratch, 'copies'),
     bytesMax: pod.bytesMax,
   })
@@ -49,7 +48,11 @@ async function mountedOf({ generation, genesisParts, httpHost }: SafetyPod['gene
   const genesisFile = join(SAFETY_PATHS.scratch, `genesis-${generation}.json`)
   await writeFile(genesisFile, text)
   const book = existsSync(books) ? await mountedBook(books) : null
-  return [{ generation, genesis, genesisFile, validators: addressesIn(genesis, httpHost, book) }]
+  const secret = readFileSync(join(SAFETY_PATHS.tokens, DATA_SECRET_KEY), 'utf8')
+  const validators = addressesIn(genesis, httpHost, book).map((one) => {
+    return { ...one, token: tokenOf(secret, { ...one, generation }) }
+  })
+  return [{ generation, genesis, genesisFile, validators }]
 }
 
 /** A generation behind those that it has its ledger from. */

@@ -1,8 +1,11 @@
 import { z } from 'zod'
 
+/** The key of the Job's Secret that has the secret of all data tokens. */
+export const DATA_SECRET_KEY = 'data-secret'
+
 /** The mounts of the pod of a safety check. */
 export const SAFETY_PATHS = {
-  /** A file for each shard, named by its number, with the token that may read its validators. */
+  /** The Job's Secret. */
   tokens: '/etc/shardnet/tokens',
   /** For the copies. */
   scratch: '/tmp',

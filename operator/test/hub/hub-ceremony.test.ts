@@ -51,7 +51,11 @@ async function startCeremony(context: TestContext, beforeAnswer = (_hub: FakeApi
 test('a ceremony gives no Shard a key, and a deleted registry comes back as it was', async (context) => {
   const { hub } = await startCeremony(context)
   const secret = hub.get(`${CORE}/secrets/demo-g1-shard-0-keys`)
-  assert.deepEqual(Object.keys(secret?.['data'] ?? {}), ['admin-token', 'activations'])
+  assert.deepEqual(Object.keys(secret?.['data'] ?? {}), [
+    'token-hashes',
+    'admin-secret',
+    'activations',
+  ])
   const registry = draftIn(hub)
   hub.remove(GENESIS)
   await waitUntil(() => draftIn(hub) !== null, 'the ConfigMap')

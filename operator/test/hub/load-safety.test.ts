@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test'
 import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
 import { resultLines } from '@shardnet/load-generator/pod'
 import { exampleResult } from '@shardnet/load-generator/testing'
-import { dataTokenOf } from '@shardnet/node/data-copy'
+import { tokenHashesOf } from '@shardnet/node/config'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
@@ -106,11 +106,12 @@ const outcome = (kind: SafetyCheck['kind'], more: Partial<SafetyCheck> = {}): Sa
 test('a LoadTest is checked before its verdict, also when its generators are gone by then', async (context) => {
   const { run, west } = await checking(context)
   const dataOf = (object?: KubernetesObject) => object?.['data'] as Record<string, string>
-  const admin = dataOf(west.get(`${CORE}/secrets/demo-g1-shard-1-keys`))['admin-token'] ?? ''
-  assert.equal(
-    dataOf(run.hub.get(`${CORE}/secrets/run-safety`))['1'],
-    btoa(dataTokenOf(atob(admin))),
-  )
+  const hashes = dataOf(west.get(`${CORE}/secrets/demo-g1-shard-1-keys`))['token-hashes'] ?? ''
+  const data = atob(dataOf(run.hub.get(`${CORE}/secrets/run-safety`))['data-secret'] ?? '')
+  const shown = tokenHashesOf({ admin: data, data }, { generation: 1, shard: 1, validator: 3 })
+  const expected = (JSON.parse(atob(hashes)) as (typeof shown)[])[3]
+  assert.equal(shown.data, expected?.data)
+  assert.notEqual(shown.admin, expected?.admin, 'the check cannot inject faults')
   assert.match(JSON.stringify(run.hub.get(`${MAPS}/run-safety-g1-0`)), /192\.0\.2\.7:31003/)
   run.hub.remove(`${CORE}/pods/run-load`)
   run.hub.remove(`${JOBS}/run-load`)

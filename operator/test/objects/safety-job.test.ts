@@ -24,7 +24,7 @@ function jobAfter(sent: number, spec: object = {}) {
   })
   const { network } = must(NETWORKS[0], 'a network')
   const budget = safetyBudgetOf({ counts: { sent }, shards: [] }, network)
-  const plan = { loadTest, networks: NETWORKS, tokens: [], image: 'image', budget }
+  const plan = { loadTest, networks: NETWORKS, dataSecret: '', image: 'image', budget }
   const job = safetyObjects({ ...plan, loaded: 1, serving: 2 }, CONTEXT).at(-1) as unknown as V1Job
   const { template, activeDeadlineSeconds = 0 } = must(job.spec, 'a spec')
   const { requests = {}, limits = {} } =

@@ -1,11 +1,10 @@
-import { createHash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Logger } from 'pino'
 import { HoldOrder, LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts'
 import type { HostPort } from '../../config/address.ts'
 import { problemsOf } from '../../config/problems.ts'
-import type { Secret } from '../../config/secret.ts'
+import { hasToken } from '../../config/tokens.ts'
 import { limitConnections } from '../shares/connection-limit.ts'
 import { AdminError } from './admin-error.ts'
 import type { HoldStore } from './hold-store.ts'
@@ -14,8 +13,8 @@ import type { LinkRuleStore } from './link-rule-store.ts'
 /** What an admin server is made of. */
 export interface AdminServerOptions {
   readonly listen: HostPort
-  /** A client with this token may do everything here. */
-  readonly token: Secret
+  /** SHA-256 of the token whose holder may do everything here. */
+  readonly tokenHash: string
   readonly links: LinkRuleStore
   readonly holds: HoldStore
   /** False in a process that waits for its holds to end. */
@@ -35,8 +34,17 @@ const BODY_BYTES_MAX = 4_096 * LINK_RULES_MAX
 const CONNECTIONS_MAX = 16
 const REQUEST_MS_MAX = 5_000
 const HEADER_BYTES_MAX = 8_192
-const USAGE =
-  'GET /v1/links, PUT /v1/links, DELETE /v1/links[/ID], POST /v1/pause, PUT or DELETE /v1/holds/ID\n'
+
+/** Every request that the admin port serves. `ID` stands for the id of a rule or a hold. */
+export const ADMIN_ROUTES = [
+  'GET /v1/links',
+  'PUT /v1/links',
+  'DELETE /v1/links',
+  'DELETE /v1/links/ID',
+  'POST /v1/pause',
+  'PUT /v1/holds/ID',
+  'DELETE /v1/holds/ID',
+] as const
 
 interface Reply {
   readonly status: number
@@ -49,12 +57,10 @@ interface Reply {
  */
 export class AdminServer {
   readonly #options: AdminServerOptions
-  readonly #tokenHash: Uint8Array
   readonly #http: Server
 
   constructor(options: AdminServerOptions) {
     this.#options = options
-    this.#tokenHash = hashOf(options.token.reveal())
     this.#http = createServer(
       {
         maxHeaderSize: HEADER_BYTES_MAX,
@@ -106,19 +112,29 @@ export class AdminServer {
   async #answer(request: IncomingMessage): Promise<Reply> {
     if (!this.#isAllowed(request))
       return { status: 401, body: { message: 'expected Authorization: Bearer TOKEN' } }
-    const [path = '/'] = (request.url ?? '/').split('?')
-    const id = /^\/v1\/links\/([-a-z0-9]{1,63})$/.exec(path)?.[1] ?? null
-    if (path === '/v1/pause' && request.method === 'POST') return this.#pause(request)
-    const hold = /^\/v1\/holds\/([-a-z0-9]{1,63})$/.exec(path)?.[1]
-    if (hold !== undefined) return this.#hold(hold, request)
-    if (path !== '/v1/links' && id === null) return { status: 404, body: { message: USAGE } }
-    if (request.method === 'GET' && id === null) return this.#rules()
-    if (request.method === 'PUT' && id === null) return this.#put(request)
-    if (request.method === 'DELETE') {
-      await this.#options.links.clear(id)
-      return this.#rules()
+    const [target = '/'] = (request.url ?? '/').split('?')
+    const [, parent, id = ''] = /^(\/v1\/[a-z]+)(?:\/([-a-z0-9]{1,63}))?$/.exec(target) ?? []
+    const path = id === '' ? parent : `${parent}/ID`
+    const route = ADMIN_ROUTES.find((each) => each === `${request.method} ${path}`)
+    switch (route) {
+      case 'GET /v1/links':
+        return this.#rules()
+      case 'PUT /v1/links':
+        return this.#put(request)
+      case 'DELETE /v1/links':
+      case 'DELETE /v1/links/ID':
+        await this.#options.links.clear(id === '' ? null : id)
+        return this.#rules()
+      case 'POST /v1/pause':
+        return this.#pause(request)
+      case 'PUT /v1/holds/ID':
+      case 'DELETE /v1/holds/ID':
+        return this.#hold(id, request)
+      case undefined: {
+        const status = ADMIN_ROUTES.some((each) => each.endsWith(` ${path}`)) ? 405 : 404
+        return { status, body: { message: ADMIN_ROUTES.join(', ') } }
+      }
     }
-    return { status: 405, body: { message: USAGE } }
   }
 
   #rules(): Reply {
@@ -141,7 +157,7 @@ export class AdminServer {
       const order = HoldOrder.safeParse(body.value)
       if (!order.success) return badRequest(problemsOf(order.error, body.value))
       forMs = order.data.forMs
-    } else if (request.method !== 'DELETE') return { status: 405, body: { message: USAGE } }
+    }
     if (!(await holds.set(id, forMs))) return { status: 400, body: { message: 'too many holds' } }
     logger.warn({ id, forMs }, forMs === 0 ? 'hold released' : 'hold put')
     return { status: 200, body: { isRunning } }
@@ -161,15 +177,9 @@ export class AdminServer {
   }
 
   #isAllowed({ headers }: IncomingMessage): boolean {
-    const token = /^Bearer (\S{1,512})$/.exec(headers.authorization ?? '')?.[1]
     // Browsers send the origin of a page; no page may call this server.
-    if (token === undefined || headers.origin !== undefined) return false
-    return timingSafeEqual(hashOf(Buffer.from(token)), this.#tokenHash)
+    return headers.origin === undefined && hasToken(headers.authorization, this.#options.tokenHash)
   }
-}
-
-function hashOf(bytes: Uint8Array): Uint8Array {
-  return createHash('sha256').update(bytes).digest()
 }
 
 function badRequest(problems: readonly unknown[]): Reply {

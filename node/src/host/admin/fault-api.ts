@@ -1,13 +1,11 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import type { Secret } from '../../config/secret.ts'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { dataFoldersOf } from '../data-folders.ts'
 import { parseHostPort } from '../network/peer-address.ts'
 import { RuleLinkShaper } from '../network/rule-link-shaper.ts'
 import { AdminServer, type AdminServerOptions } from './admin-server.ts'
-import { loadAdminToken } from './admin-token.ts'
 import { HoldStore } from './hold-store.ts'
 import { LinkRuleStore } from './link-rule-store.ts'
 
@@ -26,19 +24,14 @@ function holdsOf({ config }: Setup): Promise<HoldStore> {
 export class FaultApi {
   readonly shaper: RuleLinkShaper
   /** Null while the admin server is closed. */
-  readonly token: Secret | null
   readonly #server: AdminServer | null
 
-  private constructor(shaper: RuleLinkShaper, token: Secret | null, server: AdminServer | null) {
+  private constructor(shaper: RuleLinkShaper, server: AdminServer | null) {
     this.shaper = shaper
-    this.token = token
     this.#server = server
   }
 
-  /**
-   * Restores the rules that an earlier process was given, before the first frame leaves.
-   * @throws ConfigError when the token cannot be used.
-   */
+  /** Restores the rules that an earlier process was given, before the first frame leaves. */
   static async open(
     setup: Setup,
     logger: Logger,
@@ -75,12 +68,12 @@ export class FaultApi {
     held: Pick<AdminServerOptions, 'holds' | 'isRunning' | 'pause'>,
   ): Promise<FaultApi> {
     const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
-    if (config.admin === undefined) return new FaultApi(shaper, null, null)
-    const token = await loadAdminToken(config.admin.tokenFile)
+    if (config.admin === undefined) return new FaultApi(shaper, null)
+    const tokenHash = config.admin.tokenHashes.admin
     const { linkRules } = dataFoldersOf(config.dataDirectory)
     const links = await LinkRuleStore.open(linkRules, shaper, logger)
     const listen = parseHostPort(config.admin.listen)
-    return new FaultApi(shaper, token, new AdminServer({ listen, token, links, logger, ...held }))
+    return new FaultApi(shaper, new AdminServer({ listen, tokenHash, links, logger, ...held }))
   }
 
   /** Where it listens, `host:port`; only while started and open. */

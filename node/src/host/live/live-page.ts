@@ -17,7 +17,9 @@ const assets: ReadonlyMap<string, Asset> = new Map([
   ['/live/words.js', asset('words.js', 'text/javascript')],
   ['/live/icon.svg', asset('icon.svg', 'image/svg+xml')],
 ])
-const DATA_PATH = '/live/data.json'
+
+/** The paths of the page, its parts and its data. */
+export const LIVE_PATHS: readonly string[] = [...assets.keys(), '/live/data.json']
 
 const HEADERS = {
   'cache-control': 'no-store',
@@ -39,12 +41,7 @@ export class LivePage {
     this.#data = new CachedValue(() => Buffer.from(JSON.stringify(liveView(read()))), nowMs)
   }
 
-  /** Whether a path is the page's or one of its parts. */
-  has(path: string): boolean {
-    return path === DATA_PATH || assets.has(path)
-  }
-
-  /** Answers GET and HEAD of a path that it has. */
+  /** Answers GET and HEAD of one of `LIVE_PATHS`. */
   serve(path: string, request: IncomingMessage, response: ServerResponse): void {
     const part = assets.get(path)
     const bytes = part === undefined ? this.#data.get() : this.#fileOf(path, part)

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
@@ -11,8 +10,9 @@ import {
   type NodeConfigInput,
   type PeerAddress,
 } from '../../config/node-config.ts'
-import { ConfigError } from '../../config/problems.ts'
+import { ConfigError, parseJson, parseWith } from '../../config/problems.ts'
 import { Secret } from '../../config/secret.ts'
+import { TokenHashes } from '../../config/tokens.ts'
 import { saveValidatorKeys, validatorKeysOf } from '../../config/validator-keys.ts'
 import { SignatureKernel } from '../signatures/kernel.ts'
 import { addressesIn, mountedBook, mountedDraft, mountedGenesis } from './cluster-book.ts'
@@ -26,7 +26,7 @@ export interface PodPaths {
   readonly run: string
   /** Mounted: the parts of the genesis. */
   readonly genesis: string
-  /** Mounted: the shard's Secret. */
+  /** Mounted: what the validators may know of the shard's Secret. */
   readonly keys: string
   /** Mounted, and empty while the network lies in one cluster. */
   readonly peers: string
@@ -82,8 +82,7 @@ export async function setUpPod(
     config.predecessor === undefined
       ? { accountsFile: await accountsFileOf(genesis, places) }
       : { predecessorFile: files.predecessor }
-  // Testnets are there to be broken; who may is in the shard's Secret.
-  const token = join(places.keys, 'admin-token')
+  const tokenHashes = await mountedTokenHashes(places.keys, validator)
   const interfaces = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
   const host = wildcardOf(interfaces.map(({ address }) => address))
   const node: NodeConfigInput = {
@@ -97,7 +96,7 @@ export async function setUpPod(
     keyFile: files.key,
     peersFile: files.peers,
     listen: { p2p: `${host}:${P2P_PORT}`, http: `${host}:${HTTP_PORT}` },
-    ...(existsSync(token) ? { admin: { listen: `${host}:${ADMIN_PORT}`, tokenFile: token } } : {}),
+    ...(tokenHashes && { admin: { listen: `${host}:${ADMIN_PORT}`, tokenHashes } }),
     corsOrigins: config.corsOrigins,
     diskBytesMax: config.diskBytesMax,
   }
@@ -140,6 +139,20 @@ async function accountsFileOf({ seed, accounts }: Genesis, places: PodPaths): Pr
 export function wildcardOf(addresses: readonly string[]): string {
   const isRoutedIpv6 = (address: string) => address.includes(':') && !/^::1$|^fe80:/.test(address)
   return addresses.some(isRoutedIpv6) ? '[::]' : '0.0.0.0'
+}
+
+/**
+ * The hashes of one validator's tokens, from the list of its shard in the mounted folder `keys`.
+ * Without them its admin API stays closed.
+ * @throws ConfigError when the list is malformed.
+ */
+export async function mountedTokenHashes(
+  keys: string,
+  validator: number,
+): Promise<TokenHashes | undefined> {
+  const file = join(keys, 'token-hashes')
+  const text = await readFile(file, 'utf8').catch(nullIfMissing)
+  return parseWith(file, TokenHashes.array(), parseJson(file, text ?? '[]'))[validator]
 }
 
 async function shardSecret(places: PodPaths): Promise<Secret> {

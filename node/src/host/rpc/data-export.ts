@@ -1,11 +1,10 @@
-import { timingSafeEqual } from 'node:crypto'
 import { type FileHandle, open, readdir } from 'node:fs/promises'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { DATA_HEADERS, dataTokenOf } from '../../client/data-copy.ts'
+import { DATA_HEADERS } from '../../client/data-copy.ts'
 import { nullIfMissing } from '../../config/files.ts'
-import type { Secret } from '../../config/secret.ts'
+import { hasToken } from '../../config/tokens.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 
 /** An open file keeps its space on the disk after it is pruned. */
@@ -23,18 +22,16 @@ interface OpenedFile {
  */
 export class DataExport {
   readonly #dataDirectory: string
-  readonly #authorization: Buffer
+  readonly #tokenHash: string
   #current: ServerResponse | null = null
 
-  constructor(dataDirectory: string, adminToken: Secret) {
+  constructor(dataDirectory: string, tokenHash: string) {
     this.#dataDirectory = dataDirectory
-    this.#authorization = Buffer.from(`Bearer ${dataTokenOf(adminToken.reveal())}`)
+    this.#tokenHash = tokenHash
   }
 
   isAllowed({ headers }: IncomingMessage): boolean {
-    const shown = Buffer.from(headers.authorization ?? '')
-    const expected = this.#authorization
-    return shown.length === expected.length && timingSafeEqual(shown, expected)
+    return hasToken(headers.authorization, this.#tokenHash)
   }
 
   /** Answers a `GET` or `HEAD` that is allowed. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { DATA_PATH } from '../../client/data-copy.ts'
-import type { LivePage } from '../live/live-page.ts'
+import { LIVE_PATHS, type LivePage } from '../live/live-page.ts'
 import type { DataExport } from './data-export.ts'
 import type { RpcReply } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
@@ -28,6 +28,36 @@ const JSON_TYPES = new Set(['application/json', 'application/json-rpc', 'applica
 const PREFLIGHT_SECONDS = 600
 const TEXT = 'text/plain; charset=utf-8'
 const METRICS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
+const NOT_FOUND =
+  'not found; GET / is a page, POST / speaks JSON-RPC 2.0, GET /livez /readyz /metrics\n'
+
+type Reader = (
+  parts: HttpParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+) => void | Promise<void>
+
+/** The handlers of GET and HEAD, by path. */
+const READERS = new Map<string, Reader>([
+  ...LIVE_PATHS.map((path): [string, Reader] => [
+    path,
+    ({ live }, request, response) => live.serve(path, request, response),
+  ]),
+  ['/livez', (_parts, _request, response) => sendText(response, 200, 'ok\n')],
+  ['/readyz', ({ api }, _request, response) => serveReadiness(api, response)],
+  [
+    '/metrics',
+    async (parts, _request, response) =>
+      sendText(response, 200, await parts.renderMetrics(), METRICS_TEXT),
+  ],
+  [DATA_PATH, serveData],
+])
+
+/** Every plain HTTP request that the RPC port serves, as method and path. */
+export const HTTP_ROUTES: readonly string[] = [
+  'POST /',
+  ...[...READERS.keys()].flatMap((path) => [`GET ${path}`, `HEAD ${path}`]),
+]
 
 /** Answers one HTTP request. */
 export async function serveHttp(
@@ -42,28 +72,10 @@ export async function serveHttp(
   if (isShared) shareWithOrigin(request, response)
   if (isShared && request.method === 'OPTIONS') return void response.writeHead(204).end()
   if (path === '/' && request.method === 'POST') return serveRpc(parts, request, response)
-  if (parts.live.has(path)) {
-    return isRead
-      ? parts.live.serve(path, request, response)
-      : refuseMethod(response, path === '/' ? 'GET, POST' : 'GET')
-  }
-  switch (path) {
-    case '/livez':
-      return isRead ? sendText(response, 200, 'ok\n') : refuseMethod(response, 'GET')
-    case '/readyz':
-      return isRead ? serveReadiness(parts.api, response) : refuseMethod(response, 'GET')
-    case '/metrics':
-      if (!isRead) return refuseMethod(response, 'GET')
-      return sendText(response, 200, await parts.renderMetrics(), METRICS_TEXT)
-    case DATA_PATH:
-      return isRead ? serveData(parts, request, response) : refuseMethod(response, 'GET')
-    default:
-      return sendText(
-        response,
-        404,
-        'not found; GET / is a page, POST / speaks JSON-RPC 2.0, GET /livez /readyz /metrics\n',
-      )
-  }
+  const serve = READERS.get(path)
+  if (serve === undefined) return sendText(response, 404, NOT_FOUND)
+  if (!isRead) return refuseMethod(response, path === '/' ? 'GET, POST' : 'GET')
+  return serve(parts, request, response)
 }
 
 /** Path of a request's target, without its query. */

@@ -137,7 +137,8 @@ metadata:
 type: Opaque
 data:
   secret: MDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMA==
-  admin-token: MDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMA==
+  token-hashes: W3siYWRtaW4iOiJiOTg3MjU2OWY0MDU2MzkxMTRjNjVlZjg3YzI2N2EzYTY3ZTM2MmVkNDUzOTJiOTI0MzVmZTRiYzVlMmI4Y2Q1IiwiZGF0YSI6ImNjMDlhYjJkNzkwMjc2NTJjYjFlYmY1ZWYyNmYzODA5MjAzYTc2MWZlZThmZTQ3MTcyMDY0MDQwZTc2YmJlNDAifSx7ImFkbWluIjoiZWZlNTlkNmNhMDc2MDY2OTk4NWFiMWViN2U0YzJmYzM5MTJlY2RmNjY4MzcxNWMwYmM4MDgxZjg0YzIxYmEyNiIsImRhdGEiOiIyOGY3NjFmZjE0MzZkM2FkMDVmODdiYTQ3ODUxMzBlMDM0MjgwMDMwOWI0ZmE3YTE0YjgxMjIyYzE0MzVjYWY4In0seyJhZG1pbiI6ImViNjhjN2Q4YTkzNTgxNGY0ZDJiN2JkZDc4YmNlZjlkZDk4NDlhYzBlMjJiODRlMWVjMmYyNDE3MzMwMWI2YzEiLCJkYXRhIjoiNGU5Mzc1YjBmNDY1YTQ2ZTE0MWIzMWVhZThhODI4YjUzZWViMDExZTU5NjdjMTVkMmU5YzcxZjI5NTZlZjY5YSJ9LHsiYWRtaW4iOiI1ZGFiM2ZhNTQ2MDI4MjAzZWVkOTFkZmEyYWQ5N2RiMzZjNDEzYTdjZWRkMzAzMDFjNTA1NDhmNDYzNzYwYjViIiwiZGF0YSI6ImE3MTVjMmRjM2Q2NGI0YTMzOGY1YjMyNGE1ZmNlZGEwYWM4OGRlNDMzMjY2YmY4M2E2M2NmOGU2YzcyMzc4MWEifV0=
+  admin-secret: YWRtaW4=
 ---
 apiVersion: v1
 kind: Secret
@@ -360,7 +361,7 @@ metadata:
       blockOwnerDeletion: true
   annotations:
     shardnet.dev/pod-template: '{"settings":"2-ANxad4PIBYrBzPRQp8ykMyiPXI5SrZHXwh9XEOtwQ","template":{"metadata":{"labels":{"app.kubernetes.io/name":"shardnet","app.kubernetes.io/instance":"demo","app.kubernetes.io/managed-by":"shardnet-operator","shardnet.dev/testnet":"demo","shardnet.dev/generation":"1","shardnet.dev/shard":"0","app.kubernetes.io/component":"validator"}},"spec":{"automountServiceAccountToken":false,"enableServiceLinks":false,"terminationGracePeriodSeconds":30,"securityContext":{"runAsNonRoot":true,"runAsUser":65532,"runAsGroup":65532,"fsGroup":65532,"fsGroupChangePolicy":"OnRootMismatch","seccompProfile":{"type":"RuntimeDefault"}},"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"shardnet.dev/testnet":"demo","shardnet.dev/generation":"1","shardnet.dev/shard":"0","app.kubernetes.io/component":"validator"}}},{"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"shardnet.dev/testnet":"demo","shardnet.dev/generation":"1","shardnet.dev/shard":"0","app.kubernetes.io/component":"validator"}}}],"containers":[{"name":"validator","image":"registry.example/shardnet:1.0","args":["node/src/host/main.js","pod"],"env":[{"name":"SHARDNET_POD","value":"{\"format\":1,\"shard\":0,\"genesisParts\":1,\"peerHost\":\"demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}\",\"service\":\"demo\",\"diskBytesMax\":8589934592}"},{"name":"NODE_OPTIONS","value":"--max-semi-space-size=2
-      --max-old-space-size=614"},{"name":"GLIBC_TUNABLES","value":"glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=1048576"}],"ports":[{"name":"p2p","containerPort":9000,"protocol":"TCP"},{"name":"http","containerPort":8080,"protocol":"TCP"}],"resources":{"requests":{"cpu":"500m","memory":"512Mi"},"limits":{"memory":"1Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"readOnlyRootFilesystem":true,"capabilities":{"drop":["ALL"]}},"startupProbe":{"httpGet":{"path":"/livez","port":"http"},"periodSeconds":1,"timeoutSeconds":2,"failureThreshold":600},"livenessProbe":{"httpGet":{"path":"/livez","port":"http"},"periodSeconds":20,"timeoutSeconds":10,"failureThreshold":6},"readinessProbe":{"httpGet":{"path":"/readyz","port":"http"},"periodSeconds":2,"timeoutSeconds":5,"failureThreshold":8},"terminationMessagePolicy":"FallbackToLogsOnError","volumeMounts":[{"name":"data-00000000","mountPath":"/data"},{"name":"run","mountPath":"/run/shardnet"},{"name":"genesis","mountPath":"/etc/shardnet/genesis","readOnly":true},{"name":"keys","mountPath":"/etc/shardnet/keys","readOnly":true},{"name":"peers","mountPath":"/etc/shardnet/peers","readOnly":true},{"name":"tmp","mountPath":"/tmp"}]}],"volumes":[{"name":"run","emptyDir":{"medium":"Memory","sizeLimit":"64Mi"}},{"name":"tmp","emptyDir":{"sizeLimit":"64Mi"}},{"name":"genesis","projected":{"defaultMode":288,"sources":[{"configMap":{"name":"demo-g1-genesis-0","items":[{"key":"genesis","path":"genesis-0"}]}}]}},{"name":"keys","secret":{"secretName":"demo-g1-shard-0-keys","defaultMode":288}},{"name":"peers","configMap":{"name":"demo-g1-peers","optional":true,"defaultMode":288}}]}}}'
+      --max-old-space-size=614"},{"name":"GLIBC_TUNABLES","value":"glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=1048576"}],"ports":[{"name":"p2p","containerPort":9000,"protocol":"TCP"},{"name":"http","containerPort":8080,"protocol":"TCP"}],"resources":{"requests":{"cpu":"500m","memory":"512Mi"},"limits":{"memory":"1Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"readOnlyRootFilesystem":true,"capabilities":{"drop":["ALL"]}},"startupProbe":{"httpGet":{"path":"/livez","port":"http"},"periodSeconds":1,"timeoutSeconds":2,"failureThreshold":600},"livenessProbe":{"httpGet":{"path":"/livez","port":"http"},"periodSeconds":20,"timeoutSeconds":10,"failureThreshold":6},"readinessProbe":{"httpGet":{"path":"/readyz","port":"http"},"periodSeconds":2,"timeoutSeconds":5,"failureThreshold":8},"terminationMessagePolicy":"FallbackToLogsOnError","volumeMounts":[{"name":"data-00000000","mountPath":"/data"},{"name":"run","mountPath":"/run/shardnet"},{"name":"genesis","mountPath":"/etc/shardnet/genesis","readOnly":true},{"name":"keys","mountPath":"/etc/shardnet/keys","readOnly":true},{"name":"peers","mountPath":"/etc/shardnet/peers","readOnly":true},{"name":"tmp","mountPath":"/tmp"}]}],"volumes":[{"name":"run","emptyDir":{"medium":"Memory","sizeLimit":"64Mi"}},{"name":"tmp","emptyDir":{"sizeLimit":"64Mi"}},{"name":"genesis","projected":{"defaultMode":288,"sources":[{"configMap":{"name":"demo-g1-genesis-0","items":[{"key":"genesis","path":"genesis-0"}]}}]}},{"name":"keys","projected":{"defaultMode":288,"sources":[{"secret":{"name":"demo-g1-shard-0-keys","items":[{"key":"secret","path":"secret"},{"key":"token-hashes","path":"token-hashes"}]}},{"secret":{"name":"demo-g1-shard-0-keys","items":[{"key":"activations","path":"activations"}],"optional":true}}]}},{"name":"peers","configMap":{"name":"demo-g1-peers","optional":true,"defaultMode":288}}]}}}'
 spec:
   serviceName: demo-g1-shard-0
   replicas: 4
@@ -508,9 +509,22 @@ spec:
                     - key: genesis
                       path: genesis-0
         - name: keys
-          secret:
-            secretName: demo-g1-shard-0-keys
+          projected:
             defaultMode: 288
+            sources:
+              - secret:
+                  name: demo-g1-shard-0-keys
+                  items:
+                    - key: secret
+                      path: secret
+                    - key: token-hashes
+                      path: token-hashes
+              - secret:
+                  name: demo-g1-shard-0-keys
+                  items:
+                    - key: activations
+                      path: activations
+                  optional: true
         - name: peers
           configMap:
             name: demo-g1-peers

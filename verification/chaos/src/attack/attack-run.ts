@@ -9,8 +9,10 @@ import { Testnet } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
   launchTestnet,
+  loadTokenSecrets,
   type LocalPlace,
   type TestnetStatus,
+  type ValidatorStatus,
 } from '@shardnet/operator/local'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { ChaosOptions } from '../options.ts'
@@ -22,6 +24,7 @@ import { Workload } from '../workload/workload.ts'
 import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { type Attack, type AttackFacts, type AttackResult, checkAttack } from './attack-result.ts'
 import { triggerFileOf, reportOf, untilAllTried } from './attack-loop.ts'
+import { tryOwnSecrets } from './own-secrets.ts'
 
 const VALIDATORS = 4
 const ACCOUNTS_PER_SHARD = 256
@@ -131,6 +134,7 @@ export class AttackRun {
       await testnet.until('first blocks', async () => (await testnet.heightOf(0)) >= FIRST_HEIGHT)
       const measured = await this.#measure(load, status)
       await this.#drain(testnet, load, status)
+      if (this.#attack === 'hostile-member') await this.#intrude(launched, status)
       await exits.close()
       load.close()
       const last = await testnet.status()
@@ -170,13 +174,19 @@ export class AttackRun {
   }
 
   /** The folder of the attacker's trigger file and report. */
-  #attackersFolder({ validators }: TestnetStatus): string {
+  #attackersFolder(status: TestnetStatus): string {
     if (this.#attack === 'hostile-clients') return this.#folder
-    const seat = validators.find(
-      ({ shard, validator }) => shard === HOSTILE.shard && validator === HOSTILE.validator,
+    return dirname(hostileIn(status).dataDirectory)
+  }
+
+  async #intrude({ folder }: LaunchedTestnet, status: TestnetStatus): Promise<void> {
+    const member = hostileIn(status)
+    const peers = status.validators.filter((each) => each !== member)
+    const { attempts, opened } = await tryOwnSecrets(member, peers, loadTokenSecrets(folder))
+    this.#say(
+      `The member's secrets opened ${opened.length} routes of peers in ${attempts} attempts`,
     )
-    if (seat === undefined) throw new StuckError('the hostile member has no seat')
-    return dirname(seat.dataDirectory)
+    this.#violations.push(...opened.map((route) => `a secret of the member opens ${route}`))
   }
 
   /** Honest transactions committed per second until `period` resolves. */
@@ -213,6 +223,14 @@ export class AttackRun {
     this.#violations.push(...violations)
     return checked
   }
+}
+
+function hostileIn({ validators }: TestnetStatus): ValidatorStatus {
+  const member = validators.find(
+    ({ shard, validator }) => shard === HOSTILE.shard && validator === HOSTILE.validator,
+  )
+  if (member === undefined) throw new StuckError('the hostile member has no seat')
+  return member
 }
 
 function document(attack: Attack): Testnet {

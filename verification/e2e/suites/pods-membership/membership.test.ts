@@ -120,7 +120,12 @@ describe('real pods without a dealer', () => {
       await fixture.kubectl('get', 'secrets', '-l', 'shardnet.dev/testnet=demo', '-o', 'json'),
     ) as { items: { data: Record<string, string> }[] }
     const entries = Object.assign({}, ...items.map(({ data }) => data)) as Record<string, string>
-    assert.deepEqual(Object.keys(entries).sort(), ['activations', 'admin-token', 'root'])
+    assert.deepEqual(Object.keys(entries).sort(), [
+      'activations',
+      'admin-secret',
+      'root',
+      'token-hashes',
+    ])
     const root = new Secret(Buffer.from(atob(entries['root'] ?? ''), 'hex'))
     for (const { metadata } of await fixture.validators('demo')) {
       const { shard, validator, blsKey } = await loadValidatorKeys(await keyFileOf(metadata.name))

@@ -3,6 +3,7 @@ import { access, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { after, before, describe, test } from 'node:test'
+import { tokenOf } from '@shardnet/node/config'
 import { isReady } from '../../cluster/api/readiness.ts'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
@@ -206,7 +207,7 @@ describe('a testnet of real pods', () => {
         .map((each) => `demo-g1-shard-${each.replace('/', '-')}`)
         .sort(),
     )
-    for (const shard of [0, 1]) assert.equal(await linkRules(`demo-g1-shard-${shard}-3`), '0\n')
+    for (const shard of [0, 1]) assert.equal(await linkRules(shard, 3), '0\n')
   })
 
   longTest('is loaded without a validator that stays away, and says so', async () => {
@@ -224,10 +225,14 @@ describe('a testnet of real pods', () => {
   })
 
   /** How many rules shape the links of a validator; its admin API reports it. */
-  function linkRules(pod: string): Promise<string> {
+  async function linkRules(shard: number, validator: number): Promise<string> {
+    const set = `demo-g1-shard-${shard}`
+    const output = '--output=jsonpath={.data.admin-secret}'
+    const secret = atob(await fixture.kubectl('get', 'secret', `${set}-keys`, output))
+    const token = tokenOf(secret, { generation: 1, shard, validator })
+    const pod = `${set}-${validator}`
     const script = `
-      const token = require('node:fs').readFileSync('/etc/shardnet/keys/admin-token', 'utf8').trim()
-      fetch('http://127.0.0.1:9090/v1/links', { headers: { authorization: 'Bearer ' + token } })
+      fetch('http://127.0.0.1:9090/v1/links', { headers: { authorization: 'Bearer ${token}' } })
         .then((answer) => answer.json()).then(({ rules }) => console.log(rules.length))`
     return fixture.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
   }

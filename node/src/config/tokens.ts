@@ -1,0 +1,54 @@
+import { createHash, createHmac } from 'node:crypto'
+import { z } from 'zod'
+import { hexText } from '@shardnet/client/genesis'
+
+/**
+ * All that a validator knows of its two bearer tokens. A hash opens nothing, so it may lie where
+ * other validators read it.
+ */
+export const TokenHashes = z.strictObject({
+  admin: hexText(32).describe('SHA-256 of the token that may inject faults.'),
+  data: hexText(32).describe('SHA-256 of the token that may copy log and snapshots.'),
+})
+/** The SHA-256 of a validator's admin token and of its data token, as hexadecimal text. */
+export type TokenHashes = z.infer<typeof TokenHashes>
+
+/** The secrets from which tokens derive, as text. No validator is given either. */
+export type TokenSecrets = Readonly<Record<keyof TokenHashes, string>>
+
+/** A validator id in one generation of a testnet. */
+export interface TokenHolder {
+  readonly generation: number
+  readonly shard: number
+  readonly validator: number
+}
+
+/**
+ * The bearer token of one validator under an admin secret or a data secret. A validator sees its
+ * tokens when they are used, so they must open no other validator, not even one of the same id in
+ * another generation.
+ */
+export function tokenOf(secret: string, { generation, shard, validator }: TokenHolder): string {
+  return createHmac('sha256', secret).update(`${generation}/${shard}/${validator}`).digest('hex')
+}
+
+/** The secret of all data tokens. It does not reveal `parent`, so its holder injects no faults. */
+export function dataSecretOf(parent: string | Uint8Array): string {
+  return createHmac('sha256', parent).update('shardnet/data').digest('hex')
+}
+
+/** What a validator is told, so that it recognizes its own tokens. */
+export function tokenHashesOf({ admin, data }: TokenSecrets, holder: TokenHolder): TokenHashes {
+  return { admin: hashOf(tokenOf(admin, holder)), data: hashOf(tokenOf(data, holder)) }
+}
+
+/** Whether the value of an `Authorization` header is `Bearer` and the token with this hash. */
+export function hasToken(authorization: string | undefined, tokenHash: string): boolean {
+  const token = /^Bearer (\S{1,512})$/.exec(authorization ?? '')?.[1]
+  // The time of the comparison can reveal only the hash, which is no secret.
+  return token !== undefined && hashOf(token) === tokenHash
+}
+
+function hashOf(token: string): string {
+  return createHash('sha256').update(token).digest('hex')
+}
