@@ -1,6 +1,6 @@
-import type { SubmitAnswer } from '@shardnet/node/runtime'
 import { must } from '@shardnet/protocol/primitives'
 import type { Machine } from '../world/machine.ts'
+import type { Submitted } from '../world/machine-watch.ts'
 import type { Verdict } from './verdict.ts'
 
 /** The figures of docs/reference/resource-limits.md#admission. */
@@ -20,7 +20,8 @@ export class Admission {
     this.#verdict = verdict
   }
 
-  onSubmitted({ process, name, world }: Machine, count: number, answer: SubmitAnswer): void {
+  onSubmitted({ process, name, world }: Machine, submitted: Submitted): void {
+    const { count, answer, unansweredOfOthers } = submitted
     const running = must(process, 'a process takes transactions')
     const { pending } = running.runtime.admission
     const taken = answer.kind === 'taken' ? count : answer.taken
@@ -31,8 +32,9 @@ export class Admission {
     const capacity = Math.min(world.plan.pendingTransactionsMax, Math.max(HELD_AT_REST, atPace))
     // The capacity holds before the signature check, and again behind it.
     const limit = Math.round(2 * capacity) + UNAUTHENTICATED_JOB
-    this.#verdict.check(taken === 0 || pending - taken <= limit, 'I32 admission', () => {
-      return `${name} takes transactions while it holds ${pending - taken}, of at most ${limit}`
+    const held = pending - taken - unansweredOfOthers
+    this.#verdict.check(taken === 0 || held <= limit, 'I32 admission', () => {
+      return `${name} takes more from a connection while it holds ${held} of its transactions, of at most ${limit}`
     })
     if (answer.kind === 'taken') return
     const { retryAfterMs } = answer

@@ -9,7 +9,7 @@ import {
   type PeerMessage,
   type Seat,
 } from '@shardnet/protocol/wire'
-import type { CommitEffect, SubmitAnswer } from '@shardnet/node/runtime'
+import type { CommitEffect } from '@shardnet/node/runtime'
 import { Meters } from '../meters/meters.ts'
 import type { Step } from '../meters/step.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
@@ -23,6 +23,7 @@ import type {
   MembershipEvent,
   Restored,
   StopReason,
+  Submitted,
 } from '../world/machine-watch.ts'
 import type { Predecessor } from '../world/predecessor.ts'
 import { Admission } from './admission.ts'
@@ -295,8 +296,8 @@ export class Checkers implements MachineWatch {
     this.clients.take(shard, execution)
   }
 
-  onSubmitted(machine: Machine, count: number, answer: SubmitAnswer): void {
-    this.#admission.onSubmitted(machine, count, answer)
+  onSubmitted(machine: Machine, submitted: Submitted): void {
+    this.#admission.onSubmitted(machine, submitted)
     this.clients.onSubmitted(machine)
   }
 

@@ -24,6 +24,7 @@ const ORDERED_ANYWAY: ReadonlySet<RefusalName | null> = new Set<RefusalName>([
 /** One hand-over of a transfer. Clients may hand in the same transfer twice. */
 interface Offer {
   readonly transfer: ClientTransfer
+  readonly client: ClientConnection
 }
 
 /** The clients of one process. They submit to its runtime, and retry when it tells them to. */
@@ -54,7 +55,7 @@ export class MachineClients {
   /** Hands in transfers. Returns false if some were turned away; those are handed in again later. */
   submit(transfers: readonly ClientTransfer[], client = this.#connection): boolean {
     const machine = this.#machine
-    const offers = transfers.map((transfer) => ({ transfer }))
+    const offers = transfers.map((transfer) => ({ transfer, client }))
     for (const offer of offers) this.#unanswered.add(offer)
     const answer = this.#process.runtime.submit({
       client,
@@ -68,7 +69,8 @@ export class MachineClients {
       },
     })
     if (!this.#isUp) return false
-    machine.ports.watch.onSubmitted(machine, transfers.length, answer)
+    const unansweredOfOthers = [...this.#unanswered].filter((one) => one.client !== client).length
+    machine.ports.watch.onSubmitted(machine, { count: offers.length, answer, unansweredOfOthers })
     if (answer.kind === 'taken') return true
     machine.world.counts.add('admission: turned away')
     const left = offers.slice(answer.taken).map((offer) => this.#answer(offer))

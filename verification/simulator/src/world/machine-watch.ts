@@ -38,6 +38,14 @@ export interface MachineExecution {
   readonly notice: CommitNotice
 }
 
+/** A submission that a process has just answered. */
+export interface Submitted {
+  readonly count: number
+  readonly answer: SubmitAnswer
+  /** Transactions of other connections that the process took and has not answered. */
+  readonly unansweredOfOthers: number
+}
+
 /** What a process starts with. */
 export interface Restored {
   /** What the log holds durably, in order, from its first whole part on. */
@@ -161,8 +169,7 @@ export interface MachineWatch {
   onMembership(machine: MachineHost, event: MembershipEvent): void
   onCommit(machine: MachineHost, effect: CommitEffect): void
   onExecuted(machine: MachineHost, execution: MachineExecution): void
-  /** The machine has answered a client that handed in so many transactions. */
-  onSubmitted(machine: MachineHost, count: number, answer: SubmitAnswer): void
+  onSubmitted(machine: MachineHost, submitted: Submitted): void
   /** The machine told its clients that it has these, durably. */
   onAcknowledged(machine: MachineHost, transfers: readonly ClientTransfer[], isFinal: boolean): void
   onStopped(machine: MachineHost, reason: StopReason): void
