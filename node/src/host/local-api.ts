@@ -42,7 +42,7 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 
 const READY_LAG_MAX = 8
 const NOT_ACTIVATED = 'it could not vote, because its log has no activation record'
 
-/** Implements the RPC server's `ValidatorApi` over the parts of a shard runtime. */
+/** Implements the RPC server's `ValidatorApi` over the parts of a shard host. */
 export class LocalApi implements ValidatorApi {
   readonly lookups: Lookups
   readonly #parts: LocalApiParts

@@ -7,7 +7,7 @@ import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import type { SignatureChecks } from './signatures/signature-pool.ts'
 import type { ValidatorMetrics } from './validator-metrics.ts'
 
-/** What the process lends to a shard runtime, which neither starts nor stops any of it. */
+/** What the process lends to a shard host, which neither starts nor stops any of it. */
 export interface ProcessServices extends Peers {
   /** Without the seat, which the log gives. */
   readonly identity: Omit<ValidatorIdentity, 'shard' | 'validator'>

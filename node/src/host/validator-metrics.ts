@@ -42,7 +42,7 @@ interface WatchedProcess {
   readonly signatures: SignatureChecks
 }
 
-/** The parts of a shard runtime that are read at every scrape. */
+/** The parts of a shard host that are read at every scrape. */
 export interface WatchedShard {
   readonly chain: OpenedChain
   readonly transactions: AdmissionQueue

@@ -12,7 +12,7 @@ import type { ProcessResources } from './process-resources.ts'
 import type { ProcessServices } from './process-services.ts'
 import { DataExport } from './rpc/data-export.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
-import { ShardRuntime } from './shard-runtime.ts'
+import { ShardHost } from './shard-host.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 
@@ -27,7 +27,7 @@ export interface ValidatorContext {
 /**
  * A validator's process. It owns what does not depend on a chain: identity, peer network, RPC
  * server, fault injection, signature workers and metrics. Log, ledger, replica and relay belong to
- * its {@link ShardRuntime}. This class only connects, starts and stops the two; no transaction or
+ * its {@link ShardHost}. This class only connects, starts and stops the two; no transaction or
  * message passes through it. It is started once and stopped once. At the end of a standby, and at
  * both ends of a move, a new runtime takes over while the connections stay: others wait for it.
  */
@@ -39,7 +39,7 @@ export class Validator {
   readonly #committee: CommitteeCalls
   readonly #useFrames: (ports: FramePorts) => void
   readonly #joined = Promise.withResolvers<void>()
-  #shard: ShardRuntime
+  #shard: ShardHost
   /** Settles when no runtime is being replaced. */
   #replacing = Promise.resolve()
   #isRunning = false
@@ -49,7 +49,7 @@ export class Validator {
     setup: NodeSetup,
     services: ProcessServices,
     faults: FaultApi,
-    shard: ShardRuntime,
+    shard: ShardHost,
   ) {
     const { config } = setup
     this.#setup = setup
@@ -104,7 +104,7 @@ export class Validator {
       }),
     }
     try {
-      return new Validator(setup, services, faults, await ShardRuntime.open(setup, services))
+      return new Validator(setup, services, faults, await ShardHost.open(setup, services))
     } catch (error) {
       metrics.close()
       throw error
@@ -196,7 +196,7 @@ export class Validator {
     this.#shard.stopIntake()
     await this.#services.membership?.leave()
     await this.#shard.close()
-    this.#shard = await ShardRuntime.open(this.#setup, this.#services, this.#shard.isMoving)
+    this.#shard = await ShardHost.open(this.#setup, this.#services, this.#shard.isMoving)
     if (this.#isAbandoned) return this.#shard.abandonFiles()
     this.#services.metrics.watchShard(this.#shard.watched)
     await this.#shard.catchUp()

@@ -36,7 +36,7 @@ const BODY_BYTES_MAX = 8 * 1_048_576
  * to relay, snapshots, metrics and the caches that the RPC server reads.
  * Its lifecycle is `open`, `catchUp`, `start`, `stopIntake`, `stopConsensus`, `close`, once each.
  */
-export class ShardRuntime {
+export class ShardHost {
   /** What the RPC server calls. */
   readonly api: LocalApi
   /** Where the frames of peers go. */
@@ -126,10 +126,10 @@ export class ShardRuntime {
     const warn = (sentence: string) => logger.warn(sentence)
     const options = { ...resources, configurations: membership?.configurations, hasMoved }
     const chain = await openChain(setup, (group) => metrics.onSync(group), warn, options)
-    return new ShardRuntime(services, chain)
+    return new ShardHost(services, chain)
   }
 
-  /** Resolves when a fetched state is durable, or at a move. Only a new runtime can continue. */
+  /** Resolves when a fetched state is durable, or at a move. Only a new host can continue. */
   get ended(): Promise<void> {
     return Promise.race([this.#snapshots.joined, this.#left.promise])
   }
@@ -226,7 +226,7 @@ export class ShardRuntime {
     try {
       if (this.#move === null) return
       await log.append([encodeLogRecord(this.#move)], true)
-      // Now, so that the next runtime need not read it.
+      // Now, so that the next host need not read it.
       while (log.earlier.length > 0) await log.prune()
     } finally {
       await log.close()
