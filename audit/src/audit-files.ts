@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { accountsOfShard, loadAccountTable } from '@shardnet/node/accounts'
-import { balanceOf, committeesOf, networkIdOf } from '@shardnet/client/genesis'
+import { balanceOf, committeesOf, hasConfigurations, networkIdOf } from '@shardnet/client/genesis'
 import { parseGenesis } from '@shardnet/node/genesis'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { FaultyValidator, Generation } from './audit-generation.ts'
@@ -92,7 +92,9 @@ async function loadFacts(
     outboxWindow: genesis.protocol.outboxWindow,
     epochBlocks: genesis.protocol.epochBlocks,
     epochBytes: genesis.protocol.epochBytes,
-    reconfigureEveryMs: genesis.protocol.reconfigureEveryMs,
+    reconfigureEveryMs: hasConfigurations(genesis)
+      ? genesis.protocol.reconfigureEveryMs
+      : undefined,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
     balance: BigInt(balanceOf(genesis)),
     accounts: table === null ? [] : committees.map((_, at) => accountsOfShard(table, perShard, at)),

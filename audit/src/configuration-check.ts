@@ -41,13 +41,13 @@ export async function provedSeatingOf(
         findings.add({ code: 'configurationWrong', ...id, message })
         break
       }
-      if (proved.replacement && !seating.canTake(proved.replacement)) {
+      if (proved.replacements?.some((one) => !seating.canTake(one))) {
         const message = `${text} names no validator, or no key`
         findings.add({ code: 'configurationWrong', shard: 0, message })
         break
       }
       if (known === undefined) {
-        seating.add(proved.randomness, proved.replacement)
+        seating.add(proved.randomness, proved.replacements)
         texts.push(text)
         continue
       }

@@ -1,6 +1,6 @@
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
-import { bytesOfHex, must, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   contextHashOf,
   committeeHashOf,
@@ -42,8 +42,8 @@ export interface NetworkFacts {
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
-  /** 0 or absent: committees never change. */
-  readonly reconfigureEveryMs?: number
+  /** Absent: committees never change. 0: keys are replaced, but nobody moves. */
+  readonly reconfigureEveryMs?: number | undefined
   readonly payloadBytesMax: number
   /** What every genesis account owns. */
   readonly balance: bigint
@@ -79,9 +79,9 @@ export interface ShardRules {
     | {
         readonly everyMs: number
         readonly committeeSize: number
-        /** The keys of the genesis, and what checks the claims of new ones. */
+        /** The committees of the genesis, and what checks the claims of new keys. */
         readonly registry?: {
-          readonly committees: readonly Pick<Committee, 'members'>[]
+          readonly committees: readonly Committee[]
           readonly verifier: ClaimVerifier
         }
       }
@@ -97,9 +97,9 @@ export interface ShardRules {
  * genesis rules out.
  */
 export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
-  const registry = { committees: byId(facts.committees), verifier: claimVerifier }
+  const registry = { committees: facts.committees, verifier: claimVerifier }
   return facts.committees.map((committee, shard) => {
-    const { networkId, reconfigureEveryMs: everyMs = 0 } = facts
+    const { networkId, reconfigureEveryMs: everyMs } = facts
     const slots = slotRangeOf(shard, facts.committees.length)
     return {
       shard,
@@ -125,7 +125,9 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       epochBlocks: facts.epochBlocks,
       epochBytes: facts.epochBytes,
       reconfiguration:
-        everyMs === 0 ? undefined : { everyMs, committeeSize: committee.members.length, registry },
+        everyMs === undefined
+          ? undefined
+          : { everyMs, committeeSize: committee.members.length, registry },
       accountsMax: ACCOUNTS_MAX,
       escrowsMax: ESCROWS_MAX,
       balance: facts.balance,
@@ -168,13 +170,4 @@ const claimVerifier: ClaimVerifier = {
       return false
     }
   },
-}
-
-/** The first keys by validator id, from committees whose seats a ceremony may have drawn. */
-function byId(seated: readonly Committee[]): Committee[] {
-  const all = seated.map(({ shard, epoch, members }) => ({ shard, epoch, members: [...members] }))
-  for (const { ids = [], members } of seated)
-    for (const [seat, id] of ids.entries())
-      must(all[id.shard], 'an id names a shard').members[id.validator] = must(members[seat], 'keys')
-  return all
 }

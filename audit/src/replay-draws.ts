@@ -63,9 +63,10 @@ export class ReplayDraws {
 
   /** The newest configuration that the shard knows; undefined while that is the genesis. */
   get next(): Configuration | undefined {
-    const { number, randomness } = this.#known()
-    const replacement = this.#registrations.of(number)
-    return number === 0 ? undefined : { number, randomness, ...(replacement && { replacement }) }
+    const { number, randomness, applied } = this.#known()
+    if (number === 0) return undefined
+    const replacements = applied < number ? this.#registrations.of(number) : []
+    return { number, randomness, ...(replacements.length > 0 && { replacements }) }
   }
 
   /** Whether this is shard 0, and waits for reports. */
@@ -73,11 +74,10 @@ export class ReplayDraws {
     return this.#read(CELLS.schedule)?.[0] === PHASES.applying
   }
 
-  /** The owner's `register`. A draw that has all its dealings takes no further key. */
+  /** The owner's `register`. The configuration of a running draw takes no key. */
   register(transaction: Buffer): ReturnType<ReplayRegistrations['request']> {
-    const size = this.#rules.reconfiguration?.committeeSize ?? 1
-    const isFixed = (this.#schedule()?.dealings ?? 0) > faultyMaxOf(size)
-    return this.#registrations.request(transaction, this.#known().number + (isFixed ? 2 : 1))
+    const isDrawing = this.#schedule()?.phase === PHASES.drawing
+    return this.#registrations.request(transaction, this.#known().number + (isDrawing ? 2 : 1))
   }
 
   /** A shard says that it runs under a configuration. */
@@ -91,7 +91,7 @@ export class ReplayDraws {
   /** At the end of a block without a mark. */
   advance({ header, draw, next }: DrawInput, isStopped: boolean): void {
     const { shard, reconfiguration } = this.#rules
-    if (!reconfiguration?.everyMs) return
+    if (!reconfiguration) return
     const { everyMs, committeeSize } = reconfiguration
     const { timeMs, configuration, proposer } = must(header, 'a reconfiguration reads headers')
     if (configuration > this.#known().applied) {
@@ -103,12 +103,13 @@ export class ReplayDraws {
     if (shard !== 0 || isStopped) return
     const schedule = this.#schedule()
     const isFree = this.isApplying ? this.#haveAllReported() : schedule?.phase !== PHASES.drawing
-    if (isFree && this.#registrations.hasAfter(this.#known().number))
-      this.#keepSchedule({ phase: PHASES.drawing, dueAtMs: timeMs + everyMs })
-    else if (schedule === null)
+    if (isFree && this.#registrations.of(this.#known().number + 1).length > 0) {
+      this.#beginApplying(this.#known().randomness)
+      this.#keepSchedule({ phase: PHASES.applying, dueAtMs: schedule?.dueAtMs ?? timeMs + everyMs })
+    } else if (schedule === null)
       this.#keepSchedule({ phase: PHASES.waiting, dueAtMs: timeMs + everyMs })
     else if (schedule.phase === PHASES.drawing) this.#draw(schedule, draw, proposer, committeeSize)
-    else if (schedule.phase === PHASES.waiting && timeMs >= schedule.dueAtMs)
+    else if (schedule.phase === PHASES.waiting && everyMs > 0 && timeMs >= schedule.dueAtMs)
       this.#keepSchedule({ phase: PHASES.drawing, dueAtMs: timeMs + everyMs })
     else if (this.isApplying && this.#haveAllReported()) {
       const dueAtMs = Math.max(schedule.dueAtMs, timeMs + Math.floor(everyMs / 2))

@@ -1,5 +1,5 @@
 import { bytesOfHash, must } from '@shardnet/protocol/primitives'
-import type { Replacement } from '@shardnet/protocol/wire'
+import { faultyMaxOf, type Replacement, type ValidatorId } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
 import { u32Of } from './own-hash.ts'
 import type { ReplayCells } from './replay-cells.ts'
@@ -10,6 +10,7 @@ type Rules = Pick<ShardRules, 'slotFirst' | 'reconfiguration'> &
 
 const FIRST_CELL = 2_048
 const REGISTRATIONS_MAX = 4_096
+const REPLACEMENTS_MAX = 16
 /** Where the parts of a request begin; a replacement is id, BLS key and peer key. */
 const AT = { replacement: 64, possession: 148, peerSignature: 244, replaces: 308, end: 340 }
 
@@ -25,31 +26,26 @@ export class ReplayRegistrations {
     this.#readNew()
   }
 
-  /** Whether a key waits for a configuration after this one. */
-  hasAfter(configuration: number): boolean {
-    return this.#all.some((one) => one.configuration > configuration)
-  }
-
   /** Who joins in a configuration. */
-  of(configuration: number): Replacement | undefined {
-    return this.#all.findLast((one) => one.configuration === configuration)?.replacement
+  of(configuration: number): Replacement[] {
+    return this.#all.flatMap((one) => (one.configuration === configuration ? one.replacement : []))
   }
 
-  /** @param earliest the first configuration whose randomness nobody can know yet. */
+  /** @param earliest the first configuration that is neither made nor being drawn. */
   request(bytes: Buffer, earliest: number): 'UNKNOWN' | 'STALE' | 'FULL' | 'DECLINED' | 'OK' {
     const { reconfiguration, networkId } = this.#rules
-    const registry = reconfiguration?.everyMs ? reconfiguration.registry : undefined
-    if (registry === undefined) return 'UNKNOWN'
+    const { registry, committeeSize = 1 } = reconfiguration ?? {}
+    if (registry === undefined || faultyMaxOf(committeeSize) === 0) return 'UNKNOWN'
     const claimed = bytes.subarray(AT.replacement, AT.possession)
     const { id, keys } = replacementIn(claimed)
     const known = registry.committees
-      .flatMap(({ members }, shard) =>
-        members.map((first, validator): Replacement => ({ id: { shard, validator }, keys: first })),
+      .flatMap(({ members, ids }, shard) =>
+        members.map((first, validator): Replacement => {
+          return { id: ids?.[validator] ?? { shard, validator }, keys: first }
+        }),
       )
       .concat(this.#all.map((one) => one.replacement))
-    const latest = known.findLast(
-      (it) => it.id.shard === id.shard && it.id.validator === id.validator,
-    )
+    const latest = known.findLast((it) => isSameId(it.id, id))
     if (latest === undefined) return 'UNKNOWN'
     if (latest.keys.peerKey !== bytes.toString('hex', AT.replaces, AT.end)) return 'STALE'
     if (known.some((it) => it.keys.blsKey === keys.blsKey || it.keys.peerKey === keys.peerKey))
@@ -65,10 +61,24 @@ export class ReplayRegistrations {
         bytes.subarray(AT.possession, AT.peerSignature),
       ) && verifier.verifyPeer(keys.peerKey, signed, bytes.subarray(AT.peerSignature, AT.replaces))
     if (!isProven) return 'DECLINED'
-    const configuration = Math.max(earliest, ...this.#all.map((one) => one.configuration + 1))
+    const configuration = this.#firstWithRoom(id, earliest)
     this.#cells.write(this.#nextKey(), Buffer.concat([u32Of(configuration), claimed]))
     this.#readNew()
     return 'OK'
+  }
+
+  /** A configuration takes one key of an id, and f of a committee; with moves, f in all. */
+  #firstWithRoom(id: ValidatorId, earliest: number): number {
+    const { everyMs, committeeSize, registry } = must(this.#rules.reconfiguration, 'it registers')
+    const drawn = registry?.committees.find(({ ids }) => ids?.some((one) => isSameId(one, id)))
+    const isBeside = ({ id: other }: Replacement) =>
+      everyMs > 0 || (drawn?.ids?.some((one) => isSameId(one, other)) ?? other.shard === id.shard)
+    const own = this.#all.findLast((one) => isSameId(one.replacement.id, id))
+    for (let number = Math.max(earliest, (own?.configuration ?? 0) + 1); ; number++) {
+      const joining = this.of(number)
+      const hasRoom = joining.filter(isBeside).length < faultyMaxOf(committeeSize)
+      if (hasRoom && joining.length < REPLACEMENTS_MAX) return number
+    }
   }
 
   #readNew(): void {
@@ -83,6 +93,10 @@ export class ReplayRegistrations {
   #nextKey(): Buffer {
     return systemKeyOf(this.#rules.slotFirst, FIRST_CELL + this.#all.length)
   }
+}
+
+function isSameId(a: ValidatorId, b: ValidatorId): boolean {
+  return a.shard === b.shard && a.validator === b.validator
 }
 
 function replacementIn(bytes: Buffer): Replacement {

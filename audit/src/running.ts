@@ -1,3 +1,4 @@
+import { hasConfigurations } from '@shardnet/client/genesis'
 import { mkdir, readFile, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -69,7 +70,7 @@ async function askerOf(
 ): Promise<Asker> {
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const size = genesis.validatorsPerShard
-  const isFixed = genesis.protocol.reconfigureEveryMs === 0
+  const isFixed = !hasConfigurations(genesis)
   return async () => {
     const sources = isFixed ? validators : await askSeats(validators, patience.answerMs)
     const shards = Array.from(

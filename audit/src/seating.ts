@@ -52,18 +52,26 @@ export class Seating {
     return id.shard < this.#genesis.length && id.validator < this.#size
   }
 
-  /** Adds the next configuration. */
-  add(randomness: Hash, replacement?: Replacement): void {
-    const size = this.#size
+  /** Adds the next configuration: new keys in their seats, or else moves. */
+  add(randomness: Hash, replacements: readonly Replacement[] = []): void {
     const before = this.#holdersIn(this.newest)
+    this.#holders.push(replacements.length > 0 ? before : this.#afterDraw(before, randomness))
+    this.#randomness.push(randomness)
+    for (const replacement of replacements) {
+      const blsKey = blst.PublicKey.fromHex(replacement.keys.blsKey)
+      const peerKey = peerKeyOf(bytesOfHex(replacement.keys.peerKey))
+      this.#joined.push({ ...replacement, configuration: this.newest, blsKey, peerKey })
+    }
+  }
+
+  #afterDraw(before: Uint16Array, randomness: Hash): Uint16Array {
+    const size = this.#size
     const after = before.slice()
-    const words = wordsOf(this.newest + 1, randomness, replacement)
-    const leaver = replacement && this.seatOf(replacement.id, this.newest)
+    const words = wordsOf(this.newest + 1, randomness)
     const count = Math.min(faultyMaxOf(size), Math.ceil(Math.log2(size)))
     const vacated = this.#genesis.map(({ shard }) => {
       const seats = Array.from({ length: size }, (_, index) => shard * size + index)
-      if (leaver?.shard !== shard) return drawFrom(seats, count, words)
-      return [...seats.splice(leaver.validator, 1), ...drawFrom(seats, count - 1, words)]
+      return drawFrom(seats, count, words)
     })
     const pool = vacated.flat()
     for (const seats of vacated) {
@@ -72,12 +80,7 @@ export class Seating {
       for (const seat of seats.filter((one) => !drawn.includes(one)))
         after[seat] = must(before[newcomers.shift() ?? -1], 'a newcomer for each free seat')
     }
-    this.#holders.push(after)
-    this.#randomness.push(randomness)
-    if (replacement === undefined) return
-    const blsKey = blst.PublicKey.fromHex(replacement.keys.blsKey)
-    const peerKey = peerKeyOf(bytesOfHex(replacement.keys.peerKey))
-    this.#joined.push({ ...replacement, configuration: this.newest, blsKey, peerKey })
+    return after
   }
 
   /** Of a known configuration. A seat that does not exist stands for itself. */
@@ -131,16 +134,9 @@ export class Seating {
   }
 }
 
-function* wordsOf(
-  number: number,
-  randomness: Hash,
-  replacement?: Replacement,
-): Generator<number, never> {
-  const parts = [u32Of(number), bytesOfHash(randomness)]
-  if (replacement) {
-    const { id, keys } = replacement
-    parts.push(u32Of(id.shard * 65_536 + id.validator), bytesOfHex(keys.blsKey + keys.peerKey))
-  }
+function* wordsOf(number: number, randomness: Hash): Generator<number, never> {
+  // The configuration ends with its empty list of replacements.
+  const parts = [u32Of(number), bytesOfHash(randomness), Buffer.alloc(2)]
   const seed = domainHashOf('shardnet/configuration/v1', parts)
   for (let counter = 0; ; counter++) {
     const block = Buffer.from(domainHashOf('shardnet/draw/v1', [seed, u32Of(counter)]))

@@ -129,7 +129,8 @@ export function describeDrain(drain: Drain | undefined): string {
 export function describeNext({ next }: Pick<Roots, 'next'>): string {
   if (next === undefined) return 'no configuration'
   const drawn = `configuration ${next.number} by ${next.randomness}`
-  if (next.replacement === undefined) return drawn
-  const { id, keys } = next.replacement
-  return `${drawn} with the keys ${keys.blsKey} and ${keys.peerKey} for ${id.shard}/${id.validator}`
+  const joining = (next.replacements ?? []).map(
+    ({ id, keys }) => `the keys ${keys.blsKey} and ${keys.peerKey} for ${id.shard}/${id.validator}`,
+  )
+  return joining.length === 0 ? drawn : `${drawn} with ${joining.join(', ')}`
 }

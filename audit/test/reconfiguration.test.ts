@@ -61,8 +61,11 @@ test('a network passes whose keys are replaced, beside requests that fail', asyn
   const requests = [...wrong, {}, {}].map((change) => network.registration(LOST, change))
   requests.push(network.registration({ shard: 0, validator: 1 }))
   zero.extend({ batches: [zero.batch(0, requests)] })
-  network.reconfigure().reconfigure()
-  assert.deepEqual(network.chain.at(1)?.replacement?.id, LOST)
+  network.apply().apply().reconfigure()
+  assert.deepEqual(
+    network.chain.at(1)?.replacements?.map(({ id }) => id),
+    [LOST],
+  )
   const report = await run(network)
   assert.deepEqual(report.findings, [])
   assert.partialDeepStrictEqual(report.perShard[0]?.results, { DECLINED: 3, OK: 2, STALE: 1 })
@@ -256,14 +259,14 @@ test('the audit draws the seats that validators draw', () => {
       )
       const seating = new Seating(rules)
       const id = { shard: size % length, validator: length % size }
-      const replacement = randomness < '8' ? { id, keys } : undefined
-      seating.add(randomness, replacement)
+      const replacements = randomness < '4' ? [{ id, keys }] : undefined
+      seating.add(randomness, replacements)
       const moves = drawMoves(
-        { number: 1, randomness, ...(replacement && { replacement }) },
+        { number: 1, randomness, ...(replacements && { replacements }) },
         rules.map(() => size),
-        replacement?.id,
       )
       for (const { from, to } of moves) assert.deepEqual(seating.seatOf(from, 1), to)
+      if (replacements) assert.deepEqual(seating.seatOf(id, 1), id)
     }),
   )
 })

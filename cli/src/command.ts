@@ -28,7 +28,7 @@ export function withTestnetFlags(command: Command): Command {
     .option('--validators <N>', 'validators of each shard')
     .option(
       '--reconfigure-every <TIME>',
-      'move a few validators of each committee this often, such as 20s, or off (default: off; 10m with distributed keys)',
+      'an experiment: move a few validators of each committee this often, such as 20s, or off (the default)',
     )
     .option(
       '--keys <KIND>',

@@ -162,8 +162,6 @@ function genesisWith(
   )
   if (flags.keys !== undefined && typed === undefined)
     problems.push(flagProblem('--keys', 'dealer or distributed', JSON.stringify(flags.keys)))
-  if ((typed ?? genesis.keys) === 'Distributed' && flags.reconfigureEvery === 'off')
-    problems.push(flagProblem('--reconfigure-every', 'a time, because keys are distributed', 'off'))
   return typed === undefined ? genesis : { ...genesis, keys: typed }
 }
 

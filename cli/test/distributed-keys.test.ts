@@ -18,19 +18,19 @@ test('a run without a dealer passes, and flags that contradict it are refused', 
   const local = new ScaledTestnet(await Workplace.create(t), t)
   await local.expect('up --keys mine', /^2 .*--keys: expected dealer or distributed, got "mine"/s)
   await local.expect('up --keys distributed --mode dense', /^2 .*--mode: expected processes/s)
-  await local.expect('up --keys distributed --reconfigure-every off', /^2 .*expected a time/s)
   const run = (seconds: number) =>
     local.start(`start --keys distributed --rate 20 --duration ${seconds}s`).ended
   const { code, output, errors } = await runMeasured(10, run)
   assert.equal(code, 0, `${output}${errors}`)
   assert.match(output, /^Genesis ceremony/m)
+  assert.doesNotMatch(output, /Validators move/)
 })
 
 test('a testnet without a dealer', async (t) => {
   const local = new ScaledTestnet(await Workplace.create(t), t)
 
   await t.test('names a silent validator, and goes on after all processes are killed', async () => {
-    const up = local.start('up --keys distributed --shards 1 --reconfigure-every 1h')
+    const up = local.start('up --keys distributed --shards 1')
     const { validators, supervisor } = await local.until(
       'started',
       (status) => status.validators.filter(({ pid }) => pid !== null).length === 4,

@@ -145,7 +145,7 @@ export class FixtureNetwork {
     const committees = committeesOf(genesis)
     this.shards = committees.map((committee, shard) => {
       return new FixtureShard({
-        committees: this.created.genesis.committees,
+        committees,
         networkId: this.networkId,
         committee,
         shards,

@@ -39,7 +39,7 @@ export interface FixtureShardOptions {
   readonly networkId: Hash
   readonly committee: Committee
   readonly shards: number
-  readonly committees: readonly Pick<Committee, 'members'>[]
+  readonly committees: readonly Committee[]
   readonly accounts: Uint8Array
   readonly balance: number
   readonly outboxWindow: number
@@ -129,11 +129,9 @@ export class FixtureShard {
     this.size = committee.members.length
     this.snapshots = committee.members.map(() => new Map<number, Uint8Array>())
     const registry = { committees: options.committees, verifier: createCryptoVerifier() }
-    const reconfiguration = {
-      everyMs: options.reconfigureEveryMs,
-      committeeSize: this.size,
-      registry,
-    }
+    const { reconfigureEveryMs: everyMs } = options
+    const reconfiguration =
+      everyMs > 0 ? { everyMs, committeeSize: this.size, registry } : undefined
     const limits = { outboxWindow, accountsMax: ACCOUNTS_MAX }
     this.ledger = Ledger.genesis(
       { networkId, shard: committee.shard, shards, ...limits, reconfiguration },

@@ -85,9 +85,14 @@ export class ReconfiguredNetwork extends FixtureNetwork {
 
   /** One draw with a void dealing, a request that ends BUSY, both epoch ends, and the report. */
   reconfigure(): this {
+    for (const step of [this.deal(), this.deal(true)]) this.shard(0).extend(withStep(step))
+    return this.apply()
+  }
+
+  /** The same without the draw, for a configuration that shard 0 has made already. */
+  apply(): this {
     const [zero, one] = [this.shard(0), this.shard(1)]
     const sent = this.chain.newest
-    for (const step of [this.deal(), this.deal(true)]) zero.extend(withStep(step))
     zero.extend({ batches: [zero.batch(0, [this.request(1, this)])] })
     const last = commitEnd(zero)
     const proof = proofOfLink(last)

@@ -836,8 +836,8 @@ spec:
                                   message: a name of at most 32 small letters, digits and dashes that starts with a letter
                           shards:
                             type: array
-                            description: Indexes of the selected shards; by default all. With reconfiguration it selects by validator id and not by
-                              seat, except for role Proposer.
+                            description: Indexes of the selected shards; by default all. With reconfiguration or distributed keys it selects by
+                              validator id and not by seat, except for role Proposer.
                             maxItems: 64
                             items:
                               type: integer
@@ -855,7 +855,8 @@ spec:
                               format: int32
                           role:
                             type: string
-                            description: Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.
+                            description: Selects the current proposer, or f validators, of each selected shard; with reconfiguration or distributed
+                              keys, f in all.
                             enum:
                               - Proposer
                               - FaultyMinority

@@ -127,8 +127,8 @@ spec:
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
                 ordinals:
                   type: object
-                  description: The validators that run here. Shard and ordinal are a pod’s validator id, and without reconfiguration its
-                    seat.
+                  description: The validators that run here. Shard and ordinal are a pod’s validator id, and without reconfiguration or
+                    distributed keys its seat.
                   required:
                     - start
                     - count
@@ -339,8 +339,8 @@ spec:
                   maxLength: 64
                 maxUnavailable:
                   type: integer
-                  description: Disruption budget in this cluster; those of one shard add up to at most f. With reconfiguration one budget
-                    covers the whole network.
+                  description: Disruption budget in this cluster; those of one shard add up to at most f. With reconfiguration or
+                    distributed keys one budget covers the whole network.
                   minimum: 0
                   maximum: 170
                   format: int32
@@ -1451,7 +1451,7 @@ spec:
                   format: int64
                 configuration:
                   type: integer
-                  description: "With reconfiguration: the newest configuration that the operator has verified."
+                  description: "With reconfiguration or distributed keys: the newest configuration that the operator has verified."
                   minimum: 0
                   format: int64
                 committee:

@@ -171,10 +171,10 @@ spec:
                   message: "at most one cluster with reconfiguration: all validators share one disruption budget"
                   fieldPath: .placement.clusters
                 - rule: self.genesis.keys == 'Dealer' || self.protocol.epochBlocks > 0
-                  message: above 0 with genesis.keys Distributed, which implies reconfiguration
+                  message: "above 0 with genesis.keys Distributed: keys are replaced at the end of an epoch"
                   fieldPath: .protocol.epochBlocks
                 - rule: self.genesis.keys == 'Dealer' || !has(self.protocol.routing) || self.protocol.routing == 'direct'
-                  message: direct with genesis.keys Distributed, which implies reconfiguration
+                  message: "direct with genesis.keys Distributed: routing tables do not follow drawn seats"
                   fieldPath: .protocol.routing
                 - rule: self.genesis.keys == 'Dealer' || size(self.placement.clusters) == 0
                   message: "none with genesis.keys Distributed: the operator holds the ceremony in its own cluster"
@@ -312,8 +312,9 @@ spec:
                         - xor
                     reconfiguration:
                       type: object
-                      description: Moves a few validators of each committee to other shards, drawn by distributed randomness. Off by default,
-                        unless genesis.keys is Distributed.
+                      description: "An experiment, off by default: moves a few validators of each committee to other shards, drawn by
+                        distributed randomness. The testnet then tolerates f faulty validators in all, not in each
+                        shard."
                       required:
                         - every
                       properties:
@@ -370,8 +371,8 @@ spec:
                           reason: FieldValueForbidden
                     keys:
                       type: string
-                      description: Dealer derives all validators’ keys from one secret. With Distributed each validator makes its own, and a
-                        ceremony draws the seats; it implies protocol.reconfiguration, by default every 10m.
+                      description: Dealer derives all validators’ keys from one secret. With Distributed each validator makes its own, a
+                        ceremony draws the seats, and a lost key is replaced in its seat.
                       default: Dealer
                       enum:
                         - Dealer
@@ -1564,7 +1565,7 @@ spec:
                   maxLength: 40
                 configuration:
                   type: integer
-                  description: "With reconfiguration: the newest configuration that the operator has verified."
+                  description: "With reconfiguration or distributed keys: the newest configuration that the operator has verified."
                   minimum: 0
                   format: int64
                 resharding:

@@ -99,7 +99,7 @@ groups:
           severity: warning
         annotations:
           summary: Configuration {{ $labels.configuration }} does not end in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
-          description: This shard has not changed to the next configuration, so other committees lack the members that it has to release. Or it is shard 0, and cannot end its draw or misses a report. No further validator moves.
+          description: This shard has not changed to the next configuration, so its new keys cannot vote, or other committees lack the members that it has to release. Or it is shard 0, and cannot end its draw or misses a report. No further key joins, and no validator moves.
           runbook_url: docs/how-to/runbooks/reconfiguration-stuck.md
       - alert: ShardnetEscrowOld
         expr: shard:shardnet_oldest_escrow_age:seconds > 4200

@@ -1,8 +1,10 @@
 import { observeStatus, type TestnetStatus } from '@shardnet/operator/local'
+import { hasDrawnSeats } from '@shardnet/operator/plan'
 import { fundedAccount } from '../run/funded-account.ts'
 import { upNetworkOf } from '../run/load-network.ts'
 import { tableText } from './format.ts'
 import { modeLines } from './mode-text.ts'
+import { toleranceLines } from './reconfiguration-text.ts'
 import { layoutText } from './resharding-text.ts'
 
 /**
@@ -14,10 +16,9 @@ export async function addressLines(
   reportFolder?: string,
 ): Promise<readonly string[]> {
   const { networkId, network } = upNetworkOf(status)
-  const seated =
-    network.protocol.reconfigureEveryMs === 0
-      ? status.validators
-      : (await observeStatus(status)).validators.map((each) => ({ ...each, ...each.seat }))
+  const seated = hasDrawnSeats(network)
+    ? (await observeStatus(status)).validators.map((each) => ({ ...each, ...each.seat }))
+    : status.validators
   const endpoints = seated
     .filter(({ validator }) => validator === 0)
     .sort((a, b) => a.shard - b.shard)
@@ -31,7 +32,7 @@ export async function addressLines(
   return [
     '',
     `Testnet ${status.name}: ${layoutText(network)}`,
-    ...modeLines(status).map((line) => `  ${line}`),
+    ...[...modeLines(status), ...toleranceLines(network)].map((line) => `  ${line}`),
     `  Genesis hash (network id) ${networkId}`,
     tableText([['', 'Live page and RPC', 'Metrics'], ...rows]),
     `  Funded account 0/0: address ${hex(account.address)}`,

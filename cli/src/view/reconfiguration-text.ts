@@ -1,12 +1,30 @@
 import { captureText, durationText } from '@shardnet/load-generator/schema'
 import type { ObservedStatus } from '@shardnet/operator/local'
+import { hasMoves, type NetworkPlan } from '@shardnet/operator/plan'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
 
 /** The newest configuration, what the next waits for, and what random seats are worth here. */
 export function reconfigurationLines({ reconfiguration, network }: ObservedStatus): string[] {
   if (reconfiguration === null || network === null) return []
-  const every = durationText(network.protocol.reconfigureEveryMs)
+  const when = hasMoves(network)
+    ? `every ${durationText(network.protocol.reconfigureEveryMs)}`
+    : 'when keys are replaced'
   return [
-    `Configuration ${reconfiguration.configuration}, a new one every ${every}. ${reconfiguration.message}`,
+    `Configuration ${reconfiguration.configuration}, a new one ${when}. ${reconfiguration.message}`,
     `${captureText(network.shards, network.validatorsPerShard)}.`,
+    ...toleranceLines(network),
+  ]
+}
+
+/** How many faulty validators a testnet tolerates if validators move between its shards. */
+export function toleranceLines(
+  network: Pick<NetworkPlan, 'protocol' | 'shards' | 'validatorsPerShard'>,
+): string[] {
+  if (!hasMoves(network) || network.shards === 1) return []
+  const faultyMax = faultyMaxOf(network.validatorsPerShard)
+  const faulty = `${faultyMax} faulty ${faultyMax === 1 ? 'validator' : 'validators'}`
+  return [
+    `Validators move, so the testnet tolerates ${faulty} in all, not ${faultyMax} in each shard.`,
+    'A member that moves counts as faulty until it has the state of its new shard.',
   ]
 }

@@ -13,6 +13,7 @@ export {
   balanceOf,
   committeeOf,
   committeesOf,
+  hasConfigurations,
   firstSeatOf,
   GENESIS_EPOCH,
   networkIdOf,

@@ -75,6 +75,11 @@ export function committeesOf(genesis: Genesis): Committee[] {
   return drawn ?? registry
 }
 
+/** Whether committees can change: keys are replaced without a dealer, or validators move. */
+export function hasConfigurations({ ceremony, protocol }: Genesis): boolean {
+  return ceremony !== undefined || protocol.reconfigureEveryMs > 0
+}
+
 /** The keys of the genesis by validator id, whoever sits where. */
 export function registryOf(genesis: Genesis): Committee[] {
   return genesis.committees.map(keysOf)

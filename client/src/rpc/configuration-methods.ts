@@ -3,17 +3,17 @@ import { hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /** Configurations in one page; each costs its reader one check of an aggregate signature. */
 export const CONFIGURATIONS_PER_PAGE_MAX = 32
-/** A header with a certificate of the largest committee has less than 1 KB. */
-const PROOF_DIGITS_MAX = 3_072
+/** A header with a certificate of the largest committee and the most new keys has under 2 KB. */
+const PROOF_DIGITS_MAX = 4_096
 
 /** The row of `rpc-methods.ts` that serves configurations and their randomness. */
 export const configurationMethods = {
   shardnet_getConfigurations: {
     text:
-      'The configurations of a testnet with reconfiguration, each with the distributed ' +
-      'randomness that drew its seats. Configuration 0 is the genesis. A proof is signed by the ' +
-      'reference committee of the configuration before, so verify them in order. They are never ' +
-      'pruned.',
+      'The configurations of a testnet, each with the keys that it replaces, or else with the ' +
+      'distributed randomness that drew its seats. Configuration 0 is the genesis. A proof is ' +
+      'signed by the reference committee of the configuration before, so verify them in order. ' +
+      'They are never pruned.',
     example: '{"from":1}',
     params: z.strictObject({
       from: z.int().min(1).default(1),
@@ -31,7 +31,7 @@ export const configurationMethods = {
               number: whole,
               hash,
               randomness: hash,
-              replacement: replacementField(),
+              replacements: replacementsField(),
               proof: hex
                 .max(PROOF_DIGITS_MAX)
                 .describe(
@@ -63,17 +63,17 @@ export function configurationStatus() {
         ),
       })
       .nullable()
-      .describe('null in a testnet without reconfiguration'),
+      .describe('null in a testnet with a dealer and without moves'),
   }
 }
 
 /** Shared by the configurations and by the headers that show one. */
-export function replacementField() {
-  return z
-    .object({
-      id: z.object({ shard: whole, validator: whole }),
-      keys: z.object({ blsKey: hex, peerKey: hex }),
-    })
+export function replacementsField() {
+  const replacement = z.object({
+    id: z.object({ shard: whole, validator: whole }),
+    keys: z.object({ blsKey: hex, peerKey: hex }),
+  })
+  return listOf(replacement)
     .optional()
-    .describe('the validator that has other keys from this configuration on')
+    .describe('the validators that have other keys from this configuration on')
 }

@@ -6,7 +6,7 @@ import { committeeMethods } from './committee-methods.ts'
 import {
   configurationMethods,
   configurationStatus,
-  replacementField,
+  replacementsField,
 } from './configuration-methods.ts'
 import { dealMethods, dealOfLock } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
@@ -243,7 +243,7 @@ const methods = {
               .nullable()
               .describe('after that height; null before the first attempt'),
             next: z
-              .object({ number: whole, randomness: hash, replacement: replacementField() })
+              .object({ number: whole, randomness: hash, replacements: replacementsField() })
               .optional()
               .describe('the newest configuration that the shard knows, from the first draw on'),
           }),

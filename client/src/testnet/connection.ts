@@ -1,6 +1,7 @@
 import { bytesOfHex, decodeWith, type Hash } from '@shardnet/protocol/primitives'
 import { readEpochLink, type Trust } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
+import { hasConfigurations } from '../genesis/network-id.ts'
 import { createTrust, isSuccession } from '../proofs/commit-proof.ts'
 import { fetchGenesis, followConfigurations, followPredecessor } from '../proofs/light-client.ts'
 import { RpcCallError, RpcClient } from '../rpc/rpc-client.ts'
@@ -82,7 +83,7 @@ export class Connection {
         const reply = await endpointsAt(client, shard, signal)
         if (reply.networkId !== network.id) return await this.#succeed(network, url, reply, signal)
         network.directory.note(url, shard, reply)
-        if (network.genesis.protocol.reconfigureEveryMs === 0) return true
+        if (!hasConfigurations(network.genesis)) return true
         const problem = await followConfigurations(
           network.trust,
           { client, signal },

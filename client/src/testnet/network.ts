@@ -1,9 +1,13 @@
 import { type Hash, must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
+import { hasConfigurations } from '../genesis/network-id.ts'
 import type { GenesisTrust } from '../proofs/commit-proof.ts'
 import type { Directory } from './directory.ts'
 import { type Access, Validator } from './validator.ts'
+
+/** Between two questions for new configurations where validators do not move. */
+const KEYS_CHECK_MS = 60_000
 
 /** One generation of a testnet, as its genesis and its proved configurations say. */
 export class Network {
@@ -43,10 +47,10 @@ export class Network {
     return this.trust.configurations.newest
   }
 
-  /** Whether seats may have changed since a validator was last asked. */
+  /** Whether seats or keys may have changed since a validator was last asked. */
   get mayBeOutdated(): boolean {
-    const { reconfigureEveryMs } = this.genesis.protocol
-    return reconfigureEveryMs > 0 && performance.now() - this.followedAtMs > reconfigureEveryMs / 2
+    const pauseMs = this.genesis.protocol.reconfigureEveryMs / 2 || KEYS_CHECK_MS
+    return hasConfigurations(this.genesis) && performance.now() - this.followedAtMs > pauseMs
   }
 
   /**

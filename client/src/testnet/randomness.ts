@@ -14,14 +14,14 @@ export interface RandomnessFact {
   readonly committees: readonly (readonly string[])[]
 }
 
-/** Without `wanted`, the newest: only f + 1 of the reference committee can say which that is. */
+/** Without `wanted`, the newest that was drawn: only f + 1 of the reference committee can say which that is. */
 export async function proveRandomness(
   context: Context,
   wanted: number | undefined,
 ): Promise<Proved<RandomnessFact> | ProofProblem> {
   const { network } = context.connection
   if (network.genesis.protocol.reconfigureEveryMs === 0)
-    return invalid('noProof', 'a testnet without reconfiguration generates no randomness')
+    return invalid('noProof', 'a testnet without moves generates no randomness')
   const isKnown = () => wanted !== undefined && wanted <= network.configuration
   // Any validator has the proof, also while shard 0 is gone.
   if (!isKnown()) await locate(context, network, 0)
@@ -38,7 +38,9 @@ export async function proveRandomness(
         isKnown() || (isSettled && answers.size >= network.needed) || undefined,
     }))
   if (isServing === null) return proveRandomness(context, wanted)
-  return factOf(network, wanted ?? Math.max(1, network.configuration))
+  let newest = network.configuration
+  while (network.trust.configurations.at(newest)?.replacements) newest--
+  return factOf(network, wanted ?? (newest || network.configuration + 1))
 }
 
 function factOf({ trust }: Network, configuration: number): Proved<RandomnessFact> | ProofProblem {
@@ -49,7 +51,9 @@ function factOf({ trust }: Network, configuration: number): Proved<RandomnessFac
       'noProof',
       `configuration ${configuration} is not drawn yet; the newest is ${known.newest}`,
     )
-  const { randomness } = must(known.at(configuration), 'a proof has its configuration')
+  const { randomness, replacements } = must(known.at(configuration), 'it has a proof')
+  if (replacements)
+    return invalid('noProof', `configuration ${configuration} replaces keys, and was not drawn`)
   const committees = trust.committees.map(({ shard, members }) =>
     members.map((_, validator) => seatName(known.idAt({ shard, validator }, configuration))),
   )

@@ -80,7 +80,7 @@ function reconfigurationAlert({ long }: AlertPace): Alert {
     expression: `count_values ${byShard} ("configuration", ${ofCurrent(`(${behind}) or (${unfinished})`)})`,
     summary: `Configuration {{ $labels.configuration }} does not end in ${ofShard}`,
     description:
-      'This shard has not changed to the next configuration, so other committees lack the members that it has to release. Or it is shard 0, and cannot end its draw or misses a report. No further validator moves.',
+      'This shard has not changed to the next configuration, so its new keys cannot vote, or other committees lack the members that it has to release. Or it is shard 0, and cannot end its draw or misses a report. No further key joins, and no validator moves.',
     page: 'reconfiguration-stuck',
   }
 }

@@ -35,6 +35,7 @@ export function reconfigurationSection(result: LoadResult): Markup {
       with transactions before the change to its first one after it, so at a low rate it is mostly the
       wait for an arrival. The percentile is the highest of the latency plot around that time.
       A validator that is drawn into its own shard stays, so a configuration may move nobody.
+      One that replaces keys moves nobody, and keeps the randomness of the one before.
     </p>
     <div class="tall">${table}</div>
     <p>${captureText(configuration.shards, configuration.validatorsPerShard)}.

@@ -144,9 +144,11 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
   const unseen = result.unseen.filter((each) => each.shard === shard)
   const pauses = result.marks.filter(({ kind }) => kind === 'pause')
   const faults = result.marks.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
-  // Where validators move, all that a fault hit may have sat in this shard.
+  // Where seats are drawn, all that a fault hit may have sat in this shard.
   const isMixed = result.configuration.facts.some(
-    ({ name, value }) => name === 'reconfigureEveryMs' && value !== '0',
+    ({ name, value }) =>
+      (name === 'reconfigureEveryMs' && value !== '0') ||
+      (name === 'keys' && value === 'Distributed'),
   )
   const hitHere = (counts: readonly number[]) =>
     isMixed ? counts.reduce((sum, count) => sum + count, 0) : (counts[shard] ?? 0)

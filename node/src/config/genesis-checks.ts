@@ -48,15 +48,11 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
 }
 
 /** What a network without a dealer cannot have. */
-export function ceremonyProblems({ shards, validatorsPerShard, protocol }: Genesis): Problem[] {
+export function ceremonyProblems({ shards, validatorsPerShard }: Genesis): Problem[] {
   const problems: Problem[] = []
   if (shards * validatorsPerShard > CEREMONY_VALIDATORS_MAX) {
     const expected = `at most ${CEREMONY_VALIDATORS_MAX} validators in all, without a dealer`
     problems.push({ path: 'shards', expected, got: `${shards} x ${validatorsPerShard}` })
-  }
-  if (protocol.reconfigureEveryMs === 0) {
-    const expected = 'above 0 without a dealer, because a lost key is replaced by a configuration'
-    problems.push({ path: 'protocol.reconfigureEveryMs', expected, got: '0' })
   }
   return problems
 }

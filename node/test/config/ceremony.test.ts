@@ -10,7 +10,7 @@ import { ProvenKeys } from '../../src/config/proven-keys.ts'
 import { certifyDraw, registryWith } from './test-ceremony.ts'
 import { createTestGenesis } from './test-genesis.ts'
 
-const dealt = createTestGenesis({ protocol: { reconfigureEveryMs: 60_000 } })
+const dealt = createTestGenesis()
 const keys = dealt.keys.flat()
 const parameters = { ...dealt.genesis, committees: [] }
 const entries = keys.map((each) => createEntry(parameters, each))
@@ -71,11 +71,10 @@ test("an entry counts in its own ceremony only, and a registry is no dealer's ge
   assertRefused(registry, /proofOfPossession/)
 })
 
-test('a draft has no entries or all, reconfigures, and has at most 2,048 validators', () => {
+test('a draft has no entries or all, and has at most 2,048 validators', () => {
   const parse = (draft: Genesis) => () => parseDraft(formatGenesis(draft))
   assert.deepEqual([parse(parameters)(), parse(registry)()], [parameters, registry])
   assert.throws(parse(registryWith(parameters, entries.slice(1))), /validatorsPerShard \(4\)/)
   assert.throws(parse(genesis), /ceremony/)
   assert.throws(parse({ ...parameters, shards: 513 }), /at most 2048 validators/)
-  assert.throws(parse(createTestGenesis().genesis), /reconfigureEveryMs: expected above 0/)
 })

@@ -24,7 +24,6 @@ import { until } from './until.ts'
 const testnet = await ProcessTestnet.create(tmpdir(), {
   shards: 1,
   validatorsPerShard: 4,
-  protocol: { reconfigureEveryMs: 3_600_000 },
 })
 test.after(() => testnet.end())
 const { seats, genesisFile } = testnet

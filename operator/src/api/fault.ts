@@ -27,7 +27,7 @@ const Selector = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'Indexes of the selected shards; by default all. With reconfiguration it selects by validator id and not by seat, except for role Proposer.',
+      'Indexes of the selected shards; by default all. With reconfiguration or distributed keys it selects by validator id and not by seat, except for role Proposer.',
     ),
   validators: z
     .array(wholeNumber(0, VALIDATORS_PER_SHARD_MAX - 1))
@@ -37,7 +37,7 @@ const Selector = z.strictObject({
   role: oneOf(['Proposer', 'FaultyMinority'])
     .optional()
     .describe(
-      'Selects the current proposer, or f validators, of each selected shard; with reconfiguration, f in all.',
+      'Selects the current proposer, or f validators, of each selected shard; with reconfiguration or distributed keys, f in all.',
     ),
 })
 

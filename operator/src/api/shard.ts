@@ -54,7 +54,7 @@ const Spec = z.strictObject({
       ),
     })
     .describe(
-      'The validators that run here. Shard and ordinal are a pod’s validator id, and without reconfiguration its seat.',
+      'The validators that run here. Shard and ordinal are a pod’s validator id, and without reconfiguration or distributed keys its seat.',
     ),
   network: NetworkOfShard.describe('The network, the same in every Shard of a generation.'),
   networkId: z
@@ -65,7 +65,7 @@ const Spec = z.strictObject({
   maxUnavailable: wholeNumber(0, faultyMaxOf(VALIDATORS_PER_SHARD_MAX))
     .optional()
     .describe(
-      'Disruption budget in this cluster; those of one shard add up to at most f. With reconfiguration one budget covers the whole network.',
+      'Disruption budget in this cluster; those of one shard add up to at most f. With reconfiguration or distributed keys one budget covers the whole network.',
     ),
   gateways: wholeNumber(0, VALIDATORS_PER_SHARD_MAX)
     .optional()

@@ -117,19 +117,17 @@ function withoutDealer(field: string, cel: string, message: string, spec: object
   return { at: ['spec'], cel: `self.genesis.keys == 'Dealer' || ${cel}`, message, field, broken }
 }
 
-const IMPLIED = 'with genesis.keys Distributed, which implies reconfiguration'
-
 const distributedKeysRules: readonly Rule[] = [
   withoutDealer(
     '.protocol.epochBlocks',
     'self.protocol.epochBlocks > 0',
-    `above 0 ${IMPLIED}`,
+    'above 0 with genesis.keys Distributed: keys are replaced at the end of an epoch',
     NO_EPOCHS,
   ),
   withoutDealer(
     '.protocol.routing',
     "!has(self.protocol.routing) || self.protocol.routing == 'direct'",
-    `direct ${IMPLIED}`,
+    'direct with genesis.keys Distributed: routing tables do not follow drawn seats',
     { protocol: { routing: 'xor' } },
   ),
   withoutDealer(

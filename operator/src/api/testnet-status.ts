@@ -45,7 +45,9 @@ function state(words: string) {
 function configuration() {
   return wholeNumber(0, HEIGHT_MAX)
     .optional()
-    .describe('With reconfiguration: the newest configuration that the operator has verified.')
+    .describe(
+      'With reconfiguration or distributed keys: the newest configuration that the operator has verified.',
+    )
 }
 
 /**

@@ -20,9 +20,6 @@ import { objectName, PodFields } from './pod.ts'
 /** Upper limit of validators in one testnet. */
 export const VALIDATORS_MAX = 65_536
 
-/** Without a dealer a configuration replaces a lost key, so reconfiguration is never off. */
-export const DISTRIBUTED_RECONFIGURE_EVERY = '10m'
-
 /** State at height 0. */
 const TestnetGenesis = z.strictObject({
   seed: textLike(/^[\x20-\x7e]+$/, 64, 'text of 1 to 64 printable ASCII characters')
@@ -39,7 +36,7 @@ const TestnetGenesis = z.strictObject({
   keys: oneOf(['Dealer', 'Distributed'])
     .default('Dealer')
     .describe(
-      `Dealer derives all validators’ keys from one secret. With Distributed each validator makes its own, and a ceremony draws the seats; it implies protocol.reconfiguration, by default every ${DISTRIBUTED_RECONFIGURE_EVERY}.`,
+      'Dealer derives all validators’ keys from one secret. With Distributed each validator makes its own, a ceremony draws the seats, and a lost key is replaced in its seat.',
     ),
 })
 
@@ -137,7 +134,7 @@ const TestnetProtocol = z
         'An epoch closes earlier when its blocks have ordered this many bytes. By default it is chosen at genesis: 512 MiB, or less to fit storage.size.',
       ),
     reconfiguration: Reconfiguration.optional().describe(
-      'Moves a few validators of each committee to other shards, drawn by distributed randomness. Off by default, unless genesis.keys is Distributed.',
+      'An experiment, off by default: moves a few validators of each committee to other shards, drawn by distributed randomness. The testnet then tolerates f faulty validators in all, not in each shard.',
     ),
   })
   .readonly()

@@ -9,7 +9,7 @@ import type { PartFound } from '../plan/address-book.ts'
 import { committeesOf, proposerName } from '../plan/fault-order.ts'
 import { proposerAmong, type SeatReport } from '../plan/fault-plan.ts'
 import type { FaultedTestnet } from '../plan/hub-fault.ts'
-import { isReconfigured } from '../plan/network-plan.ts'
+import { hasDrawnSeats } from '../plan/network-plan.ts'
 import { validatorsOf } from '../plan/shard-plan.ts'
 import { partsFrom, shardsEverywhere, type TestnetSources } from './hub-snapshot.ts'
 
@@ -51,7 +51,7 @@ export async function askProposers(
   const { namespace = '' } = testnet.metadata
   const isSelected = ({ shard }: { readonly shard: number }) => shards?.includes(shard) ?? true
   const parts = servingParts(testnet, sources).filter(
-    ({ plan }) => isReconfigured(plan.network) || isSelected(plan),
+    ({ plan }) => hasDrawnSeats(plan.network) || isSelected(plan),
   )
   const network = parts[0]?.plan.network
   if (network === undefined) return []

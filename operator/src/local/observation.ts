@@ -28,12 +28,12 @@ export interface Observation {
   readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
   /** By the names of the validators; none for one that gave none. */
   readonly answers: ReadonlyMap<string, ValidatorAnswer>
-  /** Absent without reconfiguration. */
+  /** Absent where each validator's id is its seat. */
   readonly seats?: Seats | undefined
   readonly nowMs: number
 }
 
-/** The committees of a testnet with reconfiguration, as names of validators by shard and seat. */
+/** The committees of a testnet with drawn seats, as names of validators by shard and seat. */
 export interface Seats {
   /** The newest one. */
   readonly configuration: number
@@ -64,7 +64,7 @@ export function isMoving({ configuration, notReady }: ValidatorAnswer): boolean 
   return configuration > 0 && notReady?.startsWith('joining') === true
 }
 
-/** Null without reconfiguration. */
+/** Null where each validator's id is its seat. */
 export function reconfigurationOf(
   seen: Observation,
   isReferenceCommitting: boolean,
@@ -76,14 +76,14 @@ export function reconfigurationOf(
 }
 
 function waitingText(answer: ValidatorAnswer | undefined, isCommitting: boolean): string {
-  if (!answer?.reconfiguration) return 'No member of shard 0 tells what the next draw waits for.'
+  if (!answer?.reconfiguration) return 'No member of shard 0 tells what the next one waits for.'
   const { waitsFor, isDrawing } = answer.reconfiguration
-  if ((answer.drain?.round ?? 'open') !== 'open') return 'Nothing is drawn during a resharding.'
-  if (!isCommitting) return 'The next draw waits for shard 0 to commit.'
+  if ((answer.drain?.round ?? 'open') !== 'open') return 'None is made during a resharding.'
+  if (!isCommitting) return 'The next one waits for shard 0 to commit.'
   const committees = waitsFor.length === 1 ? 'committee of shard' : 'committees of shards'
   if (waitsFor.length > 0)
-    return `The next draw waits for a block of the new ${committees} ${waitsFor.join(', ')}.`
-  return isDrawing ? 'Shard 0 is drawing the next one.' : 'The next draw is not due yet.'
+    return `The next one waits for a block of the new ${committees} ${waitsFor.join(', ')}.`
+  return isDrawing ? 'Shard 0 is drawing the next one.' : 'The next one is not due yet.'
 }
 
 function furthestIn({ status, answers }: Observation, shard: number): ValidatorAnswer | undefined {

@@ -1,5 +1,5 @@
 import type { Seat } from '@shardnet/protocol/wire'
-import { isReconfigured } from '../plan/network-plan.ts'
+import { hasDrawnSeats } from '../plan/network-plan.ts'
 import { isAbandoned } from './claim.ts'
 import { stoppedStatus } from './describe-testnet.ts'
 import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
@@ -76,7 +76,7 @@ async function seatsOf(
   status: TestnetStatus,
   answers: Observation['answers'],
 ): Promise<Observation['seats']> {
-  if (status.network === null || !isReconfigured(status.network)) return undefined
+  if (status.network === null || !hasDrawnSeats(status.network)) return undefined
   if (status.ceremony !== undefined) return undefined
   return (await import('./seats.ts')).loadSeats(status, answers)
 }

@@ -4,7 +4,7 @@ import type { ValidatorId } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Shard } from '../api/shard.ts'
 import { PORTS, validatorHost } from '../objects/names.ts'
-import { isReconfigured } from '../plan/network-plan.ts'
+import { hasDrawnSeats, hasMoves } from '../plan/network-plan.ts'
 import { shardNameOf } from '../plan/shard-plan.ts'
 import type { SeatsReport } from '../plan/shard-snapshot.ts'
 import type { Trusts } from './drain-watch.ts'
@@ -26,7 +26,7 @@ interface Followed {
 }
 
 /**
- * Who sits where in the networks with reconfiguration. It verifies their configurations, so no
+ * Who sits where in the networks with drawn seats. It verifies their configurations, so no
  * validator can steer whom the operator asks about a shard.
  */
 export class SeatWatch {
@@ -57,6 +57,14 @@ export class SeatWatch {
     return chain === undefined ? [] : membersOf(spec, chain, 0)
   }
 
+  /** All committees of a network whose drawn seats stay; undefined with moves, or while unknown. */
+  fixedCommitteesOf({ spec }: Shard): readonly (readonly string[])[] | undefined {
+    const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations
+    if (chain === undefined || hasMoves(spec.network)) return undefined
+    const length = spec.network.shards
+    return Array.from({ length }, (_, shard) => membersOf({ ...spec, shard }, chain, 0))
+  }
+
   /**
    * Asks the next validator of a Shard's network for new configurations, at most once a second,
    * and waits a moment for the answer.
@@ -64,7 +72,7 @@ export class SeatWatch {
    */
   async follow(key: string, { spec }: Shard): Promise<void> {
     const { networkId, network } = spec
-    if (!isReconfigured(network) || networkId === undefined) return
+    if (!hasDrawnSeats(network) || networkId === undefined) return
     const fresh = { trust: null, turn: 0, notBeforeMs: 0, asking: Promise.resolve() }
     const followed = this.#networks.get(networkId) ?? { ...fresh, keys: new Set<string>() }
     this.#networks.set(networkId, followed)

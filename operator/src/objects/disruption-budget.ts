@@ -1,5 +1,5 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
-import { isReconfigured } from '../plan/network-plan.ts'
+import { hasDrawnSeats } from '../plan/network-plan.ts'
 import { shardNameOf, type ShardPlan } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { Manifest } from './kubernetes-object.ts'
@@ -24,12 +24,12 @@ export function disruptionBudget(
     spec: {
       maxUnavailable,
       unhealthyPodEvictionPolicy: 'AlwaysAllow',
-      selector: { matchLabels: isReconfigured(shard.network) ? ofNetwork : shardSelector(shard) },
+      selector: { matchLabels: hasDrawnSeats(shard.network) ? ofNetwork : shardSelector(shard) },
     },
   }
 }
 
 /** The set that owns the budget of a set's pods. A pod under two budgets cannot be evicted. */
 export function budgetOwnerOf({ name, network }: ShardPlan): string {
-  return isReconfigured(network) ? shardNameOf(network, 0) : name
+  return hasDrawnSeats(network) ? shardNameOf(network, 0) : name
 }

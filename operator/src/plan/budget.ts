@@ -1,6 +1,6 @@
 import { faultyMax, gatewaysAmong } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
-import { isReconfigured } from './network-plan.ts'
+import { hasDrawnSeats } from './network-plan.ts'
 
 /**
  * How many validators of each part of a shard may be taken down on purpose. All parts of a shard
@@ -27,5 +27,5 @@ export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[], isAbroad
     return isCaller && cluster !== part.cluster
   })
   if (!isAsked && !isAbroad) return 0
-  return gatewaysAmong(part.ordinals.count, validatorsPerShard, isReconfigured(part.network))
+  return gatewaysAmong(part.ordinals.count, validatorsPerShard, hasDrawnSeats(part.network))
 }

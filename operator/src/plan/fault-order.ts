@@ -7,7 +7,7 @@ import {
   targetsOfNames,
   windowOf,
 } from './fault-plan.ts'
-import { isReconfigured, type NetworkPlan } from './network-plan.ts'
+import { hasDrawnSeats, type NetworkPlan } from './network-plan.ts'
 import { placementOf } from './placement.ts'
 
 /** A fault that reaches a cluster later than this is shortened there, so that it ends on time. */
@@ -33,7 +33,7 @@ export function committeesOf(
     shard,
     size: validatorsPerShard,
     proposer: proposerOf.get(shard) ?? null,
-    isReconfigured: isReconfigured(network),
+    hasDrawnSeats: hasDrawnSeats(network),
     parts: parts.get(shard) ?? [],
   }))
 }

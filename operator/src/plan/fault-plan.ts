@@ -14,7 +14,7 @@ export interface ObservedCommittee {
   /** Who may propose in the view of the moment; null when nobody could tell. */
   readonly proposer: FaultTarget | null
   /** Validators move between the shards of its network. */
-  readonly isReconfigured?: boolean
+  readonly hasDrawnSeats?: boolean
   /** Where its validators run; left out on one machine. */
   readonly parts?: readonly Part[]
 }
@@ -163,7 +163,7 @@ function targetsOf(
       .slice(0, most),
   )
   // Any of them may be drawn into one committee.
-  return first?.isReconfigured === true ? targets.slice(0, most) : targets
+  return first?.hasDrawnSeats === true ? targets.slice(0, most) : targets
 }
 
 /** What a validator says of its seat in `shardnet_status`. */
@@ -177,13 +177,13 @@ export interface SeatReport {
 /** Who may propose in the newest view that a member of a shard tells; null if nobody can tell. */
 export function proposerAmong(
   reports: readonly SeatReport[],
-  { shard, size, isReconfigured }: Omit<ObservedCommittee, 'proposer'>,
+  { shard, size, hasDrawnSeats }: Omit<ObservedCommittee, 'proposer'>,
 ): FaultTarget | null {
   const members = reports.filter((each) => each.shard === shard)
   const view = Math.max(0, ...members.map((each) => each.view))
   if (view === 0) return null
   const validator = proposerOf(view, size)
-  if (isReconfigured !== true) return { shard, validator }
+  if (hasDrawnSeats !== true) return { shard, validator }
   return members.find((each) => each.validator === validator)?.id ?? null
 }
 
@@ -248,7 +248,7 @@ function warningsOf(
 ): readonly string[] {
   if (action !== 'kill' && action !== 'pause' && action !== 'partition') return []
   const [first] = committees
-  if (first?.isReconfigured === true) {
+  if (first?.hasDrawnSeats === true) {
     const f = faultyMax(first.size)
     if (targets.length <= f) return []
     return [

@@ -1,6 +1,6 @@
 import { quorumOf } from '@shardnet/protocol/wire'
 import type { Testnet } from '../api/testnet.ts'
-import { isReconfigured, isSameNetwork, type NetworkPlan, networkPlanFor } from './network-plan.ts'
+import { hasDrawnSeats, isSameNetwork, type NetworkPlan, networkPlanFor } from './network-plan.ts'
 import type { ObservedGeneration, ObservedShard } from './observed.ts'
 import { type Part, placementOf } from './placement.ts'
 import { placeOf } from './shard-plan.ts'
@@ -77,7 +77,7 @@ export function shardsWithoutQuorum(found: ObservedGeneration): readonly number[
   const quorum = quorumOf(network.validatorsPerShard)
   const atLeast = network.validatorsPerShard - (validatorsIn(network) - readyIn(found))
   return shardsWithFewer(found, quorum, ({ readyValidators, isCommitting }) => {
-    if (!isReconfigured(network) || isCommitting === undefined) return readyValidators
+    if (!hasDrawnSeats(network) || isCommitting === undefined) return readyValidators
     return isCommitting ? quorum : atLeast
   })
 }

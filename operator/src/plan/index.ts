@@ -11,7 +11,13 @@ export {
   problemsOfSelector,
   windowOf,
 } from './fault-plan.ts'
-export { isSameNetwork, type NetworkPlan, networkPlanOf } from './network-plan.ts'
+export {
+  hasDrawnSeats,
+  hasMoves,
+  isSameNetwork,
+  type NetworkPlan,
+  networkPlanOf,
+} from './network-plan.ts'
 export {
   NOTHING_OBSERVED,
   type ObservedGeneration,

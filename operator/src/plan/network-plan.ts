@@ -1,7 +1,7 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
-import { DISTRIBUTED_RECONFIGURE_EVERY, type Testnet } from '../api/testnet.ts'
+import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
 
 /** What a successor knows of the network before it, also after that is gone. */
@@ -100,7 +100,6 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
   const { genesis, shards, validatorsPerShard } = testnet.spec
   const { reconfiguration, ...protocol } = testnet.spec.protocol
   const { keys } = genesis
-  const every = keys === 'Distributed' ? DISTRIBUTED_RECONFIGURE_EVERY : '0s'
   return {
     testnet: testnet.metadata.name,
     generation,
@@ -110,7 +109,7 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
     protocol: {
       ...protocol,
       epochBytes: protocol.epochBytes ?? chosenEpochBytes,
-      reconfigureEveryMs: durationMs(reconfiguration?.every ?? every),
+      reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
     },
     ...(keys === 'Distributed' && { keys }),
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
@@ -122,7 +121,15 @@ export function isSameNetwork(one: NetworkPlan, other: NetworkPlan): boolean {
   return isDeepStrictEqual({ ...one, generation: 0 }, { ...other, generation: 0 })
 }
 
-/** Whether validators move between shards, so that a set is a committee only at first. */
-export function isReconfigured({ protocol }: Pick<NetworkPlan, 'protocol'>): boolean {
+/**
+ * Whether a ceremony or periodic moves decide who sits where. A set is then no committee, and the
+ * network has configurations.
+ */
+export function hasDrawnSeats(network: Pick<NetworkPlan, 'protocol' | 'keys'>): boolean {
+  return network.keys === 'Distributed' || hasMoves(network)
+}
+
+/** Whether validators move between shards, so that any two may come to share a committee. */
+export function hasMoves({ protocol }: Pick<NetworkPlan, 'protocol'>): boolean {
   return protocol.reconfigureEveryMs > 0
 }

@@ -27,11 +27,9 @@ export function faultyMax(validatorsPerShard: number): number {
 export function gatewaysAmong(
   count: number,
   validatorsPerShard: number,
-  isReconfigured = false,
+  hasDrawnSeats = false,
 ): number {
-  return isReconfigured || count < validatorsPerShard
-    ? count
-    : 2 * faultyMax(validatorsPerShard) + 1
+  return hasDrawnSeats || count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
 }
 
 /**

@@ -1,7 +1,7 @@
 import { quorumOf } from '@shardnet/protocol/wire'
 import { commitStateOf, stalledAfterMs } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
-import { isReconfigured, type NetworkPlan } from './network-plan.ts'
+import { hasMoves, type NetworkPlan } from './network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
 
 /**
@@ -44,7 +44,7 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
       return available('True', 'Committing', 'It commits blocks.')
     case 'stalled': {
       const detail = isMixed
-        ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Reconfiguration waits for it.`
+        ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
         : `, although ${ready} pods are ready.`
       const message = `No block was seen since ${momentText(commits?.sinceMs ?? 0)}, at height ${commits?.answered?.height}${detail}`
       return available('False', 'NotCommitting', message)
@@ -153,7 +153,7 @@ function recoveryProblem(snapshot: ShardSnapshot, { status }: ConditionUpdate): 
   if (reason !== 'ValidatorObserving') return { reason, message: note }
   if (status === 'False')
     return { reason, message: `${note} The epoch cannot end until the shard commits again.` }
-  if (isReconfigured(shard.spec.network))
+  if (hasMoves(shard.spec.network))
     return { reason, message: `${note} Each reconfiguration ends an epoch.` }
   if (height === null || epochStartHeight === undefined) return { reason, message: note }
   const { protocol, validatorsPerShard } = shard.spec.network

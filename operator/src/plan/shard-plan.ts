@@ -1,5 +1,5 @@
 import { type Testnet, ValidatorPod } from '../api/testnet.ts'
-import { isReconfigured, type NetworkPlan } from './network-plan.ts'
+import { hasDrawnSeats, type NetworkPlan } from './network-plan.ts'
 import { type Part, placementOf } from './placement.ts'
 
 /**
@@ -60,7 +60,7 @@ export function validatorsOf(plan: ShardPlan): readonly ValidatorPlan[] {
 /** The sets whose validators may sit in one committee with those of a set; it is among them. */
 export function setsMixedWith(plan: ShardPlan): readonly ShardPlan[] {
   const { network } = plan
-  if (!isReconfigured(network)) return [plan]
+  if (!hasDrawnSeats(network)) return [plan]
   return Array.from({ length: network.shards }, (_, shard) => {
     return { ...plan, shard, name: shardNameOf(network, shard) }
   })

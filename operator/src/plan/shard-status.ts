@@ -6,7 +6,7 @@ import {
   momentText,
   type ConditionUpdate,
 } from './conditions.ts'
-import { isReconfigured } from './network-plan.ts'
+import { hasDrawnSeats } from './network-plan.ts'
 import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
 import { phaseOf } from './shard-phase.ts'
 import type { ShardSnapshot } from './shard-snapshot.ts'
@@ -108,7 +108,7 @@ export function needsBudget(
   maxUnavailable: number,
 ): boolean {
   // A budget of the whole network guards the other sets too.
-  if (before.activated === true || isReconfigured(shard.spec.network)) return true
+  if (before.activated === true || hasDrawnSeats(shard.spec.network)) return true
   return set !== null && set.ready + maxUnavailable >= shard.spec.ordinals.count
 }
 

@@ -80,7 +80,7 @@ test('a fault on a proposer hits whoever has its seat', () => {
     return { id: { shard: 2, validator: 3 - validator }, shard: 0, validator, view: 9 }
   })
   const committee = must(committeesOf(network, {})[0], 'a committee')
-  const seat = must(proposerAmong(reports, { ...committee, isReconfigured: false }), 'a seat')
+  const seat = must(proposerAmong(reports, { ...committee, hasDrawnSeats: false }), 'a seat')
   const name = proposerName(must(proposerAmong(reports, committee), 'a proposer'), 0)
   assert.deepEqual(planned({ role: 'Proposer', shards: [0] }, [name]).hit, [
     `2/${3 - seat.validator}`,

@@ -11,14 +11,14 @@ import type { HashRows } from './row-hasher.ts'
  */
 export const ACCOUNTS_MAX = 2 ** 21
 
-/** What the ledger needs of the genesis to draw configurations. */
+/** What the ledger needs of the genesis to make configurations. */
 export interface ReconfigurationRules {
-  /** Block time from the beginning of one draw to that of the next, at least; 0 for no draws. */
+  /** Least block time between the beginnings of two draws; with 0, validators never move. */
   readonly everyMs: number
   readonly committeeSize: number
-  /** The keys of the genesis by shard, and what checks new ones. Absent: no id is known. */
+  /** The committees of the genesis, and what checks new keys. Absent: no id is known. */
   readonly registry?: {
-    readonly committees: readonly Pick<Committee, 'members'>[]
+    readonly committees: readonly Committee[]
     readonly verifier: ClaimVerifier
   }
 }
@@ -36,7 +36,7 @@ export interface LedgerParameters {
   /** Most accounts of the shard; the last place is the fee account's. */
   readonly accountsMax: number
   /** Absent: committees never change. */
-  readonly reconfiguration?: ReconfigurationRules
+  readonly reconfiguration?: ReconfigurationRules | undefined
   /** Places for escrows, `ESCROWS_MAX` by default. For tests, which cannot fill so many. */
   readonly escrowsMax?: number
   /** No rule, and so each validator's own: it changes how long a block takes, never a byte. */

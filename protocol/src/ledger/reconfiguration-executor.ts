@@ -69,8 +69,10 @@ export class ReconfigurationExecutor {
   /** The newest configuration that the shard knows, unless it is that of the genesis. */
   get next(): Configuration | undefined {
     if (this.#newest.number === 0) return undefined
-    const replacement = this.registrations.of(this.#newest.number)
-    return replacement ? { ...this.#newest, replacement } : this.#newest
+    const replacements = this.registrations.of(this.#newest.number)
+    // Only the headers that can prove the configuration carry its keys.
+    const isShown = replacements !== undefined && this.#applied < this.#newest.number
+    return isShown ? { ...this.#newest, replacements } : this.#newest
   }
 
   /** Whether this is shard 0, and two configurations may be in force. */
@@ -83,19 +85,18 @@ export class ReconfigurationExecutor {
     const schedule = this.#schedule()
     if (schedule === null) return null
     const { phase: kind, dueAtMs } = schedule
-    if (kind === 'waiting') return { kind, dueAtMs }
+    if (kind === 'waiting') return { kind, dueAtMs: this.#rules.everyMs ? dueAtMs : Infinity }
     if (kind === 'drawing') return { kind, draw: this.#drawOf(schedule) }
     return { kind, waitsFor: this.#unreported() }
   }
 
-  /** The owner's `register`. The result of a fixed draw may be known, so it takes no new key. */
+  /** The owner's `register`. A draw that has begun ends first, so the owner cannot replace it. */
   onRegister(request: RegisterRequest): ResultCode {
     const result = this.registrations.check(request)
     if (result !== resultCode.ok) return result
-    const progress = this.progress()
-    // mutant: joins-known-draw
-    const isKnown = progress?.kind === 'drawing' && isFixed(progress.draw)
-    this.registrations.add(request, this.#newest.number + (isKnown ? 2 : 1))
+    // mutant: joins-running-draw
+    const isDrawing = this.#schedule()?.phase === 'drawing'
+    this.registrations.add(request, this.#newest.number + (isDrawing ? 2 : 1))
     return result
   }
 
@@ -109,7 +110,7 @@ export class ReconfigurationExecutor {
 
   /** Ends a block that is no closing block. A stop pauses a draw, so a cancel cannot replace it. */
   advance(block: CommittedBlock, isStopped: boolean): void {
-    if (this.#rules.everyMs === 0) return
+    if (this.#parameters.reconfiguration === undefined) return
     const { shard } = this.#parameters
     const { configuration = 0 } = block
     if (configuration > this.#applied) {
@@ -130,17 +131,21 @@ export class ReconfigurationExecutor {
 
   #scheduleAfter(schedule: Schedule | null, block: CommittedBlock): Schedule {
     const { everyMs } = this.#rules
-    const dueAtMs = block.timeMs + everyMs
-    const begun = { ...NO_DRAW, phase: 'drawing', dueAtMs } as const
-    // Until a registered key joins, a committee lacks a member.
-    const isUrgent = this.registrations.last > this.#newest.number
-    if (schedule === null) return isUrgent ? begun : { ...begun, phase: 'waiting' }
-    if (schedule.phase === 'drawing') return this.#continueDraw(schedule, block)
-    if (schedule.phase === 'waiting')
-      return isUrgent || block.timeMs >= schedule.dueAtMs ? begun : schedule
+    const waiting = { ...NO_DRAW, phase: 'waiting', dueAtMs: block.timeMs + everyMs } as const
+    if (schedule?.phase === 'drawing') return this.#continueDraw(schedule, block)
     // mutant: no-reports
-    if (this.#unreported().length > 0) return schedule
-    if (isUrgent) return begun
+    if (schedule?.phase === 'applying' && this.#unreported().length > 0) return schedule
+    const number = this.#newest.number + 1
+    // Until a registered key joins, a committee lacks a member, so keys go before any draw.
+    if (this.registrations.of(number)) {
+      this.#beginApplying({ ...this.#newest, number })
+      return { ...(schedule ?? waiting), phase: 'applying' }
+    }
+    if (schedule === null) return waiting
+    if (schedule.phase === 'waiting') {
+      const isDue = everyMs > 0 && block.timeMs >= schedule.dueAtMs
+      return isDue ? { ...waiting, phase: 'drawing' } : schedule
+    }
     // However long it took, newcomers get time to fetch their state, and a resharding to begin.
     const restedAtMs = block.timeMs + Math.floor(everyMs / 2)
     return { ...NO_DRAW, phase: 'waiting', dueAtMs: Math.max(schedule.dueAtMs, restedAtMs) }
@@ -199,7 +204,7 @@ export class ReconfigurationExecutor {
   }
 
   #schedule(): Schedule | null {
-    const stored = this.#rules.everyMs === 0 ? null : this.#readerOf(systemCell.schedule)
+    const stored = this.#parameters.reconfiguration ? this.#readerOf(systemCell.schedule) : null
     if (stored === null) return null
     const [phase, dueAtMs] = [must(PHASES[stored.u8()], 'a phase'), stored.u64()]
     return { phase, dueAtMs, attempt: stored.u32(), dealings: stored.u16(), blocks: stored.u16() }

@@ -1,7 +1,13 @@
+import { Configurations } from '../membership/configurations.ts'
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
-import { seatName } from '../wire/committee.ts'
-import { readReplacement, type Replacement, writeReplacement } from '../wire/configuration.ts'
+import { faultyMaxOf, seatName, type ValidatorId } from '../wire/committee.ts'
+import {
+  readReplacement,
+  type Replacement,
+  REPLACEMENTS_MAX,
+  writeReplacement,
+} from '../wire/configuration.ts'
 import {
   type ClaimVerifier,
   isClaimProven,
@@ -14,24 +20,28 @@ import type { SystemCells } from './system-cells.ts'
 
 /**
  * The keys that the owner has registered in shard 0 since the genesis, each in a system cell with
- * the configuration in which it joins. One joins in each, which bounds what an attacker gains by
- * leaving and joining again. See docs/explanation/reconfiguration.md.
+ * the configuration in which it joins. See docs/explanation/reconfiguration.md.
  */
 export class Registrations {
   readonly #parameters: LedgerParameters
   readonly #cells: SystemCells
-  readonly #byConfiguration = new Map<number, Replacement>()
-  /** By validator id. */
-  readonly #latestPeerKeys = new Map<string, string>()
+  readonly #byConfiguration = new Map<number, readonly Replacement[]>()
+  /** The latest registration of each validator id. */
+  readonly #latest = new Map<string, { readonly configuration: number; readonly peerKey: string }>()
+  readonly #genesis: Configurations
+  readonly #faultyMax: number
   readonly #registeredKeys = new Set<string>()
   /** Anybody can repeat a request that the owner has signed, and a claim costs a pairing. */
   readonly #verdicts = new Map<string, boolean>()
   #genesisKeys: ReadonlySet<string> | undefined
-  #last = 0
+  #count = 0
 
   constructor(parameters: LedgerParameters, cells: SystemCells) {
     this.#parameters = parameters
     this.#cells = cells
+    const { committeeSize = 1, registry } = parameters.reconfiguration ?? {}
+    this.#genesis = new Configurations({ ...parameters, committees: registry?.committees ?? [] })
+    this.#faultyMax = faultyMaxOf(committeeSize)
     for (let at = 0; at < REGISTRATIONS_MAX; at++) {
       const stored = cells.read(systemCell.firstRegistration + at)
       if (stored === null) break
@@ -40,23 +50,18 @@ export class Registrations {
     }
   }
 
-  /** The configuration in which the latest key joins; 0 if there is none. */
-  get last(): number {
-    return this.#last
-  }
-
-  /** Who joins in a configuration. */
-  of(configuration: number): Replacement | undefined {
+  /** The keys that join in a configuration, in the order of their registration. */
+  of(configuration: number): readonly Replacement[] | undefined {
     return this.#byConfiguration.get(configuration)
   }
 
   /** What a request ends with in this state: UNKNOWN, STALE, FULL, DECLINED or OK. */
   check(request: RegisterRequest): ResultCode {
     const { id, replaces, claim } = request
-    const { everyMs, registry } = this.#parameters.reconfiguration ?? {}
-    const first = registry?.committees[id.shard]?.members[id.validator]
-    if (!everyMs || registry === undefined || first === undefined) return resultCode.unknown
-    const latest = this.#latestPeerKeys.get(seatName(id)) ?? first.peerKey
+    const registry = this.#parameters.reconfiguration?.registry
+    if (this.#faultyMax === 0 || !registry?.committees[id.shard]?.members[id.validator])
+      return resultCode.unknown
+    const latest = (this.#latest.get(seatName(id)) ?? this.#genesis.keysOf(id)).peerKey
     const ofGenesis = (this.#genesisKeys ??= new Set(
       registry.committees.flatMap(({ members }) =>
         members.flatMap((it) => [it.blsKey, it.peerKey]),
@@ -66,26 +71,40 @@ export class Registrations {
     // mutant: replayed-register, used-key
     if (replaces !== latest || isUsed(claim.blsKey) || isUsed(claim.peerKey))
       return resultCode.stale
-    if (this.#byConfiguration.size === REGISTRATIONS_MAX) return resultCode.full
+    if (this.#count === REGISTRATIONS_MAX) return resultCode.full
     return this.#isProven(request, registry.verifier) ? resultCode.ok : resultCode.declined
   }
 
-  /** Queues what `check` has passed, for the first free configuration from `earliest` on. */
+  /** Queues what `check` has passed, for the first configuration with room from `earliest` on. */
   add({ id, claim: { blsKey, peerKey } }: RegisterRequest, earliest: number): void {
-    const configuration = Math.max(earliest, this.#last + 1)
+    let configuration = Math.max(earliest, (this.#latest.get(seatName(id))?.configuration ?? 0) + 1)
+    while (!this.#hasRoom(configuration, id)) configuration++
     const replacement = { id, keys: { blsKey, peerKey } }
     const writer = new ByteWriter().u32(configuration)
     writeReplacement(writer, replacement)
-    this.#cells.write(systemCell.firstRegistration + this.#byConfiguration.size, writer.finish())
+    this.#cells.write(systemCell.firstRegistration + this.#count, writer.finish())
     this.#index(configuration, replacement)
+  }
+
+  /**
+   * At most f members of a committee change, so that the others can hand over and serve the state.
+   * The ledger does not follow moves: with them, any two validators may share a committee.
+   */
+  #hasRoom(configuration: number, id: ValidatorId): boolean {
+    const joining = this.of(configuration) ?? []
+    const shardOf = (one: ValidatorId) =>
+      this.#parameters.reconfiguration?.everyMs ? 0 : this.#genesis.seatOf(one, 0).shard
+    const beside = joining.filter((other) => shardOf(other.id) === shardOf(id))
+    // mutant: all-keys-at-once
+    return joining.length < REPLACEMENTS_MAX && beside.length < this.#faultyMax
   }
 
   #index(configuration: number, replacement: Replacement): void {
     const { id, keys } = replacement
-    this.#byConfiguration.set(configuration, replacement)
-    this.#latestPeerKeys.set(seatName(id), keys.peerKey)
+    this.#byConfiguration.set(configuration, [...(this.of(configuration) ?? []), replacement])
+    this.#latest.set(seatName(id), { configuration, peerKey: keys.peerKey })
     this.#registeredKeys.add(keys.blsKey).add(keys.peerKey)
-    this.#last = configuration
+    this.#count++
   }
 
   #isProven({ id, claim }: RegisterRequest, verifier: ClaimVerifier): boolean {

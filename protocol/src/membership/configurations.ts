@@ -1,5 +1,4 @@
 import { must, mustHold } from '../primitives/errors.ts'
-import { isSameSeat } from '../routing/table.ts'
 import { configurationAfter, type ConfigurationProof } from '../wire/block.ts'
 import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
 import {
@@ -79,8 +78,9 @@ export class Configurations {
   /** Whether a header claims to prove the configuration after the newest. Verifies nothing. */
   isNext({ header }: ConfigurationProof): boolean {
     const { newest } = this
-    const id = header.executed.roots.next?.replacement?.id
-    if (id && this.#genesis.committees[id.shard]?.members[id.validator] === undefined) return false
+    const { committees } = this.#genesis
+    for (const { id } of header.executed.roots.next?.replacements ?? [])
+      if (committees[id.shard]?.members[id.validator] === undefined) return false
     return (
       header.shard === 0 &&
       header.configuration === newest &&
@@ -105,10 +105,8 @@ export class Configurations {
     const signers = new Uint8Array(certificate.signers)
     const signature = new Uint8Array(certificate.signature)
     this.#proofs.push({ header, certificate: { ...certificate, signers, signature } })
-    const replacement = header.executed.roots.next?.replacement
-    if (replacement === undefined) return
-    const { id, keys } = replacement
-    this.#keys.set(seatName(id), [...this.#historyOf(id), { from: this.newest, keys }])
+    for (const { id, keys } of header.executed.roots.next?.replacements ?? [])
+      this.#keys.set(seatName(id), [...this.#historyOf(id), { from: this.newest, keys }])
   }
 
   /** The keys of an existing validator id in a known configuration. */
@@ -202,16 +200,9 @@ function seatingOf(occupants: Occupants): Seating {
 export function afterMoves(before: Occupants, configuration: Configuration): Occupants {
   const after = before.map((ids) => [...ids])
   const sizes = before.map(({ length }) => length)
-  const leaver = configuration.replacement && seatIn(before, configuration.replacement.id)
-  for (const { from, to } of drawMoves(configuration, sizes, leaver))
+  for (const { from, to } of drawMoves(configuration, sizes))
     must(after[to.shard], 'a seat names a shard')[to.validator] = entryOf(before, from)
   return after
-}
-
-function seatIn(occupants: Occupants, id: ValidatorId): Seat | undefined {
-  return occupants
-    .map((ids, shard) => ({ shard, validator: ids.findIndex((one) => isSameSeat(one, id)) }))
-    .find(({ validator }) => validator !== -1)
 }
 
 function entryOf(table: Occupants, { shard, validator }: Seat): Seat {

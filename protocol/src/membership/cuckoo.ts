@@ -68,25 +68,19 @@ export interface SeatChange {
 }
 
 /**
- * The moves that lead to a configuration, by `Draws` seeded with its hash.
+ * The moves that lead to a configuration, by `Draws` seeded with its hash; none if it replaces keys.
  * 1. Shard by shard, `moversOf` seats are taken from the list of its seats, and appended to a pool.
- *    The leaver's is the first of its shard, without a draw, and stands for the key that joins.
  * 2. Shard by shard, as many are taken from the pool. Who is drawn into its own shard keeps its
  *    seat. The others, in the order of this step, get the remaining seats in the order of step 1.
  * @param sizes of the committees, by shard.
- * @param leaver the seat, in the configuration before, of the id whose keys are replaced.
  */
-export function drawMoves(
-  configuration: Configuration,
-  sizes: readonly number[],
-  leaver?: Seat,
-): SeatChange[] {
+export function drawMoves(configuration: Configuration, sizes: readonly number[]): SeatChange[] {
+  // mutant: keys-move-members
+  if (configuration.replacements) return []
   const draws = new Draws(configurationHashOf(configuration))
   const vacated = sizes.map((size, shard) => {
     const seats = Array.from({ length: size }, (_, validator) => ({ shard, validator }))
-    // mutant: inherited-seat
-    const left = leaver?.shard === shard ? seats.splice(leaver.validator, 1) : []
-    return [...left, ...draws.take(seats, Math.max(0, moversOf(size) - left.length))]
+    return draws.take(seats, moversOf(size))
   })
   const pool = vacated.flat()
   return vacated.flatMap((seats, shard) => {

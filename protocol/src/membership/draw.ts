@@ -85,7 +85,7 @@ export function randomnessOf(draw: Draw): Hash | null {
 
 /** Where shard 0 stands on the way to the next configuration. */
 export type DrawProgress =
-  /** The next draw begins at this block time, in milliseconds since 1970. */
+  /** The next draw begins at this block time, in milliseconds since 1970, or never: Infinity. */
   | { readonly kind: 'waiting'; readonly dueAtMs: number }
   | { readonly kind: 'drawing'; readonly draw: Draw }
   /** These shards have yet to report that they run under the newest configuration. */

@@ -1,4 +1,4 @@
-import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
+import type { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { bytesOfHex, hexOf } from '../primitives/bytes.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
@@ -10,15 +10,19 @@ export interface Replacement {
   readonly keys: CommitteeMember
 }
 
+/** Most keys that join in one configuration; each adds 84 bytes to the headers that prove it. */
+export const REPLACEMENTS_MAX = 16
+
 /**
- * One assignment of validators to seats. It follows from that of the configuration before, the
- * randomness and the replacement. Number 0 is the genesis, whose randomness is the network id.
+ * One assignment of keys to seats. It either replaces keys in their seats and keeps the randomness
+ * of the configuration before, or moves validators by new randomness. Number 0 is the genesis,
+ * whose randomness is the network id.
  */
 export interface Configuration {
   readonly number: number
   readonly randomness: Hash
-  /** Only headers of shard 0 show it; they are the proof from which everybody takes the seats. */
-  readonly replacement?: Replacement
+  /** Never empty. Only shard 0 shows them, and only until it runs under this configuration. */
+  readonly replacements?: readonly Replacement[]
 }
 
 /** Writes a replacement, 84 bytes. */
@@ -32,19 +36,17 @@ export function readReplacement(reader: ByteReader): Replacement {
   return { id, keys: { blsKey: hexOf(reader.raw(48)), peerKey: hexOf(reader.raw(32)) } }
 }
 
-/** Writes `next` of roots: 0 for none, 1 and a configuration, or 2 and one with a replacement. */
+/** Writes `next` of roots: 0 for none, else 1, the number, the randomness and the replacements. */
 export function writeNext(writer: ByteWriter, next: Configuration | undefined): void {
-  if (next === undefined) writer.u8(0)
-  else writeConfiguration(writer.u8(next.replacement === undefined ? 1 : 2), next)
+  writer.optional(next ?? null, writeConfiguration)
 }
 
 /** Reads what {@link writeNext} wrote, as a field to spread. */
 export function readNext(reader: ByteReader): { readonly next?: Configuration } {
-  const tag = reader.u8()
-  if (tag === 0) return {}
-  if (tag > 2) throw new FormatError(`configuration tag ${tag}`)
-  const next = { number: reader.u32(), randomness: reader.hash() }
-  return { next: tag === 1 ? next : { ...next, replacement: readReplacement(reader) } }
+  const next = reader.optional((from) => ({ number: from.u32(), randomness: from.hash() }))
+  if (next === null) return {}
+  const replacements = reader.list(REPLACEMENTS_MAX, readReplacement)
+  return { next: replacements.length === 0 ? next : { ...next, replacements } }
 }
 
 /** The hash of a configuration, as its proof shows it. */
@@ -57,11 +59,11 @@ export function configurationHashOf(configuration: Configuration): Hash {
 /** Whether two roots show the same configuration, or none. */
 export function isSameNext(a: Configuration | undefined, b: Configuration | undefined): boolean {
   if (a === undefined || b === undefined) return a === b
-  if (a.replacement || b.replacement) return configurationHashOf(a) === configurationHashOf(b)
+  if (a.replacements || b.replacements) return configurationHashOf(a) === configurationHashOf(b)
   return a.number === b.number && a.randomness === b.randomness
 }
 
 function writeConfiguration(writer: ByteWriter, configuration: Configuration): void {
-  writer.u32(configuration.number).hash(configuration.randomness)
-  if (configuration.replacement) writeReplacement(writer, configuration.replacement)
+  const { number, randomness, replacements = [] } = configuration
+  writer.u32(number).hash(randomness).list(replacements, writeReplacement)
 }

@@ -104,7 +104,7 @@ const EVIDENCE_KINDS: readonly VoteEvidence['kind'][] = [
 ]
 
 /** A block header is the longest of them. */
-const EVIDENCE_HEADER_BYTES_MAX = 1024
+const EVIDENCE_HEADER_BYTES_MAX = 2048
 
 /** Exact for batches, which are large: they are then written once and not copied. */
 function capacityFor(record: LogRecord): number {

@@ -12,7 +12,7 @@ export const resultCode = {
   stale: 2,
   /** The nonce lies beyond the window of 64. */
   ahead: 3,
-  /** No account at the payer's address. Of `register`: no such validator, or no reconfiguration. */
+  /** No account at the payer's address. Of `register`: no validator that can get new keys. */
   unknown: 4,
   insufficient: 5,
   casMismatch: 6,

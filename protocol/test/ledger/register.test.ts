@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { REGISTRATIONS_MAX } from '../../src/ledger/cell-limits.ts'
-import { drawMoves, moversOf } from '../../src/membership/cuckoo.ts'
+import { drawMoves } from '../../src/membership/cuckoo.ts'
 import { createStandInCrypto, standInKeysOf } from '../../src/memory/stand-in-crypto.ts'
 import { joinBytes } from '../../src/primitives/bytes.ts'
+import { must } from '../../src/primitives/errors.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
 import { Random } from '../../src/primitives/random.ts'
 import { isSameRoots } from '../../src/wire/block.ts'
@@ -13,7 +14,7 @@ import {
   type RegisterRequest,
   signClaim,
 } from '../../src/wire/register-request.ts'
-import { GENESIS, hashOf, ROOTS, TRUTH } from '../membership/certified-network.ts'
+import { GENESIS, ROOTS, TRUTH } from '../membership/certified-network.ts'
 import { request } from './support/drain.ts'
 import { DrawingShards } from './support/drawing-shards.ts'
 import { Shards } from './support/shards.ts'
@@ -24,7 +25,7 @@ const newKeys = () => standInKeysOf(() => random.uint32())
 const ONE = { shard: 1, validator: 2 }
 const OTHER = { shard: 2, validator: 0 }
 const verifier = createStandInCrypto(newKeys())
-const create = () => new DrawingShards({ ...GENESIS, verifier })
+const create = (everyMs = 0) => new DrawingShards({ ...GENESIS, verifier }, everyMs)
 
 function requestOf(id: ValidatorId, keys: CommitteeMember = newKeys(), former = TRUTH.keysOf(id)) {
   const claim = signClaim(NETWORK, id, keys, createStandInCrypto(keys))
@@ -39,25 +40,65 @@ function register(network: Shards, ...requests: RegisterRequest[]) {
   )
 }
 
-const joinerOf = (network: Shards) => network.at(0).roots.next?.replacement?.id
+const joinersOf = (network: Shards) => network.at(0).roots.next?.replacements?.map(({ id }) => id)
 
-test('keys join in order, one in each configuration, and each is drawn at once', () => {
+test('all waiting keys join in one configuration at once, without a draw', () => {
   for (const isRestoring of [false, true]) {
     const network = Object.assign(create(), { isRestoring })
-    network.idle(0, 1)
-    assert.deepEqual(register(network, requestOf(OTHER), requestOf(ONE)), ['OK', 'OK'])
-    assert.deepEqual(joinerOf(network.fix().finish().apply([0, 1, 2], 1)), OTHER)
-    assert.deepEqual(joinerOf(network.fix().finish().apply([0, 1, 2], 2)), ONE)
-    assert.equal(network.progress?.kind, 'waiting')
-    assert.equal(joinerOf(network.begin().fix().finish()), undefined)
+    const ids = [OTHER, ONE, { shard: 0, validator: 3 }]
+    register(network, ...ids.map((id) => requestOf(id)))
+    assert.deepEqual(joinersOf(network), ids)
+    assert.deepEqual(drawMoves(must(network.at(0).roots.next, 'it is made'), [4, 4, 4]), [])
+    // Later headers are as short as before, and nothing is ever drawn.
+    network.apply([0, 1, 2], 1).idle(0, 100)
+    assert.deepEqual(network.at(0).roots.next, { number: 1, randomness: NETWORK })
+    assert.deepEqual(network.progress, { kind: 'waiting', dueAtMs: Infinity })
   }
 })
 
-test('a key does not join by a draw whose result may be known', () => {
-  const network = create().begin().fix()
-  register(network, requestOf(ONE))
-  assert.equal(joinerOf(network.finish().apply([0, 1, 2], 1)), undefined)
-  assert.deepEqual(joinerOf(network.fix().finish()), ONE)
+test('keys beyond f of a committee wait until every shard has applied those before', () => {
+  const network = Object.assign(create(), { isRestoring: true })
+  const [beside, first] = [{ shard: 1, validator: 0 }, requestOf(ONE)]
+  register(network, first, requestOf(beside), requestOf(ONE, newKeys(), first.claim))
+  assert.deepEqual(joinersOf(network), [ONE])
+  register(network, requestOf(OTHER))
+  assert.equal(network.apply([0, 2], 1).at(0).roots.next?.number, 1)
+  assert.deepEqual(joinersOf(network.apply([1], 1)), [beside, OTHER])
+  assert.deepEqual(joinersOf(network.apply([0, 1, 2], 2)), [ONE])
+})
+
+test('a committee is that of the seats which a ceremony drew, and not that of the ids', () => {
+  // The ids 0/v and 1/v have changed places for odd v.
+  const committees = GENESIS.committees.map((committee, shard) => {
+    const ids = [0, 1, 2, 3].map((validator) => {
+      return { shard: shard < 2 ? shard ^ (validator % 2) : shard, validator }
+    })
+    return { ...committee, ids, members: ids.map((id) => TRUTH.keysOf(id)) }
+  })
+  const network = new DrawingShards({ committees, verifier }, 0)
+  const ids = [ONE, { shard: 0, validator: 1 }, { shard: 1, validator: 1 }]
+  register(network, ...ids.map((id) => requestOf(id)))
+  assert.deepEqual(joinersOf(network), [ids[0], ids[2]])
+})
+
+test('a configuration takes 16 keys, which bounds a header', () => {
+  const members = Array.from({ length: 64 }, newKeys)
+  const registry = { committees: [{ shard: 0, epoch: 0, members }], verifier }
+  const network = new Shards({ reconfiguration: { everyMs: 0, committeeSize: 64, registry } })
+  const requests = members
+    .slice(0, 17)
+    .map((former, validator) => requestOf({ shard: 0, validator }, newKeys(), former))
+  register(network, ...requests)
+  assert.equal(joinersOf(network)?.length, 16)
+})
+
+test('with moves, a running draw ends first, and f keys in all join before the next one', () => {
+  const network = create(10_000).begin()
+  register(network, requestOf(ONE), requestOf(OTHER))
+  assert.equal(joinersOf(network.fix().finish()), undefined)
+  assert.deepEqual(joinersOf(network.apply([0, 1, 2], 1)), [ONE])
+  assert.deepEqual(joinersOf(network.apply([0, 1, 2], 2)), [OTHER])
+  assert.equal(joinersOf(network.apply([0, 1, 2], 3).begin().fix().finish()), undefined)
 })
 
 test('a request counts once, replaces only the latest key, and brings no used key back', () => {
@@ -119,19 +160,8 @@ test('roots that differ only in who joins are different', () => {
     { id: OTHER, keys },
     { id: ONE, keys: newKeys() },
   ]
-  const all = [next, ...joiners.map((replacement) => ({ ...next, replacement }))]
+  const all = [next, ...joiners.map((replacement) => ({ ...next, replacements: [replacement] }))]
   for (const a of all)
     for (const b of all)
       assert.equal(isSameRoots({ ...ROOTS, next: a }, { ...ROOTS, next: { ...b } }), a === b)
-})
-
-test('a newcomer is as likely to sit in any shard, and counts among those who move', () => {
-  const shards = Array.from({ length: 600 }, (_, number) => {
-    const moves = drawMoves({ number, randomness: hashOf('any') }, [16, 16, 16], ONE)
-    const left = moves.filter(({ from }) => from.shard === ONE.shard)
-    const own = left.find(({ from }) => from.validator === ONE.validator)
-    assert.ok(left.length + (own ? 0 : 1) <= moversOf(16))
-    return own?.to.shard ?? ONE.shard
-  })
-  for (const shard of [0, 1, 2]) assert.ok(shards.filter((one) => one === shard).length > 160)
 })

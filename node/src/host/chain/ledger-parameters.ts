@@ -1,3 +1,4 @@
+import { committeesOf, hasConfigurations } from '@shardnet/client/genesis'
 import { ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCryptoVerifier } from '../crypto/crypto.ts'
@@ -11,11 +12,13 @@ export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): L
     shards: genesis.shards,
     outboxWindow: genesis.protocol.outboxWindow,
     accountsMax: ACCOUNTS_MAX,
-    reconfiguration: {
-      everyMs: genesis.protocol.reconfigureEveryMs,
-      committeeSize: genesis.validatorsPerShard,
-      registry: { committees: genesis.committees, verifier: createCryptoVerifier() },
-    },
+    reconfiguration: hasConfigurations(genesis)
+      ? {
+          everyMs: genesis.protocol.reconfigureEveryMs,
+          committeeSize: genesis.validatorsPerShard,
+          registry: { committees: committeesOf(genesis), verifier: createCryptoVerifier() },
+        }
+      : undefined,
     hashRows: rowHashing.hashRows,
   }
 }

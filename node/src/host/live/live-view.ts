@@ -66,7 +66,8 @@ function seatingOf({ identity, status, configurations }: LiveReading): Json {
     )
     return { shard, members: ids.map(seatName), newcomers: newcomers.map(seatName) }
   })
-  return { randomness: configurations.at(configuration)?.randomness ?? null, committees }
+  const { randomness = null, replacements = [] } = configurations.at(configuration) ?? {}
+  return { randomness: replacements.length > 0 ? null : randomness, committees }
 }
 
 /**

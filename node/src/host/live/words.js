@@ -75,14 +75,14 @@ export function seatCells({ shard, members, newcomers }) {
 
 export function seatsNote({ configuration, reconfiguration, seating, shards }) {
   const { newest, isDrawing, waitsFor } = reconfiguration
-  const origin =
-    configuration === 0 ? 'the genesis' : `drawn by ${seating.randomness.slice(0, 16)}…`
+  const made = seating.randomness ? `drawn by ${seating.randomness.slice(0, 16)}…` : 'with new keys'
+  const origin = configuration === 0 ? 'the genesis' : made
   const left = shards - seating.committees.length
   return [
     `Configuration ${configuration}, ${origin} – other shards may be one ahead or behind.`,
     newest > configuration && `This validator has yet to apply configuration ${newest}.`,
     isDrawing && 'The next randomness is being generated.',
-    waitsFor.length > 0 && `The next draw waits for the report of ${shardsText(waitsFor)}.`,
+    waitsFor.length > 0 && `The next one waits for the report of ${shardsText(waitsFor)}.`,
     left > 0 && `${count(left)} more shards.`,
   ]
     .filter(Boolean)

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { committeesOf } from '@shardnet/client/genesis'
+import { committeesOf, hasConfigurations } from '@shardnet/client/genesis'
 import type { GenesisTrust } from '@shardnet/client/proofs'
 import {
   Configurations,
@@ -95,11 +95,11 @@ export class Membership {
   }
 
   /**
-   * Null in a network without reconfiguration. It only reads.
+   * Null in a network whose committees never change. It only reads.
    * @throws LogError; ConfigError when the validator's keys are replaced.
    */
   static async load(setup: NodeSetup, services: Services): Promise<Membership | null> {
-    if (setup.genesis.protocol.reconfigureEveryMs === 0) return null
+    if (!hasConfigurations(setup.genesis)) return null
     const loaded = await new ConfigurationFile(setup.config.dataDirectory).load()
     return new Membership(setup, services, loaded)
   }
@@ -178,10 +178,11 @@ export class Membership {
       throw new ConfigError(config.keyFile, [{ path: '', expected, got }])
     }
     while (this.#keysConfiguration < this.configurations.newest) {
-      const replacement = this.configurations.at(++this.#keysConfiguration)?.replacement
-      if (replacement === undefined) continue
-      this.#services.finder.replaceKey(replacement.id, replacement.keys.peerKey)
-      this.onReplaced(replacement.id)
+      const { replacements = [] } = this.configurations.at(++this.#keysConfiguration) ?? {}
+      for (const { id, keys: joining } of replacements) {
+        this.#services.finder.replaceKey(id, joining.peerKey)
+        this.onReplaced(id)
+      }
     }
   }
 

@@ -9,7 +9,7 @@ import {
 import type { Seat } from '@shardnet/protocol/wire'
 import { fetchGenesis, followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
 import { RpcCallError, type RpcClient } from '@shardnet/client/rpc'
-import type { Genesis } from '@shardnet/client/genesis'
+import { type Genesis, hasConfigurations } from '@shardnet/client/genesis'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import type { ValidatorStatus } from '../rpc/validator-api.ts'
 import { checkPredecessor, inheritanceContextOf, InheritanceFiles } from './inheritance-files.ts'
@@ -90,7 +90,7 @@ export class Standby {
       checkPredecessor(genesis, this.#setup)
       const context = inheritanceContextOf(this.#setup, genesis)
       const trust = (this.#trust = context.predecessor)
-      const following = genesis.protocol.reconfigureEveryMs > 0 ? [this.#follow(trust)] : []
+      const following = hasConfigurations(genesis) ? [this.#follow(trust)] : []
       const fetching = this.#fetchFiles(context)
       await Promise.race([fetching, ...following])
       const files = await fetching

@@ -170,7 +170,7 @@ export class FakeNetwork {
     const next = {
       number,
       randomness: domainHash('test/randomness', Uint8Array.of(number)),
-      ...(id && { replacement: { id, keys: newKeysOf(id) } }),
+      ...(id && { replacements: [{ id, keys: newKeysOf(id) }] }),
     }
     return certify(
       ledger,

@@ -44,6 +44,13 @@ export const registerRequest: fc.Arbitrary<SignedRegisterRequest> = fc.record({
 })
 
 export const nextConfiguration = fc.record(
-  { number: u32, randomness: hash, replacement: fc.record({ id, keys: fc.record(keys) }) },
+  {
+    number: u32,
+    randomness: hash,
+    replacements: fc.array(fc.record({ id, keys: fc.record(keys) }), {
+      minLength: 1,
+      maxLength: 16,
+    }),
+  },
   { requiredKeys: ['number', 'randomness'] },
 )

@@ -15,8 +15,8 @@ export function registerVectors(): VectorFile {
   const { blsKey, peerKey } = claim
   const request = { id, claim, replaces: keysOf(1, 2).peerKey }
   const bytes = owner.registerRequest(request)
-  const replacement = { id, keys: { blsKey, peerKey } }
-  const next = { number: 1, randomness: fixedHash('randomness'), replacement }
+  const replacements = [{ id, keys: { blsKey, peerKey } }]
+  const next = { number: 1, randomness: fixedHash('randomness'), replacements }
   const executed = { height: 1, roots: { ...firstHeader.executed.roots, next } }
   const message = `${hexOf(asciiBytes('shardnet/claim/v1'))}${networkId}00010002${blsKey}${peerKey}`
   return {

@@ -15,8 +15,8 @@ export const seedOf = (dealer: number) => hashOfBytes(seeded(`seed ${dealer}`))
 export class DrawingShards extends Shards {
   isRestoring = false
 
-  constructor(registry?: ReconfigurationRules['registry']) {
-    super({ reconfiguration: { everyMs: 10_000, committeeSize: 4, ...(registry && { registry }) } })
+  constructor(registry?: ReconfigurationRules['registry'], everyMs = 10_000) {
+    super({ reconfiguration: { everyMs, committeeSize: 4, ...(registry && { registry }) } })
   }
 
   override execute(...[shard, parts]: Parameters<Shards['execute']>) {

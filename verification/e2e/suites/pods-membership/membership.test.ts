@@ -150,7 +150,9 @@ describe('real pods without a dealer', () => {
     assert.match(await field(await claimOf(LOST), '.metadata.annotations'), new RegExp(peerKey))
     using peer = await forwarded(fixture, 'demo-g1-shard-0-0')
     const { configurations } = await peer.client.call('shardnet_getConfigurations', {})
-    const registered = configurations.flatMap(({ replacement }) => replacement?.keys.peerKey ?? [])
+    const registered = configurations.flatMap(({ replacements = [] }) =>
+      replacements.map(({ keys }) => keys.peerKey),
+    )
     assert.deepEqual(registered, [peerKey])
     await passesLoad('demo')
   })

@@ -37,7 +37,7 @@ export function createWorld(
     return random.sample(seats, count).map((validator) => ({ seat: { shard, validator }, create }))
   })
   const all = adversaries.flat()
-  const chosen = plan.reconfigureEveryMs === undefined ? all : random.sample(all, count)
+  const chosen = plan.reconfigureEveryMs ? random.sample(all, count) : all
   return new World(plan, print, chosen, predecessor)
 }
 

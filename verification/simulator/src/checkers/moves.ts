@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Replay } from '@shardnet/audit'
 import type { Configurations } from '@shardnet/protocol/membership'
 import { must } from '@shardnet/protocol/primitives'
@@ -77,10 +78,10 @@ export class Moves {
     return from > 0 && this.configurationOf(this.configurations.seatOf(id, from - 1).shard) < from
   }
 
-  /** The configuration after so many more draws; 0 where none is promised. */
+  /** The configuration after so many more draws, if validators move; 0 where none is promised. */
   targetAfter(draws: number): number {
     const { reconfigureEveryMs, reshard } = this.#world.plan
-    return reconfigureEveryMs === undefined || reshard ? 0 : this.configurations.newest + draws
+    return reshard ? 0 : this.configurations.newest + (reconfigureEveryMs ? draws : 0)
   }
 
   /** What has to arrive before a world is at rest: reports never end. */
@@ -125,7 +126,13 @@ export class Moves {
     if (this.configurations.at(next.number) === null) {
       this.configurations.add(proof)
       this.#world.counts.add('reconfigure: configurations')
-      if (next.replacement) this.#world.counts.add('reconfigure: replaced keys')
+      for (const { id } of next.replacements ?? []) {
+        this.#world.counts.add('reconfigure: replaced keys')
+        const [before, after] = [-1, 0].map((at) =>
+          this.configurations.seatOf(id, next.number + at),
+        )
+        if (!isDeepStrictEqual(before, after)) this.#report(`the new key of ${seatName(id)} moves`)
+      }
       for (const shard of this.#facts.keys()) this.#checkMovers(shard, next.number, facts.faultyMax)
     }
     if (

@@ -44,5 +44,5 @@ export function mayImpair(targets: FaultTargets, machine: Machine): boolean {
 
 /** The shards whose validators may meet in this one. */
 export function shardsWith({ plan, machines }: FaultTargets, shard: number): number[] {
-  return plan.reconfigureEveryMs === undefined ? [shard] : [...machines.keys()]
+  return plan.reconfigureEveryMs ? [...machines.keys()] : [shard]
 }

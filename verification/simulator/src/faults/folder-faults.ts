@@ -165,3 +165,9 @@ export function replaceKeys(
   machine.initialise()
   machine.world.counts.add('reconfigure: lost keys')
 }
+
+/** A running machine loses its disk with its keys, and starts again with new ones. */
+export function loseDisk(machine: Machine, checkers: InjectionTargets['checkers']): void {
+  machine.restart()
+  replaceKeys(machine, checkers)
+}

@@ -86,7 +86,7 @@ export class MachineFaults {
   /** Whom a shard's clocks follow is wrong for a while: they agree, and all of them are wrong. */
   jumpWallClocks(machines: readonly Machine[], random: Random): void {
     // Draws go by block time, which then stands until the true time has caught up.
-    const aheadMaxMs = this.#targets.plan.reconfigureEveryMs === undefined ? 3_600_000 : 90_000
+    const aheadMaxMs = this.#targets.plan.reconfigureEveryMs ? 90_000 : 3_600_000
     const offsetMs = random.between(-aheadMaxMs, aheadMaxMs)
     for (const machine of machines) machine.jumpWallClock(offsetMs)
     this.#targets.counts.add('wall clock jump of all')

@@ -74,9 +74,14 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
     edits: { 'seat-of-genesis': 'const seat = this.#id' },
   },
   {
-    name: "keys: a newcomer inherits the leaver's seat",
-    move: ALL_KEYS,
-    edits: { 'inherited-seat': 'const left = []' },
+    name: 'keys: their configuration moves members too',
+    move: 'one machine is lost',
+    edits: { 'keys-move-members': '' },
+  },
+  {
+    name: 'keys: more than f of a committee join at once',
+    move: 'the owner replaces all keys at once while they are in use',
+    edits: { 'all-keys-at-once': 'return true' },
   },
   {
     name: 'keys: register is replayed',
@@ -94,9 +99,9 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
     edits: { 'unproven-claim': 'return true' },
   },
   {
-    name: 'keys: a key joins by a draw that is fixed already',
+    name: 'keys: a key joins by a draw that has begun',
     move: LIVE_KEY,
-    edits: { 'joins-known-draw': 'const isKnown = false' },
+    edits: { 'joins-running-draw': 'const isDrawing = false' },
   },
   {
     name: 'keys: a replaced key moves on',

@@ -22,6 +22,9 @@ export type Script<Result = void> = Generator<
   Result
 >
 
+/** Makes the script for a world, and says how that world differs from the usual one. */
+export type Scenario = ((world: World) => Script) & { readonly plan?: Partial<WorldPlan> }
+
 /** Who of a committee of four leaves it in a reconfiguration, and who stays. */
 interface Parting {
   readonly leaver: Machine
@@ -31,7 +34,7 @@ interface Parting {
 /** Runs a script on two shards of four, in which nothing else goes wrong. */
 export function runScript(
   seed: number,
-  scriptOf: (world: World) => Script,
+  scriptOf: Scenario,
   print: ((line: string) => void) | null = null,
   changes: Partial<WorldPlan> = {},
 ): RunResult {
@@ -45,6 +48,7 @@ export function runScript(
       epochs: { ...NO_EPOCHS, epochBlocks: 1_000 },
       load: { ...plan.load, pauseMs: 2_000, crossShare: 0.5 },
       faultPhaseMs: Infinity,
+      ...scriptOf.plan,
       ...changes,
     },
     print,
@@ -86,13 +90,13 @@ export function* nextMove(
   }
 }
 
-/** Until both shards have passed so many more draws, and all but the dead vote. */
+/** Until all shards have passed so many more draws, and all but the dead vote. */
 export function* progress(world: World, draws: number, dead?: Machine): Script {
   const { moves } = world.checkers
   const target = moves.targetAfter(draws)
   yield [
-    `both shards are in configuration ${target}`,
-    () => [0, 1].every((shard) => moves.configurationOf(shard) >= target),
+    `all shards are in configuration ${target}`,
+    () => world.machines.every((_, shard) => moves.configurationOf(shard) >= target),
   ]
   yield [
     'all vote',

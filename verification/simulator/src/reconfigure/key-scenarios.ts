@@ -1,5 +1,5 @@
-import { must } from '@shardnet/protocol/primitives'
-import { eraseFolder, replaceKeys } from '../faults/folder-faults.ts'
+import { must, Random } from '@shardnet/protocol/primitives'
+import { eraseFolder, loseDisk, replaceKeys } from '../faults/folder-faults.ts'
 import { MOVE_EDGES } from '../world/machine-membership.ts'
 import type { Machine } from '../world/machine.ts'
 import { Registrar } from '../world/registrar.ts'
@@ -11,16 +11,19 @@ import {
   pass,
   PERIOD_MS,
   progress,
+  type Scenario,
   type Script,
   votesOf,
 } from './director.ts'
+
+const ROTATION_MS_MAX = 90_000
 
 /** Validators lose their keys with their disks, and the owner registers new ones. */
 export const KEY_SCENARIOS = {
   *'all keys are replaced in turn, and newcomers lose their power at each step'(world) {
     new Registrar(world).start()
     for (const [at, machine] of world.machines.flat().entries()) {
-      loseDisk(world, machine)
+      loseDisk(machine, world.checkers)
       const name = MOVE_EDGES[at]
       if (name) machine.armCrash({ edges: 1, name }, 'power', () => machine.start())
       yield* votesOf(machine, yield* joinOf(world, machine))
@@ -32,11 +35,11 @@ export const KEY_SCENARIOS = {
   *'each shard loses a disk at the same time, and one of them again'(world) {
     new Registrar(world).start()
     const lost = world.machines.map((machines) => must(machines[1], 'a member'))
-    for (const machine of lost) loseDisk(world, machine)
+    for (const machine of lost) loseDisk(machine, world.checkers)
     for (const machine of lost) yield* joinOf(world, machine)
     yield* progress(world, 1)
     for (const _ of [1, 2, 3]) {
-      loseDisk(world, must(lost[0], 'a member'))
+      loseDisk(must(lost[0], 'a member'), world.checkers)
       yield* pass(world, 800)
     }
     yield* progress(world, 1)
@@ -45,7 +48,7 @@ export const KEY_SCENARIOS = {
   *'a shard needs the vote of a new key in its first epoch'(world) {
     new Registrar(world).start()
     const { leaver } = (yield* nextMove(world)).second
-    loseDisk(world, leaver)
+    loseDisk(leaver, world.checkers)
     const number = yield* joinOf(world, leaver)
     leaver.crash('kill')
     const { shard } = world.checkers.moves.configurations.seatOf(leaver.id, number)
@@ -61,7 +64,7 @@ export const KEY_SCENARIOS = {
   *'a new key loses its log after its first votes'(world) {
     new Registrar(world).start()
     const { leaver } = (yield* nextMove(world)).first
-    loseDisk(world, leaver)
+    loseDisk(leaver, world.checkers)
     yield* votesOf(leaver, yield* joinOf(world, leaver))
     // No further draw, so that the epoch of those votes stays open.
     const drawers = (world.machines[0] ?? []).filter((one) => one !== leaver)
@@ -90,11 +93,45 @@ export const KEY_SCENARIOS = {
     replaceKeys(machine, world.checkers, keys)
     yield* progress(world, 1)
   },
-} satisfies Record<string, (world: World) => Script>
 
-function loseDisk({ checkers }: World, machine: Machine): void {
-  machine.restart()
-  replaceKeys(machine, checkers)
+  'one machine is lost': Object.assign(loseMachine, { plan: { shards: 4, reconfigureEveryMs: 0 } }),
+
+  'the owner replaces all keys at once while they are in use': Object.assign(rotateKeys, {
+    plan: { reconfigureEveryMs: 0 },
+  }),
+} satisfies Record<string, Scenario>
+
+/** One member of every shard loses its disk at the same moment. */
+function* loseMachine(world: World): Script {
+  const random = new Random(world.plan.seed, 'lost machine')
+  new Registrar(world).start()
+  yield* pass(world, random.between(0, 3_000))
+  const lost = world.machines.map((machines) => random.pick(machines))
+  for (const machine of lost) loseDisk(machine, world.checkers)
+  for (const machine of lost) yield* votesOf(machine, yield* joinOf(world, machine))
+  yield* progress(world, 0)
+}
+
+/** Each validator keeps running with its former keys until a configuration has replaced them. */
+function* rotateKeys(world: World): Script {
+  const { checkers, genesis } = world
+  const registrar = new Registrar(world)
+  const waiting = new Map(world.machines.flat().map((machine) => [machine, genesis.newKeys()]))
+  const endMs = world.queue.nowMs + ROTATION_MS_MAX
+  while (waiting.size > 0 && world.queue.nowMs < endMs) {
+    for (const [machine, keys] of waiting) {
+      if (checkers.moves.configurations.tenureOf(machine.id, keys.peerKey) === null) {
+        registrar.register(machine.id, keys)
+        continue
+      }
+      machine.restart()
+      replaceKeys(machine, checkers, keys)
+      waiting.delete(machine)
+    }
+    yield* pass(world, 700)
+  }
+  yield ['all keys have joined', () => waiting.size === 0]
+  yield* progress(world, 0)
 }
 
 /** Until a configuration with these keys is proved; returns its number. */

@@ -11,6 +11,7 @@ import {
   pass,
   PERIOD_MS,
   progress,
+  type Scenario,
   type Script,
   votesOf,
 } from './director.ts'
@@ -163,7 +164,7 @@ export const MOVE_SCENARIOS = {
   },
 
   ...KEY_SCENARIOS,
-} satisfies Record<string, (world: World) => Script>
+} satisfies Record<string, Scenario>
 
 function wipe({ checkers }: World, machine: Machine): void {
   machine.restart()
