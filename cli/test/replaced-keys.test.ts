@@ -10,7 +10,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { ScaledTestnet, signalAll } from './reshard/scaled-testnet.ts'
 import { Workplace } from './shardnet.ts'
 
-const UP = 'up --detach --keys distributed --reconfigure-every 1h'
+const UP = 'up --detach --keys distributed'
 const REPLACED = /^0 .*votes with new keys/s
 /** Only ends a test that fails. */
 const PATIENCE_MS = 180_000
@@ -100,8 +100,7 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
   },
 
   'the last key of the genesis is replaced, and the new ones commit': async (local, t) => {
-    for (const id of ['0/2', '0/3'])
-      t.diagnostic(await local.expect(`validator replace ${id}`, REPLACED))
+    t.diagnostic(await local.expect('validator replace 0/2 0/3', REPLACED))
     await whileDown(local, 0, () => local.expect(`send --from 0/1 --to ${PAYEE} --amount 7`, /^0 /))
     assert.equal((await untilSeen(local, /^Available/)).reconfiguration?.configuration, 5)
   },

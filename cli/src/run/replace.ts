@@ -1,4 +1,5 @@
-import { replaceValidator } from '@shardnet/operator/local'
+import { replaceValidators } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
 import { clusterChoiceOf, type ClusterFlags, strayClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -17,13 +18,13 @@ export interface ReplaceFlags extends ClusterFlags {
   readonly json?: string
 }
 
-type Follower = Parameters<typeof replaceValidator>[2]
+type Follower = Parameters<typeof replaceValidators>[2]
 
 const TIMEOUT_MS = 300_000
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-/** Gives a validator an empty disk, and says each step until it votes again. */
-export async function runReplace(typed: string, flags: ReplaceFlags): Promise<ExitCode> {
+/** Gives validators empty disks, and says each step until they vote again. */
+export async function runReplace(typed: readonly string[], flags: ReplaceFlags): Promise<ExitCode> {
   const problems = [...placeProblemsOf(flags)]
   if (flags.cluster !== true) problems.push(...strayClusterFlags(flags, '--cluster'))
   const timeoutMs = parseDuration('--timeout', flags.timeout, problems) ?? TIMEOUT_MS
@@ -42,35 +43,50 @@ export async function runReplace(typed: string, flags: ReplaceFlags): Promise<Ex
     if (isInterruption(error, signal)) return null
     throw error
   })
-  onState(done ?? `The time is up. ${message}`)
+  for (const text of done ?? [`The time is up. ${message}`]) onState(text)
   if (flags.json !== undefined)
     writeJson(flags.json, { isReplaced: done !== null, seconds: elapsed(), message })
   return done === null ? exitCode.failed : exitCode.passed
 }
 
 async function replaceHere(
-  typed: string,
+  typed: readonly string[],
   flags: ReplaceFlags,
   follower: Follower,
-): Promise<string> {
+): Promise<string[]> {
   const place = localPlace()
-  const { status, validator } = await findValidator(place, typed, { testnet: flags.name })
-  const target = { testnet: status.name, name: validator.name }
-  const { name, seat, configuration } = await replaceValidator(place, target, follower)
-  return `${name} votes with new keys, in seat ${seatName(seat)} of configuration ${configuration}.`
+  const names = new Set<string>()
+  let testnet = flags.name
+  for (const one of typed) {
+    const { status, validator } = await findValidator(place, one, { testnet })
+    testnet = status.name
+    names.add(validator.name)
+  }
+  const target = { testnet: must(testnet, 'a validator is given'), names: [...names] }
+  return (await replaceValidators(place, target, follower)).map(
+    ({ name, seat, configuration }) =>
+      `${name} votes with new keys, in seat ${seatName(seat)} of configuration ${configuration}.`,
+  )
 }
 
 async function replaceInCluster(
-  typed: string,
+  typed: readonly string[],
   flags: ReplaceFlags,
   follower: Follower,
-): Promise<string> {
-  const pod = parsePodName(typed)
-  if (pod === null || pod.testnet !== (flags.name ?? pod.testnet)) {
-    const expected = `the name of a pod, such as ${flags.name ?? 'demo'}-g1-shard-0-2`
-    throw new InputError([flagProblem('VALIDATOR', expected, JSON.stringify(typed))])
+): Promise<string[]> {
+  const names = new Set<string>()
+  let testnet = flags.name
+  for (const one of typed) {
+    const pod = parsePodName(one)
+    if (pod === null || pod.testnet !== (testnet ?? pod.testnet)) {
+      const expected = `the name of a pod, such as ${testnet ?? 'demo'}-g1-shard-0-2`
+      throw new InputError([flagProblem('VALIDATOR', expected, JSON.stringify(one))])
+    }
+    testnet = pod.testnet
+    names.add(pod.name)
   }
-  const { replacePod, UserCluster } = await import('@shardnet/operator/run')
-  await replacePod(new UserCluster(clusterChoiceOf(flags)), pod, follower)
-  return `${pod.name} votes with new keys.`
+  const target = { testnet: must(testnet, 'a validator is given'), names: [...names] }
+  const { replacePods, UserCluster } = await import('@shardnet/operator/run')
+  await replacePods(new UserCluster(clusterChoiceOf(flags)), target, follower)
+  return target.names.map((name) => `${name} votes with new keys.`)
 }

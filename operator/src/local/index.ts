@@ -15,7 +15,7 @@ export {
 } from './observe.ts'
 export { createScratchFolder, type OwnFiles, removeOwn } from './own-files.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
-export { replaceValidator } from './replace-validator.ts'
+export { replaceValidators } from './replace-validator.ts'
 export {
   applyTo,
   documentOf,

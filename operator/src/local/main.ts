@@ -58,7 +58,7 @@ async function answer(supervisor: Supervisor, request: ControlRequest): Promise<
       supervisor.apply(request.document, request.drainTimeoutMs)
       break
     case 'replace':
-      supervisor.replace(request.validator)
+      await supervisor.replace(request.validator)
       break
     case 'detach':
       isAttached = false

@@ -10,7 +10,13 @@ import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
 const POLL_MS = 300
 
-/** How many validators of the whole testnet may be missing: a draw can put them into one shard. */
+interface Target {
+  readonly place: LocalPlace
+  readonly testnet: string
+  readonly name: string
+}
+
+/** How many of the validators that may share a committee can be missing. */
 export function spareOf({ document }: TestnetStatus): number {
   return faultyMaxOf(document.spec.validatorsPerShard)
 }
@@ -27,43 +33,72 @@ export function replaceableIn(status: TestnetStatus, name: string): ValidatorSta
 }
 
 /**
- * Empties a validator's data folder once the testnet can spare it, and waits until it votes with
- * new keys.
- * @throws {LocalError} when it cannot be replaced, or the signal's `AbortError`.
+ * Empties the data folders of validators in order, each as soon as its committee can spare it, and
+ * waits until all of them vote with new keys.
+ * @throws {LocalError} when one cannot be replaced, or the signal's `AbortError`.
  */
-export async function replaceValidator(
+export async function replaceValidators(
   place: LocalPlace,
-  { testnet, name }: { readonly testnet: string; readonly name: string },
+  { testnet, names }: { readonly testnet: string; readonly names: readonly string[] },
+  follower: ReplacementFollower,
+): Promise<ObservedValidator[]> {
+  for (const name of names) {
+    const target = { place, testnet, name }
+    await awaitSpare(target, follower)
+    follower.signal.throwIfAborted()
+    // Read before the request: for a validator that is down, the answer has its new process already.
+    const { pid } = replaceableIn(await statusOf(place, testnet), name)
+    const { controlSocket } = knownFolder(place, testnet)
+    await askSupervisor(controlSocket, { kind: 'replace', validator: name })
+    follower.onState(`${name} gets an empty data folder.`)
+    // Until its process has ended, it would count as ready for the next one.
+    await awaitValidator(target, follower, (seen) => pid === null || seen.pid !== pid)
+  }
+  const voting: ObservedValidator[] = []
+  for (const name of names)
+    voting.push(
+      await awaitValidator({ place, testnet, name }, follower, ({ state, notReady, lastEnd }) => {
+        if (state === 'crashLooping')
+          throw new LocalError('launchFailed', `${name} does not start: ${lastEnd}`)
+        if (state !== 'ready') follower.onState(`${name}: ${notReady ?? state}.`)
+        return state === 'ready'
+      }),
+    )
+  return voting
+}
+
+async function awaitSpare(
+  { place, testnet, name }: Target,
   { signal, onState }: ReplacementFollower,
-): Promise<ObservedValidator> {
+): Promise<void> {
+  const { loadFellowsOf } = await import('./seats.ts')
   for (; ; await delay(POLL_MS, undefined, { signal })) {
     const status = await statusOf(place, testnet)
     replaceableIn(status, name)
+    const fellows = await loadFellowsOf(status, name)
     const { validators, reconfiguration } = await observeStatus(status)
     // A committee of the configuration before may still count on a key that was just replaced.
     const newest = reconfiguration?.configuration
     const missing = validators.filter(
-      (each) => each.name !== name && (each.state !== 'ready' || each.configuration !== newest),
+      (each) =>
+        fellows.includes(each.name) && (each.state !== 'ready' || each.configuration !== newest),
     )
-    if (missing.length < spareOf(status)) break
+    if (missing.length < spareOf(status)) return
     onState(`${name} keeps its keys until ${missing[0]?.name} is ready in configuration ${newest}.`)
   }
-  signal.throwIfAborted()
-  const { controlSocket } = knownFolder(place, testnet)
-  // Read before the request: for a validator that is down, the answer has its new process already.
-  const { pid } = replaceableIn(await statusOf(place, testnet), name)
-  await askSupervisor(controlSocket, { kind: 'replace', validator: name })
-  onState(`${name} gets an empty data folder.`)
+}
+
+async function awaitValidator(
+  { place, testnet, name }: Target,
+  { signal }: ReplacementFollower,
+  isReached: (seen: ObservedValidator) => boolean,
+): Promise<ObservedValidator> {
   for (; ; await delay(POLL_MS, undefined, { signal })) {
     const status = await statusOf(place, testnet)
     mustRun(status)
     const seen = (await observeStatus(status)).validators.find((each) => each.name === name)
     if (seen === undefined)
       throw new LocalError('notRunning', `${name} was removed by a resharding.`)
-    if (pid !== null && seen.pid === pid) continue
-    if (seen.state === 'ready') return seen
-    if (seen.state === 'crashLooping')
-      throw new LocalError('launchFailed', `${name} does not start: ${seen.lastEnd}`)
-    onState(`${name}: ${seen.notReady ?? seen.state}.`)
+    if (isReached(seen)) return seen
   }
 }

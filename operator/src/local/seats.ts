@@ -4,6 +4,7 @@ import { type Configuration, seatName } from '@shardnet/protocol/wire'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
+import { hasMoves } from '../plan/network-plan.ts'
 import type { Observation, Seats } from './observation.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
@@ -25,6 +26,14 @@ export async function loadSeats(
   const namesOf = (occupants: typeof before): string[][] =>
     occupants.map((ids) => ids.map((id) => names.get(seatName(id)) ?? seatName(id)))
   return { configuration: chain.length, committees: namesOf(after), before: namesOf(before) }
+}
+
+/** The names of the others that may share a committee with a validator: with moves, all of them. */
+export async function loadFellowsOf(status: TestnetStatus, name: string): Promise<string[]> {
+  const all = status.validators.map((each) => each.name)
+  const isFixed = status.network !== null && !hasMoves(status.network)
+  const committees = isFixed ? (await loadSeats(status, new Map())).committees : []
+  return (committees.find((names) => names.includes(name)) ?? all).filter((each) => each !== name)
 }
 
 /** Who had each seat first. Null with a dealer, and without a genesis, which validators report. */

@@ -101,7 +101,9 @@ export class Supervisor {
    * Gives a validator an empty data folder, and so new keys.
    * @throws {LocalError} when these might never be registered; nothing is changed then.
    */
-  replace(name: string): void {
+  async replace(name: string): Promise<void> {
+    const { loadFellowsOf } = await import('./seats.ts')
+    const fellows = await loadFellowsOf(this.status(), name)
     const status = this.status()
     const id = replaceableIn(status, name)
     const generation = this.#backend.find(id)
@@ -112,7 +114,9 @@ export class Supervisor {
         `New keys need the root secret ${secretFile}, which is lost or was replaced.`,
       )
     // Here too, because two commands may both have seen all others ready.
-    const down = status.validators.filter((each) => each !== id && each.state !== 'running')
+    const down = status.validators.filter(
+      (each) => fellows.includes(each.name) && each.state !== 'running',
+    )
     if (down.length >= spareOf(status))
       throw new LocalError(
         'unsupported',

@@ -225,7 +225,8 @@ export class ShardController {
     this.#recoveries.set(keyOf(object), recovery)
     const pods = done.has('inspectPods') ? await survey() : null
     const unready = [...(pods?.machines.keys() ?? [])].filter((name) => !pods?.ready.has(name))
-    await recovery.advance({ object, shard, set }, unready)
+    const committees = this.#seats.fixedCommitteesOf(shard)
+    await recovery.advance({ object, shard, set, committees }, unready)
   }
 
   async #podProblem({ object, polling }: Run, pods: PodSurvey): Promise<PodProblem | null> {

@@ -36,6 +36,8 @@ interface ActivatedShard {
   readonly object: KubernetesObject
   readonly shard: Shard
   readonly set: KubernetesObject
+  /** The network's pods by committee, where seats are drawn once and stay. */
+  readonly committees?: readonly (readonly string[])[] | undefined
 }
 
 const ANSWER_MS = 2_000
@@ -99,7 +101,12 @@ export class ShardRecovery {
       pods.push(...(await Promise.all(found.map((pod) => this.#observe(activated, pod)))))
     }
     const budget = shard.spec.network.protocol.epochBlocks === 0 ? 0 : budgetIn(shard)
-    for (const { name, uid } of planRecovery(pods, sets.length * plan.ordinals.count, budget))
+    const evicted =
+      activated.committees?.flatMap((names) => {
+        const members = pods.filter(({ name }) => names.includes(name))
+        return planRecovery(members, names.length, budget)
+      }) ?? planRecovery(pods, sets.length * plan.ordinals.count, budget)
+    for (const { name, uid } of evicted)
       if (name.startsWith(`${plan.name}-`)) await writer.evict({ name, namespace, uid })
   }
 

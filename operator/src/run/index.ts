@@ -4,7 +4,7 @@
  */
 export { createLoadTest, deleteLoadTest, followLoadTest } from './cluster-load.ts'
 export { joinCluster } from './join-cluster.ts'
-export { replacePod } from './replace-pod.ts'
+export { replacePods } from './replace-pod.ts'
 export { startOperator } from './start-operator.ts'
 export { findResult, listResults, readResult, removeResult } from './stored-results.ts'
 export { UserCluster } from './user-cluster.ts'

@@ -1,6 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
 import { documentOf } from '../api/cluster-object.ts'
 import type { Wire } from '../api/wire.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -12,48 +13,81 @@ import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 const POLL_MS = 1_000
 
+/** What tells who shares a committee in the status of a Shard. */
+const Seated = z.object({ status: z.object({ committee: z.array(z.string()) }) })
+
 /**
- * Deletes the volume claim of a validator once the testnet can spare it, and waits until a pod with
- * another one is ready. The operator evicts the pod, and registers the new keys.
- * @throws {ClusterError} when it cannot be replaced, or the signal's `AbortError`.
+ * Deletes the volume claims of validators in order, each as soon as its committee can spare it, and
+ * waits until pods with other claims are ready. The operator evicts the pods, and registers the new
+ * keys.
+ * @throws {ClusterError} when one cannot be replaced, or the signal's `AbortError`.
  */
-export async function replacePod(
+export async function replacePods(
   cluster: UserCluster,
-  { testnet, name }: { readonly testnet: string; readonly name: string },
-  { signal, onState }: ReplacementFollower,
+  { testnet, names }: { readonly testnet: string; readonly names: readonly string[] },
+  follower: ReplacementFollower,
 ): Promise<void> {
-  const findPod = () => cluster.find(RESOURCES.pods, name) as Promise<Wire<V1Pod> | null>
-  let first: Wire<V1Pod> | null
-  let claim: string | undefined
+  const { signal, onState } = follower
+  const uids = new Map<string, string | undefined>()
+  for (const name of names) uids.set(name, await deleteClaim(cluster, testnet, name, follower))
+  for (const [name, uid] of uids)
+    for (;;) {
+      await delay(POLL_MS, undefined, { signal })
+      const pod = await findPod(cluster, name).catch((error: unknown) => {
+        if (!isApiError(error) || !error.isTransient) throw error
+        onState(`${name} cannot be seen: ${error.message}`)
+      })
+      if (pod === undefined) continue
+      if (pod?.metadata?.uid === uid)
+        onState(`${name} waits for the operator to evict it, once enough others vote.`)
+      else if (isReady(pod)) break
+      else onState(`${name} is not ready yet; kubectl describe testnet ${testnet} says why.`)
+    }
+}
+
+/** Returns the uid of the pod that had the claim. */
+async function deleteClaim(
+  cluster: UserCluster,
+  testnet: string,
+  name: string,
+  { signal, onState }: ReplacementFollower,
+): Promise<string | undefined> {
   // A deleted claim cannot be taken back, and goes with its pod: a pause would take all at once.
   for (; ; await delay(POLL_MS, undefined, { signal })) {
     const spec = await replaceableSpec(cluster, testnet, name)
-    first = await findPod()
-    claim = claimOf(first)
+    const pod = await findPod(cluster, name)
+    const claim = claimOf(pod)
     if (claim === undefined)
       throw new ClusterError(`There is no pod ${name} with a volume claim in ${cluster.place}.`)
-    const needed = spec.shards * spec.validatorsPerShard - faultyMaxOf(spec.validatorsPerShard)
-    const others = (await stayingPods(cluster, testnet)).filter((each) => each !== name).length
-    if (others >= needed) break
-    onState(
-      `${name} keeps its keys until ${needed} others are ready and keep their disks, not ${others}.`,
-    )
+    // With moves, and while the seats are unknown, any validator may share its committee.
+    const committee = spec.protocol.reconfiguration
+      ? undefined
+      : await committeeOf(cluster, testnet, name)
+    const size = committee?.length ?? spec.shards * spec.validatorsPerShard
+    const needed = size - faultyMaxOf(spec.validatorsPerShard)
+    const others = (await stayingPods(cluster, testnet)).filter(
+      (each = '') => each !== name && (committee?.includes(each) ?? true),
+    ).length
+    if (others >= needed) {
+      signal.throwIfAborted()
+      await cluster.remove(RESOURCES.persistentVolumeClaims, claim)
+      onState(`The volume claim ${claim} is deleted.`)
+      return pod?.metadata?.uid
+    }
+    const whom = `${needed} others${committee ? ' of its committee' : ''}`
+    onState(`${name} keeps its keys until ${whom} are ready and keep their disks, not ${others}.`)
   }
-  signal.throwIfAborted()
-  await cluster.remove(RESOURCES.persistentVolumeClaims, claim)
-  onState(`The volume claim ${claim} is deleted.`)
-  for (;;) {
-    await delay(POLL_MS, undefined, { signal })
-    const pod = await findPod().catch((error: unknown) => {
-      if (!isApiError(error) || !error.isTransient) throw error
-      onState(`${name} cannot be seen: ${error.message}`)
-    })
-    if (pod === undefined) continue
-    if (pod?.metadata?.uid === first?.metadata?.uid)
-      onState(`${name} waits for the operator to evict it, once enough others vote.`)
-    else if (isReady(pod)) return
-    else onState(`${name} is not ready yet; kubectl describe testnet ${testnet} says why.`)
-  }
+}
+
+async function committeeOf(cluster: UserCluster, testnet: string, name: string) {
+  const shards = await cluster.listWhole(RESOURCES.shards, `${LABEL.testnet}=${testnet}`)
+  return shards
+    .map((shard) => Seated.safeParse(shard).data?.status.committee)
+    .find((committee) => committee?.includes(name))
+}
+
+function findPod(cluster: UserCluster, name: string): Promise<Wire<V1Pod> | null> {
+  return cluster.find(RESOURCES.pods, name)
 }
 
 function claimOf(pod: Wire<V1Pod> | null): string | undefined {

@@ -58,7 +58,11 @@ function populate(server: FakeApiServer): number[] {
   return evicted
 }
 
-async function startRecovery(context: TestContext, reconfigureEveryMs = 0) {
+async function startRecovery(
+  context: TestContext,
+  reconfigureEveryMs = 0,
+  committees?: string[][],
+) {
   const server = await serverFor(context)
   const { session } = createSession(server)
   const claims = session.follow(RESOURCES.persistentVolumeClaims)
@@ -74,13 +78,21 @@ async function startRecovery(context: TestContext, reconfigureEveryMs = 0) {
   const { apiVersion, kind } = RESOURCES.shards
   const plain = Shard.parse({ apiVersion, kind, metadata: { name: NAME }, spec: shardSpec({}) })
   const protocol = { ...plain.spec.network.protocol, reconfigureEveryMs }
-  const network = { ...plain.spec.network, shards: 2, protocol }
+  const network = {
+    ...plain.spec.network,
+    shards: 2,
+    protocol,
+    ...(committees && { keys: 'Distributed' as const }),
+  }
   const shard = { ...plain, spec: { ...plain.spec, network } }
   const object = { apiVersion, kind, metadata: { name: NAME, namespace: 'default' } }
   const advance = async (...unready: readonly string[]): Promise<void> => {
     for (const ordinal of ALL)
       await claims.refresh({ namespace: 'default', name: `data-${NAME}-${ordinal}` })
-    await recovery.advance({ object, shard, set: { ...object, kind: 'StatefulSet' } }, unready)
+    await recovery.advance(
+      { object, shard, set: { ...object, kind: 'StatefulSet' }, committees },
+      unready,
+    )
   }
   return { server, evicted: populate(server), reports, notes, advance }
 }
@@ -174,4 +186,27 @@ test('with reconfiguration a disk is given up only while the pods of all sets vo
   }
   await advance()
   assert.deepEqual(evicted, [1])
+})
+
+test('without moves, each committee gives up the disk of a member that is down', async (context) => {
+  const [own, other] = [(at: number) => `${NAME}-${at}`, (at: number) => `demo-g1-shard-1-${at}`]
+  const committees = [
+    [own(0), own(1), other(0), other(1)],
+    [own(2), own(3), other(2), other(3)],
+  ]
+  const { server, evicted, advance } = await startRecovery(context, 0, committees)
+  for (const name of ALL.map(other)) {
+    const status = { conditions: [{ type: 'Ready', status: 'True' }] }
+    const metadata = { name, namespace: 'default' }
+    server.put(`${CORE}/pods/${name}`, { apiVersion: 'v1', kind: 'Pod', metadata, status })
+  }
+  for (const ordinal of [0, 1, 2]) {
+    putClaim(server, ordinal, DELETED)
+    putPod(server, ordinal, 'Ready', 'False')
+  }
+  await advance()
+  assert.deepEqual(evicted, [2])
+  putPod(server, 0)
+  await advance()
+  assert.deepEqual(evicted, [2, 1])
 })

@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { resultConfigMap } from '../../src/objects/result-config-map.ts'
 import { followLoadTest } from '../../src/run/cluster-load.ts'
-import { replacePod } from '../../src/run/replace-pod.ts'
+import { replacePods } from '../../src/run/replace-pod.ts'
 import { findResult, listResults, readResult } from '../../src/run/stored-results.ts'
 import { UserCluster } from '../../src/run/user-cluster.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
@@ -96,9 +96,11 @@ test('a disk is given up only with the root Secret, and while the others keep th
   const firstStep = async (): Promise<string> => {
     const stop = new AbortController()
     const follower = { signal: stop.signal, onState: (text: string) => stop.abort(text) }
-    const ended = await replacePod(cluster, { testnet: 'demo', name: 'demo-0' }, follower).catch(
-      String,
-    )
+    const ended = await replacePods(
+      cluster,
+      { testnet: 'demo', names: ['demo-0'] },
+      follower,
+    ).catch(String)
     const isKept = server.get(`${core}/persistentvolumeclaims/data-demo-0`) !== undefined
     return `${isKept ? 'kept' : 'gone'}: ${stop.signal.reason ?? ended}`
   }
@@ -114,5 +116,20 @@ test('a disk is given up only with the root Secret, and while the others keep th
   assert.match(await firstStep(), /^kept: .*until 3 others/)
   putValidator(1)
   putValidator(0, 'False')
+  assert.match(await firstStep(), /^gone/)
+
+  // A second shard has lost a member too, which counts only if validators move.
+  const putTestnet = (protocol: object) =>
+    put(`${OWN}/testnets/demo`, {
+      apiVersion: 'shardnet.dev/v1alpha1',
+      kind: 'Testnet',
+      spec: { ...spec, shards: 2, protocol },
+    })
+  for (const index of [0, 4, 5, 6, 7]) putValidator(index, index % 4 === 0 ? 'False' : 'True')
+  const committee = [0, 1, 2, 3].map((index) => `demo-${index}`)
+  put(`${OWN}/shards/demo-g1-shard-0`, { status: { committee } })
+  putTestnet({ reconfiguration: { every: '1m' } })
+  assert.match(await firstStep(), /^kept: .*until 7 others/)
+  putTestnet({})
   assert.match(await firstStep(), /^gone/)
 })
