@@ -21,11 +21,12 @@ import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 import type { World } from '../src/world/world.ts'
 import { fillOutbox, LONG_OUTBOX_PLAN } from './long-outbox.ts'
 
-const SEEDS = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 1 : 30
+const IS_EXHAUSTIVE = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 
 for (const [name, script] of Object.entries(MOVE_SCENARIOS))
   test(`no invariant breaks, and all vote again, when ${name}`, () => {
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    const seeds = IS_EXHAUSTIVE ? (name === 'one machine is lost' ? 100 : 30) : 1
+    for (let seed = 1; seed <= seeds; seed++) {
       const { violation } = runScript(seed, script)
       assert.equal(violation, null, `seed ${seed}: ${violation?.message}`)
     }
@@ -102,11 +103,23 @@ test('who voted for a dealing only while its shard was stopped may drop the shar
   assert.equal(runGenerations(planOfSeed(reconfigureSeedAt(2_714))).violation, null)
 })
 
-test('all seeds of --reconfigure reconfigure, some of them reshard, and no other seed changes', () => {
+test('all seeds of --reconfigure reconfigure, some of them reshard, and no other seed moves anybody', () => {
   const { task } = parseOptions(['--reconfigure', '--seeds', '500'])
   assert.ok(task.kind === 'seeds')
   const plans = Array.from({ length: task.count }, (_, at) => planOfSeed(task.first + at))
   assert.ok(plans.every(({ seed, reconfigureEveryMs }) => reconfigureEveryMs && !isForkSeed(seed)))
   assert.ok(plans.some(({ reshard }) => reshard !== undefined))
-  assert.ok(plans.every((_, seed) => planOfSeed(seed).reconfigureEveryMs === undefined))
+  assert.ok(plans.every((_, seed) => !planOfSeed(seed).reconfigureEveryMs))
+})
+
+test('drawn worlds make progress with f members dead in every shard, while keys are replaced', () => {
+  const plans = Array.from({ length: 300 }, (_, at) => planOfSeed(1 + at))
+  const seen = plans
+    .filter(({ lostKeysShare }) => lostKeysShare === 0.5)
+    .some((plan) => {
+      const { violation, faults } = runGenerations(plan)
+      assert.equal(violation, null, `seed ${plan.seed}: ${violation?.message}`)
+      return 'frozen: dead' in faults && 'reconfigure: replaced keys' in faults
+    })
+  assert.ok(seen)
 })

@@ -3,6 +3,7 @@ import { LinkFault, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
 import { shardsWith, spareOf, type FaultTargets } from './fault-targets.ts'
+import { loseDisk } from './folder-faults.ts'
 
 /** What stays wrong with a machine for good while the others have to get on without it. */
 const FROZEN_KINDS = ['dead', 'paused', 'deaf', 'mute', 'cut in part'] as const
@@ -15,13 +16,34 @@ type FrozenKind = (typeof FROZEN_KINDS)[number]
  */
 export function freezeMachines(targets: FaultTargets, random: Random): ReadonlySet<Machine> {
   const { machines, checkers, plan } = targets
-  const groups = plan.reconfigureEveryMs === undefined ? machines : [machines.flat()]
+  const groups = plan.reconfigureEveryMs ? [machines.flat()] : machines
   const frozen = groups.flatMap((ofShard, shard) => {
     const sound = ofShard.filter((one) => !checkers.isImpaired(one))
     return random.sample(sound, spareOf(targets, shard))
   })
+  const { lostKeysShare } = plan
+  if (lostKeysShare !== undefined) return kill(frozen, lostKeysShare, targets, random)
   for (const machine of frozen) freeze(machine, targets, random)
   return new Set(frozen)
+}
+
+/** All die at once. Returns those that stay dead; the others start again with new keys. */
+function kill(
+  machines: readonly Machine[],
+  lostKeysShare: number,
+  { checkers, counts }: FaultTargets,
+  random: Random,
+): ReadonlySet<Machine> {
+  const dead = new Set<Machine>()
+  for (const machine of machines) {
+    if (machine.isUp && random.chance(lostKeysShare)) loseDisk(machine, checkers)
+    else {
+      if (machine.isUp) machine.crash('power')
+      counts.add('frozen: dead')
+      dead.add(machine)
+    }
+  }
+  return dead
 }
 
 function freeze(machine: Machine, targets: FaultTargets, random: Random): void {

@@ -14,6 +14,15 @@ const SHAPES = [
   { shards: 2, size: 7 },
 ]
 
+/** At 7 a committee has a dead member beside one whose key is replaced. */
+const DYING_SHAPES = [
+  ...Array.from({ length: 4 }, () => ({ shards: 2, size: 4 })),
+  { shards: 3, size: 4 },
+  { shards: 4, size: 4 },
+  { shards: 1, size: 7 },
+  { shards: 2, size: 7 },
+]
+
 /** A world whose validators move, with the faults and clients that its seed draws anyway. */
 export function drawReconfiguringWorld(seed: number): WorldPlan {
   const plan = drawMovingWorld(seed)
@@ -21,6 +30,23 @@ export function drawReconfiguringWorld(seed: number): WorldPlan {
   if (!random.chance(LOSING_KEYS_SHARE)) return plan
   const faults = new Map(plan.faults).set('wipe', random.pick([1_000, 3_000]))
   return { ...plan, isLosingKeys: true, faults }
+}
+
+/**
+ * A world without moves that replaces keys. After the faults that its seed draws anyway, f members
+ * of every shard die at once, and all others have to make progress while the dead stay dead.
+ */
+export function drawDyingWorld(seed: number): WorldPlan {
+  const random = new Random(seed, 'dying world')
+  // A validator that has lost only its log votes again in the next epoch.
+  const epochs = { ...drawEpochPlan(random), epochBlocks: random.pick([2, 5, 20]) }
+  const fixed = { kind: 'liveness', isFrozen: true, epochs, targetHeight: 10 } as const
+  const plan = drawWorldPlan(seed, { ...random.pick(DYING_SHAPES), ...fixed })
+  const faults = new Map(plan.faults)
+  if (random.chance(LOSING_KEYS_SHARE)) faults.set('wipe', 3_000)
+  const lostKeysShare = random.pick([0, 0.5, 0.5, 1])
+  const changes = { faults, faultPhaseMs: plan.faultPhaseMs / 3, isLosingKeys: true, lostKeysShare }
+  return reconfiguring({ ...plan, ...changes }, 0)
 }
 
 function drawMovingWorld(seed: number): WorldPlan {

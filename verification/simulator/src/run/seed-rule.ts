@@ -1,4 +1,4 @@
-import { drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
+import { drawDyingWorld, drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
 import { withLastingLinks } from '../world/lasting-plan.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
@@ -9,6 +9,9 @@ const FORK_ONE_IN = 500
 /** None of these is a fork, a large world or one with real signatures. */
 const RESHARD_ONE_IN = 15
 const RESHARD_FIRST = 7
+/** In these f members of every shard die, and keys are replaced. */
+const DYING_ONE_IN = 30
+const DYING_FIRST = 26
 /** All seeds above this one reconfigure. */
 const RECONFIGURE_BASE = 4_000_000_000
 
@@ -41,6 +44,8 @@ export function reconfigureSeedAt(n: number): number {
 export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
   if (seed > RECONFIGURE_BASE)
     return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })
+  if (seed % DYING_ONE_IN === DYING_FIRST)
+    return withLastingLinks({ ...drawDyingWorld(seed), ...changes })
   if (!isReshardSeed(seed)) return withLastingLinks(drawWorldPlan(seed, changes))
   return { ...drawReshardingWorld(seed), ...changes }
 }

@@ -47,10 +47,15 @@ export interface WorldPlan {
   readonly deals: DealPlan
   /** The world hands its ledger to a successor. */
   readonly reshard?: ReshardPlan
-  /** Validators move between shards, so f bounds the faulty ones of the whole network. */
+  /**
+   * The network has configurations. With 0 they only replace keys; otherwise validators move between
+   * shards, so f bounds the faulty ones of the whole network.
+   */
   readonly reconfigureEveryMs?: number
   /** With reconfiguration: most wipes take the keys too, and the owner registers new ones. */
   readonly isLosingKeys?: boolean
+  /** The faults freeze as the death of f members of each shard; so many return with new keys. */
+  readonly lostKeysShare?: number
   readonly network: NetworkPlan
   /** What the links are like after the fault phase; without it they heal. */
   readonly lasting?: LastingPlan
