@@ -37,7 +37,7 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'pods-short', command: 'npm run e2e -- pods --short --install --kubernetes oldest' },
 ]
 
-/** The seed chooses the same kills, lost events and rights each time. */
+/** The seed chooses the same kills and lost events each time. */
 const CONTROL_PLANE = 'env SHARDNET_SEED=7 npm run e2e -- control-plane'
 
 /** Long runs of the simulator take other numbers each day, and so find more over time. */

@@ -14,8 +14,6 @@ export type Values = Readonly<Record<string, unknown>>
 export interface Installation {
   /** Of the release; testnets live there as well unless `namespaces` says otherwise. */
   readonly namespace: string
-  /** Several may live in one namespace. Its name has `shardnet-operator` in it. */
-  readonly release?: string
   readonly values?: Values
 }
 
@@ -36,13 +34,13 @@ export async function installKinds(cluster: Cluster): Promise<void> {
 /** Where the kinds are there already. */
 export async function installOperator(
   cluster: Cluster,
-  { namespace, release = RELEASE, values = {} }: Installation,
+  { namespace, values = {} }: Installation,
 ): Promise<void> {
   const [repository = '', tag = ''] = SHARDNET_IMAGE.split(':')
   const settings = { 'image.repository': repository, 'image.tag': tag, ...values }
   const chart = join(CHARTS, 'shardnet-operator')
   const place = ['--namespace', namespace, '--create-namespace']
-  const words = ['upgrade', '--install', release, chart, ...place, ...settingsOf(settings)]
+  const words = ['upgrade', '--install', RELEASE, chart, ...place, ...settingsOf(settings)]
   await cluster.mustRun('helm', words)
 }
 
@@ -57,14 +55,10 @@ export function settingsOf(values: Values): readonly string[] {
  * A token of the operator's own service account: what runs with it has the chart's rights and no
  * others.
  */
-export async function operatorToken(
-  cluster: Cluster,
-  namespace: string,
-  release = RELEASE,
-): Promise<string> {
+export async function operatorToken(cluster: Cluster, namespace: string): Promise<string> {
   const { status } = (await cluster.api.must({
     method: 'POST',
-    path: `/api/v1/namespaces/${namespace}/serviceaccounts/${release}/token`,
+    path: `/api/v1/namespaces/${namespace}/serviceaccounts/${RELEASE}/token`,
     body: {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',

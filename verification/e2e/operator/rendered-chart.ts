@@ -5,7 +5,6 @@ import { kubernetesTools } from '../cluster/build/tool-set.ts'
 import { mustCapture } from '../cluster/process/capture.ts'
 import { CHARTS, RELEASE, settingsOf, type Values } from './install.ts'
 import type { PodTemplate } from './restricted-pod.ts'
-import type { Rule } from './rights-seen.ts'
 
 /** An object as a chart renders it. */
 export interface RenderedObject {
@@ -19,6 +18,13 @@ export interface RenderedObject {
   readonly spec?: RenderedSpec
   readonly rules?: readonly Rule[]
   readonly automountServiceAccountToken?: boolean
+}
+
+/** One rule of a Role or ClusterRole. */
+interface Rule {
+  readonly apiGroups: readonly string[]
+  readonly resources: readonly string[]
+  readonly verbs: readonly string[]
 }
 
 interface RenderedSpec {

@@ -199,10 +199,20 @@ describe('what values turn on and off', () => {
     assert.partialDeepStrictEqual(pod, { serviceAccountName: NAME })
   })
 
-  test('each role has rights of its own', async () => {
-    const rulesOf = async (role: string) => JSON.stringify((await objectOf('Role', { role })).rules)
-    const rules = await Promise.all(['hub', 'member', 'both'].map(rulesOf))
-    assert.equal(new Set(rules).size, 3)
+  test('hub and member have different permissions, and the role both has their union', async () => {
+    const permissionsOf = async (role: string) => {
+      const rules = (await renderOperator({ role, gateways: true })).flatMap(
+        (object) => object.rules ?? [],
+      )
+      return new Set(
+        rules.flatMap(({ apiGroups, resources, verbs }) =>
+          verbs.map((verb) => `${verb} ${apiGroups.join()}/${resources.join()}`),
+        ),
+      )
+    }
+    const [hub, member] = [await permissionsOf('hub'), await permissionsOf('member')]
+    assert.ok(!hub.isSubsetOf(member) && !member.isSubsetOf(hub))
+    assert.deepEqual(await permissionsOf('both'), hub.union(member))
   })
 
   test('what a user says about pods is in them', async () => {
