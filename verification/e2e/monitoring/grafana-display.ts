@@ -18,8 +18,6 @@ export interface Shown {
 export interface GrafanaDisplay {
   /** The values of a stat panel whose instant query has this answer. */
   tile(panel: WrittenPanel, answer: readonly Sample[]): readonly Shown[]
-  /** A value in the panel's unit and mappings. */
-  text(panel: WrittenPanel, value: number): string
 }
 
 interface DisplayValue {
@@ -70,7 +68,6 @@ export async function loadGrafanaDisplay(): Promise<GrafanaDisplay> {
     return { ...field, display: grafana.getDisplayProcessor({ field, theme }) }
   }
   return {
-    text: (panel, value) => grafana.formattedValueToString(fieldOf(panel).display(value)),
     tile(panel, answer) {
       const field = fieldOf(panel)
       // The Prometheus data source makes one frame of each series.

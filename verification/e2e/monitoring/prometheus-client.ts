@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { waitUntil } from '../cluster/process/wait-until.ts'
 import type { Sample } from './promtool-answers.ts'
-import type { DrawnSeries, Span } from './written-board.ts'
 
 /** One query that a board or a rule asks, with Grafana's variables filled in. */
 export interface BoardQuery {
@@ -17,6 +16,18 @@ export function filledIn({ where, expression }: BoardQuery): BoardQuery {
     where,
     expression: expression.replaceAll('$__rate_interval', '1m').replace(/\$\w+/g, '.*'),
   }
+}
+
+/** One series of a range query, with its values by Unix time. */
+interface RangeSeries {
+  readonly labels: Readonly<Record<string, string>>
+  readonly points: readonly (readonly [second: number, value: number])[]
+}
+
+/** The start and end of a range query, in Unix time. */
+interface Span {
+  readonly fromSeconds: number
+  readonly toSeconds: number
 }
 
 /** An alert as Prometheus' API shows it. */
@@ -76,7 +87,7 @@ export class PrometheusClient {
     expression: string,
     { fromSeconds, toSeconds }: Span,
     stepSeconds: number,
-  ): Promise<readonly DrawnSeries[]> {
+  ): Promise<readonly RangeSeries[]> {
     const search = new URLSearchParams({
       query: expression,
       start: String(fromSeconds),
