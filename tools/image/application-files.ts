@@ -36,7 +36,7 @@ export async function application(platform: Platform, version: string): Promise<
     manifestOf(version),
     ...ownFiles('LICENSE'),
     ...ownFiles('native/kernel.wasm'),
-    ...ownFiles(`native/addon/linux-${platform.nodeArchitecture}.node`),
+    ...(platform.nodeArchitecture === 'x64' ? ownFiles('native/addon/linux-x64.node') : []),
     ...ownFiles('node/src/host/live', (path) => !path.endsWith('.ts')),
     ...places.flatMap((place) =>
       filesBelow(packageFolder(place, lock[place] ?? {}), place, isWanted),

@@ -16,7 +16,7 @@ import { commonFields, type PackOptions, writePackage } from './npm-archive.ts'
 const READ_AT_RUN_TIME = [
   'charts/shardnet-monitoring/generated/{alerts,recording-rules}.yaml',
   'load-generator/src/report/*.{css,js}',
-  'native/addon/*.node',
+  'native/addon/linux-x64.node',
   'native/kernel.wasm',
   'node/src/host/live/*.{css,html,js,svg}',
 ]

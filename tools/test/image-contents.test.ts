@@ -71,7 +71,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
         programs.map(({ path }) => path).toSorted(),
         [
           ...addOns,
-          `app/native/addon/linux-${platform.nodeArchitecture}.node`,
+          ...(platform.nodeArchitecture === 'x64' ? ['app/native/addon/linux-x64.node'] : []),
           NODE_IN_IMAGE,
         ].toSorted(),
       )
@@ -117,9 +117,10 @@ describe('the image', () => {
 
   test('starts: Node, the add-ons, and the validator', () => {
     const loaded = load(join(folder, NODE_IN_IMAGE), '-p', LOADS_ADD_ONS)
+    const kernel = platform.nodeArchitecture === 'x64' ? 'function' : 'undefined'
     assert.equal(
       loaded.stdout,
-      `${platform.nodeArchitecture} 96 function function\n`,
+      `${platform.nodeArchitecture} 96 function ${kernel}\n`,
       loaded.stderr,
     )
     const validator = load(join(folder, NODE_IN_IMAGE), 'node/src/host/main.js', '--help')
@@ -184,9 +185,9 @@ const { SecretKey } = require('@chainsafe/blst')
 const { ClassicLevel } = require('classic-level')
 require('@chainsafe/hashtree')
 const kernel = { exports: {} }
-process.dlopen(kernel, './native/addon/linux-' + process.arch + '.node')
+if (process.arch === 'x64') process.dlopen(kernel, './native/addon/linux-x64.node')
 const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();
-[process.arch, key.toHex().length - 2, typeof ClassicLevel, typeof kernel.exports.open(0)].join(' ')`
+[process.arch, key.toHex().length - 2, typeof ClassicLevel, typeof kernel.exports.open?.(0)].join(' ')`
 
 /** Tinypool starts a file of its own by path, which then loads ours. */
 const SIGNS = `

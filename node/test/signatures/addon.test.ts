@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { loadAddon } from '../../src/host/signatures/addon-instance.ts'
@@ -10,7 +10,7 @@ import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel
 import { passesSelfTest, type TestedKernel } from '../../src/host/signatures/self-test.ts'
 import { rowCount } from '../../src/runtime/signature-job.ts'
 
-const onLinux = { skip: process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch) }
+const withAddon = { skip: process.platform !== 'linux' || process.arch !== 'x64' }
 const sound = SignatureKernel.load('webassembly')
 const derivePublicKeys = (seeds: Uint8Array) => sound.derivePublicKeys(seeds)
 
@@ -22,7 +22,7 @@ function missing(): never {
   throw new Error('no such file')
 }
 
-test('every build whose instructions the processor has is usable', onLinux, () => {
+test('every build whose instructions the processor has is usable', withAddon, () => {
   const flags = new Set(readFileSync('/proc/cpuinfo', 'utf8').split(/\s+/))
   const byFlag = { avx512ifma: 'native-avx512ifma', avx512f: 'native-avx512', avx2: 'native-avx2' }
   const vectors = Object.entries(byFlag).flatMap(([flag, name]) => (flags.has(flag) ? [name] : []))
@@ -43,7 +43,7 @@ test('a build that does not load or fails the self-test is passed over, with the
     'native-avx2': sound,
   }
   assert.deepEqual(
-    chooseKernel(undefined, (name) => builds[name] ?? missing(), 'linux-x64'),
+    chooseKernel(undefined, (name) => builds[name] ?? missing()),
     {
       name: 'native-avx2',
       passedOver: {
@@ -55,21 +55,15 @@ test('a build that does not load or fails the self-test is passed over, with the
   assert.equal(chooseKernel('', missing).name, 'webassembly')
 })
 
-test('an addon that the tests do not run is not even loaded, unless it is asked for', () => {
-  const addons = readdirSync(new URL('../../../native/addon/', import.meta.url))
-  const platforms = addons.flatMap((file) => /^(.*)\.node$/.exec(file)?.[1] ?? [])
-  const loading = platforms.filter((platform) => {
-    let loads = 0
-    const { name } = chooseKernel(undefined, () => (loads++, sound), platform)
-    assert.equal(name === 'webassembly', loads === 0, platform)
-    assert.equal(chooseKernel('native-portable', () => sound, platform).name, 'native-portable')
-    return loads > 0
-  })
-  assert.deepEqual(loading, ['linux-x64'])
-  assert.equal(
-    chooseKernel('', missing, 'darwin-arm64').passedOver['native-portable'],
-    `it is untested on darwin-arm64; ${KERNEL_VARIABLE}=native-portable tries it`,
-  )
+test('a platform without an addon gets WebAssembly, and is told why', () => {
+  for (const platform of ['linux-arm64', 'darwin-x64', 'darwin-arm64']) {
+    const { name, passedOver } = chooseKernel(undefined, () => {
+      loadAddon(platform)
+      return sound
+    })
+    assert.equal(name, 'webassembly')
+    assert.equal(passedOver['native-portable'], `there is no addon for ${platform}`)
+  }
 })
 
 test('a build that is asked for is used or refused, never replaced', () => {
@@ -92,7 +86,7 @@ test('the environment forces WebAssembly, and so does a Node that refuses addons
   assert.equal(liveWith('', '--no-addons'), 'webassembly\n')
 })
 
-test('the addon answers arguments of another type with undefined', onLinux, () => {
+test('the addon answers arguments of another type with undefined', withAddon, () => {
   const addon = loadAddon()
   const verify = addon.open(0)
   assert.ok(verify !== undefined)
@@ -109,7 +103,7 @@ test('the addon answers arguments of another type with undefined', onLinux, () =
   assert.equal(verify(detached, 0, 0, 0, 0), -1)
 })
 
-test('fuzz: whatever the input and the lengths are, the addon answers a number', onLinux, () => {
+test('fuzz: whatever the input and the lengths are, the addon answers a number', withAddon, () => {
   const addon = loadAddon()
   const verifiers = [0, 1, 2, 3].flatMap((arithmetic) => addon.open(arithmetic) ?? [])
   const count = fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 500 }), fc.nat({ max: 0xffff_ffff }))

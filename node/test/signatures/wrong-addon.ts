@@ -67,7 +67,7 @@ export function buildWrongAddon(folder: string): string {
     assert.equal(parts.length, 2, `${name} has this once: ${right}`)
     writeFileSync(file, parts.join(wrong))
   }
-  execFileSync(join(native, 'build-addon.sh'), ['--install', folder, 'linux-x64'])
+  execFileSync(join(native, 'build-addon.sh'), ['--install', folder])
   const preload = join(folder, 'wrong-addon.cjs')
   const addon = JSON.stringify(join(folder, 'linux-x64.node'))
   writeFileSync(

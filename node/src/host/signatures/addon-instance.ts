@@ -19,12 +19,16 @@ const ARITHMETICS = {
   'native-avx512ifma': 3,
 } as const
 
-const FOLDER = new URL('../../../../native/addon/', import.meta.url)
+const ARTEFACT = new URL('../../../../native/addon/linux-x64.node', import.meta.url)
 
-/** @throws when no addon is built for this platform, or the system refuses to load it. */
-export function loadAddon(): Addon {
+/**
+ * Loads the addon, which exists only for Linux on x86-64.
+ * @throws on another platform, and when the system refuses to load it.
+ */
+export function loadAddon(platform = `${process.platform}-${process.arch}`): Addon {
+  if (platform !== 'linux-x64') throw new Error(`there is no addon for ${platform}`)
   const module = { exports: {} }
-  process.dlopen(module, fileURLToPath(new URL(`${process.platform}-${process.arch}.node`, FOLDER)))
+  process.dlopen(module, fileURLToPath(ARTEFACT))
   // The artefact is ours.
   return module.exports as Addon
 }

@@ -11,31 +11,17 @@ export interface KernelChoice {
   readonly passedOver: Readonly<Partial<Record<KernelName, string>>>
 }
 
-/**
- * Where the tests run the addon. Elsewhere nobody has seen it work on a real machine, and the
- * self-test cannot catch a crash.
- */
-const TESTED_PLATFORMS: ReadonlySet<string> = new Set(['linux-x64'])
-
 type Load = (name: KernelName) => TestedKernel
 
 /**
- * The build that is wanted, or the fastest that is tested on this platform, loads and passes the
- * self-test.
+ * The build that is wanted, or the fastest that loads and passes the self-test.
  * @throws ConfigError when what is wanted is no build, or does not work here.
  */
-export function chooseKernel(
-  wanted: string | undefined,
-  load: Load,
-  platform = `${process.platform}-${process.arch}`,
-): KernelChoice {
+export function chooseKernel(wanted: string | undefined, load: Load): KernelChoice {
   const names = KERNEL_NAMES.filter((name) => !wanted || name === wanted)
   const passedOver: Partial<Record<KernelName, string>> = {}
   for (const name of names) {
-    const mayLoad = name === wanted || name === 'webassembly' || TESTED_PLATFORMS.has(platform)
-    const problem = mayLoad
-      ? problemOf(name, load)
-      : `it is untested on ${platform}; ${KERNEL_VARIABLE}=native-portable tries it`
+    const problem = problemOf(name, load)
     if (problem === null) return { name, passedOver }
     passedOver[name] = problem
   }
