@@ -1,3 +1,2 @@
-/** Measurements of the load generator by itself, for `npm run bench`. */
-export { measureGeneratorRates, type GeneratorRates } from './generator-rates.ts'
+/** The parts of the load generator that measure other chains, for `npm run bench`. */
 export { evmAddressOf, measureEvmSigning, saturateCometbft } from './chain-rates.ts'

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
-import { saveLargeNetwork } from '../../bench/large-network.ts'
 import { loadNodeSetup } from '../../src/config/node-setup.ts'
 import { openChain } from '../../src/host/chain/opened-chain.ts'
+import { saveLargeNetwork } from './large-network.ts'
 
 test('a validator of a large network trusts no key of another shard without its proof', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-large-'))

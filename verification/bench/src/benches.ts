@@ -2,15 +2,11 @@ import type { BenchContext, BenchOptions } from './context.ts'
 import { measureCurves } from './curves-bench.ts'
 import { measureEvm } from './evm-bench.ts'
 import type { Figures } from './figures.ts'
-import { measureGenerator } from './generator-bench.ts'
-import { measureLargeStart } from './large-start-bench.ts'
 import { measureLatency } from './latency-bench.ts'
 import { measureLight, measureLightCurve } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measureOverload } from './overload-bench.ts'
-import { measurePackages } from './packages-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
-import { measureProfile } from './profile/profile-bench.ts'
 import { measureReconfigure } from './reconfigure-bench.ts'
 import { measureReshard } from './reshard-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
@@ -20,13 +16,11 @@ import {
   measureSimulatedPeak,
   measureSimulation,
 } from './simulation-benches.ts'
-import { measureSoak } from './soak-bench.ts'
 
 /** The names on the command line, in the order in which the benches run. */
 export const benchNames = [
   'signatures',
   'micro',
-  'generator',
   'saturation',
   'latency',
   'peers',
@@ -37,19 +31,15 @@ export const benchNames = [
   'reshard',
   'reconfigure',
   'overload',
-  'soak',
-  'large-start',
-  'packages',
   'large-scale-simulation',
   'simulated-peak',
   'sampling',
   'calibration',
-  'profile',
 ] as const
 export type BenchName = (typeof benchNames)[number]
 
 /** What runs when no bench is named. */
-export const defaultBenches: readonly BenchName[] = benchNames.slice(0, 5)
+export const defaultBenches: readonly BenchName[] = benchNames.slice(0, 4)
 
 interface Bench {
   /** For `--help` and the progress line. */
@@ -66,7 +56,6 @@ interface Bench {
 export const benches: Readonly<Record<BenchName, Bench>> = {
   signatures: { summary: 'signature checks on one core', measure: measureSignatures },
   micro: { summary: 'CPU time of each part of a validator', measure: measureMicro },
-  generator: { summary: 'the load generator against a sink', measure: measureGenerator },
   saturation: {
     summary: 'peak throughput of one shard of four',
     needs: 'signatures',
@@ -115,19 +104,6 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     options: ['windowMs'],
     measure: measureOverload,
   },
-  soak: {
-    summary: 'memory under sustained load (10 minutes)',
-    options: ['windowMs'],
-    measure: measureSoak,
-  },
-  'large-start': {
-    summary: 'the start of one validator of 112 shards of 370',
-    measure: measureLargeStart,
-  },
-  packages: {
-    summary: 'the start of the installed command, the size of the client',
-    measure: measurePackages,
-  },
   'large-scale-simulation': {
     summary: 'a simulated minute of 112 shards of 370, by sampling',
     measure: measureSimulation,
@@ -141,7 +117,6 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'CPU time of a simulated member against a real validator',
     measure: measureCalibration,
   },
-  profile: { summary: 'a CPU profile of one validator at saturation', measure: measureProfile },
 }
 
 /** The given benches and those that they need, in the order in which they run. */

@@ -14,12 +14,6 @@ export const figureDefinitions = {
   microLogMicroseconds: { unit: 'µs', label: 'Log' },
   microVotesMicroseconds: { unit: 'µs', label: 'BLS' },
   microTotalMicroseconds: { unit: 'µs', label: 'Total' },
-  // generator
-  generatorSentPerSecond: { unit: 'transactions/s', label: 'Sent' },
-  generatorLatenessP50Ms: { unit: 'ms', label: 'Behind schedule, p50' },
-  generatorLatenessP99Ms: { unit: 'ms', label: 'Behind schedule, p99' },
-  generatorCores: { unit: 'cores', label: 'CPU usage' },
-  generatorCpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'Per transaction' },
   // saturation. `--against` reads the first two from other commits, so their names stay.
   signedCommittedPerSecond: { unit: 'transactions/s', label: 'Committed' },
   cpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'All validators, per transaction' },
@@ -52,23 +46,6 @@ export const figureDefinitions = {
   overloadFactor: { unit: 'ratio', label: 'Sent, over the peak' },
   overloadKeptShare: { unit: 'ratio', label: 'Committed, over the higher of two peaks' },
   overloadRecoverySeconds: { unit: 's', label: 'Until latency is normal again' },
-  // soak
-  soakMegabytesMax: { unit: 'MB', label: 'Highest memory (PSS)' },
-  soakMemoryGrowth: { unit: 'ratio', label: 'Last quarter over second' },
-  // large-start
-  largeStartSeconds: { unit: 'CPU s', label: 'Until it listens' },
-  largeStartWallSeconds: { unit: 's', label: 'The same in wall time' },
-  largeStartMegabytes: { unit: 'MB', label: 'Memory (RSS) then' },
-  largeStartPeakMegabytes: { unit: 'MB', label: 'Peak until then' },
-  largeAloneMegabytes: { unit: 'MB', label: 'After dialling for 10 s' },
-  committeeProofsMs: { unit: 'CPU ms', label: 'Proofs of possession, one committee' },
-  foreignHandshakeMs: { unit: 'CPU ms', label: 'Connecting to another shard, both ends' },
-  // packages
-  nodeStartMs: { unit: 'ms', label: 'node -e 0' },
-  commandHelpMs: { unit: 'ms', label: 'shardnet --help' },
-  commandHelpShareOfLimit: { unit: 'ratio', label: 'That over twice the first plus 100 ms' },
-  commandListMs: { unit: 'ms', label: 'shardnet ls' },
-  clientKilobytes: { unit: 'kB', label: 'The client, with gzip' },
   // large-scale-simulation
   simulatedPerSecond: { unit: 'transactions/s', label: 'Committed, of 120,000 offered' },
   simulated2018PerSecond: {

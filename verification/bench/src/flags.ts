@@ -145,8 +145,6 @@ function measureCommand(names: readonly BenchName[], flags: Flags): MeasureComma
     problems.push(
       `--window: expected at most ${SIGNED_SECONDS_MAX} for peers and curves, got ${window}`,
     )
-  if (record && names.includes('profile'))
-    problems.push('--record: expected benches with a table on the page, got profile')
   if (record && rows !== undefined)
     problems.push('--record: expected all rows, because it replaces the table, got --rows')
   if (problems.length > 0) throw new InputError(problems)

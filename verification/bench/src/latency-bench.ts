@@ -5,7 +5,7 @@ import { withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
-import { pssMegabytesOf } from './process-readings.ts'
+import { meanPssMegabytes } from './process-readings.ts'
 import type { Row } from './tables.ts'
 import { costOf, type Sample, takeSample } from './window.ts'
 
@@ -56,7 +56,7 @@ function measureAt(
       p50Ms: latency.summary.p50Ms,
       p99Ms: latency.summary.p99Ms,
       cores: (cost.cpuMicroseconds * cost.committedPerSecond) / 1e6,
-      memoryMegabytes: pssMegabytesOf(pids).mean,
+      memoryMegabytes: meanPssMegabytes(pids),
       othersShare: cost.othersShare,
     }
   })

@@ -28,17 +28,10 @@ export function machineMicroseconds(): number {
   return (ticks * 1_000_000) / TICKS_PER_SECOND
 }
 
-/** Resident memory (RSS) of a process in bytes, and the most that it has had. */
-export function residentBytesOf(pid: number): { readonly now: number; readonly peak: number } {
-  const status = readFileSync(`/proc/${pid}/status`, 'latin1')
-  const bytesOf = (field: RegExp): number => Number(field.exec(status)?.[1]) * 1_024
-  return { now: bytesOf(/^VmRSS:\s+(\d+) kB$/m), peak: bytesOf(/^VmHWM:\s+(\d+) kB$/m) }
-}
-
-/** Proportional set size (PSS) of these processes in MB: the mean, and that of the largest. */
-export function pssMegabytesOf(pids: readonly number[]): { mean: number; max: number } {
+/** The mean proportional set size (PSS) of these processes, in MB. */
+export function meanPssMegabytes(pids: readonly number[]): number {
   const each = pids.map((pid) => pssOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1')) / 1e6)
-  return { mean: each.reduce((sum, one) => sum + one, 0) / each.length, max: Math.max(...each) }
+  return each.reduce((sum, one) => sum + one, 0) / each.length
 }
 
 function pssOf(text: string): number {

@@ -4,7 +4,7 @@ import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, TestnetSize } from './context.ts'
 import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
-import { pssMegabytesOf } from './process-readings.ts'
+import { meanPssMegabytes } from './process-readings.ts'
 import {
   commitsIn,
   costOf,
@@ -17,7 +17,7 @@ import {
 /** What transactions are signed for at first, with four validators in a shard. */
 const EXPECTED_PER_SECOND = 12_000
 /** In flight to four validators: what their admission queues hold. With half of it cores idle. */
-export const IN_FLIGHT_MAX = 32_000
+const IN_FLIGHT_MAX = 32_000
 /** Transactions that are signed ahead for one account; its window has 64. */
 export const NONCES = 55
 const START_MS_MAX = 120_000
@@ -105,7 +105,7 @@ async function attemptAt(
       ...{ transactions, inFlightMax, warmUpMs, forMsMax },
       onProgress: (progress) => samples.push(takeSample(pids, progress)),
     })
-    const memoryMegabytes = pssMegabytesOf(pids).mean
+    const memoryMegabytes = meanPssMegabytes(pids)
     const after = await testnet.scrapeAll(signal)
     return { result, samples, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
   })

@@ -82,7 +82,7 @@ export const sections: readonly Section[] = [
     heading: 'Light load',
     text: `One shard gets 100 transactions a second, in turns with CometBFT and with a baseline, which
       is the earlier version of shardnet that \`--against\` names. Cells have a figure for each pair
-      of runs, and "other" is the system that the target names.`,
+      of runs, and the ratio is shardnet's figure over that of the other system.`,
     shown: lightSummary,
     details: [
       `**Configuration.** shardnet has its defaults. "CometBFT, defaults" is what
@@ -182,13 +182,6 @@ export const sections: readonly Section[] = [
     },
   },
   {
-    name: 'soak',
-    heading: 'Memory',
-    text: `Four validators with 100,000 accounts stay under a closed-loop load. Their memory is read
-      20 times.`,
-    shown: { figures: ['soakMegabytesMax', 'soakMemoryGrowth'] },
-  },
-  {
     name: 'micro',
     heading: 'Parts of a validator',
     text: `Each part runs alone. Figures are one validator's CPU time per transfer, in blocks of
@@ -216,33 +209,6 @@ export const sections: readonly Section[] = [
         'portableChecksPerSecondPerCore',
         'webAssemblyChecksPerSecondPerCore',
         'nodeCryptoChecksPerSecond',
-      ],
-    },
-  },
-  {
-    name: 'generator',
-    heading: 'Load generator',
-    text: 'The generator sends 25,000 presigned transfers a second. A sink confirms them all.',
-    shown: { figures: ['generatorLatenessP99Ms', 'generatorCpuMicrosecondsPerTransaction'] },
-  },
-  {
-    name: 'large-start',
-    heading: 'Large start',
-    text: 'One real validator starts with the genesis of 41,440. Its peers are down.',
-    shown: { figures: ['largeStartSeconds', 'largeStartMegabytes'] },
-  },
-  {
-    name: 'packages',
-    heading: 'Packages',
-    text: `The installed command runs in turns with an empty Node program; help comes from a file, and
-      \`ls\` loads the program. The client is the whole module as it is published.`,
-    shown: {
-      figures: [
-        'nodeStartMs',
-        'commandHelpMs',
-        'commandHelpShareOfLimit',
-        'commandListMs',
-        'clientKilobytes',
       ],
     },
   },

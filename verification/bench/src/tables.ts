@@ -59,12 +59,11 @@ export const rowShapes = {
     row: text('row', 'Its name for --rows.'),
     label: text('figure', 'What is measured, with the unit.'),
     figure: figureOrReason.describe('Of shardnet, or why there is none.'),
+    reference: z.string().nullable().describe('The system that it is compared with, if any.'),
     referenceFigure: figureOrReason
       .nullable()
-      .describe('The same of the system that the target names; null if it names none.'),
+      .describe('The figure of that system, or why there is none; null without such a system.'),
     ratio: numberOrNull('ratio', 'The first figure over the second.'),
-    target: text('target', 'The bound, in words.'),
-    isMet: z.boolean().nullable().describe('Null where the other system has no figure.'),
   }),
   lightRuns: lightRun,
   lightCurve: lightRun,
@@ -98,12 +97,6 @@ export const rowShapes = {
     committedPerSecond: number('committed/s', 'In the window.'),
     keptShare: number('of offered', 'Committed in the window, as a share of what was offered.'),
   }),
-  soak: z.strictObject({
-    seconds: number('seconds', 'Since the load began.'),
-    committedPerSecond: number('committed/s', 'Since the row before.'),
-    memoryMegabytes: number('MB', MEMORY),
-    memoryMegabytesMax: number('largest', 'The same of the largest validator.'),
-  }),
   sampling: z.strictObject({
     figure: text('figure', 'Of one simulated plan, with its unit.'),
     sample: number('sample', 'With two whole shards among stand-ins.'),
@@ -115,15 +108,6 @@ export const rowShapes = {
     simulated: number('simulated', 'Milliseconds of CPU time a second that the model charges.'),
     replayed: number('replayed', 'The same of a real validator with the same inputs.'),
     percent: number('difference %', 'Of the model from the real validator.'),
-  }),
-  threads: z.strictObject({
-    thread: text('thread', 'A kind of thread of the profiled validator.'),
-    runningMicroseconds: number('running µs', 'Its CPU time for a transaction.'),
-    runnableMicroseconds: number('runnable µs', 'Its time in the run queue for a transaction.'),
-  }),
-  waits: z.strictObject({
-    wait: text('wait', 'What the profiled validator waited for.'),
-    meanMs: number('mean ms', 'Mean duration, from its metrics.'),
   }),
 }
 
@@ -142,11 +126,8 @@ export const Tables = z.strictObject({
   curves: z.array(rowShapes.curves),
   reshard: z.array(rowShapes.reshard),
   reconfigure: z.array(rowShapes.reconfigure),
-  soak: z.array(rowShapes.soak),
   sampling: z.array(rowShapes.sampling),
   calibration: z.array(rowShapes.calibration),
-  threads: z.array(rowShapes.threads),
-  waits: z.array(rowShapes.waits),
 })
 export type Tables = z.infer<typeof Tables>
 

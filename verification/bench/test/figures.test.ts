@@ -5,7 +5,6 @@ import { summarise } from '../src/bench-result.ts'
 import { measureCurves, mustFit } from '../src/curves-bench.ts'
 import { perTransaction } from '../src/micro-bench.ts'
 import { saturationOf } from '../src/saturate.ts'
-import { soakFiguresOf } from '../src/soak-bench.ts'
 import { emptyTables, Tables } from '../src/tables.ts'
 import { commitsIn, costOf } from '../src/window.ts'
 
@@ -59,20 +58,6 @@ test('the costs of the parts are those of one transaction and one validator of f
     microVotesMicroseconds: '3.00',
     microTotalMicroseconds: '61.20',
   })
-})
-
-test('a soak reports its highest reading, and growth after the first quarter', () => {
-  const figuresOf = (megabytes: readonly number[]) =>
-    soakFiguresOf(
-      megabytes.map((mean, seconds) => ({
-        ...{ seconds, committedPerSecond: 1 },
-        ...{ memoryMegabytes: mean, memoryMegabytesMax: mean + 5 },
-      })),
-    )
-  const level = figuresOf([90, 120, 138, 142, 140, 145, 141, 139])
-  assert.deepEqual(level, { soakMegabytesMax: 150, soakMemoryGrowth: 1 })
-  assert.equal(figuresOf([80, 90, 95, 105, 110, 115, 120, 130]).soakMemoryGrowth, 1.25)
-  assert.throws(() => figuresOf([140, 140, 146]), /too short/)
 })
 
 test('a point that does not fit the memory has its reason in the table, and the next is tried', async () => {

@@ -18,7 +18,9 @@ test('names and flags are read in any order, with = or a space', () => {
 })
 
 test('points, warm-up and window are read, and each bench repeats those that it reads', () => {
-  const command = parseMeasure('curves soak --points=2x4,1x7x500 --warm-up=3 --window 5 --repeat 2')
+  const command = parseMeasure(
+    'curves overload --points=2x4,1x7x500 --warm-up=3 --window 5 --repeat 2',
+  )
   assert.deepEqual(command.options, {
     points: [
       { shards: 2, validators: 4, accounts: 10_000 },
@@ -27,7 +29,10 @@ test('points, warm-up and window are read, and each bench repeats those that it 
     warmUpMs: 3_000,
     windowMs: 5_000,
   })
-  assert.equal(commandLineOf('soak', command), 'npm run bench -- soak --window 5 --repeat 2')
+  assert.equal(
+    commandLineOf('overload', command),
+    'npm run bench -- overload --window 5 --repeat 2',
+  )
   const again = parseMeasure(commandLineOf('curves', command).replace('npm run bench --', ''))
   assert.deepEqual(again, { ...command, names: ['curves'] })
 })
@@ -44,10 +49,9 @@ test('a malformed value, an unknown word, and a flag that no named bench reads a
     ['peers --points 1x4', /--points: expected only with curves/],
     ['micro --window 5', /--window: expected only/],
     ['peers --window 600', /at most 120/],
-    ['profile --record', /--record: expected/],
   ] as const)
     assert.throws(() => parse(line), problem)
-  assert.equal(parseMeasure('soak --window 600').options.windowMs, 600_000)
+  assert.equal(parseMeasure('overload --window 600').options.windowMs, 600_000)
 })
 
 test('a comparison with a commit is of saturation or latency, and refuses flags that clash', () => {
@@ -55,13 +59,13 @@ test('a comparison with a commit is of saturation or latency, and refuses flags 
   assert.deepEqual(parse('--against main'), defaults)
   const latency = { ...defaults, bench: 'latency', rate: 900 }
   assert.deepEqual(parse('--rate=900 latency --against main'), latency)
-  assert.throws(() => parse('soak --against main'), /--against: expected saturation or latency/)
+  assert.throws(() => parse('overload --against main'), /--against: expected saturation or latency/)
   assert.throws(() => parse('--against main --rate 5'), /--rate: expected only with latency/)
   assert.throws(() => parse('--against main --record'), /--record: expected none with saturation/)
 })
 
 test('a bench brings along those that it needs, in the order in which they run', () => {
-  const all = ['signatures', 'micro', 'generator', 'saturation', 'latency']
-  assert.deepEqual(withNeeds(['latency', 'micro']), all.toSpliced(2, 1))
+  const all = ['signatures', 'micro', 'saturation', 'latency']
+  assert.deepEqual(withNeeds(['latency', 'micro']), all)
   assert.deepEqual(withNeeds(parseMeasure('').names), all)
 })

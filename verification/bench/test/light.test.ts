@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { commandLineOf, parseCommand } from '../src/flags.ts'
 import { latencyPlot } from '../src/light/plot.ts'
 import { backlogOf, type Reading, UNMEASURED, usageOf } from '../src/light/reading.ts'
-import { judge, type LightRowName, lightRowNames, planRuns } from '../src/light/rows.ts'
+import { compareReadings, type LightRowName, lightRowNames, planRuns } from '../src/light/rows.ts'
 import { curveSummary, lightSummary } from '../src/light/summaries.ts'
 import { benchmarksPage } from '../src/page.ts'
 import { type Flight, outcomeOfFlights } from '../src/peers/cometbft-open-load.ts'
@@ -69,7 +69,7 @@ test('rows share runs, a start alone gets no load, and a baseline runs only if t
   assert.ok(planOf(lightRowNames, false).includes('CometBFT, defaults, 16 processes: 100'))
 })
 
-test('the table has each pair, and a missing figure never meets a target', () => {
+test('the table has each pair, and a ratio only where both systems have a figure', () => {
   const pairOf = (own: Partial<Reading>, other: Partial<Reading>) =>
     new Map([
       ['shardnet, 4 processes', { ...UNMEASURED, ...own }],
@@ -84,15 +84,18 @@ test('the table has each pair, and a missing figure never meets a target', () =>
     pairOf({ p50Ms: 40 }, { problem: BEHIND }),
   ]
   const light = pairs.flatMap((readings, pair) =>
-    (['four', 'dense-64', 'start'] as const).map((name) => ({ pair, ...judge(name, readings) })),
+    (['four', 'dense-64', 'start'] as const).map((name) => ({
+      pair,
+      ...compareReadings(name, readings),
+    })),
   )
   const { rows } = lightSummary(Tables.parse({ ...emptyTables(), light }))
   assert.deepEqual(
     rows.map((row) => row.slice(1).join(' | ')),
     [
-      '40 / 480 / did not start / 40 | 80 / 80 / 80 / did not keep up | 0.5 / 6 / – / – | ≤ 0.5 × CometBFT, tuned | 1 of 4, 1 unknown',
-      '40 / 480 / did not start / 40 | – | – | ≤ 400 | 2 of 4',
-      '120 / 120 / 120 / 120 | no baseline given | – | ≤ 0.5 × baseline | unknown',
+      '40 / 480 / did not start / 40 | CometBFT, tuned | 80 / 80 / 80 / did not keep up | 0.5 / 6 / – / –',
+      '40 / 480 / did not start / 40 | – | – | –',
+      '120 / 120 / 120 / 120 | baseline | no baseline given | –',
     ],
   )
 })
@@ -106,7 +109,7 @@ function curvePoints(system: string, pairs: readonly (readonly (number | null)[]
   )
 }
 
-test('a curve ends where most pairs did not keep up, and is compared pair by pair', () => {
+test('a curve ends where most pairs did not keep up', () => {
   const own = curvePoints('shardnet', [
     [30, 90, 500],
     [50, 300, null],
@@ -117,16 +120,14 @@ test('a curve ends where most pairs did not keep up, and is compared pair by pai
   ])
   const summary = curveSummary({ ...emptyTables(), lightCurve: [...own, ...baseline] })
   assert.deepEqual(summary.rows, [
-    ['100', '40 (30–50)', '190 (180–200)', '2 of 2'],
-    ['1,000', '195 (90–300)', '250; did not keep up in 1 of 2', '1 of 2'],
-    ['10,000', '500; did not keep up in 1 of 2', '900; did not keep up in 1 of 2', '1 of 2'],
+    ['100', '40 (30–50)', '190 (180–200)'],
+    ['1,000', '195 (90–300)', '250; did not keep up in 1 of 2'],
+    ['10,000', '500; did not keep up in 1 of 2', '900; did not keep up in 1 of 2'],
   ])
   assert.deepEqual(
     summary.curves?.map(({ points }) => points.map(({ p50Ms }) => p50Ms)),
     [[40, 195], [190]],
   )
-  const alone = curveSummary({ ...emptyTables(), lightCurve: own })
-  assert.equal(alone.rows[0]?.at(-1), 'no baseline given')
 
   const source = { command: '', commit: 'abc1234', date: '2030-01-02', machine: '', notes: [] }
   const recording = Recording.parse({ ...source, ...summary })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
 import { parseMetrics } from '@shardnet/node/metrics'
-import { cpuMicrosecondsOf, pssMegabytesOf } from '../src/process-readings.ts'
+import { cpuMicrosecondsOf, meanPssMegabytes } from '../src/process-readings.ts'
 import { MAIN_THREAD, threadTimesBetween, threadTimesOf } from '@shardnet/node/bench'
 
 const onLinux = { skip: process.platform !== 'linux' }
@@ -34,7 +34,7 @@ test('a scrape sums series, and quantiles lie inside of their bucket', () => {
 test('readings of a process agree with what it reports itself', onLinux, () => {
   const { user, system } = process.cpuUsage()
   assert.ok(Math.abs(cpuMicrosecondsOf(process.pid) - user - system) < 200_000)
-  const bytes = 1e6 * pssMegabytesOf([process.pid]).mean
+  const bytes = 1e6 * meanPssMegabytes([process.pid])
   assert.ok(bytes > 20e6 && bytes <= process.memoryUsage().rss * 1.1, `${bytes} bytes`)
 })
 

@@ -15,20 +15,20 @@ const result: BenchResult = {
   format: BENCH_FORMAT,
   startedAt: '2030-01-02T03:04:05.000Z',
   repeat: 2,
-  benches: ['latency', 'soak'],
+  benches: ['latency', 'overload'],
   facts: [
     { name: 'Node.js', value: '24.0.0' },
     { name: 'processor', value: '2 x Some CPU' },
   ],
   figures: summarise([
-    { soakMegabytesMax: 140, soakMemoryGrowth: 1.02 },
-    { soakMegabytesMax: 150, soakMemoryGrowth: 1.02 },
+    { overloadPeakPerSecond: 140, overloadKeptShare: 1.02 },
+    { overloadPeakPerSecond: 150, overloadKeptShare: 1.02 },
   ]),
   tables: {
     ...emptyTables(),
     latency: [180, 200].map((p50Ms) => ({ ...light, p50Ms, memoryMegabytes: 90 })),
   },
-  problems: ['soak: 3 transactions were lost'],
+  problems: ['overload: 3 transactions were lost'],
 }
 
 test('repetitions become one row, with median and range', () => {
@@ -42,12 +42,12 @@ test('repetitions become one row, with median and range', () => {
 })
 
 test('the page shows a recording with its source and its problems, and no table without one', () => {
-  const source = { command: 'npm run bench -- soak', commit: 'abc1234' }
-  const soak = Recording.parse({ ...source, ...recordingOf('soak', result) })
-  const page = benchmarksPage((name) => (name === 'soak' ? soak : null))
+  const source = { command: 'npm run bench -- overload', commit: 'abc1234' }
+  const overload = Recording.parse({ ...source, ...recordingOf('overload', result) })
+  const page = benchmarksPage((name) => (name === 'overload' ? overload : null))
   assert.deepEqual(page.match(/^\|.*/gm)?.slice(2), [
-    '| Highest memory (PSS) | 145 (140–150) MB |',
-    '| Last quarter over second | 1.02 |',
+    '| Throttled peak | 145 (140–150) transactions/s |',
+    '| Committed, over the higher of two peaks | 1.02 |',
   ])
   assert.match(page, /`abc1234`, 2030-01-02, 2 x Some CPU.*Unreliable: 3 transactions were lost\./)
   assert.match(page, /Not recorded; run `npm run bench -- saturation`/)
@@ -60,6 +60,6 @@ test('every file of results/ has a section, and every section a bench or a file'
       file,
     )
   const recordable = sections.filter(({ shown }) => shown !== undefined).map(({ name }) => name)
-  assert.deepEqual(new Set([...recordable, 'profile']), new Set(benchNames))
+  assert.deepEqual(new Set(recordable), new Set(benchNames))
   for (const { name, shown } of sections) assert.ok(shown ?? loadRecording(name), name)
 })

@@ -3,7 +3,7 @@ import type { Figures } from '../figures.ts'
 import { inOrderOf } from '../peers/round.ts'
 import type { Timing } from '../window.ts'
 import type { Reading } from './reading.ts'
-import { judge, LIGHT_RATE, lightRowNames, planRuns } from './rows.ts'
+import { compareReadings, LIGHT_RATE, lightRowNames, planRuns } from './rows.ts'
 import { TrialRunner } from './runs.ts'
 import { defaultCometbft, ofBaseline, ours, tunedCometbft } from './trials.ts'
 
@@ -13,7 +13,7 @@ const TIMING: Timing = { warmUpMs: 10_000, windowMs: 10_000 }
 const CURVE_TIMING: Timing = { warmUpMs: 10_000, windowMs: 8_000 }
 const CURVE_RATES = [LIGHT_RATE, 250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000]
 
-/** One pair: the runs that the chosen rows need, one after the other, and each row's outcome. */
+/** One pair: the runs that the chosen rows need, one after the other, and each row's figures. */
 export async function measureLight(context: BenchContext): Promise<Figures> {
   const { options, repetition: pair, baseline, tables } = context
   const names = lightRowNames.filter((name) => options.rows?.includes(name) ?? true)
@@ -23,7 +23,7 @@ export async function measureLight(context: BenchContext): Promise<Figures> {
   const readings = new Map<string, Reading>()
   for (const { key, trial, rates } of inOrderOf(pair, runs))
     readings.set(key, await runner.run(trial, rates, 'lightRuns'))
-  tables.light.push(...names.map((name) => ({ pair, ...judge(name, readings) })))
+  tables.light.push(...names.map((name) => ({ pair, ...compareReadings(name, readings) })))
   return {}
 }
 

@@ -1,4 +1,3 @@
-import { cellText } from '../cell-text.ts'
 import type { Row } from '../tables.ts'
 import type { Reading } from './reading.ts'
 import {
@@ -15,14 +14,13 @@ import {
 /** Transactions a second. */
 export const LIGHT_RATE = 100
 
-/** One figure of shardnet and its target. */
+/** One figure of shardnet, and the run that it is compared with. */
 export interface LightRow {
   readonly label: string
   readonly figure: 'p50Ms' | 'cores' | 'firstBlockSeconds' | 'memoryMegabytes'
   readonly trial: Trial
-  /** With it `max` bounds the ratio of the two figures; without it, the figure itself. */
+  /** The run whose figure is the denominator of the row's ratio. */
   readonly reference?: Trial
-  readonly max: number
   readonly isIdle?: true
 }
 
@@ -35,25 +33,23 @@ const beside = (trial: Trial, reference = ofBaseline(trial)) => ({ trial, refere
 
 /** By the names that `--rows` takes. Rows that follow each other share trials. */
 export const lightRows = {
-  idle: { ...cores('4 idle validators'), ...beside(ours(4)), max: 0.2, isIdle: true },
-  four: { ...p50('4 validators'), ...beside(ours(4), tunedCometbft(4)), max: 0.5 },
-  dead: { ...p50('4 validators, one dead'), ...beside(oneDead, ofBaseline(ours(4))), max: 1 },
-  'first-block': { ...firstBlock('16 processes'), ...beside(ours(16)), max: 0.55 },
-  sixteen: { ...p50('16 processes'), ...beside(ours(16), tunedCometbft(16)), max: 0.3 },
-  'sixteen-cores': { ...cores('16 processes'), ...beside(ours(16), defaultCometbft(16)), max: 1 },
+  idle: { ...cores('4 idle validators'), ...beside(ours(4)), isIdle: true },
+  four: { ...p50('4 validators'), ...beside(ours(4), tunedCometbft(4)) },
+  dead: { ...p50('4 validators, one dead'), ...beside(oneDead, ofBaseline(ours(4))) },
+  'first-block': { ...firstBlock('16 processes'), ...beside(ours(16)) },
+  sixteen: { ...p50('16 processes'), ...beside(ours(16), tunedCometbft(16)) },
+  'sixteen-cores': { ...cores('16 processes'), ...beside(ours(16), defaultCometbft(16)) },
   'dense-first-block': {
     ...firstBlock('16 dense'),
     ...beside(ours(16, 'dense'), defaultCometbft(16)),
-    max: 1.25,
   },
   'dense-memory': {
     ...memory('16 dense'),
     ...beside(ours(16, 'dense'), defaultCometbft(16)),
-    max: 0.5,
   },
-  'dense-64': { ...p50('64 dense'), trial: ours(64, 'dense'), max: 400 },
-  'dense-64-first-block': { ...firstBlock('64 dense'), trial: ours(64, 'dense'), max: 5 },
-  start: { ...p50('npm start'), ...beside(npmStart), max: 0.5 },
+  'dense-64': { ...p50('64 dense'), trial: ours(64, 'dense') },
+  'dense-64-first-block': { ...firstBlock('64 dense'), trial: ours(64, 'dense') },
+  start: { ...p50('npm start'), ...beside(npmStart) },
 } as const satisfies Readonly<Record<string, LightRow>>
 
 export type LightRowName = keyof typeof lightRows
@@ -88,13 +84,13 @@ export function planRuns(names: readonly LightRowName[], hasBaseline: boolean): 
   return [...runs.values()]
 }
 
-/** One row in one pair, from the readings by the keys of `planRuns`. */
-export function judge(
+/** The figures of one row in one pair, and their ratio. `readings` has the keys of `planRuns`. */
+export function compareReadings(
   name: LightRowName,
   readings: ReadonlyMap<string, Reading>,
 ): Omit<Row<'light'>, 'pair'> {
   const row: LightRow = lightRows[name]
-  const { reference, max } = row
+  const { reference } = row
   const cellOf = (trial: Trial): number | string => {
     const reading = readings.get(keyOf(trial, row))
     if (reading === undefined) return 'no baseline given'
@@ -102,18 +98,15 @@ export function judge(
   }
   const figure = cellOf(row.trial)
   const referenceFigure = reference === undefined ? null : cellOf(reference)
-  const base = referenceFigure ?? 1
-  const isComparable = typeof base === 'number' && base > 0
-  const value = typeof figure === 'number' && isComparable ? figure / base : null
+  const isComparable =
+    typeof figure === 'number' && typeof referenceFigure === 'number' && referenceFigure > 0
   return {
     row: name,
     label: row.label,
     figure,
+    reference: reference === undefined ? null : referenceText(row, reference),
     referenceFigure,
-    ratio: reference === undefined ? null : value,
-    target: `≤ ${cellText(max)}${reference === undefined ? '' : ` × ${referenceText(row, reference)}`}`,
-    // Without a figure of ours the target is missed, whatever became of the other system.
-    isMet: typeof figure !== 'number' ? false : value === null ? null : value <= max,
+    ratio: isComparable ? figure / referenceFigure : null,
   }
 }
 

@@ -8,7 +8,7 @@ import { buildCometbft, withCometbft } from '../peers/cometbft-network.ts'
 import { CometbftOpenLoad } from '../peers/cometbft-open-load.ts'
 import { settingsText } from '../peers/cometbft-settings.ts'
 import { OUR_SYSTEM } from '../peers/round.ts'
-import { pssMegabytesOf } from '../process-readings.ts'
+import { meanPssMegabytes } from '../process-readings.ts'
 import { cellText } from '../cell-text.ts'
 import { OTHERS_SHARE_MAX, type Timing } from '../window.ts'
 import {
@@ -151,7 +151,7 @@ export class TrialRunner {
     const { windowMs } = this.#timingAt(rate)
     const sampled = await sampledDuring(pids, () => this.#offer(system, rate, windowMs))
     const { result: outcome, samples } = sampled
-    const memoryMegabytes = (pssMegabytesOf(pids).mean * pids.length) / livingIn(trial)
+    const memoryMegabytes = (meanPssMegabytes(pids) * pids.length) / livingIn(trial)
     if (outcome === null) return { ...UNMEASURED, ...usageOf(samples, 0), memoryMegabytes }
     const { fromMs, toMs } = outcome.window
     const inWindow = samples.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)

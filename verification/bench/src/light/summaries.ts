@@ -3,7 +3,6 @@ import { OUR_SYSTEM } from '../peers/round.ts'
 import type { Curve, Summary } from '../recording.ts'
 import { type Cell, cellText, spreadText } from '../cell-text.ts'
 import type { Row, Tables } from '../tables.ts'
-import { BASELINE } from './trials.ts'
 
 type Point = Row<'lightCurve'>
 
@@ -12,12 +11,11 @@ export function lightSummary({ light }: Tables): Summary {
   const rows = [...Map.groupBy(light, ({ row }) => row).values()].map((pairs) => [
     pairs[0]?.label ?? '',
     eachText(pairs.map(({ figure }) => figure)),
+    cellText(pairs[0]?.reference ?? null),
     eachText(pairs.map(({ referenceFigure }) => referenceFigure)),
     eachText(pairs.map(({ ratio }) => ratio)),
-    pairs[0]?.target ?? '',
-    metText(pairs.map(({ isMet }) => isMet)),
   ])
-  return { columns: ['figure', OUR_SYSTEM, 'other', 'ratio', 'target', 'met in'], rows }
+  return { columns: ['figure', OUR_SYSTEM, 'compared with', 'its figure', 'ratio'], rows }
 }
 
 /** Words that all pairs share are said once. */
@@ -30,28 +28,17 @@ function eachText(cells: readonly Cell[]): string {
   return cells.map(textOf).join(' / ')
 }
 
-function metText(outcomes: readonly (boolean | null)[]): string {
-  const unknown = outcomes.filter((isMet) => isMet === null).length
-  if (unknown === outcomes.length) return 'unknown'
-  const met = `${outcomes.filter((isMet) => isMet === true).length} of ${outcomes.length}`
-  return unknown === 0 ? met : `${met}, ${unknown} unknown`
-}
-
 /** A line for each rate with the p50 of each system, and the curves of the plot. */
 export function curveSummary({ lightCurve }: Tables): Summary {
   const systems = Map.groupBy(lightCurve, ({ system }) => system)
   const rates = [...new Set(lightCurve.flatMap((point) => point.offeredPerSecond ?? []))]
   rates.sort((a, b) => a - b)
-  const [own = [], baseline] = [systems.get(OUR_SYSTEM), systems.get(BASELINE)]
   const rows = rates.map((rate) => [
     cellText(rate),
     ...[...systems.values()].map((points) => p50Text(atRate(points, rate))),
-    baseline === undefined
-      ? 'no baseline given'
-      : noHigherText(atRate(own, rate), atRate(baseline, rate)),
   ])
   return {
-    columns: ['offered/s', ...systems.keys(), `${OUR_SYSTEM} ≤ ${BASELINE} in`],
+    columns: ['offered/s', ...systems.keys()],
     rows,
     curves: [...systems].map(([name, points]) => curveOf(name, points, rates)),
   }
@@ -71,16 +58,6 @@ function p50Text(points: readonly Point[]): string {
   if (values.length === 0) return words
   const others = points.length - values.length
   return spreadText(values) + (others === 0 ? '' : `; ${words} in ${others} of ${points.length}`)
-}
-
-function noHigherText(own: readonly Point[], baseline: readonly Point[]): string {
-  const outcomes = own.map(({ pair, p50Ms }) => {
-    const other = baseline.find((point) => point.pair === pair)
-    if (other?.p50Ms === null)
-      return p50Ms !== null && other.problem.startsWith('did not keep up') ? true : null
-    return other === undefined ? null : p50Ms !== null && p50Ms <= other.p50Ms
-  })
-  return metText(outcomes)
 }
 
 /** The medians of the rates that a system kept up with in most pairs. */

@@ -4,7 +4,7 @@ import { benchHome, defaultSize, mustBeLinux, VALIDATORS } from '../bench-testne
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import { benchCriteria, TRANSFER_BYTES } from '../load-settings.ts'
-import { pssMegabytesOf } from '../process-readings.ts'
+import { meanPssMegabytes } from '../process-readings.ts'
 import { saturate, saturationOf } from '../saturate.ts'
 import { checkCounts } from '../saturation-bench.ts'
 import {
@@ -117,6 +117,6 @@ function measureCometbft(
     })
     untilEnd.throwIfAborted()
     for (const finding of chain?.agreement.findings ?? []) warn(`${name}: ${finding}`)
-    return saturationOf(samples, timing, pssMegabytesOf(network.pids).mean)
+    return saturationOf(samples, timing, meanPssMegabytes(network.pids))
   })
 }

@@ -8,7 +8,7 @@ import {
   BLS_KEY_BYTES,
   BLS_SIGNATURE_BYTES,
 } from '@shardnet/protocol/wire'
-import { ACCOUNT_ROW_BYTES, accountTableHashOf } from '../src/config/accounts.ts'
+import { ACCOUNT_ROW_BYTES, accountTableHashOf } from '../../src/config/accounts.ts'
 import { accountSlot, PEER_KEY_BYTES, networkIdOf } from '@shardnet/client/genesis'
 import {
   committeeKeysOf,
@@ -16,9 +16,9 @@ import {
   formatGenesis,
   provenCommittee,
   unprovenCommittee,
-} from '../src/config/genesis.ts'
-import { formatAddressBook, type NodeConfigInput } from '../src/config/node-config.ts'
-import { createRootSecret, saveValidatorKeys } from '../src/config/validator-keys.ts'
+} from '../../src/config/genesis.ts'
+import { formatAddressBook, type NodeConfigInput } from '../../src/config/node-config.ts'
+import { createRootSecret, saveValidatorKeys } from '../../src/config/validator-keys.ts'
 
 /** The size of a network. */
 export interface NetworkLayout {
@@ -27,7 +27,7 @@ export interface NetworkLayout {
   readonly accountsPerShard: number
 }
 
-const SEED = 'bench'
+const SEED = 'large'
 /** Nobody listens there: every dial is refused at once. */
 const CLOSED_ADDRESS = '127.0.0.1:1'
 
