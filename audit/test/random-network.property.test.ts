@@ -3,8 +3,10 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { genesisOrdering, ImportOrder } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
+import { supplyOf, testAccount } from '@shardnet/protocol/testing'
 import { importRangeOf } from '@shardnet/protocol/wire'
-import { FixtureNetwork } from './support/fixture-network.ts'
+import { ComparedShard } from './support/compared-shard.ts'
+import { type AccountName, FixtureNetwork } from './support/fixture-network.ts'
 import { codesOf, run } from './support/run.ts'
 
 const ACCOUNTS = 5
@@ -138,6 +140,76 @@ test('whatever is sent, the replay and the ledger agree on every root, and no mo
     'STALE',
   ])
   assert.ok(messages > 20, `${messages} messages crossed`)
+})
+
+/** The last three of the accounts that a turn names do not exist at first, and two of them fit. */
+const CROWDED = { shards: 3, count: ACCOUNTS - 3, balance: 1000, accountsMax: ACCOUNTS, window: 12 }
+/** All accounts of a shard share two slots, so that the trees within a slot have branches. */
+const SLOTS = 2
+
+function crowdedAccount({ shard, index }: AccountName) {
+  return testAccount(shard, CROWDED.shards, index, SLOTS)
+}
+
+/**
+ * The key of a cell is an account's address, or differs from it in the slot, right behind the slot,
+ * in the middle or in one of the last two bits.
+ */
+function crowdedCell(account: AccountName, variant: number): Uint8Array {
+  const { address } = crowdedAccount(account)
+  if (variant === 0) return address.with(1, (address[1] ?? 0) + 16)
+  const bit = [16, 140, 254, 255][variant - 1]
+  if (bit === undefined) return address
+  return address.with(bit >> 3, (address[bit >> 3] ?? 0) ^ (0x80 >> (bit & 7)))
+}
+
+function crowdedBatches({ shard, batches }: Turn) {
+  return batches.map(({ transactions }) =>
+    transactions.map(({ index, operation: drawn, payees, ...rest }) => {
+      const header = { ...rest, from: crowdedAccount({ shard, index }) }
+      if (drawn === null) {
+        const to = payees.map((one) => ({ ...crowdedAccount(one), amount: one.amount }))
+        return { ...header, to }
+      }
+      const cell = crowdedCell({ shard, index: index % SLOTS }, drawn.cell)
+      return { ...header, operation: { ...drawn, cell } }
+    }),
+  )
+}
+
+// The audit of files knows only the real limit of two million accounts, so this test calls its
+// replay directly.
+test('the replay and the ledger also agree when shards fill up, payers are unknown and the ledger restarts', () => {
+  const seen = new Set<string>()
+  const storage = fc.constantFrom('nothing', 'checkpoint', 'restart')
+  fc.assert(
+    fc.property(fc.array(fc.tuple(turn, storage), { minLength: 20, maxLength: 40 }), (turns) => {
+      const shards = [0, 1, 2].map((at) => new ComparedShard(at, { ...CROWDED, spread: SLOTS }))
+      for (const [drawn, afterwards] of turns) {
+        const own = must(shards[drawn.shard], 'a shard')
+        const sources = shards.filter((source) => source !== own)
+        const imports = sources.map((source) => own.nextBundleFrom(source, drawn))
+        const results = own.execute(crowdedBatches(drawn), imports)
+        for (const name of results) seen.add(name)
+        if (imports.some(({ count }) => count > 0)) seen.add('import')
+        if (imports.some(({ pair }) => pair.inNext > 0)) seen.add('acknowledgement')
+        if (own.restarts > 0 && results.includes('OK')) seen.add('OK after a restart')
+        if (own.restarts > 0 && results.includes('FULL')) seen.add('FULL after a restart')
+        if (afterwards === 'checkpoint') own.checkpoint()
+        if (afterwards === 'restart') own.restart()
+        const supply = supplyOf(shards.map(({ ledger }) => ledger))
+        assert.equal(supply, BigInt(CROWDED.shards * CROWDED.count * CROWDED.balance))
+      }
+    }),
+    { numRuns: 60, seed: 20260103, includeErrorInReport: true, endOnFailure: true },
+  )
+  assert.deepEqual(
+    seen,
+    new Set([
+      ...['OK', 'EXPIRED', 'STALE', 'AHEAD', 'UNKNOWN', 'INSUFFICIENT', 'CAS_MISMATCH', 'BUSY'],
+      ...['FULL', 'import', 'acknowledgement', 'OK after a restart', 'FULL after a restart'],
+    ]),
+  )
 })
 
 test('whichever header of a random network lies about whichever root, the audit says so', async () => {

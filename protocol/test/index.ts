@@ -10,7 +10,9 @@ export {
   genesisLedger,
   flipped,
   parametersOf,
+  resultsOf,
   seeded,
+  supplyOf,
   testAccount,
 } from './ledger/support/world.ts'
 export * from './crossshard/support.ts'
