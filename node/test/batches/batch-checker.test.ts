@@ -5,9 +5,12 @@ import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'
 import { fixedBatchBody } from '../wire/support/transaction-vectors.ts'
-import { formRules } from '../wire/support/transfer-codec.ts'
+import { networkId as fixedNetworkId } from '../wire/support/fixed-testnet.ts'
+import { shardZeroRules } from '@shardnet/protocol/testing/wire'
 import { hashOfBytes, sha256 } from '@shardnet/protocol/primitives'
 import { createSignaturePort } from '../../src/host/runtime-ports.ts'
+
+const formRules = shardZeroRules(fixedNetworkId)
 
 function verdictOf(checker: BatchChecker, batch: Parameters<BatchChecker['check']>[0]) {
   return new Promise<BatchCheck>((done, failed) => checker.check(batch, { done, failed }))

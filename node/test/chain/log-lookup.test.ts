@@ -11,7 +11,7 @@ import {
 import * as fc from 'fast-check'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
-import { arbitraries } from '../wire/support/arbitraries.ts'
+import { arbitraries } from '@shardnet/protocol/testing/wire'
 import { tableHash } from '../../src/host/table-hash.ts'
 
 const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>

@@ -12,9 +12,9 @@ import { loadValidatorKeys } from '../../src/config/validator-keys.ts'
 import { networkIdOf } from '@shardnet/client/genesis'
 import { protocolOf, PURPOSES } from '../../src/host/network/purpose.ts'
 import { dial, startRawPeer } from '../network/raw-peer.ts'
-import { arbitraries } from '../wire/support/arbitraries.ts'
-import { codecs } from '../wire/support/codecs.ts'
-import { damage, damaged } from '../wire/support/damage.ts'
+import { arbitraries, damage, damaged } from '@shardnet/protocol/testing/wire'
+import { codecs } from '../wire/support/all-codecs.ts'
+import { clientKinds } from '../wire/support/stream-arbitraries.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
 
 /**
@@ -125,7 +125,7 @@ test('WebSocket: the same messages, as text and as bytes', async () => {
 })
 
 test('the binary stream: frames with random damage', async () => {
-  const frames = sample(fc.tuple(arbitraries.clientFrame, damage), 300)
+  const frames = sample(fc.tuple(fc.oneof(...Object.values(clientKinds)), damage), 300)
   await sendAll(
     '/stream',
     frames.flatMap(([frame, how]) => {

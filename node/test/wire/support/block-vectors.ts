@@ -22,7 +22,7 @@ import {
   type Vote,
   type Proposal,
 } from '@shardnet/protocol/wire'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import {
   certificateBy,
   context,

@@ -11,9 +11,10 @@ import {
   KeyedHash,
 } from '@shardnet/protocol/primitives'
 import { cellKeyOf, type CellOperation, transactionIdOf } from '@shardnet/protocol/wire'
+import type { SignedCellTransaction } from '@shardnet/protocol/testing/wire'
 import { accountsOfShard } from '../../../src/config/accounts.ts'
 import { balanceOf } from '@shardnet/client/genesis'
-import { encodeSignedCellTransaction, type SignedCellTransaction } from './cell-codec.ts'
+import { codecs } from './all-codecs.ts'
 import {
   accountTable,
   ACCOUNTS_PER_SHARD,
@@ -56,7 +57,7 @@ function signed(
     payload,
     signature: NO_SIGNATURE,
   }
-  const body = encodeSignedCellTransaction(unsigned).subarray(0, -64)
+  const body = codecs.cellTransaction.encode(unsigned).subarray(0, -64)
   const signature = signWith(payer.seed, joinBytes([bytesOfHash(networkId), body]))
   return { ...unsigned, signature }
 }
@@ -82,7 +83,7 @@ const transactions: readonly (readonly [name: string, transaction: SignedCellTra
 
 /** docs/reference/vectors/cell.json */
 export function cellVectors(): VectorFile {
-  const [put, compare, , get] = transactions.map(([, each]) => encodeSignedCellTransaction(each))
+  const [put, compare, , get] = transactions.map(([, each]) => codecs.cellTransaction.encode(each))
   const [change, shorten] = [must(put, 'a put'), must(compare, 'a compareAndSet')]
   const read = must(get, 'a get')
   return {
@@ -115,7 +116,7 @@ export function cellVectors(): VectorFile {
       message: hexOf(
         joinBytes([
           bytesOfHash(networkId),
-          encodeSignedCellTransaction(transaction).subarray(0, -64),
+          codecs.cellTransaction.encode(transaction).subarray(0, -64),
         ]),
       ),
       signature: hexOf(transaction.signature),
@@ -144,7 +145,7 @@ export function cellVectors(): VectorFile {
 /** The third transaction with one byte of its payload made a part of the value. */
 function tooLong(): Uint8Array {
   const [, third] = must(transactions[2], 'the longest value')
-  return withByte(encodeSignedCellTransaction(third), 62, 129)
+  return withByte(codecs.cellTransaction.encode(third), 62, 129)
 }
 
 function fullName(): string {
@@ -152,7 +153,7 @@ function fullName(): string {
 }
 
 function idOf(name: string, transaction: SignedCellTransaction) {
-  const bytes = encodeSignedCellTransaction(transaction)
+  const bytes = codecs.cellTransaction.encode(transaction)
   const network = bytesOfHash(networkId)
   return digestOf(`transaction id: ${name}`, transactionIdOf(network, bytes), [
     domainOf('shardnet/transaction/v1'),
@@ -174,7 +175,7 @@ function proofs(): Vector[] {
     must(ledger.proveCell(cell), 'a proof'),
   )
   const body = joinBytes(
-    [0, 2].map((at) => encodeSignedCellTransaction(must(transactions[at], 'a transaction')[1])),
+    [0, 2].map((at) => codecs.cellTransaction.encode(must(transactions[at], 'a transaction')[1])),
   )
   const batch = { author: 0, sequence: 1, digest: hashOfBytes(fixedBytes('batch')), body }
   ledger.executeBlock({

@@ -9,8 +9,9 @@ import {
   sha256,
 } from '@shardnet/protocol/primitives'
 import { dealIdOf, type DealTerms } from '@shardnet/protocol/wire'
+import type { SignedLock } from '@shardnet/protocol/testing/wire'
 import { accountsOfShard } from '../../../src/config/accounts.ts'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import {
   accountTable,
   ACCOUNTS_PER_SHARD,
@@ -20,7 +21,6 @@ import {
   SHARDS,
   signWith,
 } from './fixed-testnet.ts'
-import { encodeSignedLock, type SignedLock } from './lock-codec.ts'
 import {
   digestOf,
   domainOf,
@@ -42,7 +42,7 @@ const terms: DealTerms = {
 const id = dealIdOf(bytesOfHash(networkId), terms)
 
 function signedBytesOf(lock: SignedLock): Uint8Array {
-  return joinBytes([bytesOfHash(networkId), encodeSignedLock(lock).subarray(0, -64)])
+  return joinBytes([bytesOfHash(networkId), codecs.lock.encode(lock).subarray(0, -64)])
 }
 
 const locks = payers.map(({ slot, key, seed }, index): SignedLock => {
@@ -51,7 +51,7 @@ const locks = payers.map(({ slot, key, seed }, index): SignedLock => {
   return { ...unsigned, signature: signWith(seed, signedBytesOf(unsigned)) }
 })
 const first = must(locks[0], 'lock 0')
-const bytes = encodeSignedLock(first)
+const bytes = codecs.lock.encode(first)
 const deposit = {
   kind: 2,
   index: 0,
@@ -102,7 +102,7 @@ export function dealVectors(): VectorFile {
       refusedOf('a reserved byte', 'lock', withByte(bytes, 63, 1)),
       refusedOf('sums that differ', 'lock', withByte(bytes, 103, 22)),
       refusedOf('lock 0 with another nonce', 'lock', withByte(bytes, 47, 4)),
-      refusedOf('one payer twice', 'lock', encodeSignedLock({ ...first, terms: twice })),
+      refusedOf('one payer twice', 'lock', codecs.lock.encode({ ...first, terms: twice })),
     ],
   }
 }

@@ -1,7 +1,7 @@
 import { commitShares, deal, drawContextOf } from '@shardnet/protocol/membership'
 import { bytesOfHash, must } from '@shardnet/protocol/primitives'
 import { type DrawStep, EMPTY_BODY } from '@shardnet/protocol/wire'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import { fixedHash, networkId } from './fixed-testnet.ts'
 import {
   digestOf,

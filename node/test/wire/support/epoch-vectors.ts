@@ -7,7 +7,7 @@ import {
   type EpochLink,
 } from '@shardnet/protocol/wire'
 import { secondProposal } from './block-vectors.ts'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import { certificateBy, genesisBlockHash } from './fixed-testnet.ts'
 import {
   digestOf,

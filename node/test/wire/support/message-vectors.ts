@@ -11,7 +11,7 @@ import {
   secondProposal,
   signedBatch,
 } from './block-vectors.ts'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import { fixedShare } from './draw-vectors.ts'
 import { fixedLink } from './epoch-vectors.ts'
 import { fixedBytes, fixedHash, networkId, voteSignature } from './fixed-testnet.ts'

@@ -42,7 +42,7 @@ import {
   secondProposal,
   signedBatch,
 } from './block-vectors.ts'
-import { codecs } from './codecs.ts'
+import { codecs } from './all-codecs.ts'
 import {
   accountTable,
   ACCOUNTS_PER_SHARD,

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import { refusalCode } from '@shardnet/client/rpc'
+import { bytesUpTo, hash, u16, u32, u64 } from '@shardnet/protocol/testing/wire'
 import type { ClientFrame, ServerFrame } from '../../../src/client/stream-protocol.ts'
-import { bytesUpTo, hash, u16, u32, u64 } from './field-arbitraries.ts'
 
 export const frameKinds: {
   readonly [K in ServerFrame['kind']]: Arbitrary<ServerFrame & { kind: K }>

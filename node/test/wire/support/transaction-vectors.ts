@@ -1,3 +1,4 @@
+import type { SignedTransfer } from '@shardnet/protocol/testing/wire'
 import { accountTableHashOf } from '../../../src/config/accounts.ts'
 import { balanceOf, GENESIS_EPOCH } from '@shardnet/client/genesis'
 import { formatGenesis } from '../../../src/config/genesis.ts'
@@ -26,7 +27,7 @@ import {
   SHARDS,
   signWith,
 } from './fixed-testnet.ts'
-import { encodeSignedTransfer, type SignedTransfer } from './transfer-codec.ts'
+import { codecs } from './all-codecs.ts'
 import {
   digestOf,
   domainOf,
@@ -55,7 +56,7 @@ function signedTransfer(
     ...fields,
     signature: NO_SIGNATURE,
   }
-  const body = encodeSignedTransfer(unsigned).subarray(0, -64)
+  const body = codecs.transaction.encode(unsigned).subarray(0, -64)
   return {
     ...unsigned,
     signature: signWith(payer.seed, joinBytes([bytesOfHash(networkId), body])),
@@ -92,13 +93,13 @@ const transfers: readonly (readonly [name: string, transfer: SignedTransfer])[] 
 /** docs/reference/vectors/transaction.json */
 export function transactionVectors(): VectorFile {
   const [, first] = must(transfers[0], 'a transfer')
-  const bytes = encodeSignedTransfer(first)
+  const bytes = codecs.transaction.encode(first)
   return {
     about:
       'Transfers of account 0 of shard 0. Preimages of ids are domain, network id, bytes without the signature; signatures are over network id, bytes without the signature.',
     vectors: transfers.map(([name, transfer]) => vectorOf(name, 'transaction', transfer)),
     digests: [
-      ...transfers.map(([name, transfer]) => idOf(name, encodeSignedTransfer(transfer))),
+      ...transfers.map(([name, transfer]) => idOf(name, codecs.transaction.encode(transfer))),
       addressDigest(),
     ],
     signatures: transfers.map(([name, transfer]) => ({
@@ -106,7 +107,7 @@ export function transactionVectors(): VectorFile {
       scheme: 'ed25519',
       keys: [hexOf(transfer.payerKey)],
       message: hexOf(
-        joinBytes([bytesOfHash(networkId), encodeSignedTransfer(transfer).subarray(0, -64)]),
+        joinBytes([bytesOfHash(networkId), codecs.transaction.encode(transfer).subarray(0, -64)]),
       ),
       signature: hexOf(transfer.signature),
     })),
@@ -250,7 +251,7 @@ function committeePreimage(): Uint8Array {
 
 /** The body of a batch that holds all transfers of this file. */
 export function fixedBatchBody(): Uint8Array {
-  return joinBytes(transfers.map(([, transfer]) => encodeSignedTransfer(transfer)))
+  return joinBytes(transfers.map(([, transfer]) => codecs.transaction.encode(transfer)))
 }
 
 export const FIXED_BATCH_COUNT = transfers.length

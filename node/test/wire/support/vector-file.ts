@@ -1,6 +1,6 @@
 import { hexOf, joinBytes, asciiBytes } from '@shardnet/protocol/primitives'
-import { codecs, type FormatName, type FormatValues } from './codecs.ts'
-import { jsonOf, type Json } from './json-form.ts'
+import { jsonOf, type Json } from '@shardnet/protocol/testing/wire'
+import { codecs, type FormatName, type FormatValues } from './all-codecs.ts'
 
 /** Bytes of one format and what they stand for. */
 export interface Vector {

@@ -1,13 +1,12 @@
-import type { Decoded } from '@shardnet/protocol/primitives'
+import type { Decoded } from '../../../src/primitives/index.ts'
 import {
   encodeCellTransaction,
   type CellOperation,
   type CellTransactionFields,
   arenaOf,
   checkForm,
-} from '@shardnet/protocol/wire'
-import { networkId } from './fixed-testnet.ts'
-import { formRules } from './transfer-codec.ts'
+} from '../../../src/wire/index.ts'
+import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
 /** A cell transaction with its signature, as its bytes stand for it. */
 export interface SignedCellTransaction extends Omit<CellTransactionFields, 'networkId'> {
@@ -15,8 +14,11 @@ export interface SignedCellTransaction extends Omit<CellTransactionFields, 'netw
 }
 
 /** Made an object here, as the page says; the core reads it in place. */
-export function decodeCellTransaction(bytes: Uint8Array): Decoded<SignedCellTransaction> {
-  const verdict = checkForm(arenaOf(bytes), 0, formRules)
+export function decodeCellTransaction(
+  { networkId }: CodecNetwork,
+  bytes: Uint8Array,
+): Decoded<SignedCellTransaction> {
+  const verdict = checkForm(arenaOf(bytes), 0, shardZeroRules(networkId))
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
   if (bytes[1] === 1 || bytes[1] === 5) return { kind: 'malformed', reason: 'not on a cell' }
@@ -52,10 +54,10 @@ function operationOf(
   return { kind: 'get', cell }
 }
 
-export function encodeSignedCellTransaction({
-  signature,
-  ...fields
-}: SignedCellTransaction): Uint8Array {
+export function encodeSignedCellTransaction(
+  { networkId }: CodecNetwork,
+  { signature, ...fields }: SignedCellTransaction,
+): Uint8Array {
   const bytes = encodeCellTransaction({ networkId, ...fields })
   bytes.set(signature, bytes.length - signature.length)
   return bytes

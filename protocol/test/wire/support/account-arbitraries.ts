@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { AccountProof } from '@shardnet/protocol/ledger'
+import type { AccountProof } from '../../../src/ledger/index.ts'
 import { bytesOf, hash, u8, u64 } from './field-arbitraries.ts'
 
 const found = fc.record({

@@ -1,4 +1,4 @@
-import { hexOf } from '@shardnet/protocol/primitives'
+import { hexOf } from '../../../src/primitives/index.ts'
 
 /** What a vector file can say. */
 export type Json =

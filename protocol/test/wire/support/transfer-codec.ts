@@ -1,36 +1,23 @@
-import type { Decoded } from '@shardnet/protocol/primitives'
-import {
-  arenaOf,
-  checkForm,
-  encodeTransfer,
-  networkTagOf,
-  type FormRules,
-  type TransferFields,
-} from '@shardnet/protocol/wire'
-import { networkId } from './fixed-testnet.ts'
+import type { Decoded } from '../../../src/primitives/index.ts'
+import { arenaOf, checkForm, encodeTransfer, type TransferFields } from '../../../src/wire/index.ts'
+import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
 /** A transfer with its signature, as its bytes stand for it. */
 export interface SignedTransfer extends Omit<TransferFields, 'networkId'> {
   readonly signature: Uint8Array
 }
 
-/** The static rules of shard 0 of the vectors' testnet. */
-export const formRules: FormRules = {
-  networkTag: networkTagOf(networkId),
-  slotFirst: 0,
-  slotEnd: 32_768,
-  ownerKey: null,
-  payloadBytesMax: 65_536,
-}
-
 /**
  * The core reads transactions in place and never makes an object of one, so the object is made
  * here, as the page says.
  */
-export function decodeTransfer(bytes: Uint8Array): Decoded<SignedTransfer> {
+export function decodeTransfer(
+  { networkId }: CodecNetwork,
+  bytes: Uint8Array,
+): Decoded<SignedTransfer> {
   const verdict =
     bytes[1] === 1 || bytes.length < 2
-      ? checkForm(arenaOf(bytes), 0, formRules)
+      ? checkForm(arenaOf(bytes), 0, shardZeroRules(networkId))
       : 'a kind without payees'
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
@@ -56,7 +43,10 @@ export function decodeTransfer(bytes: Uint8Array): Decoded<SignedTransfer> {
   }
 }
 
-export function encodeSignedTransfer({ signature, ...fields }: SignedTransfer): Uint8Array {
+export function encodeSignedTransfer(
+  { networkId }: CodecNetwork,
+  { signature, ...fields }: SignedTransfer,
+): Uint8Array {
   const bytes = encodeTransfer({ networkId, ...fields })
   bytes.set(signature, bytes.length - signature.length)
   return bytes

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { Decoded } from '@shardnet/protocol/primitives'
+import type { Decoded } from '../../../src/primitives/index.ts'
 import {
   addressOf,
   arenaOf,
@@ -9,9 +9,8 @@ import {
   type DealTerms,
   type HeaderFields,
   type Payee,
-} from '@shardnet/protocol/wire'
-import { networkId } from './fixed-testnet.ts'
-import { formRules } from './transfer-codec.ts'
+} from '../../../src/wire/index.ts'
+import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 import { bytesOf, u32 } from './field-arbitraries.ts'
 
 /** A lock with its signature, as its bytes stand for it. */
@@ -21,8 +20,11 @@ export interface SignedLock extends Omit<HeaderFields, 'networkId'> {
   readonly signature: Uint8Array
 }
 
-export function decodeSignedLock(bytes: Uint8Array): Decoded<SignedLock> {
-  const verdict = checkForm(arenaOf(bytes), 0, formRules)
+export function decodeSignedLock(
+  { networkId }: CodecNetwork,
+  bytes: Uint8Array,
+): Decoded<SignedLock> {
+  const verdict = checkForm(arenaOf(bytes), 0, shardZeroRules(networkId))
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
   if (bytes[1] !== 5) return { kind: 'malformed', reason: 'no lock' }
@@ -40,7 +42,10 @@ export function decodeSignedLock(bytes: Uint8Array): Decoded<SignedLock> {
   }
 }
 
-export function encodeSignedLock({ signature, ...fields }: SignedLock): Uint8Array {
+export function encodeSignedLock(
+  { networkId }: CodecNetwork,
+  { signature, ...fields }: SignedLock,
+): Uint8Array {
   const bytes = encodeLock({ networkId, ...fields }, fields)
   bytes.set(signature, bytes.length - signature.length)
   return bytes

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { bytesOfHex, ZERO_HASH, type Decoded } from '@shardnet/protocol/primitives'
+import { ZERO_HASH, type Decoded } from '../../../src/primitives/index.ts'
 import {
   arenaOf,
   checkForm,
@@ -9,28 +9,31 @@ import {
   SHARDS_MAX,
   type Drain,
   type ReshardRequest,
-} from '@shardnet/protocol/wire'
+} from '../../../src/wire/index.ts'
 import { bytesOf, hash, u16, u32 } from './field-arbitraries.ts'
-import { genesis, networkId } from './fixed-testnet.ts'
-import { formRules } from './transfer-codec.ts'
+import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
 /** A resharding request with its signature, as its bytes stand for it. */
 export interface SignedReshardRequest extends ReshardRequest {
   readonly signature: Uint8Array
 }
 
-const key = bytesOfHex(genesis.ownerKey)
-
-export function decodeSignedReshardRequest(bytes: Uint8Array): Decoded<SignedReshardRequest> {
+export function decodeSignedReshardRequest(
+  { networkId, ownerKey: key }: CodecNetwork,
+  bytes: Uint8Array,
+): Decoded<SignedReshardRequest> {
   const arena = arenaOf(bytes)
-  const verdict = checkForm(arena, 0, { ...formRules, ownerKey: key })
+  const verdict = checkForm(arena, 0, { ...shardZeroRules(networkId), ownerKey: key })
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
   if (bytes[1] !== 6) return { kind: 'malformed', reason: 'another kind' }
   return { kind: 'value', value: { ...reshardRequestAt(arena, 0), signature: bytes.slice(-64) } }
 }
 
-export function encodeSignedReshardRequest(request: SignedReshardRequest): Uint8Array {
+export function encodeSignedReshardRequest(
+  { networkId, ownerKey: key }: CodecNetwork,
+  request: SignedReshardRequest,
+): Uint8Array {
   const bytes = encodeReshardRequest({ networkId, key }, request)
   bytes.set(request.signature, bytes.length - 64)
   return bytes

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
-import { joinBytes } from '@shardnet/protocol/primitives'
+import { joinBytes } from '../../../src/primitives/index.ts'
 
 /** What a network, a disk or an enemy does to bytes. */
 export type Damage =

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
-import { hexOf } from '@shardnet/protocol/primitives'
-import { arbitraries } from './support/arbitraries.ts'
-import { codecs, type Codec, type FormatName } from './support/codecs.ts'
-import { damage, damaged } from './support/damage.ts'
-import { jsonOf } from './support/json-form.ts'
+import { hexOf } from '../../../src/primitives/index.ts'
+import type { Codec } from './codecs.ts'
+import { damage, damaged } from './damage.ts'
+import { jsonOf } from './json-form.ts'
 
 const RUNS = 300
 
@@ -20,7 +19,16 @@ function mustBeReadExactlyOrRefused<T>(codec: Codec<T>, bytes: Uint8Array): void
   assert.equal(hexOf(codec.encode(decoded.value)), hexOf(bytes))
 }
 
-function testCodec<T>(name: FormatName, codec: Codec<T>, arbitrary: Arbitrary<T>): void {
+/**
+ * Declares the tests that every codec has to pass.
+ * @param hasOpenEnd whether an encoding has no length of its own, so that a prefix is valid too.
+ */
+export function testCodec<T>(
+  name: string,
+  codec: Codec<T>,
+  arbitrary: Arbitrary<T>,
+  hasOpenEnd = (_bytes: Uint8Array) => false,
+): void {
   test(`${name}: what is written is read back`, () => {
     fc.assert(
       fc.property(arbitrary, (value) => {
@@ -45,7 +53,7 @@ function testCodec<T>(name: FormatName, codec: Codec<T>, arbitrary: Arbitrary<T>
     fc.assert(
       fc.property(arbitrary, (value) => {
         const bytes = codec.encode(value)
-        if (hasOpenEnd(name, bytes)) return
+        if (hasOpenEnd(bytes)) return
         for (let length = 0; length < bytes.length; length++)
           assert.equal(codec.decode(bytes.subarray(0, length)).kind, 'malformed')
       }),
@@ -62,15 +70,3 @@ function testCodec<T>(name: FormatName, codec: Codec<T>, arbitrary: Arbitrary<T>
     )
   })
 }
-
-/**
- * Two frames of the client stream end where their WebSocket message ends, so a cut one is another,
- * shorter one.
- */
-function hasOpenEnd(name: FormatName, bytes: Uint8Array): boolean {
-  return (name === 'clientFrame' && bytes[0] === 2) || (name === 'serverFrame' && bytes[0] === 19)
-}
-
-// The keys of the table are the names of its type; a codec is only ever given what it made itself.
-for (const name of Object.keys(codecs) as FormatName[])
-  testCodec(name, codecs[name] as Codec<unknown>, arbitraries[name] as Arbitrary<unknown>)

@@ -1,31 +1,18 @@
 import {
-  decodeTransactionProof,
-  encodeTransactionProof,
-  type TransactionProof,
-} from '@shardnet/client/proofs'
-import {
-  decodeClientFrame,
-  decodeServerFrame,
-  encodeClientFrame,
-  encodeServerFrame,
-  type ClientFrame,
-  type ServerFrame,
-} from '../../../src/client/stream-protocol.ts'
-import {
   readAccountProof,
   writeAccountProof,
   type AccountProof,
   readCellProof,
   writeCellProof,
   type CellProof,
-} from '@shardnet/protocol/ledger'
+} from '../../../src/ledger/index.ts'
 import {
   decodeWith,
   FormatError,
   type ByteReader,
   type Decoded,
   ByteWriter,
-} from '@shardnet/protocol/primitives'
+} from '../../../src/primitives/index.ts'
 import {
   readBatchHeader,
   readSignedBatchHeader,
@@ -70,12 +57,13 @@ import {
   readEpochLink,
   writeEpochLink,
   type EpochLink,
-} from '@shardnet/protocol/wire'
+} from '../../../src/wire/index.ts'
 import {
   decodeCellTransaction,
   encodeSignedCellTransaction,
   type SignedCellTransaction,
 } from './cell-codec.ts'
+import type { CodecNetwork } from './codec-network.ts'
 import { decodeSignedLock, encodeSignedLock, type SignedLock } from './lock-codec.ts'
 import { registerCodec, type SignedRegisterRequest } from './register-codec.ts'
 import {
@@ -91,7 +79,7 @@ export interface Codec<T> {
   readonly encode: (value: T) => Uint8Array
 }
 
-/** Every format that docs/reference/wire-format.md describes, with the value that it stands for. */
+/** The protocol's formats (docs/reference/wire-format.md), and the values that they stand for. */
 export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction
@@ -112,11 +100,8 @@ export interface FormatValues {
   readonly pairState: PairState
   readonly importBundle: ImportBundle
   readonly commitEvent: CommitEvent
-  readonly clientFrame: ClientFrame
-  readonly serverFrame: ServerFrame
   readonly accountProof: AccountProof
   readonly cellProof: CellProof
-  readonly transactionProof: TransactionProof
 }
 export type FormatName = keyof FormatValues
 
@@ -140,29 +125,41 @@ function mustReadMessage(reader: ByteReader): OutboxMessage {
   return message
 }
 
-export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
-  transaction: { decode: decodeTransfer, encode: encodeSignedTransfer },
-  cellTransaction: { decode: decodeCellTransaction, encode: encodeSignedCellTransaction },
-  lock: { decode: decodeSignedLock, encode: encodeSignedLock },
-  registerRequest: registerCodec,
-  reshardRequest: { decode: decodeSignedReshardRequest, encode: encodeSignedReshardRequest },
-  batchHeader: codecOf(readBatchHeader, writeBatchHeader),
-  signedBatchHeader: codecOf(readSignedBatchHeader, writeSignedBatchHeader),
-  blockHeader: codecOf(readBlockHeader, writeBlockHeader),
-  blockBody: codecOf(readBlockBody, writeBlockBody),
-  certificate: codecOf(readCertificate, writeCertificate),
-  vote: codecOf(readVote, writeVote),
-  proposal: codecOf(readProposal, writeProposal),
-  epochLink: codecOf(readEpochLink, writeEpochLink),
-  peerMessage: { decode: (bytes) => decodeWith(bytes, readPeerMessage), encode: encodePeerMessage },
-  logRecord: { decode: (bytes) => decodeWith(bytes, readLogRecord), encode: encodeLogRecord },
-  outboxMessage: codecOf(mustReadMessage, writeOutboxMessage),
-  pairState: codecOf(readPairState, writePairState),
-  importBundle: codecOf(readImportBundle, writeImportBundle),
-  commitEvent: codecOf(readCommitEvent, writeCommitEvent),
-  clientFrame: { decode: decodeClientFrame, encode: encodeClientFrame },
-  serverFrame: { decode: decodeServerFrame, encode: encodeServerFrame },
-  cellProof: codecOf(readCellProof, writeCellProof),
-  accountProof: codecOf(readAccountProof, writeAccountProof),
-  transactionProof: { decode: decodeTransactionProof, encode: encodeTransactionProof },
+/** The codec of each format. Those of transactions write and accept only that network's. */
+export function createCodecs(network: CodecNetwork): {
+  readonly [K in FormatName]: Codec<FormatValues[K]>
+} {
+  const inNetwork = <T>(
+    decode: (network: CodecNetwork, bytes: Uint8Array) => Decoded<T>,
+    encode: (network: CodecNetwork, value: T) => Uint8Array,
+  ): Codec<T> => ({
+    decode: (bytes) => decode(network, bytes),
+    encode: (value) => encode(network, value),
+  })
+  return {
+    transaction: inNetwork(decodeTransfer, encodeSignedTransfer),
+    cellTransaction: inNetwork(decodeCellTransaction, encodeSignedCellTransaction),
+    lock: inNetwork(decodeSignedLock, encodeSignedLock),
+    registerRequest: registerCodec(network),
+    reshardRequest: inNetwork(decodeSignedReshardRequest, encodeSignedReshardRequest),
+    batchHeader: codecOf(readBatchHeader, writeBatchHeader),
+    signedBatchHeader: codecOf(readSignedBatchHeader, writeSignedBatchHeader),
+    blockHeader: codecOf(readBlockHeader, writeBlockHeader),
+    blockBody: codecOf(readBlockBody, writeBlockBody),
+    certificate: codecOf(readCertificate, writeCertificate),
+    vote: codecOf(readVote, writeVote),
+    proposal: codecOf(readProposal, writeProposal),
+    epochLink: codecOf(readEpochLink, writeEpochLink),
+    peerMessage: {
+      decode: (bytes) => decodeWith(bytes, readPeerMessage),
+      encode: encodePeerMessage,
+    },
+    logRecord: { decode: (bytes) => decodeWith(bytes, readLogRecord), encode: encodeLogRecord },
+    outboxMessage: codecOf(mustReadMessage, writeOutboxMessage),
+    pairState: codecOf(readPairState, writePairState),
+    importBundle: codecOf(readImportBundle, writeImportBundle),
+    commitEvent: codecOf(readCommitEvent, writeCommitEvent),
+    cellProof: codecOf(readCellProof, writeCellProof),
+    accountProof: codecOf(readAccountProof, writeAccountProof),
+  }
 }

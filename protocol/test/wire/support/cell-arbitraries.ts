@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
-import type { CellProof, BatchEffects } from '@shardnet/protocol/ledger'
-import { joinBytes } from '@shardnet/protocol/primitives'
+import type { CellProof, BatchEffects } from '../../../src/ledger/index.ts'
+import { joinBytes } from '../../../src/primitives/index.ts'
 import type { SignedCellTransaction } from './cell-codec.ts'
 import { bytesOf, bytesUpTo, hash, u32 } from './field-arbitraries.ts'
 

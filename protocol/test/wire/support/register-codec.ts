@@ -1,26 +1,23 @@
 import * as fc from 'fast-check'
-import { bytesOfHex, type Decoded, hexOf } from '@shardnet/protocol/primitives'
+import { type Decoded, hexOf } from '../../../src/primitives/index.ts'
 import {
   arenaOf,
   checkForm,
   encodeRegisterRequest,
   type RegisterRequest,
   registerRequestAt,
-} from '@shardnet/protocol/wire'
+} from '../../../src/wire/index.ts'
 import { bytesOf, hash, u16, u32 } from './field-arbitraries.ts'
-import { genesis, networkId } from './fixed-testnet.ts'
-import { formRules } from './transfer-codec.ts'
+import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
 export interface SignedRegisterRequest extends RegisterRequest {
   readonly signature: Uint8Array
 }
 
-const key = bytesOfHex(genesis.ownerKey)
-
-export const registerCodec = {
+export const registerCodec = ({ networkId, ownerKey: key }: CodecNetwork) => ({
   decode(bytes: Uint8Array): Decoded<SignedRegisterRequest> {
     const arena = arenaOf(bytes)
-    const verdict = checkForm(arena, 0, { ...formRules, ownerKey: key })
+    const verdict = checkForm(arena, 0, { ...shardZeroRules(networkId), ownerKey: key })
     if (verdict !== bytes.length || bytes[1] !== 7)
       return { kind: 'malformed', reason: `${verdict}` }
     return { kind: 'value', value: { ...registerRequestAt(arena, 0), signature: bytes.slice(-64) } }
@@ -30,7 +27,7 @@ export const registerCodec = {
     bytes.set(request.signature, bytes.length - 64)
     return bytes
   },
-}
+})
 
 const text = (length: number) => bytesOf(length).map((bytes) => hexOf(bytes))
 const id = fc.record({ shard: u16, validator: u16 })

@@ -1,8 +1,7 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
-import type { TransactionProof } from '@shardnet/client/proofs'
 import { lock } from './lock-codec.ts'
-import { ZERO_HASH } from '@shardnet/protocol/primitives'
+import { ZERO_HASH } from '../../../src/primitives/index.ts'
 import {
   type BatchHeader,
   type SignedBatchHeader,
@@ -22,7 +21,7 @@ import {
   type Vote,
   type Proposal,
   stamped,
-} from '@shardnet/protocol/wire'
+} from '../../../src/wire/index.ts'
 import type { FormatName, FormatValues } from './codecs.ts'
 import type { SignedTransfer } from './transfer-codec.ts'
 import { accountProof } from './account-arbitraries.ts'
@@ -30,7 +29,6 @@ import { cellProof, cellTransaction, effectsOf } from './cell-arbitraries.ts'
 import { bytesOf, bytesUpTo, hash, LARGEST, u16, u32, u64 } from './field-arbitraries.ts'
 import { nextConfiguration, registerRequest } from './register-codec.ts'
 import { reshardRequest, withDrain } from './reshard-codec.ts'
-import { clientKinds, frameKinds } from './stream-arbitraries.ts'
 
 const value = hash.filter((each) => each !== ZERO_HASH)
 
@@ -345,25 +343,8 @@ const transaction: Arbitrary<SignedTransfer> = fc.record({
   signature: bytesOf(64),
 })
 
-const transactionProof: Arbitrary<TransactionProof> = fc.record({
-  header: blockHeader,
-  certificate,
-  receipt: fc
-    .record({
-      digest: hash,
-      effects: fc.nat(20).chain(effectsOf),
-      batchIndex: u16,
-      path: fc.array(hash, { maxLength: 3 }),
-      previous: hash,
-      later: fc.array(hash, { maxLength: 3 }),
-    })
-    .map(({ effects, ...rest }) => ({ ...rest, ...effects })),
-  batchHeader,
-  batchBody: bytesUpTo(100),
-})
-
 /**
- * Any value of each format; a new kind of message, record or frame does not compile until it is
+ * Any value of each format; a new kind of message or record does not compile until it is
  * here.
  */
 export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K]> } = {
@@ -388,9 +369,6 @@ export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K
   pairState,
   importBundle,
   commitEvent: withDrain(commitEvent),
-  clientFrame: fc.oneof(...Object.values(clientKinds)),
-  serverFrame: fc.oneof(...Object.values(frameKinds)),
   accountProof,
   cellProof,
-  transactionProof,
 }

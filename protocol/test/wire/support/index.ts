@@ -1,0 +1,12 @@
+/** Codecs, random values and codec tests, for the formats and test vectors of other packages. */
+export { arbitraries } from './arbitraries.ts'
+export { effectsOf } from './cell-arbitraries.ts'
+export type { SignedCellTransaction } from './cell-codec.ts'
+export { testCodec } from './codec-laws.ts'
+export { shardZeroRules } from './codec-network.ts'
+export { type Codec, createCodecs, type FormatValues } from './codecs.ts'
+export { damage, damaged } from './damage.ts'
+export { bytesUpTo, hash, u16, u32, u64 } from './field-arbitraries.ts'
+export { type Json, jsonOf, jsonText } from './json-form.ts'
+export type { SignedLock } from './lock-codec.ts'
+export type { SignedTransfer } from './transfer-codec.ts'
