@@ -7,7 +7,8 @@ import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
 import type { FindingLog } from './finding-log.ts'
 import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
-import type { CutReport, GenerationReport, ShardCut } from './report.ts'
+import { gapsOf } from './gaps.ts'
+import type { CutReport, Gap, GenerationReport, ShardCut } from './report.ts'
 import { shardRulesOf, type NetworkFacts } from './network.ts'
 import { RecordReader } from './record-reader.ts'
 import { Replay, type ReplayHooks } from './replay.ts'
@@ -38,6 +39,7 @@ export interface Generation {
 /** Of a generation's records only this stays in memory while the next one is checked. */
 export interface AuditedGeneration {
   readonly report: GenerationReport
+  readonly gaps: readonly Gap[]
   readonly outcome: DrainOutcome
 }
 
@@ -89,7 +91,7 @@ export async function auditGeneration(
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)
     const report = { ...identityOf(generation), state: 'ran', perShard, supply, cut } as const
-    return { report, outcome: drainOutcomeOf(shards, findings) }
+    return { report, gaps: gapsOf(report, facts, folders), outcome: drainOutcomeOf(shards, findings) }
   } finally {
     reader.close()
   }
@@ -144,8 +146,12 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
   const cut = predecessor === null ? null : ({ verdict: 'notChecked', perShard: cuts } as const)
   const nothing = { balances: '0', escrows: '0', inFlight: '0', holds: null }
   const supply = { genesis: String(genesis), ...nothing }
+  const identity = identityOf(generation)
+  const lost = `generation ${identity.generation} has served, and no folder of it has a state`
+  const gap = { generation: identity.generation, isCut: false, reason: lost }
   return {
-    report: { ...identityOf(generation), state, perShard: [], supply, cut },
+    report: { ...identity, state, perShard: [], supply, cut },
+    gaps: generation.hasServed === true ? [gap] : [],
     outcome: { kind: 'unknown', reason: 'no folder of the predecessor has a state' },
   }
 }

@@ -48,8 +48,16 @@ export async function auditHistory(
     newest.findings.add({ code: 'nothingCommitted', shard: 0, message })
   }
   const { perShard, supply } = (history.findLast(hasRun) ?? newest).report
+  const found = findingsOf(history)
+  const gaps = history.flatMap((one) => one.gaps)
+  if (!verifier.checksAll) {
+    const reason = 'only some of the transaction signatures were verified'
+    gaps.push({ generation: newest.generation, isCut: false, reason })
+  }
   return {
-    ...findingsOf(history),
+    ok: found.findings.length + gaps.length === 0,
+    ...found,
+    gaps,
     checked: totalOf(history.map(({ findings }) => findings.checked)),
     signatures: { by: verifier.name, all: verifier.checksAll },
     generations: history.map(({ report }) => report),
@@ -115,7 +123,7 @@ function findingsOf(history: readonly Audited[]) {
     for (const finding of own.findings) findings.push({ ...finding, ...place })
     findingsLeftOut += own.leftOut
   }
-  return { ok: findings.length === 0, findings, findingsLeftOut }
+  return { findings, findingsLeftOut }
 }
 
 function totalOf(counts: readonly CheckedCounts[]): CheckedCounts {

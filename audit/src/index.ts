@@ -2,6 +2,7 @@ export { auditTestnet, type AuditInput, type GenerationFiles } from './audit-fil
 export { auditRunning, type RunningInput } from './running.ts'
 export type { FaultyValidator, Generation } from './audit-generation.ts'
 export { auditHistory, type AuditOptions } from './audit.ts'
+export { outcomeOf } from './outcome.ts'
 export { factsOf } from './report-facts.ts'
 export type { ValidatorFolder } from './folder.ts'
 export type { ExecutedTransaction } from './replay.ts'

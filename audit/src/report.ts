@@ -294,9 +294,20 @@ export interface GenerationReport {
   readonly cut: CutReport | null
 }
 
-/** The result of an audit. `ok` is true only if something was checked and nothing was found. */
+/** Something that the given files did not allow to check. It keeps an audit from passing. */
+export interface Gap {
+  readonly generation: number
+  /** Whether it is the cut that this generation began with. */
+  readonly isCut: boolean
+  /** A clause that says what was not checked, and why. */
+  readonly reason: string
+}
+
+/** The result of an audit. `ok` is true only if it has neither a finding nor a gap. */
 export interface AuditReport {
   readonly ok: boolean
+  /** By generation. */
+  readonly gaps: readonly Gap[]
   /** Sorted by generation, shard, height, validator, code, message. */
   readonly findings: readonly Finding[]
   /** Findings beyond the limit per (code, shard, validator): counted, not listed. */

@@ -1,4 +1,5 @@
 import type { ShardCopies } from './copies.ts'
+import type { AuditOutcome } from './outcome.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import {
   type AuditReport,
@@ -15,13 +16,13 @@ export interface Copied {
   readonly shards: readonly ShardCopies[]
 }
 
-/** The safety of a running testnet, in the shape of a load test's `result.safety`. */
-export interface RunningOutcome {
-  readonly kind: 'passed' | 'failed' | 'notChecked'
-  readonly findings: string[]
-  readonly facts: AuditFact[]
-  /** With `notChecked`: what could not be seen. */
-  readonly reason?: string
+/** The safety of a running testnet. */
+export interface RunningOutcome extends AuditOutcome {
+  /**
+   * With `notChecked`, if nothing else is missing: the generations whose cuts were not compared.
+   * An earlier check may have compared them, while their predecessors still had validators.
+   */
+  readonly uncomparedCuts?: number[]
 }
 
 /** In copies these say that something was not seen, and not that it is wrong. */
@@ -38,7 +39,7 @@ const FINDING_CHARACTERS_MAX = 500
  * A finding fails the check whatever else is missing.
  * @param report null when too little of `required` was copied for an audit.
  */
-export function outcomeOf(
+export function runningOutcomeOf(
   all: readonly Copied[],
   required: Copied,
   report: AuditReport | null,
@@ -54,10 +55,14 @@ export function outcomeOf(
     .slice(0, FINDINGS_MAX)
     .map((finding) => describeFinding(finding).slice(0, FINDING_CHARACTERS_MAX))
   if (findings.length > 0) return { kind: 'failed', findings, facts }
-  const reason = gapIn(required, report)
-  return reason === null
-    ? { kind: 'passed', findings, facts }
-    : { kind: 'notChecked', findings, facts, reason }
+  const unchecked = { kind: 'notChecked', findings, facts } as const
+  if (report === null) return { ...unchecked, reason: whyTooLittle(required) }
+  const reason = gapInCopies(all, required, report) ?? report.gaps.find(({ isCut }) => !isCut)?.reason
+  if (reason !== undefined) return { ...unchecked, reason }
+  const [cut] = report.gaps
+  if (cut === undefined) return { kind: 'passed', findings, facts }
+  const uncomparedCuts = report.gaps.map(({ generation }) => generation)
+  return { ...unchecked, reason: cut.reason, uncomparedCuts }
 }
 
 /** The list of findings is cut off, and must not hide whose data they are about. */
@@ -71,24 +76,35 @@ function namedIn(findings: readonly Finding[]): AuditFact[] {
   return value === '' ? [] : [{ name: 'findings name', value }]
 }
 
-function gapIn({ generation, shards }: Copied, report: AuditReport | null): string | null {
-  if (report === null) {
-    const short =
-      shards.find(({ height }) => height === null) ??
-      shards.find(({ folders, needed }) => folders.length < needed)
-    if (short === undefined) return 'nothing was copied'
-    return `shard ${short.shard} needs copies of ${short.needed} validators; ${missingOf(short)}`
+function whyTooLittle({ shards }: Copied): string {
+  const short =
+    shards.find(({ height }) => height === null) ??
+    shards.find(({ folders, needed }) => folders.length < needed)
+  if (short === undefined) return 'nothing was copied'
+  return `shard ${short.shard} needs copies of ${short.needed} validators; ${missingOf(short)}`
+}
+
+/** Where the copies of a generation that ran end before what its validators had committed. */
+function gapInCopies(all: readonly Copied[], required: Copied, report: AuditReport): string | null {
+  const ran = report.generations.filter(({ state }) => state === 'ran')
+  const own = ran.find(({ generation }) => generation === required.generation)
+  if (own === undefined) return `no validator of generation ${required.generation} has a state`
+  const nameOf = (shard: number, generation: number | undefined) =>
+    `shard ${shard}${report.generations.length > 1 ? ` of generation ${generation}` : ''}`
+  const [gap] = report.findings
+  if (gap !== undefined) return `${nameOf(gap.shard, gap.generation)}: ${gap.message}`
+  for (const { generation, perShard } of ran) {
+    for (const { shard, height } of all.find((one) => one.generation === generation)?.shards ?? []) {
+      const reached = perShard[shard]?.height ?? 0
+      if (reached < (height ?? 0))
+        return `the copies of ${nameOf(shard, generation)} lead to height ${reached}, and ${height} was committed`
+    }
   }
-  const own = report.generations.find((one) => one.generation === generation)
-  if (own?.state !== 'ran') return `no validator of generation ${generation} has a state`
-  const gap = report.findings.find((one) => (one.generation ?? generation) === generation)
-  if (gap !== undefined) return `shard ${gap.shard}: ${gap.message}`
-  for (const { shard, height } of shards) {
-    const reached = own.perShard[shard]?.height ?? 0
-    if (reached < (height ?? 0))
-      return `the copies of shard ${shard} lead to height ${reached}, and ${height} was committed`
-  }
-  return own.supply.holds === null ? 'the copies show no common moment of all shards' : null
+  // Elsewhere a shard may still wait for its state, but not in the generation that has to be seen.
+  const stateless = own.cut?.perShard.find((one) => one.kind === 'notChecked')
+  const isKnown = report.gaps.some(({ generation, isCut }) => isCut && generation === own.generation)
+  if (stateless === undefined || isKnown) return null
+  return `${nameOf(stateless.shard, own.generation)}: ${stateless.reason}`
 }
 
 function shardFactsOf({ generation, shards }: Copied, report: AuditReport | null): AuditFact[] {

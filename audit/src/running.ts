@@ -6,7 +6,7 @@ import { parseGenesis } from '@shardnet/node/genesis'
 import { must } from '@shardnet/protocol/primitives'
 import { auditTestnet, type GenerationFiles } from './audit-files.ts'
 import { askSeats, type Patience, ShardCopies, shareSpace, type Source } from './copies.ts'
-import { type Copied, outcomeOf, type RunningOutcome } from './running-outcome.ts'
+import { type Copied, runningOutcomeOf, type RunningOutcome } from './running-outcome.ts'
 
 /** One generation of a testnet that runs. */
 export interface RunningGeneration {
@@ -20,6 +20,8 @@ export interface RunningGeneration {
 export interface RunningInput {
   /** Those of one ledger that still have validators, oldest first. */
   readonly generations: readonly RunningGeneration[]
+  /** The files of those before them, whose validators have stopped; oldest first. */
+  readonly stopped?: readonly GenerationFiles[]
   /** The one that takes transactions. It has to be seen, unless a later one commits by now. */
   readonly serving: number
   /** The table of the first generation's accounts. */
@@ -41,24 +43,24 @@ const FREE_SPACE_SHARE = 0.5
 /**
  * Checks the safety of a testnet without stopping it: copies the log and the snapshots of every
  * validator that answers, and audits the copies up to a common end. It passes only with f + 1
- * copies of each shard that lead to all that was committed when it began.
+ * copies of each shard that lead to all that was committed when it began, and with every cut compared.
  * @throws ConfigError if a genesis or the account table is invalid.
  */
 export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
   const patience = { ...PATIENCE, ...input.patience }
   const askers = await Promise.all(input.generations.map((one) => askerOf(one, patience)))
   const { all, required } = await reach(askers, input.serving, patience.reachMs)
-  if (!isReached(required)) return outcomeOf(all, required, null)
+  if (!isReached(required)) return runningOutcomeOf(all, required, null)
   await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
-  if (!isCopied(required)) return outcomeOf(all, required, null)
-  const files = all.map(filesOf)
+  if (!isCopied(required)) return runningOutcomeOf(all, required, null)
+  const files = [...(input.stopped ?? []), ...all.map(filesOf)]
   const report = await auditTestnet({
     ...must(files.at(-1), 'a testnet has a generation'),
     predecessors: files.slice(0, -1),
     accountsFile: input.accountsFile,
     originDirectory: input.originDirectory,
   })
-  return outcomeOf(all, required, report)
+  return runningOutcomeOf(all, required, report)
 }
 
 /** Asks the validators of a generation for their heights, in the shards where they sit by then. */

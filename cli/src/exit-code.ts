@@ -9,3 +9,10 @@ export const exitCode = {
   interrupted: 130,
 } as const
 export type ExitCode = (typeof exitCode)[keyof typeof exitCode]
+
+/** The exit code for each outcome of a safety check. */
+export const SAFETY_EXIT_CODES = {
+  passed: exitCode.passed,
+  failed: exitCode.failed,
+  notChecked: exitCode.platformFailed,
+} as const

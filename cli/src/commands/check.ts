@@ -1,13 +1,7 @@
 import type { Command } from 'commander'
 import { existsSync } from 'node:fs'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { type ExitCode, SAFETY_EXIT_CODES } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
-
-const EXIT_CODES = {
-  passed: exitCode.passed,
-  failed: exitCode.failed,
-  notChecked: exitCode.platformFailed,
-} as const
 
 /** `shardnet check`: the safety check of a running testnet, or of disks from a cluster. */
 export function addCheck(program: Command, end: (code: ExitCode) => void): void {
@@ -46,5 +40,5 @@ async function check(typed: string | undefined, name: string | undefined): Promi
     ? await checkFiles(await copiedFiles(resolveTyped(typed)))
     : await checkRunning(place, await statusOf(place, testnetName(place, typed, name)))
   process.stdout.write(safetyText(safety))
-  return EXIT_CODES[safety.kind]
+  return SAFETY_EXIT_CODES[safety.kind]
 }

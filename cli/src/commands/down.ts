@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { withTestnetArgument } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { type ExitCode, exitCode, SAFETY_EXIT_CODES } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 
 interface DownFlags {
@@ -60,7 +60,7 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const bytes = folderBytes(root)
   process.stdout.write(`Testnet ${name} is down: ${processes} processes ended.\n`)
   const code = flags.check === true ? await check(name) : exitCode.passed
-  // After a failed check the files are the evidence.
+  // After a check that did not pass, the files are the evidence.
   if (flags.removeData === true && code === exitCode.passed) {
     const { kept } = await takeDown(place, name, true)
     process.stdout.write(removedText(root, bytes - folderBytes(root), kept))
@@ -80,5 +80,5 @@ async function check(name: string): Promise<ExitCode> {
   const { safetyText } = await import('../view/safety-text.ts')
   const safety = await checkSafety(await statusOf(localPlace(), name))
   process.stdout.write(safetyText(safety))
-  return safety.kind === 'passed' ? exitCode.passed : exitCode.failed
+  return SAFETY_EXIT_CODES[safety.kind]
 }

@@ -25,7 +25,7 @@ export function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
 
 /**
  * The same without stopping the testnet, on copies that its validators serve. These are kept if
- * there is a finding, because the validators prune theirs.
+ * there is a finding, because the validators prune theirs. Predecessors are read from their folders.
  * @throws {LocalError} when it does not run.
  */
 export async function checkRunning(place: LocalPlace, status: TestnetStatus): Promise<SafetyCheck> {
@@ -47,9 +47,12 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
     }))
     return own.length === 0 ? [] : { generation, genesisFile, validators }
   })
+  const stopped = auditInputOf(status).predecessors?.filter(({ generation = 0 }) =>
+    generations.every((running) => generation < running.generation),
+  )
   const scratch = createScratchFolder('shardnet-check-')
   const folder = scratch.path
-  const input = { generations, serving: network.generation, accountsFile, folder }
+  const input = { generations, stopped: stopped ?? [], serving: network.generation, accountsFile, folder }
   let safety: SafetyCheck | undefined
   try {
     safety = await auditRunning({ ...input, originDirectory: status.origin?.directory })
@@ -99,11 +102,6 @@ function auditInputOf(status: TestnetStatus): AuditInput {
  * @throws ConfigError when genesis or account table cannot be used.
  */
 export async function checkFiles(files: AuditInput): Promise<SafetyCheck> {
-  const { auditTestnet, describeFinding, factsOf } = await import('@shardnet/audit')
-  const report = await auditTestnet(files)
-  return {
-    kind: report.ok ? 'passed' : 'failed',
-    findings: report.findings.map(describeFinding),
-    facts: factsOf(report),
-  }
+  const { auditTestnet, outcomeOf } = await import('@shardnet/audit')
+  return outcomeOf(await auditTestnet(files))
 }

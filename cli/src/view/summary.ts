@@ -181,6 +181,7 @@ function safetyText(safety: LoadResult['safety']): string {
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':
+      if (safety.reason !== undefined) return `not checked: ${safety.reason}`
       return safety.advice === undefined ? 'not checked' : `not checked. ${safety.advice}`
   }
 }

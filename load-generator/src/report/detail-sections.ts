@@ -98,7 +98,11 @@ export function safetySection({ safety }: LoadResult): Markup {
       : markup``
   const facts = safety.facts.map((fact): Row => [fact.name, fact.value])
   const table = facts.length > 0 ? pairTable('Safety check', facts) : markup``
-  const words = markup`<p>${SAFETY_WORDS[safety.kind]} ${safety.reason ?? safety.advice ?? ''}</p>`
+  const text =
+    safety.reason === undefined
+      ? `${SAFETY_WORDS[safety.kind]} ${safety.advice ?? ''}`
+      : `The check gave no answer: ${safety.reason}`
+  const words = markup`<p>${text}</p>`
   return section('safety', 'Safety check', words, list, table)
 }
 

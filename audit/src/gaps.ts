@@ -1,0 +1,34 @@
+import type { FolderFacts } from './folder.ts'
+import type { Gap, GenerationReport } from './report.ts'
+import type { NetworkFacts } from './network.ts'
+
+/**
+ * What the audit could not check of a generation that ran. A shard that has not inherited yet has
+ * no state, so there is nothing to compare.
+ * @param folders by shard.
+ */
+export function gapsOf(
+  { generation, cut, supply }: GenerationReport,
+  { committees }: NetworkFacts,
+  folders: readonly (readonly FolderFacts[])[],
+): Gap[] {
+  const gaps: Gap[] = []
+  const uncompared = cut?.perShard
+    .filter((one) => one.kind === 'notChecked')
+    .find(({ shard }) => folders[shard]?.some(({ hasStarted }) => hasStarted))
+  if (uncompared !== undefined) {
+    const reason = `the cut that generation ${generation} began with was not compared: ${uncompared.reason}`
+    gaps.push({ generation, isCut: true, reason })
+  }
+  for (const [shard, { members }] of committees.entries()) {
+    // Fewer folders may all be of faulty validators, and show one side of a fork.
+    const [given, needed] = [folders[shard]?.length ?? 0, Math.floor((members.length - 1) / 3) + 1]
+    const reason = `shard ${shard} of generation ${generation} needs the files of ${needed} validators, and has those of ${given}`
+    if (given < needed) gaps.push({ generation, isCut: false, reason })
+  }
+  if (supply.holds === null) {
+    const reason = `the supply of generation ${generation} is unknown: the files show no state of all shards at one moment`
+    gaps.push({ generation, isCut: false, reason })
+  }
+  return gaps
+}

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { outcomeOf, ownVerifier } from '../src/index.ts'
+import { FixtureNetwork } from './support/fixture-network.ts'
+import { drainFor, inheritedBy, start, step, successorOf } from './support/generations.ts'
+import { run } from './support/run.ts'
+import { buildNetwork } from './support/scenario.ts'
+import { runServed } from './support/served.ts'
+
+test('a successor that lost a final payment fails beside its predecessor, and does not pass alone', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  const second = successorOf(first, { shards: 1 })
+  const payees = [{ shard: 0, index: 2, amount: 500_000 }]
+  step(first, 0, first.transfer({ payer: { shard: 0, index: 1 }, nonce: 0, payees }))
+  drainFor(first, second)
+  // All validators inherit from a copy of the predecessor in which the payment never happened.
+  const withoutPayment = new FixtureNetwork({ shards: 1 })
+  drainFor(withoutPayment, second)
+  start(second, withoutPayment)
+  step(second, 0)
+  const beside = [
+    outcomeOf(await run(second, { predecessors: [first] })),
+    await runServed([first, second]),
+  ]
+  for (const { kind, findings } of beside)
+    assert.match(`${kind} ${findings.join('\n')}`, /^failed cutWrong/)
+  const report = await run(second)
+  assert.deepEqual([report.findings, report.ok], [[], false])
+  for (const { kind, reason } of [outcomeOf(report), await runServed([second])]) {
+    assert.equal(
+      `${kind}: ${reason}`,
+      "notChecked: the cut that generation 1 began with was not compared: the predecessor's files were not given",
+    )
+  }
+})
+
+test('a successor of which one shard has inherited passes, since the others have no state yet', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  const second = successorOf(first, { shards: 2 })
+  drainFor(first, second)
+  second.shard(1).inherit(inheritedBy(second.shard(1), first), 1)
+  assert.equal(outcomeOf(await run(second, { predecessors: [first] })).kind, 'passed')
+  const { reason } = await runServed([first, second], { serving: 2 })
+  assert.equal(reason, 'shard 0 of generation 2: no validator has inherited', 'unless it serves')
+})
+
+test('a generation that has served does not pass without its folders', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  step(first, 0)
+  const report = await run(successorOf(first, { shards: 1 }), {
+    predecessors: [first],
+    hasServed: true,
+    damage: (written) => Promise.resolve({ ...written, validators: [] }),
+  })
+  assert.match(outcomeOf(report).reason ?? '', /^generation 2 has served, and no folder/)
+})
+
+test('the folders of f + 1 validators of a shard pass, and those of f do not', async () => {
+  const outcomeWith = async (count: number) =>
+    outcomeOf(
+      await run(buildNetwork(), {
+        damage: (written) => {
+          const validators = written.validators.filter(({ validator }) => validator < count)
+          return Promise.resolve({ ...written, validators })
+        },
+      }),
+    )
+  assert.equal((await outcomeWith(2)).kind, 'passed')
+  assert.match((await outcomeWith(1)).reason ?? '', /^shard 0 .* of 2 validators, and has those of 1/)
+})
+
+test('an audit that verifies only some signatures does not pass', async () => {
+  const { reason } = outcomeOf(await run(buildNetwork(), { verifier: ownVerifier(1) }))
+  assert.match(reason ?? '', /only some of the transaction signatures/)
+})
