@@ -78,6 +78,27 @@ export const AttemptRecord = z.strictObject({
 /** A value that passed the schema {@link AttemptRecord}. */
 export type AttemptRecord = z.infer<typeof AttemptRecord>
 
+const CUT_RESULTS = ['Pending', 'Passed', 'Failed', 'NotChecked'] as const
+
+/**
+ * The check of the cut that a successor began with. It is stored with that successor once each of
+ * its shards has had a quorum, and decides whether the predecessor may be removed.
+ */
+export const CutRecord = z.strictObject({
+  result: z.enum(CUT_RESULTS),
+  /** What the check waits for, what it compared, its first finding, or why it gave no answer. */
+  detail: z.string(),
+  /** Checks that have ended, and the time of this record in milliseconds since 1970. */
+  tries: whole(),
+  atMs: whole(),
+  /** An earlier cut of this ledger whose check did not pass. */
+  earlier: z
+    .strictObject({ generation: whole(), result: z.enum(['Failed', 'NotChecked']) })
+    .optional(),
+})
+/** A value that passed the schema {@link CutRecord}. */
+export type CutRecord = z.infer<typeof CutRecord>
+
 /** The fields of a Shard's status about a resharding. */
 export const shardReshardingFields = {
   standby: z
@@ -141,4 +162,14 @@ export const testnetReshardingFields = {
     })
     .optional()
     .describe('The resharding that began the serving network, as its validators report it.'),
+  cutCheck: z
+    .strictObject({
+      generation: wholeNumber(1, NUMBER_MAX).describe('The generation that began with the cut.'),
+      result: oneOf(CUT_RESULTS).describe('The predecessor is removed when it is Passed.'),
+      message: z.string().max(1_024).describe('What was compared or found, or what is missing.'),
+    })
+    .optional()
+    .describe(
+      'The safety check that compares the first state of the serving network with the final state of its predecessor.',
+    ),
 }

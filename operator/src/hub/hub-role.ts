@@ -52,14 +52,15 @@ export class HubRole implements Role {
       onFault: (key) => this.#faults.add(key),
       manager: MANAGER,
     })
-    this.#testnets = this.#controlTestnets(options, informers)
+    const jobs = session.follow(RESOURCES.jobs, { labelSelector: OURS })
+    this.#testnets = this.#controlTestnets(options, informers, jobs)
     this.#clusters = this.#controlClusters(options, informers)
     const runs = {
       ...{ informers, members: this.#members },
       loadTests: session.follow(RESOURCES.loadTests),
     }
     options.metrics.reportState(() => hubFacts(runs, runs.loadTests.all()))
-    this.#loadTests = controlLoadTests(options, runs)
+    this.#loadTests = controlLoadTests(options, runs, jobs)
     this.#faults = controlFaults(options, runs)
     const { configMaps, networkPolicies } = networks
     for (const informer of [shards, configMaps, networkPolicies, informers.rpcServices]) {
@@ -76,13 +77,17 @@ export class HubRole implements Role {
     })
   }
 
-  #controlTestnets(options: HubRoleOptions, informers: HubInformers): Controlled {
+  #controlTestnets(options: HubRoleOptions, informers: HubInformers, jobs: KindInformers): Controlled {
     const writer = options.session.writer(MANAGER)
     const controller = new TestnetController({
       ...options,
       informers,
       members: this.#members,
+      jobs,
       writer,
+    })
+    jobs.onChange((_key, job) => {
+      if (job.metadata.labels?.[LABEL.cut] !== undefined) this.#testnets.add(TestnetController.keyOf(job))
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'testnet', reconcile })
@@ -142,11 +147,9 @@ function controlFaults(options: HubRoleOptions, sources: RunSources): Controlled
   return role
 }
 
-function controlLoadTests(options: HubRoleOptions, sources: RunSources): Controlled {
-  const { session } = options
+function controlLoadTests(options: HubRoleOptions, sources: RunSources, jobs: KindInformers): Controlled {
   const { loadTests, informers } = sources
   const loadFaults = new LoadFaults(sources.informers.faults)
-  const jobs = session.follow(RESOURCES.jobs, { labelSelector: OURS })
   const witness = new LoadWitness({ ...sources, logger: options.logger })
   const controller = new LoadTestController({ ...options, ...sources, jobs, loadFaults, witness })
   const reconcile = (key: string) => controller.reconcile(key)

@@ -1,11 +1,12 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
-import { AttemptRecord } from '../api/resharding.ts'
+import { AttemptRecord, CutRecord } from '../api/resharding.ts'
 import type { Shard } from '../api/shard.ts'
 import { Placement, type Testnet } from '../api/testnet.ts'
 import {
   ATTEMPT_ANNOTATION,
+  CUT_ANNOTATION,
   ENDING_ANNOTATION,
   NETWORK_ANNOTATION,
   NETWORK_ID_ANNOTATION,
@@ -15,6 +16,7 @@ import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-obj
 import { LABEL, TESTNET_UID } from '../objects/labels.ts'
 import { genesisName } from '../objects/names.ts'
 import type { PartFound } from '../plan/address-book.ts'
+import { DISCARD_ANNOTATION } from '../plan/cut-check.ts'
 import type { HubSnapshot, ObservedCluster } from '../plan/hub-plan.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedGeneration, ObservedShard, ObservedTestnet } from '../plan/observed.ts'
@@ -103,6 +105,7 @@ export function snapshotOf(
     revision: object.metadata.generation ?? 0,
     ageMs: nowMs - createdMs,
     ...idleOf({ uid, desired, shards, ended: before.ended }, sources.idle),
+    discarded: Number(object.metadata.annotations?.[DISCARD_ANNOTATION] ?? 0),
     isDeleted,
   }
   return {
@@ -256,9 +259,16 @@ function generationsOf(
         shards: own.map(observedShard),
         placement: Placement.optional().parse(placement),
         attempt: AttemptRecord.optional().parse(attempt),
+        cut: cutRecordOf(records.get(network.generation)),
         isEnding: annotations[ENDING_ANNOTATION] !== undefined,
       }
     })
+}
+
+/** The record of a cut's check, from the metadata of its successor's first genesis ConfigMap. */
+export function cutRecordOf(record: ObjectMetadata | undefined): CutRecord | undefined {
+  const text = record?.annotations?.[CUT_ANNOTATION]
+  return text === undefined ? undefined : CutRecord.parse(JSON.parse(text))
 }
 
 /** Whether the removal of a generation has begun. */

@@ -15,15 +15,15 @@ import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 
 /**
- * The pods of one Job of a LoadTest, by their owner: an earlier LoadTest of the name may have left
- * some.
+ * The pods of a Job of a LoadTest or of a cut's check, by their owner: an earlier Job of the name
+ * may have left some.
  */
-export async function podsOfLoad(
+export async function podsOfJob(
   client: ApiClient,
-  loadTest: string,
   job: ObjectMetadata,
 ): Promise<readonly KubernetesObject[]> {
-  const labelSelector = `${LABEL.loadTest}=${loadTest}`
+  const label = job.labels?.[LABEL.cut] === undefined ? LABEL.loadTest : LABEL.cut
+  const labelSelector = `${label}=${job.labels?.[label] ?? ''}`
   const pods = await client.list(RESOURCES.pods, job.namespace ?? '', { labelSelector })
   return pods.filter((pod) => isOwnedBy(pod, job))
 }
@@ -31,10 +31,9 @@ export async function podsOfLoad(
 /** The log of the first of them, which has the result of all; null when that pod is gone. */
 export async function logOfLoad(
   client: ApiClient,
-  loadTest: string,
   job: ObjectMetadata,
 ): Promise<string | null> {
-  const pods = await podsOfLoad(client, loadTest, job)
+  const pods = await podsOfJob(client, job)
   const first = pods.find((pod) => pod.metadata.labels?.[COMPLETION_INDEX] === '0')
   if (first === undefined) return null
   return client.text({ verb: 'get', path: `${objectPath(RESOURCES.pods, first.metadata)}/log` })
@@ -46,14 +45,13 @@ export async function logOfLoad(
  */
 const PODS_MADE_WITHIN_MS = 5_000
 
-/** Why the pods of a load Job do not start, or are not created; null if no cause is known. */
-export async function problemOfLoad(
+/** Why the pods of a Job do not start, or are not created; null if no cause is known. */
+export async function problemOfJob(
   client: ApiClient,
   failedCreates: FailedCreateEvents,
-  loadTest: string,
   job: KubernetesObject,
 ): Promise<Cause | null> {
-  const pods = await podsOfLoad(client, loadTest, job.metadata)
+  const pods = await podsOfJob(client, job.metadata)
   const podProblem = podProblemOf(pods, Date.now())
   const isYoung = ageMsOf(job) < PODS_MADE_WITHIN_MS
   if (podProblem !== null || isYoung || pods.length >= completionsOf(job)) return podProblem
@@ -69,14 +67,14 @@ export function hasEnded({ isOurs, isComplete, failure }: ObservedJob): boolean 
   return isOurs && (isComplete || failure !== null)
 }
 
-/** A Job as input to `planLoadTest`. `podProblem` is left null; `problemOfLoad` finds it. */
-export function jobOf(object: KubernetesObject, loadTest: KubernetesObject): ObservedJob {
+/** A Job as input to `planLoadTest`. `podProblem` is left null; `problemOfJob` finds it. */
+export function jobOf(object: KubernetesObject, owner: KubernetesObject): ObservedJob {
   const status = (object['status'] ?? {}) as Wire<V1JobStatus>
   const trueCondition = (type: string) =>
     status.conditions?.find((each) => each.type === type && each.status === 'True')
   const failed = trueCondition('Failed')
   return {
-    isOurs: isOwnedBy(object, loadTest.metadata),
+    isOurs: isOwnedBy(object, owner.metadata),
     generation: Number(object.metadata.labels?.[LABEL.generation] ?? 0),
     isUnderWay: (status.ready ?? 0) >= completionsOf(object),
     isComplete: trueCondition('Complete') !== undefined,

@@ -13,7 +13,7 @@ import {
   RUNNING,
 } from '../plan/load-test-plan.ts'
 import { FailedCreateEvents } from '../client/failed-create-events.ts'
-import { hasEnded, jobOf, podsOfLoad, problemOfLoad } from './load-pods.ts'
+import { hasEnded, jobOf, podsOfJob, problemOfJob } from './load-pods.ts'
 import { collectResult, diagnoseFailure, endWithoutResult } from './load-test-end.ts'
 import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
 import { createJob, recordStart, withdrawJob } from './load-test-start.ts'
@@ -77,12 +77,12 @@ export class LoadTestController {
   async #tellSuccessors(key: string, test: RunningTest): Promise<boolean> {
     const { object, loadTest, loaded, job } = test
     if (loaded === null || job === undefined || !isOwnedBy(job, object.metadata)) return true
-    const { name, uid: run = '' } = object.metadata
+    const { uid: run = '' } = object.metadata
     return this.#notices.tell(key, loaded.successorsAfter(jobOf(job, object).generation), {
       run,
       job: job.metadata.uid ?? '',
       generators: loadTest.spec.generators,
-      pods: () => podsOfLoad(this.#host.session.client, name, job.metadata),
+      pods: () => podsOfJob(this.#host.session.client, job.metadata),
     })
   }
 
@@ -96,10 +96,9 @@ export class LoadTestController {
     const isStarting = found.isOurs && !found.isUnderWay && !hasEnded(found)
     if (!isStarting || startTime !== undefined || verdict !== undefined) return found
     const { client } = this.#host.session
-    const { name } = loadTest.metadata
     return {
       ...found,
-      podProblem: await problemOfLoad(client, this.#host.failedCreates, name, job),
+      podProblem: await problemOfJob(client, this.#host.failedCreates, job),
     }
   }
 

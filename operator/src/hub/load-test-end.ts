@@ -6,7 +6,7 @@ import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
 import { figuresOfResult, RUNNING } from '../plan/load-test-plan.ts'
 import { isApiError } from '../client/api-error.ts'
 import { completeResult } from './load-completion.ts'
-import { podsOfLoad } from './load-pods.ts'
+import { podsOfJob } from './load-pods.ts'
 import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
 import { reportProgress, reportVerdict } from './load-test-status.ts'
 import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
@@ -87,9 +87,9 @@ export async function diagnoseFailure(
   test: RunningTest,
   failure: string,
 ): Promise<null> {
-  const { object, job, loadTest } = test
+  const { job, loadTest } = test
   const { client } = host.session
-  const pods = job === undefined ? [] : await podsOfLoad(client, object.metadata.name, job.metadata)
+  const pods = job === undefined ? [] : await podsOfJob(client, job.metadata)
   const end = endOfLoad(failedGenerators(pods), loadTest.spec.generators, failure)
   return endWithoutResult(host, test, end)
 }

@@ -7,7 +7,8 @@ import { addressBookOf, shardsOutOfReach } from '../plan/address-book.ts'
 import { obstacleToLoad } from '../plan/load-start.ts'
 import type { LoadTestSnapshot } from '../plan/load-test-plan.ts'
 import { networkPlanOf } from '../plan/network-plan.ts'
-import { partsFrom, shardsEverywhere, type TestnetSources } from './hub-snapshot.ts'
+import type { ObservedGeneration } from '../plan/observed.ts'
+import { cutRecordOf, partsFrom, recordedNetworks, shardsEverywhere, type TestnetSources } from './hub-snapshot.ts'
 
 /** A testnet as its load tests see it, from the cluster in which their generators run. */
 export interface LoadedTestnet {
@@ -21,6 +22,8 @@ export interface LoadedTestnet {
   readonly image: string | null
   /** The one that serves, among those that may have had its ledger or may get it; oldest first. */
   ledger(): readonly LoadedNetwork[]
+  /** Its generations with the records of their cuts, oldest first. */
+  cutRecords(): readonly Pick<ObservedGeneration, 'network' | 'cut'>[]
   /** The networks after a generation that inherit a ledger. */
   successorsAfter(generation: number): Successors
 }
@@ -82,6 +85,10 @@ export function loadedTestnetOf(object: KubernetesObject, sources: TestnetSource
         .filter((network) => network.generation <= generation || network.predecessor !== undefined)
         .sort((one, other) => one.generation - other.generation)
         .map((network) => ({ network, book: bookOf(network.generation) })),
+    cutRecords: () =>
+      recordedNetworks(object.metadata, sources.members.own.networks.configMaps)
+        .map(([network, record]) => ({ network, cut: cutRecordOf(record) }))
+        .sort((one, other) => one.network.generation - other.network.generation),
     successorsAfter,
   }
 }

@@ -41,8 +41,7 @@ export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: 
 export async function readMeasured(host: LoadTestHost, test: RunningTest): Promise<string | null> {
   const { object, status, job } = test
   const kept = status.loadEndTime === undefined ? undefined : await keptLog(host, test)
-  const { name } = object.metadata
-  const log = kept ?? (job && (await logOfLoad(host.session.client, name, job.metadata)))
+  const log = kept ?? (job && (await logOfLoad(host.session.client, job.metadata)))
   return resultOfLog(log ?? '')
 }
 

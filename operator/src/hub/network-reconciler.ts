@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { AttemptRecord } from '../api/resharding.ts'
+import type { AttemptRecord, CutRecord } from '../api/resharding.ts'
 import {
   addressBookConfigMaps,
   addressBooks,
@@ -9,6 +9,7 @@ import type { BuildContext } from '../objects/build-context.ts'
 import { driftOf } from '../objects/drift.ts'
 import {
   ATTEMPT_ANNOTATION,
+  CUT_ANNOTATION,
   ENDING_ANNOTATION,
   genesisConfigMaps,
   genesisMark,
@@ -42,6 +43,7 @@ export interface NetworkReconcilerOptions {
 
 const ENDING_MANAGER = 'shardnet-hub-ending'
 const ATTEMPT_MANAGER = 'shardnet-hub-attempt'
+const CUT_MANAGER = 'shardnet-hub-cut'
 /** How many deleted testnets are remembered, to clean up late writes for them. */
 const REMOVED_MAX = 1_000
 
@@ -88,6 +90,12 @@ export class NetworkReconciler {
     if (!snapshot.records.has(network.generation)) return
     const marks = { [ATTEMPT_ANNOTATION]: JSON.stringify(record) }
     await this.#mark(network, marks, ATTEMPT_MANAGER, snapshot)
+  }
+
+  /** Stores the check of a successor's cut, on the same conditions as an attempt. */
+  async recordCut(network: NetworkPlan, record: CutRecord, snapshot: TestnetSnapshot): Promise<void> {
+    if (!snapshot.records.has(network.generation)) return
+    await this.#mark(network, { [CUT_ANNOTATION]: JSON.stringify(record) }, CUT_MANAGER, snapshot)
   }
 
   /**

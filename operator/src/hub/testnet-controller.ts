@@ -22,6 +22,9 @@ import { Attempts } from './attempts.ts'
 import { withOwnerProblems } from './drain-orders.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import { specRefused } from '../client/refusal-events.ts'
+import { FailedCreateEvents } from '../client/failed-create-events.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
+import { CutChecker } from './cut-checker.ts'
 import { GenesisCache } from './genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
 import { hasOlderValidators } from './older-validators.ts'
@@ -40,6 +43,7 @@ import type { Writer } from '../client/writer.ts'
 export interface TestnetControllerOptions {
   readonly informers: HubInformers
   readonly members: MemberClusters
+  readonly jobs: KindInformers
   readonly writer: Writer
   readonly events: EventRecorder
   readonly defaultImage: string
@@ -58,6 +62,7 @@ export class TestnetController {
   readonly #actions: HubActions
   readonly #networks: NetworkReconciler
   readonly #keys: KeyCoordinators
+  readonly #cuts: CutChecker
   readonly #throttle = new StatusThrottle()
   readonly #idle = new IdleWatch()
   readonly #capacity = new CapacityTracker()
@@ -73,6 +78,9 @@ export class TestnetController {
     const genesisCache = new GenesisCache(own, cacheFolder, this.#keys)
     this.#networks = new NetworkReconciler({ own, genesisCache, nodePorts })
     this.#actions = new HubActions({ own, genesisCache, networks: this.#networks })
+    const { session } = own
+    const failedCreates = new FailedCreateEvents(session.client, 'Job')
+    this.#cuts = new CutChecker({ ...options, session, failedCreates }, this.#networks)
   }
 
   async reconcile(key: string): Promise<number | null> {
@@ -110,6 +118,7 @@ export class TestnetController {
     await this.#carryOut(hub, snapshot, attempts)
     if (hub.plan.ending === null) await this.#restore(hub, snapshot, attempts)
     const keysMs = await this.#keys.advance(snapshot, hub.plan, attempts)
+    const cutMs = await this.#cuts.advance(snapshot, hub.plan, attempts)
     if (attempts.blockers.length > 0) {
       await this.#report(object, snapshot, {
         ...hub,
@@ -126,7 +135,7 @@ export class TestnetController {
       return null
     }
     // The next reconciliation observes what these actions changed, and reports it.
-    if (hub.actions.length === 0) return Math.min(keysMs, await this.#report(object, snapshot, hub))
+    if (hub.actions.length === 0) return Math.min(keysMs, cutMs, await this.#report(object, snapshot, hub))
     if (isWaitingForRemovals(hub, snapshot)) await this.#report(object, snapshot, hub)
     return SOON_MS
   }

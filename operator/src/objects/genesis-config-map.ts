@@ -33,6 +33,8 @@ export const OWNER_KEY_ANNOTATION = 'shardnet.dev/owner-key'
 export const PLACEMENT_ANNOTATION = 'shardnet.dev/placement'
 /** Annotation on the hub's first part of a successor: its `AttemptRecord`. */
 export const ATTEMPT_ANNOTATION = 'shardnet.dev/attempt'
+/** Annotation on the hub's first part of a successor that has served: its `CutRecord`. */
+export const CUT_ANNOTATION = 'shardnet.dev/cut-check'
 /** Annotation on the first part, from before anything of the generation is removed. */
 export const ENDING_ANNOTATION = 'shardnet.dev/ending'
 

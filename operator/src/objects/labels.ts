@@ -10,6 +10,8 @@ export const LABEL = {
   generation: 'shardnet.dev/generation',
   shard: 'shardnet.dev/shard',
   loadTest: 'shardnet.dev/loadtest',
+  /** Of the check of a resharding's cut: the generation that began with it. */
+  cut: 'shardnet.dev/cut',
   /** Says what an object of a network is for: genesis, keys, peers. */
   part: 'shardnet.dev/part',
 } as const

@@ -6,9 +6,10 @@ import type {
   V1Secret,
   V1Volume,
 } from '@kubernetes/client-node'
-import type { LoadTest } from '../api/load-test.ts'
+import type { PodFields } from '../api/pod.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
+import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { SafetyBudget } from '../plan/safety-plan.ts'
 import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from '../safety/safety-pod.ts'
 import { addressBookConfigMaps, addressBookVolume } from './address-book-config-map.ts'
@@ -17,15 +18,21 @@ import { genesisParts } from './genesis-config-map.ts'
 import { genesisVolume, READ_BY_GROUP } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
-import { COMPONENT, LABEL, testnetLabels } from './labels.ts'
+import { COMPONENT, testnetLabels } from './labels.ts'
 import { httpHostOf, isRemote, KEPT_SECONDS, type LoadedNetwork } from './load-job.ts'
+import { networkName } from './names.ts'
 import { podMetadata, podResources, podScheduling } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** What the Job of a safety check is made from. */
-export interface SafetyJobPlan extends Pick<SafetyPod, 'loaded' | 'serving'> {
-  readonly loadTest: LoadTest
-  /** The generations of the loaded ledger that have validators, oldest first. */
+export interface SafetyJobPlan extends Pick<SafetyPod, 'serving'> {
+  /** Of the Job and its Secret. */
+  readonly name: string
+  readonly testnet: string
+  /** They say whose check it is. */
+  readonly labels: Readonly<Record<string, string>>
+  readonly pod: PodFields
+  /** The generations of one ledger that have validators, oldest first. */
   readonly networks: readonly LoadedNetwork[]
   /** Yields the tokens that may read the validators' data, and do nothing else. */
   readonly dataSecret: string
@@ -38,19 +45,24 @@ export function safetyJobName(loadTest: string): string {
   return `${loadTest}-safety`
 }
 
+/** Name of the Job that checks the cut that a successor began with, and of its Secret. */
+export function cutJobName(successor: NetworkPlan): string {
+  return `${networkName(successor)}-cut`
+}
+
 /** The objects of a safety check in the order in which they are applied; the Job comes last. */
 export function safetyObjects(
   plan: SafetyJobPlan,
   context: BuildContext,
 ): readonly KubernetesObject[] {
-  const { loadTest, networks, dataSecret, budget } = plan
+  const { networks, dataSecret, budget } = plan
   // The testnet's label is what the validators' NetworkPolicy admits clients by.
   const labels = {
-    ...testnetLabels(loadTest.spec.testnet),
-    [LABEL.loadTest]: loadTest.metadata.name,
+    ...testnetLabels(plan.testnet),
+    ...plan.labels,
     'app.kubernetes.io/component': COMPONENT.safety,
   }
-  const metadata = metadataOf(safetyJobName(loadTest.metadata.name), labels, context)
+  const metadata = metadataOf(plan.name, labels, context)
   const books = networks
     .filter(isRemote)
     .flatMap((one) => addressBookConfigMaps(one.network, one.book, context, bookNames(plan, one)))
@@ -65,14 +77,14 @@ export function safetyObjects(
       backoffLimit: 1,
       activeDeadlineSeconds: budget.seconds,
       ttlSecondsAfterFinished: KEPT_SECONDS,
-      template: { metadata: podMetadata(loadTest.spec, labels), spec: podSpec(plan) },
+      template: { metadata: podMetadata(plan.pod, labels), spec: podSpec(plan) },
     },
   }
   return [...books, secret, job]
 }
 
-function bookNames({ loadTest }: SafetyJobPlan, { network }: LoadedNetwork) {
-  return (book: number) => `${safetyJobName(loadTest.metadata.name)}-g${network.generation}-${book}`
+function bookNames({ name }: SafetyJobPlan, { network }: LoadedNetwork) {
+  return (book: number) => `${name}-g${network.generation}-${book}`
 }
 
 interface Mount {
@@ -81,7 +93,7 @@ interface Mount {
 }
 
 function mountsOf(plan: SafetyJobPlan): readonly Mount[] {
-  const secretName = safetyJobName(plan.loadTest.metadata.name)
+  const secretName = plan.name
   const ofNetworks = plan.networks.flatMap((one): Mount[] => {
     const { generation } = one.network
     // Optional, because a predecessor may be removed at any moment.
@@ -131,7 +143,7 @@ function podSpec(plan: SafetyJobPlan): Wire<V1PodSpec> {
   }
   return withoutUndefined<Wire<V1PodSpec>>({
     restartPolicy: 'Never',
-    ...podScheduling(plan.loadTest.spec),
+    ...podScheduling(plan.pod),
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext: podSecurity(),
@@ -140,9 +152,9 @@ function podSpec(plan: SafetyJobPlan): Wire<V1PodSpec> {
   })
 }
 
-/** The CPU of a load generator, whose place it takes, and at least that one's memory limit. */
-function resourcesOf({ loadTest, budget }: SafetyJobPlan): Wire<V1ResourceRequirements> {
-  const { requests, limits } = podResources(loadTest.spec)
+/** The CPU that the pod fields name, and at least their memory limit. */
+function resourcesOf({ pod, budget }: SafetyJobPlan): Wire<V1ResourceRequirements> {
+  const { requests, limits } = podResources(pod)
   const memoryMax = Math.max(budget.memoryBytesMax, quantityBytes(limits?.['memory'] ?? 0))
   return {
     requests: {
@@ -159,11 +171,11 @@ function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20)}Mi`
 }
 
-function podOf({ networks, loaded, serving, budget }: SafetyJobPlan): SafetyPod {
+function podOf({ networks, serving, budget }: SafetyJobPlan): SafetyPod {
   const generations = networks.map(({ network }) => ({
     generation: network.generation,
     genesisParts: genesisParts(network),
     httpHost: httpHostOf(network),
   }))
-  return { format: 1, generations, loaded, serving, bytesMax: budget.diskBytesMax }
+  return { format: 1, generations, serving, bytesMax: budget.diskBytesMax }
 }

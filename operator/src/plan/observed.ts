@@ -1,4 +1,4 @@
-import type { AttemptRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
+import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
@@ -45,6 +45,8 @@ export interface ObservedGeneration {
   readonly placement?: Testnet['spec']['placement'] | undefined
   /** Of a successor: what the last `recordAttempt` stored. */
   readonly attempt?: AttemptRecord | undefined
+  /** Of a successor in a cluster that has served: the check of its cut. */
+  readonly cut?: CutRecord | undefined
   /** Why no request can be signed for it, as a clause such as `its root Secret was replaced`. */
   readonly cannotReshard?: string | undefined
   /**
@@ -72,6 +74,8 @@ export interface ObservedTestnet {
   readonly lastGeneration?: number
   /** Grows with each edit of the Testnet. A stalled resharding is tried again when it does. */
   readonly revision?: number
+  /** A predecessor that the user gives up, although the check of its cut has not passed. */
+  readonly discarded?: number | undefined
   /** The testnet was deleted: everything of it goes, paused or not. */
   readonly isDeleted?: boolean
   /** For how long it was seen to commit no transaction; 0 where nobody measures it. */

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action, PlannedCondition } from './action.ts'
+import type { Cause } from './conditions.ts'
+import { type CutCheck, planCutCheck } from './cut-check.ts'
 import type { Backend } from './disk-budget.ts'
 import {
   accountsIn,
@@ -43,6 +45,8 @@ export interface Plan {
   readonly sets: readonly ShardPlan[]
   /** Null unless the ledger is to be handed to a successor, or is being handed to one. */
   readonly resharding: Resharding | null
+  /** Null unless a successor serves in a cluster. On one machine a predecessor's files stay. */
+  readonly cutCheck: CutCheck | null
   /** What the disks of the generation that should run have to hold. */
   readonly disk: DiskFactors
   /**
@@ -79,24 +83,29 @@ export function planTestnet(
       ? shardPlansOf(desired, each)
       : setsOf(desired, observed, each),
   )
+  const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
+  const isChecked = backend === 'pods' && ending === null
+  const cutCheck = isChecked ? planCutCheck(observed, serving.generation, staying) : null
   const plan = {
-    ...{ network, serving, sets, resharding, ending },
+    ...{ network, serving, sets, resharding, cutCheck, ending },
     shards: sets.filter((set) => set.network.generation === network.generation),
     disk: diskOf(observed, network),
-    conditions: conditionsOf(desired, observed, course),
+    conditions: conditionsOf(desired, observed, course, cutCheck),
     endsInMs: endOf(desired, observed),
   }
   if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
   if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
-  const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
-  const going = observed.generations.filter((each) => !staying.has(each.network.generation))
+  const going = observed.generations.filter(
+    (each) => !staying.has(each.network.generation) && each !== cutCheck?.held?.from,
+  )
   const creating = course.kept.flatMap((each) => creations(observed, each, sets))
   return { ...plan, actions: [...course.actions, ...creating, ...removals(desired, going)] }
 }
 
+/** Whether a successor has yet to take over from its predecessor. */
 function hasSuccessor({ generations }: ObservedTestnet): boolean {
   const living = generations.filter(isLiving)
-  return living.some((each) => living.some((other) => succeeds(each, other)))
+  return living.some((each) => each.cut === undefined && living.some((other) => succeeds(each, other)))
 }
 
 function alone(network: NetworkPlan, serving = network): Course {
@@ -246,6 +255,7 @@ function conditionsOf(
   desired: Testnet,
   observed: ObservedTestnet,
   { network, serving, resharding }: Course,
+  cutCheck: CutCheck | null,
 ): readonly PlannedCondition[] {
   const found = generationOf(observed, network)
   const ready = found === undefined ? 0 : readyIn(found)
@@ -262,7 +272,7 @@ function conditionsOf(
   const starting = found?.ceremony === undefined ? 'StartingValidators' : 'HoldingCeremony'
   const moving = replaced ? 'ReplacingGeneration' : starting
   const progress = desired.spec.paused ? 'Paused' : resharding === null ? moving : 'Resharding'
-  const isSpread = survivesOneCluster(desired)
+  const cause = { reason: progress, message }
   return [
     {
       type: 'Ready',
@@ -273,10 +283,9 @@ function conditionsOf(
     {
       type: 'Progressing',
       status: isAll && !replaced ? 'False' : 'True',
-      reason: progress,
-      message,
+      ...(cutCheck?.held ? whileHeld(cause, cutCheck) : cause),
     },
-    isSpread
+    survivesOneCluster(desired)
       ? {
           type: 'Degraded',
           status: 'False',
@@ -291,4 +300,10 @@ function conditionsOf(
             'The loss of one cluster can stop a shard: more clusters are needed to have at most f of it in each.',
         },
   ]
+}
+
+/** The cause of `Progressing` while a predecessor stays for the check of its cut. */
+function whileHeld({ reason, message }: Cause, cutCheck: CutCheck): Cause {
+  if (reason === 'ReplacingGeneration') return { reason: 'KeepingPredecessor', message: cutCheck.message }
+  return { reason, message: `${message.replace(/\.?$/, '.')} ${cutCheck.message}` }
 }

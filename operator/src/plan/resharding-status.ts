@@ -1,4 +1,5 @@
 import type { TestnetStatus } from '../api/testnet-status.ts'
+import { shortened } from './conditions.ts'
 import type { Resharding } from './resharding-state.ts'
 import type { ReportedShard, StatusSnapshot } from './status-snapshot.ts'
 
@@ -13,10 +14,13 @@ const PHASES = {
 export function reshardingFields(
   { hub, stoppedAtMs }: Pick<StatusSnapshot, 'hub' | 'stoppedAtMs'>,
   serving: readonly ReportedShard[],
-): Pick<TestnetStatus, 'resharding' | 'lastResharding'> {
-  const { resharding } = hub.plan
+): Pick<TestnetStatus, 'resharding' | 'lastResharding' | 'cutCheck'> {
+  const { resharding, cutCheck: cut } = hub.plan
   const { generation, predecessor, shards } = hub.plan.serving
-  const current = resharding && { resharding: currentOf(resharding) }
+  const current = {
+    ...(resharding && { resharding: currentOf(resharding) }),
+    ...(cut && { cutCheck: { generation: cut.generation, result: cut.result, message: shortened(cut.message) } }),
+  }
   const byShard = new Map(
     serving.flatMap(({ plan, status }) =>
       status.inherited ? [[plan.shard, status.inherited]] : [],
@@ -24,7 +28,7 @@ export function reshardingFields(
   )
   // Until the decision is recorded, the start of the pause is not.
   const isOver = resharding?.to.generation !== generation
-  if (predecessor === undefined || !isOver || byShard.size < shards) return { ...current }
+  if (predecessor === undefined || !isOver || byShard.size < shards) return current
   const inherited = [...byShard.values()]
   // NaN where a validator did not say.
   const resumedAtMs = Math.max(...inherited.map((each) => each.resumedAtMs ?? Number.NaN))

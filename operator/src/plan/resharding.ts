@@ -50,8 +50,9 @@ export function planResharding(situation: Situation): Course {
   const { desired, observed, holder, next } = situation
   const living = observed.generations.filter(isLiving)
   const predecessor = living.find((each) => succeeds(holder, each))
-  const isStarting = predecessor !== undefined && shardsWithoutQuorum(holder).length > 0
-  if (isStarting) return courseOf({ from: predecessor, to: holder }, startingState)
+  // A successor that has served does not start again when it loses a quorum.
+  const isStarting = holder.cut === undefined && shardsWithoutQuorum(holder).length > 0
+  if (predecessor !== undefined && isStarting) return courseOf({ from: predecessor, to: holder }, startingState)
   const successors = living
     .filter((each) => succeeds(each, holder))
     .map((each) => withKnownAttempt(each, holder, observed))

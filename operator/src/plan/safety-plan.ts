@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { type Quantity, quantityBytes } from '../api/quantity.ts'
 import type { Cause } from './conditions.ts'
 import {
   CHECKING,
@@ -7,15 +8,15 @@ import {
   type ObservedJob,
 } from './load-test-plan.ts'
 import type { NetworkPlan } from './network-plan.ts'
+import type { ShardPlan } from './shard-plan.ts'
 
-/** The observed state from which the safety check of a load that has ended is decided. */
+/** The observed state from which the next step of a safety check is decided. */
 export interface SafetySnapshot {
-  readonly isWanted: boolean
   readonly testnet: Pick<
     NonNullable<LoadTestSnapshot['testnet']>,
     'generation' | 'isInherited'
   > | null
-  /** The generation that the load began on; null when its Job is gone. */
+  /** The generation whose ledger is to be checked; null when a load's Job, which names it, is gone. */
   readonly loaded: number | null
   /** The Job of the check's name. */
   readonly job: ObservedJob | null
@@ -23,8 +24,7 @@ export interface SafetySnapshot {
 
 /** The next step of a safety check. */
 export type SafetyStep =
-  | { readonly kind: 'skip' }
-  | { readonly kind: 'createJob'; readonly loaded: number }
+  | { readonly kind: 'createJob' }
   | { readonly kind: 'wait'; readonly cause: Cause }
   | { readonly kind: 'readOutcome' }
   /** The Job's pods say why. */
@@ -32,17 +32,16 @@ export type SafetyStep =
   /** `reason` completes "not checked: …". */
   | { readonly kind: 'giveUp'; readonly reason: string }
 
-/** Decides the next step of the safety check of a LoadTest. Pure. */
-export function planSafety({ isWanted, testnet, loaded, job }: SafetySnapshot): SafetyStep {
-  if (!isWanted) return { kind: 'skip' }
+/** Decides the next step of a safety check. Pure. */
+export function planSafety({ testnet, loaded, job }: SafetySnapshot): SafetyStep {
   if (job?.isOurs === true && job.isComplete) return { kind: 'readOutcome' }
   if (job?.isOurs === true) return whileItRuns(job)
   if (testnet === null) return giveUp('the testnet is gone')
   if (loaded === null) return giveUp('the Jobs of the LoadTest were removed')
   if (testnet.generation !== loaded && !testnet.isInherited)
     return giveUp(`generation ${testnet.generation} replaced the ledger that was loaded`)
-  if (job === null) return { kind: 'createJob', loaded }
-  return waitFor('The Job of an earlier load test of this name is not gone yet.')
+  if (job === null) return { kind: 'createJob' }
+  return waitFor('An earlier Job of this name is not gone yet.')
 }
 
 function whileItRuns({ failure, podProblem, ageMs }: ObservedJob): SafetyStep {
@@ -75,12 +74,17 @@ const GIBIBYTE = 2 ** 30
 /** The logs also hold earlier runs, of which the result says nothing. */
 const HEADROOM = 4
 
+interface CheckedWork {
+  readonly counts: { readonly sent: number }
+  readonly shards: readonly Pick<LoadResult['shards'][number], 'heightFirst' | 'heightLast'>[]
+}
+
 /**
  * Sizes the check by the run: it copies every transaction and block from each validator of its
  * shard, verifies a transaction's signature once, and keeps accounts and blocks in memory.
  */
 export function safetyBudgetOf(
-  { counts, shards }: Pick<LoadResult, 'shards'> & { readonly counts: { readonly sent: number } },
+  { counts, shards }: CheckedWork,
   { validatorsPerShard, accounts, shards: count }: NetworkPlan,
 ): SafetyBudget {
   const heights = shards.reduce((sum, shard) => sum + shard.heightLast - shard.heightFirst, 0)
@@ -97,4 +101,30 @@ export function safetyBudgetOf(
     diskBytesMax: Math.max(HEADROOM * disk, 16 * GIBIBYTE),
     seconds: 1_800 + Math.ceil(counts.sent / 1_000 + blocks / 100),
   }
+}
+
+/** Validators keep about this many epochs. */
+const EPOCHS_KEPT = 16
+/** The log may take a quarter of a disk, and a transaction takes about 256 bytes there. */
+const DISK_BYTES_PER_TRANSACTION = 4 * 256
+
+/**
+ * Sizes the check of a cut. Nobody has counted the transactions in the predecessor's logs, so the
+ * requests follow its blocks, and the limits of disk and time allow for full logs.
+ * @param sets of both generations, with the heights that they report.
+ */
+export function cutBudgetOf(
+  sets: readonly (Pick<ShardPlan, 'network' | 'shard'> & { readonly height: number })[],
+  predecessor: NetworkPlan,
+  diskSize: Quantity,
+): SafetyBudget {
+  const byShard = new Map(sets.map((set) => [`${set.network.generation}/${set.shard}`, set]))
+  const shards = [...byShard.values()].map(({ network, height }) => {
+    const heightLast = Math.min(height, EPOCHS_KEPT * network.protocol.epochBlocks)
+    return { heightFirst: 0, heightLast }
+  })
+  const sent = (predecessor.shards * quantityBytes(diskSize)) / DISK_BYTES_PER_TRANSACTION
+  const { diskBytesMax, seconds } = safetyBudgetOf({ counts: { sent }, shards }, predecessor)
+  const idle = safetyBudgetOf({ counts: { sent: 0 }, shards }, predecessor)
+  return { ...idle, diskBytesMax: Math.ceil(diskBytesMax), seconds }
 }

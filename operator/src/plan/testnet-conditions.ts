@@ -125,6 +125,8 @@ function activityOf(snapshot: StatusSnapshot, progressing: ConditionUpdate): str
   const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
     `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
+  const { cutCheck } = hub.plan
+  if (cutCheck?.held && cutCheck.result !== 'Failed') return 'Resharding: checking'
   if (progressing.reason === 'HoldingCeremony') return 'Starting: ceremony'
   const activated = servingShards(snapshot).filter(({ status }) => status.activated === true)
   if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`

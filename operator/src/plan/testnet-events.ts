@@ -26,6 +26,7 @@ export function testnetEvents(
     ...imageEvents(change),
     ...reshardingEvents(change),
     ...reshardedEvents(change),
+    ...cutEvents(change),
     ...endEvents(desired, observed),
   ]
 }
@@ -69,6 +70,16 @@ function reshardedEvents({ before, after }: StatusChange): readonly PlannedEvent
     `Generation ${to.generation} (shards: ${to.shards}) took over from generation ${from.generation} (shards: ${from.shards}) after ${paused}. ` +
     `Its validators report ${accounts} accounts, ${cells} cells and a supply of ${supply}.`
   return [{ type: 'Normal', reason: 'Resharded', action: 'Reshard', note }]
+}
+
+/** A condition's Event is not enough: another problem may hide it, and a pass is no problem. */
+function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
+  const { result = 'Pending', message: note = '' } = after.cutCheck ?? {}
+  if (result === 'Pending' || note === before.cutCheck?.message) return []
+  const reason = { Passed: 'CutChecked', Failed: 'CutCheckFailed', NotChecked: 'CutNotChecked' }[result]
+  const isTold = after.conditions?.some((each) => each.type === 'Degraded' && each.reason === reason)
+  const type = result === 'Passed' ? 'Normal' : 'Warning'
+  return isTold === true ? [] : [{ type, reason, action: 'Reshard', note }]
 }
 
 const WARNING_MS = 600_000

@@ -134,12 +134,17 @@ export interface Obstacle extends Cause {
 }
 
 /**
- * The most specific thing that is wrong with a testnet: what blocks the hub, a cause that a member
- * found, an active Fault, a symptom, in this order. Null if nothing is.
+ * The most specific thing that is wrong with a testnet: a failed check of a cut, what blocks the
+ * hub, a cause that a member found, an active Fault, a symptom, an unchecked cut, in this order.
+ * Null if nothing is.
  */
 export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle | null {
   const { blockers, plan } = snapshot.hub
   const blocker = blockers.find(({ reason }) => reason !== 'RollingOut') ?? plan.resharding?.problem
+  const cut = plan.cutCheck?.held ? plan.cutCheck : null
+  if (cut?.result === 'Failed')
+    return { reason: 'CutCheckFailed', message: cut.message, isStalled: true }
+  const unchecked = cut?.result === 'NotChecked' ? { reason: 'CutNotChecked', message: cut.message } : null
   const found = blocker ?? withKeyProblem(shardObstacle(snapshot), snapshot.keyProblem)
   const fault = faultCause(snapshot.faults ?? [])
   if (found !== null && !isSymptom(found.reason))
@@ -148,7 +153,7 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
   if (fault !== null && symptom !== null)
     return { ...fault, message: `${symptom.message} ${fault.message}` }
   const placement = plan.conditions.find(({ type }) => type === 'Degraded')
-  return fault ?? symptom ?? (placement?.status === 'True' ? placement : null)
+  return fault ?? symptom ?? unchecked ?? (placement?.status === 'True' ? placement : null)
 }
 
 /** A member sees only that a validator is not ready yet, unless its pod cannot run. */

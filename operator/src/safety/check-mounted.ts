@@ -1,17 +1,17 @@
 import { auditRunning } from '@shardnet/audit'
-import type { SafetyCheck } from '@shardnet/load-generator'
 import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
 import { ensureAccountTable, networkIdOf, parseGenesis, tokenOf } from '@shardnet/node/config'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import { existsSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { SafetyOutcome } from './safety-outcome.ts'
 import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from './safety-pod.ts'
 
 type Mounted = Awaited<ReturnType<typeof mountedOf>>[number]
 
 /** Checks the running testnet that a pod's configuration and mounts describe. */
-export async function checkMounted(pod: SafetyPod): Promise<SafetyCheck> {
+export async function checkMounted(pod: SafetyPod): Promise<SafetyOutcome> {
   const mounted = (await Promise.all(pod.generations.map(mountedOf))).flat()
   const generations = ledgerOf(mounted.at(-1), mounted)
   const serving = generations.find(({ generation }) => generation >= pod.serving)
@@ -24,19 +24,13 @@ export async function checkMounted(pod: SafetyPod): Promise<SafetyCheck> {
   const table = await ensureAccountTable(join(SAFETY_PATHS.scratch, 'accounts'), plan, (seeds) =>
     SignatureKernel.load().derivePublicKeys(seeds),
   )
-  const outcome = await auditRunning({
+  return auditRunning({
     generations,
     serving: serving.generation,
     accountsFile: table.file,
     folder: join(SAFETY_PATHS.scratch, 'copies'),
     bytesMax: pod.bytesMax,
   })
-  const oldest = generations[0]?.generation ?? pod.loaded
-  const gone = {
-    name: `before generation ${oldest}`,
-    value: `not checked: the load began on generation ${pod.loaded}, whose validators are gone`,
-  }
-  return oldest > pod.loaded ? { ...outcome, facts: [...outcome.facts, gone] } : outcome
 }
 
 /** Empty for a generation that was removed before the pod started. */

@@ -17,7 +17,7 @@ export const SAFETY_PATHS = {
 /** The configuration of that pod, in the variable `SHARDNET_SAFETY`. */
 export const SafetyPod = z.strictObject({
   format: z.literal(1),
-  /** Those that had validators when the load ended, oldest first. */
+  /** Those that had validators when the check began, oldest first. */
   generations: z.array(
     z.strictObject({
       generation: z.int().min(1),
@@ -26,8 +26,7 @@ export const SafetyPod = z.strictObject({
       httpHost: z.string(),
     }),
   ),
-  /** The generation that the load began on, and the one that served at its end. */
-  loaded: z.int().min(1),
+  /** The generation that served then. */
   serving: z.int().min(1),
   /** Of all copies. */
   bytesMax: z.int().min(1),

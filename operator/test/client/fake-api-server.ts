@@ -218,7 +218,10 @@ export async function serverFor(context: TestContext): Promise<FakeApiServer> {
  */
 function patched(found: KubernetesObject, sent: KubernetesObject): KubernetesObject {
   const data = { ...(found['data'] as object), ...(sent['data'] as object) }
-  const metadata = { ...found.metadata, ...sent.metadata }
+  // Each mark on a genesis has a field manager of its own.
+  const annotations = { ...found.metadata.annotations, ...sent.metadata.annotations }
+  const isMarked = found.kind === 'ConfigMap' && Object.keys(annotations).length > 0
+  const metadata = { ...found.metadata, ...sent.metadata, ...(isMarked && { annotations }) }
   // A Fault's status has two writers, each with fields of its own.
   const isShared = found.kind === 'Fault' && sent['status'] !== undefined
   const shared = isShared && {

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { exampleResult } from '@shardnet/load-generator/testing'
 import { Shard } from '../../src/api/index.ts'
-import { TestnetStatus } from '../../src/api/testnet-status.ts'
+import { type LoadTestStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
+import { CUT_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { COMMITTING } from '../plan/hub-snapshot.ts'
 import { waitUntil } from '../wait-until.ts'
 import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+import { JOBS, PlayedJobs } from './played-jobs.ts'
 
 const OLD = `${OWN}/shards/demo-g1-shard-0`
 const NEW = `${OWN}/shards/demo-g2-shard-0`
@@ -19,6 +22,7 @@ const SERVING = {
   observedGeneration: 1,
   conditions: COMMITTING,
 }
+const PASSED = { kind: 'passed', findings: [], facts: [] }
 const STANDING_BY = { standby: { validators: 4 } }
 
 const placedIn = (name: string) => ({ placement: { clusters: [{ name }] } })
@@ -53,7 +57,7 @@ async function movingWest(context: TestContext) {
   return servers
 }
 
-test('a ledger moves to another cluster, and its old Shard goes only when the new one has a quorum', async (context) => {
+test('a ledger moves to another cluster, and its old Shard goes only when the new one has a quorum and its cut is checked', async (context) => {
   const { hub, east, west } = await movingWest(context)
   const old = { ...SERVING, gateways: [{ validator: 0, address: 'a:1', http: '192.0.2.7:31001' }] }
   setStatus(east, OLD, old)
@@ -73,13 +77,110 @@ test('a ledger moves to another cluster, and its old Shard goes only when the ne
   assert.ok(east.get(OLD) !== undefined)
   const inherited = { accounts: 11, cells: 2, balance: '10000000', resumedAtMs: 7_250 }
   setStatus(west, NEW, { readyValidators: 3, inherited, conditions: COMMITTING })
+  const jobs = new PlayedJobs(hub)
+  const { metadata } = await jobs.job('demo-g2-cut')
+  assert.equal(metadata.ownerReferences?.[0]?.name, 'demo-g1-genesis-0', 'it goes with the old')
+  assert.match(JSON.stringify(hub.get(`${MAPS}/demo-g2-cut-g1-0`)), /192\.0\.2\.7:31001/)
+  await waitUntil(() => statusIn(hub).cutCheck?.result === 'Pending', 'a word of the check')
+  assert.deepEqual([statusIn(hub).generation, east.get(OLD) !== undefined], [2, true])
+  await jobs.complete('demo-g2-cut', PASSED)
   await waitUntil(() => hub.get(`${MAPS}/demo-g1-genesis-0`) === undefined, 'the end of the old')
+  await waitUntil(() => statusIn(hub).cutCheck?.result === 'Passed', 'the result of the check')
   assert.equal(east.get(OLD), undefined)
   assert.equal(available(), 'True')
   assert.partialDeepStrictEqual(statusIn(hub), {
     generation: 2,
     lastResharding: { pause: '6.3s', accounts: 11, cells: 2, supply: '10000000' },
   })
+})
+
+/** Generation 2 serves in west, and generation 1 waits in east for the check of the cut. */
+async function takenOver(context: TestContext, beforeCheck?: (hub: FakeApiServer) => void) {
+  const { hub, east, west } = await movingWest(context)
+  const jobs = new PlayedJobs(hub)
+  setStatus(west, NEW, STANDING_BY)
+  await shows(hub, 'Resharding: draining 0/1')
+  beforeCheck?.(hub)
+  const drain = { attempt: 1, round: 'decided', successor: specOf(west, NEW).networkId }
+  setStatus(east, OLD, { ...SERVING, drain })
+  const gateways = [0, 1, 2].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
+  // The fake server gives a Shard no generation.
+  setStatus(west, NEW, { ...SERVING, observedGeneration: undefined, gateways })
+  return { hub, east, jobs }
+}
+
+function conditionOf(hub: FakeApiServer, wanted: string) {
+  return statusIn(hub).conditions?.find(({ type, status }) => type === wanted && status === 'True')
+}
+
+async function discardOld(hub: FakeApiServer, east: FakeApiServer): Promise<void> {
+  assert.ok(east.get(OLD) !== undefined, 'the predecessor has stayed')
+  const testnet = hub.get(TESTNET) ?? assert.fail('no testnet')
+  const annotations = { 'shardnet.dev/discard-generation': '1' }
+  hub.put(TESTNET, { ...testnet, metadata: { ...testnet.metadata, annotations } })
+  await shows(hub, 'Available')
+  await waitUntil(() => east.get(OLD) === undefined, 'the end of the predecessor')
+}
+
+/** The safety of a LoadTest whose own check lacks the predecessor, as its status tells it. */
+async function safetyOfLoad(jobs: PlayedJobs): Promise<string> {
+  const path = `${OWN}/loadtests/run`
+  const creationTimestamp = new Date().toISOString()
+  jobs.hub.put(path, {
+    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { testnet: 'demo' } },
+    metadata: { name: 'run', namespace: 'default', uid: 'run', generation: 1, creationTimestamp },
+  })
+  const example = exampleResult({ marks: [], cost: null })
+  const counts = { ...example.counts, failed: 0, failedByCode: {} }
+  await jobs.complete('run-load', { ...example, counts })
+  const alone = { ...PASSED, kind: 'notChecked', reason: 'no files', uncomparedCuts: [2] }
+  await jobs.complete('run-safety', alone)
+  const status = () => (jobs.hub.get(path)?.['status'] ?? {}) as LoadTestStatus
+  await waitUntil(() => status().verdict !== undefined, 'a verdict')
+  return `${status().verdict}: ${status().message}`
+}
+
+test('a LoadTest passes on a successor whose cut the operator has checked', async (context) => {
+  const { hub, jobs } = await takenOver(context)
+  await shows(hub, 'Resharding: checking')
+  await jobs.complete('demo-g2-cut', PASSED)
+  await shows(hub, 'Available')
+  assert.match(await safetyOfLoad(jobs), /^Passed/)
+})
+
+test('a check of the cut that fails keeps the predecessor and its Job, and fails later LoadTests', async (context) => {
+  const { hub, east, jobs } = await takenOver(context)
+  await jobs.complete('demo-g2-cut', { ...PASSED, kind: 'failed', findings: ['cutWrong: shard 0'] })
+  await shows(hub, 'Degraded: CutCheckFailed')
+  assert.match(conditionOf(hub, 'Stalled')?.message ?? '', /cutWrong: shard 0.* as evidence/)
+  assert.ok(hub.get(`${JOBS}/demo-g2-cut`) !== undefined)
+  await discardOld(hub, east)
+  assert.match(await safetyOfLoad(jobs), /^Failed: .*the cut that generation 2 began with failed/)
+})
+
+test('a check of the cut whose Job is refused says so, and a discarded predecessor leaves LoadTests undecided', async (context) => {
+  const { hub, east } = await takenOver(context, (server) => {
+    const body = { kind: 'Status', message: 'exceeded quota' }
+    server.interfere = (_method, path) => (path.includes('/jobs/') ? { status: 403, body } : null)
+  })
+  await shows(hub, 'Degraded: CutNotChecked (Resharding: checking)')
+  assert.match(conditionOf(hub, 'Degraded')?.message ?? '', /exceeded quota.*discard-generation=1/)
+  await discardOld(hub, east)
+  assert.match(statusIn(hub).cutCheck?.message ?? '', /^Generation 1 was removed before a check/)
+  assert.match(await safetyOfLoad(new PlayedJobs(hub)), /^Undecided: .*no check has compared the cut/)
+})
+
+test('a check of the cut that sees too little is repeated with a new Job', async (context) => {
+  const { hub, jobs } = await takenOver(context)
+  await jobs.complete('demo-g2-cut', { ...PASSED, kind: 'notChecked', reason: 'shard 0 is silent' })
+  await shows(hub, 'Degraded: CutNotChecked (Resharding: checking)')
+  await waitUntil(() => hub.get(`${JOBS}/demo-g2-cut`) === undefined, 'the end of the first Job')
+  const map = hub.get(RECORD) ?? assert.fail('no record')
+  const rested = { ...JSON.parse(map.metadata.annotations?.[CUT_ANNOTATION] ?? ''), atMs: 0 } as object
+  const annotations = { ...map.metadata.annotations, [CUT_ANNOTATION]: JSON.stringify(rested) }
+  hub.put(RECORD, { ...map, metadata: { ...map.metadata, annotations } })
+  await jobs.complete('demo-g2-cut', PASSED)
+  await shows(hub, 'Available')
 })
 
 test('a hub that has missed another’s attempt cannot remove the successor, and cancels instead', async (context) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ApiClient } from '../../src/client/api-client.ts'
 import { FailedCreateEvents } from '../../src/client/failed-create-events.ts'
-import { logOfLoad, podsOfLoad, problemOfLoad } from '../../src/hub/load-pods.ts'
+import { logOfLoad, podsOfJob, problemOfJob } from '../../src/hub/load-pods.ts'
 import { LABEL } from '../../src/objects/labels.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
 import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
@@ -10,6 +10,8 @@ import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
 const PODS = '/api/v1/namespaces/default/pods'
 
 /** The first pod of a Job of the load test `light`. */
+const LABELS = { [LABEL.loadTest]: 'light' }
+
 function putPod(server: FakeApiServer, name: string, job: string, status: object = {}): void {
   server.put(`${PODS}/${name}`, {
     apiVersion: 'v1',
@@ -17,7 +19,7 @@ function putPod(server: FakeApiServer, name: string, job: string, status: object
     metadata: {
       name,
       namespace: 'default',
-      labels: { [LABEL.loadTest]: 'light', [COMPLETION_INDEX]: '0' },
+      labels: { ...LABELS, [COMPLETION_INDEX]: '0' },
       ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name: 'light-load', uid: job }],
     },
     status,
@@ -27,12 +29,12 @@ function putPod(server: FakeApiServer, name: string, job: string, status: object
 test('pods that the Job of an earlier load test of the name left are not those of this one', async (context) => {
   const server = await serverFor(context)
   const client = new ApiClient(server.access)
-  const job = { namespace: 'default', name: 'light-load', uid: 'new' }
+  const job = { namespace: 'default', name: 'light-load', uid: 'new', labels: LABELS }
   putPod(server, 'light-load-0-old', 'old')
-  assert.deepEqual(await podsOfLoad(client, 'light', job), [])
-  assert.equal(await logOfLoad(client, 'light', job), null)
+  assert.deepEqual(await podsOfJob(client, job), [])
+  assert.equal(await logOfLoad(client, job), null)
   putPod(server, 'light-load-0-new', 'new')
-  const names = (await podsOfLoad(client, 'light', job)).map(({ metadata }) => metadata.name)
+  const names = (await podsOfJob(client, job)).map(({ metadata }) => metadata.name)
   assert.deepEqual(names, ['light-load-0-new'])
 })
 
@@ -42,10 +44,10 @@ test('pods that cannot start say why, and where there are none, who refused them
   const creationTimestamp = '2026-01-01T00:00:00Z'
   const job = {
     ...{ apiVersion: 'batch/v1', kind: 'Job', spec: { completions: 1 } },
-    metadata: { namespace: 'default', name: 'light-load', uid: 'new', creationTimestamp },
+    metadata: { namespace: 'default', name: 'light-load', uid: 'new', labels: LABELS, creationTimestamp },
   }
   const podProblem = () =>
-    problemOfLoad(client, new FailedCreateEvents(client, 'Job'), 'light', job)
+    problemOfJob(client, new FailedCreateEvents(client, 'Job'), job)
   assert.equal(await podProblem(), null)
   server.put('/api/v1/namespaces/default/events/one', {
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'one', namespace: 'default' } },

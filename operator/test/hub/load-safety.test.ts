@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
-import { resultLines } from '@shardnet/load-generator/pod'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { tokenHashesOf } from '@shardnet/node/config'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
-import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { waitUntil } from '../wait-until.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
+import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 
-const CORE = '/api/v1/namespaces/default'
-const JOBS = '/apis/batch/v1/namespaces/default/jobs'
-const COMPLETE = { conditions: [{ type: 'Complete', status: 'True' }] }
 const FORK = 'fork: shard 0 height 7: 2 committed blocks'
 
 function passingResult(): LoadResult {
@@ -25,18 +20,7 @@ function passingResult(): LoadResult {
 }
 
 /** A hub without validators of its own, whose LoadTests' pods the test plays. */
-class Run {
-  readonly hub: FakeApiServer
-  readonly #logs = new Map<string, string>()
-
-  constructor(hub: FakeApiServer) {
-    this.hub = hub
-    hub.interfere = (_method, path) => {
-      const body = this.#logs.get(path)
-      return body === undefined ? null : { status: 200, body }
-    }
-  }
-
+class Run extends PlayedJobs {
   create(name: string, more: object = {}): void {
     const creationTimestamp = new Date().toISOString()
     this.hub.put(`${OWN}/loadtests/${name}`, {
@@ -48,27 +32,6 @@ class Run {
 
   status(name = 'run'): LoadTestStatus {
     return this.hub.get(`${OWN}/loadtests/${name}`)?.['status'] ?? {}
-  }
-
-  async job(name: string): Promise<KubernetesObject> {
-    await waitUntil(() => this.hub.get(`${JOBS}/${name}`) !== undefined, `the Job ${name}`)
-    return this.hub.get(`${JOBS}/${name}`) ?? assert.fail()
-  }
-
-  /** Gives a Job a pod that has ended. */
-  async addPod(name: string, status: object, printed?: object): Promise<void> {
-    const { apiVersion, kind, metadata } = await this.job(name)
-    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }]
-    const labels = { ...metadata.labels, [COMPLETION_INDEX]: '0' }
-    const pod = { name, namespace: 'default', labels, ownerReferences }
-    this.hub.put(`${CORE}/pods/${name}`, { apiVersion: 'v1', kind: 'Pod', metadata: pod, status })
-    const lines = printed === undefined ? [] : resultLines(JSON.stringify(printed))
-    this.#logs.set(`${CORE}/pods/${name}/log`, lines.join('\n'))
-  }
-
-  async complete(name: string, printed?: object): Promise<void> {
-    await this.addPod(name, { phase: 'Succeeded' }, printed)
-    setStatus(this.hub, `${JOBS}/${name}`, COMPLETE)
   }
 
   async verdict(): Promise<string> {

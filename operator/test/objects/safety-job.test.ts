@@ -24,8 +24,9 @@ function jobAfter(sent: number, spec: object = {}) {
   })
   const { network } = must(NETWORKS[0], 'a network')
   const budget = safetyBudgetOf({ counts: { sent }, shards: [] }, network)
-  const plan = { loadTest, networks: NETWORKS, dataSecret: '', image: 'image', budget }
-  const job = safetyObjects({ ...plan, loaded: 1, serving: 2 }, CONTEXT).at(-1) as unknown as V1Job
+  const names = { name: 'light-safety', testnet: 'demo', labels: {} }
+  const plan = { ...names, pod: loadTest.spec, networks: NETWORKS, dataSecret: '', image: 'image', budget }
+  const job = safetyObjects({ ...plan, serving: 2 }, CONTEXT).at(-1) as unknown as V1Job
   const { template, activeDeadlineSeconds = 0 } = must(job.spec, 'a spec')
   const { requests = {}, limits = {} } =
     template.spec?.containers[0]?.resources ?? assert.fail('no resources')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Testnet } from '../../src/api/index.ts'
-import type { AttemptRecord, DrainRequest, ProvedDrain } from '../../src/api/resharding.ts'
+import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../../src/api/resharding.ts'
+import { nextCutRecord } from '../../src/plan/cut-check.ts'
 import { drainSubmission, drainTimeoutMs } from '../../src/plan/drain.ts'
 import type * as plans from '../../src/plan/index.ts'
 import type { Action, NetworkPlan, ObservedShard, ObservedTestnet } from '../../src/plan/index.ts'
@@ -10,6 +11,7 @@ interface Stored {
   readonly version: number
   readonly network: NetworkPlan
   readonly attempt?: AttemptRecord
+  readonly cut?: CutRecord
   readonly isEnding?: boolean
 }
 
@@ -30,6 +32,7 @@ interface Cursors {
 type Write = () => Write | null
 
 const idOf = ({ generation, shards }: NetworkPlan): string => `${generation}x${shards}`
+const PASSED = { kind: 'passed' as const, findings: [], facts: [] }
 const QUORUM = 3
 const STEP_MS = 2_000
 
@@ -130,6 +133,14 @@ export class ReshardingWorld {
     const created = plan.actions.findIndex(({ kind }) => kind === 'createNetwork')
     // Its sets follow in a later reconciliation, once the genesis is recorded.
     at(this.#writes, operator).push(...(created === -1 ? writes : writes.slice(0, created + 1)))
+    // The hub records that a check of the cut is due, and then that it has passed.
+    const held = plan.cutCheck?.held
+    if (held) {
+      const cut = nextCutRecord(held, held.to.cut === undefined ? '' : PASSED, this.#nowMs)
+      const { network } = held.to
+      const record = records.get(network.generation)
+      if (cut && record) at(this.#writes, operator).push(ending(() => this.#store(network, record, { cut })))
+    }
     // The hub restores the genesis of a generation that has sets.
     for (const { network, name } of plan.sets) {
       if (sets.has(name) && !records.has(network.generation))
@@ -237,6 +248,8 @@ export class ReshardingWorld {
     assert.notEqual(idOf(network), this.holder, 'the holder of the ledger is removed')
     if (idOf(network) !== this.#holders.at(-2)) return
     assert.ok(this.#hasQuorums(this.holder), 'the predecessor is removed while it is needed')
+    const { cut } = last(this.#records).get(Number.parseInt(this.holder, 10)) ?? {}
+    assert.equal(cut?.result, 'Passed', 'the predecessor is removed before its cut is checked')
   }
 
   #setsOf(id: string): readonly StoredSet[] {

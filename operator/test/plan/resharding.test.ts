@@ -63,7 +63,7 @@ test('what each edit does in each phase', () => {
     [{ shards: 4 }, draining, ['recordAttempt 2']],
     [{ shards: 2 }, starting, []],
     [{ shards: 2, image: 'next' }, starting, ['applyShard 1', 'applyShard 2']],
-    [{ shards: 2 }, started, ['removeShard 1']],
+    [{ shards: 2 }, started, []],
     [{ shards: 4, reshard: 'Recreate' }, starting, ['createNetwork 3', 'applyShard 3']],
     [
       { shards: 3, ttl: '1h' },

@@ -8,7 +8,6 @@ const JOB = {
 }
 const STUCK = { ...JOB, podProblem: { reason: 'Unschedulable', message: 'No node fits.' } }
 const USUAL: SafetySnapshot = {
-  isWanted: true,
   testnet: { generation: 2, isInherited: false },
   loaded: 2,
   job: null,
@@ -16,7 +15,6 @@ const USUAL: SafetySnapshot = {
 
 const CASES: readonly (readonly [string, Partial<SafetySnapshot>, RegExp])[] = [
   ['at the end of a load', {}, /createJob/],
-  ['turned off', { isWanted: false }, /skip/],
   ['after a resharding', { testnet: { generation: 3, isInherited: true } }, /createJob/],
   ['after a recreation', { testnet: { generation: 3, isInherited: false } }, /giveUp.*replaced/],
   ['without a testnet', { testnet: null }, /giveUp.*gone/],

@@ -1,0 +1,95 @@
+import { LABEL } from '../objects/labels.ts'
+import { cutJobName } from '../objects/safety-job.ts'
+import { cutCheckDueInMs, nextCutRecord } from '../plan/cut-check.ts'
+import { CHECKING } from '../plan/load-test-plan.ts'
+import type { Plan } from '../plan/plan-testnet.ts'
+import type { Pair } from '../plan/resharding-state.ts'
+import { cutBudgetOf } from '../plan/safety-plan.ts'
+import type { PodFields } from '../api/pod.ts'
+import type { Attempts } from './attempts.ts'
+import type { TestnetSnapshot } from './hub-snapshot.ts'
+import { loadedTestnetOf } from './loaded-testnet.ts'
+import type { LoadTestHost } from './load-test-run.ts'
+import type { NetworkReconciler } from './network-reconciler.ts'
+import { createSafetyJob, notChecked, runSafetyJob, type SafetyHost } from './safety-jobs.ts'
+
+type CutHost = SafetyHost & Pick<LoadTestHost, 'informers' | 'members'>
+
+/** Between two steps of a check; a Job does not change when its pod cannot start. */
+const STEP_MS = 5_000
+
+/** Checks a resharding's predecessor and successor together, before the predecessor is removed. */
+export class CutChecker {
+  readonly #host: CutHost
+  readonly #networks: NetworkReconciler
+
+  constructor(host: CutHost, networks: NetworkReconciler) {
+    this.#host = host
+    this.#networks = networks
+  }
+
+  /** Takes the next step of a check that is due. Returns the milliseconds until the one after. */
+  async advance(snapshot: TestnetSnapshot, { cutCheck }: Plan, attempts: Attempts): Promise<number> {
+    const pair = cutCheck?.held ?? null
+    if (pair === null || snapshot.desired.spec.paused) return Number.POSITIVE_INFINITY
+    const dueInMs = cutCheckDueInMs(pair.to.cut, Date.now())
+    await attempts.make(null, async () => {
+      if (dueInMs > 0) return this.#removeUnanswered(snapshot, pair)
+      // The first record also says that the successor has served, so no Job may hold it up.
+      const step = pair.to.cut === undefined ? '' : await this.#step(snapshot, pair)
+      const record = nextCutRecord(pair, step, Date.now())
+      if (record !== null) await this.#networks.recordCut(pair.to.network, record, snapshot)
+    })
+    return dueInMs > 0 ? dueInMs : STEP_MS
+  }
+
+  /** The next try needs the Job's name. The Job of a check that failed stays, with its log. */
+  async #removeUnanswered({ object }: TestnetSnapshot, { to }: Pair): Promise<void> {
+    const job = this.#host.jobs.get(`${object.metadata.namespace ?? ''}/${cutJobName(to.network)}`)
+    if (job !== undefined && to.cut?.result === 'NotChecked') await this.#host.writer.remove(job)
+  }
+
+  /** The outcome of the Job, or a sentence on what keeps it from starting; empty while it runs. */
+  async #step(snapshot: TestnetSnapshot, { from, to }: Pair) {
+    const { object, desired, records, shards } = snapshot
+    const host = this.#host
+    const generations = [from, to].map(({ network }) => network.generation)
+    const serving = to.network.generation
+    const metadata = records.get(from.network.generation)
+    if (metadata === undefined) return notChecked('the predecessor’s genesis ConfigMap is gone')
+    // Owned by the predecessor's genesis, the Job and its tokens go with the predecessor.
+    const owner = { apiVersion: 'v1', kind: 'ConfigMap', metadata }
+    const name = cutJobName(to.network)
+    const create = () => {
+      const loaded = loadedTestnetOf(object, host)
+      const own = shards.filter(({ plan }) => generations.includes(plan.network.generation))
+      const isHere = own.some(({ member }) => member.session === host.session)
+      const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
+      const plan = {
+        ...{ name, serving, labels: { [LABEL.cut]: String(serving) } },
+        pod: podOf(desired.spec, isHere),
+        networks: loaded.ledger().filter(({ network }) => generations.includes(network.generation)),
+        budget: cutBudgetOf(sets, from.network, desired.spec.storage.size),
+      }
+      return createSafetyJob(host, { owner, testnet: object, image: loaded.image }, plan)
+    }
+    const testnet = { generation: serving, isInherited: true }
+    const step = await runSafetyJob(host, { name, owner, testnet, loaded: serving, create })
+    return 'kind' in step ? step : step === CHECKING ? '' : step.message
+  }
+}
+
+/**
+ * The pod may run where validators do, but needs neither their share of a node nor their distance
+ * from each other. Their nodes say nothing about a hub's cluster that has none of them.
+ */
+function podOf(spec: PodFields, hasValidatorsHere: boolean): PodFields {
+  const { imagePullSecrets, priorityClassName, nodeSelector, tolerations, podMetadata } = spec
+  const { nodeAffinity } = spec.affinity ?? {}
+  // A quota may ask for a limit. The audit has one thread, beside those of its signature checks.
+  const limits = { ...spec.resources.limits, cpu: '2' }
+  const pod = { imagePullSecrets, podMetadata, resources: { requests: { cpu: '100m' }, limits } }
+  if (!hasValidatorsHere) return pod
+  const affinity = nodeAffinity && { nodeAffinity }
+  return { ...pod, priorityClassName, nodeSelector, tolerations, affinity }
+}

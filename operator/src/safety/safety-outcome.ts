@@ -1,0 +1,8 @@
+import { LoadResult } from '@shardnet/load-generator'
+import { z } from 'zod'
+
+/** What the pod of a safety check prints for the operator: the audit's `RunningOutcome`. */
+export const SafetyOutcome = LoadResult.shape.safety.extend({
+  uncomparedCuts: z.array(z.int()).optional(),
+})
+export type SafetyOutcome = z.infer<typeof SafetyOutcome>

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { resultLines } from '@shardnet/load-generator/pod'
+import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
+import { setStatus } from './hub-fixture.ts'
+
+export const CORE = '/api/v1/namespaces/default'
+export const JOBS = '/apis/batch/v1/namespaces/default/jobs'
+const COMPLETE = { conditions: [{ type: 'Complete', status: 'True' }] }
+
+/** The Jobs of a hub, whose pods the test plays. */
+export class PlayedJobs {
+  readonly hub: FakeApiServer
+  readonly #logs = new Map<string, string>()
+
+  constructor(hub: FakeApiServer) {
+    this.hub = hub
+    hub.interfere = (_method, path) => {
+      const body = this.#logs.get(path)
+      return body === undefined ? null : { status: 200, body }
+    }
+  }
+
+  async job(name: string): Promise<KubernetesObject> {
+    await waitUntil(() => this.hub.get(`${JOBS}/${name}`) !== undefined, `the Job ${name}`)
+    return this.hub.get(`${JOBS}/${name}`) ?? assert.fail()
+  }
+
+  /** Gives a Job a pod that has ended. */
+  async addPod(name: string, status: object, printed?: object): Promise<void> {
+    const { apiVersion, kind, metadata } = await this.job(name)
+    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }]
+    const labels = { ...metadata.labels, [COMPLETION_INDEX]: '0' }
+    const pod = { name, namespace: 'default', labels, ownerReferences }
+    this.hub.put(`${CORE}/pods/${name}`, { apiVersion: 'v1', kind: 'Pod', metadata: pod, status })
+    const lines = printed === undefined ? [] : resultLines(JSON.stringify(printed))
+    this.#logs.set(`${CORE}/pods/${name}/log`, lines.join('\n'))
+  }
+
+  async complete(name: string, printed?: object): Promise<void> {
+    await this.addPod(name, { phase: 'Succeeded' }, printed)
+    setStatus(this.hub, `${JOBS}/${name}`, COMPLETE)
+  }
+}
