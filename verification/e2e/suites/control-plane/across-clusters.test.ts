@@ -293,6 +293,11 @@ describe('a testnet over two member clusters', () => {
     await has(east, old, '.status.drainSeen.attempt', /1/)
     const successor = await read(west, 'shard/demo-g2-shard-0', '.spec.networkId')
     await report(east, old, { drain: { attempt: 1, round: 'decided', successor } })
+    // No pod runs here that could check the cut.
+    await demo.becomes('Progressing', 'True', MAX_MS, 'KeepingPredecessor')
+    assert.equal(await read(east, old, '.metadata.deletionTimestamp'), '')
+    const discard = ['annotate', 'testnet/demo', 'shardnet.dev/discard-generation=1']
+    await hub.mustRun('kubectl', [...discard, '-n', NAMESPACE])
     await demo.becomes('Progressing', 'False', MAX_MS)
     assert.equal(await read(hub, 'testnet/demo', '.status.networkId'), successor)
     const ours = ['-n', NAMESPACE, '-l', 'shardnet.dev/testnet=demo', '-o', 'name']

@@ -27,6 +27,7 @@ interface Status {
   readonly shards: number
   readonly ready: string
   readonly lastResharding?: { readonly pause?: string; readonly supply: string }
+  readonly cutCheck?: { readonly generation: number } & Record<'result' | 'message', string>
   readonly conditions: readonly Record<'type' | 'status' | 'message', string>[]
 }
 
@@ -79,6 +80,16 @@ describe('a testnet of real pods that is resharded', () => {
     assert.equal(lastResharding?.supply, SUPPLY)
   }
 
+  const disks = async () => (await fixture.kubectl('get', 'pvc', '-o', 'name')).trim().split('\n')
+
+  async function cutBecomes(result: string): Promise<string> {
+    await fixture.until(`jsonpath={.status.cutCheck.result}=${result}`, 'testnet/demo')
+    const { cutCheck, generation } = await status()
+    console.log(JSON.stringify(cutCheck))
+    assert.equal(cutCheck?.generation, generation)
+    return cutCheck.message
+  }
+
   test('pays an account that its genesis does not have', async () => {
     firstNetwork = (await status()).networkId
     using first = await forwarded(fixture, 'demo-g1-shard-0-0')
@@ -105,8 +116,9 @@ describe('a testnet of real pods that is resharded', () => {
         )
       typed.push({ command, answer: await fixture.typed(command) })
       if (command.includes('--replicas=4')) await printStandby()
-      if (command.includes('condition=Ready'))
-        await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
+      if (!command.includes('condition=Ready')) continue
+      await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
+      assert.match(await cutBecomes('Passed'), /passed: \d+ accounts and 0 cells compared with/)
     }
     assert.equal(generation, 3)
     if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
@@ -115,7 +127,10 @@ describe('a testnet of real pods that is resharded', () => {
     console.log(JSON.stringify({ counts, verdict, pauses: resharding?.pauses }))
     assert.equal(verdict.kind, 'passed')
     assert.equal(safety.kind, 'passed')
-    assert.match(JSON.stringify(safety.facts), /the load began on generation 1, whose validators/)
+    assert.match(
+      JSON.stringify(safety.facts),
+      /generation \d","value":"passed: the operator checked/,
+    )
     assert.equal(counts.lost, 0)
     assert.deepEqual(
       resharding?.stages.map(({ shards }) => shards.length),
@@ -151,9 +166,10 @@ describe('a testnet of real pods that is resharded', () => {
     assert.match(await events(), /ReshardingCancelled/)
   })
 
-  test('gets committees of seven, although the operator is killed in the pause', async () => {
+  test('gets committees of seven, although the operator is killed in the pause and a quota delays the check', async () => {
     const { generation } = await status()
     const seen = watch.text().length
+    await fixture.kubectl('create', 'quota', 'no-jobs', '--hard=count/jobs.batch=0')
     const patch = JSON.stringify({ spec: { validatorsPerShard: 7 } })
     await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
     await until('the pause', () => /draining|starting/.test(watch.text().slice(seen)))
@@ -161,11 +177,18 @@ describe('a testnet of real pods that is resharded', () => {
     await fixture.until('condition=Ready', 'testnet/demo')
     // The successor that was given up has used a number.
     await hasTheLedger(generation + 2, '14/14')
-    const disks = async () => (await fixture.kubectl('get', 'pvc', '-o', 'name')).trim().split('\n')
+    assert.match(await cutBecomes('NotChecked'), /exceeded quota: no-jobs.*discard-generation/)
+    assert.equal((await disks()).length, 8 + 14, 'the predecessor keeps its disks')
+    await fixture.kubectl('delete', 'quota', 'no-jobs')
+    await cutBecomes('Passed')
     await until('the end of all older disks', async () => (await disks()).length === 14)
+    const checks = () =>
+      fixture.kubectl('get', 'jobs,secrets', '-l', 'shardnet.dev/cut', '-o', 'name')
+    await until('the end of the checks’ objects', async () => !(await checks()).includes('-cut'))
   })
 
-  test('has told the pause of each resharding', async () => {
+  test('has told the pause and the check of each resharding', async () => {
     assert.equal((await events()).match(/Resharded .* after a pause of \d+\.\ds/g)?.length, 3)
+    assert.equal((await events()).match(/CutChecked/g)?.length, 3)
   })
 })
