@@ -91,7 +91,11 @@ export async function auditGeneration(
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)
     const report = { ...identityOf(generation), state: 'ran', perShard, supply, cut } as const
-    return { report, gaps: gapsOf(report, facts, folders), outcome: drainOutcomeOf(shards, findings) }
+    return {
+      report,
+      gaps: gapsOf(report, facts, folders),
+      outcome: drainOutcomeOf(shards, findings),
+    }
   } finally {
     reader.close()
   }

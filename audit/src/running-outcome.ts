@@ -57,7 +57,8 @@ export function runningOutcomeOf(
   if (findings.length > 0) return { kind: 'failed', findings, facts }
   const unchecked = { kind: 'notChecked', findings, facts } as const
   if (report === null) return { ...unchecked, reason: whyTooLittle(required) }
-  const reason = gapInCopies(all, required, report) ?? report.gaps.find(({ isCut }) => !isCut)?.reason
+  const reason =
+    gapInCopies(all, required, report) ?? report.gaps.find(({ isCut }) => !isCut)?.reason
   if (reason !== undefined) return { ...unchecked, reason }
   const [cut] = report.gaps
   if (cut === undefined) return { kind: 'passed', findings, facts }
@@ -94,7 +95,8 @@ function gapInCopies(all: readonly Copied[], required: Copied, report: AuditRepo
   const [gap] = report.findings
   if (gap !== undefined) return `${nameOf(gap.shard, gap.generation)}: ${gap.message}`
   for (const { generation, perShard } of ran) {
-    for (const { shard, height } of all.find((one) => one.generation === generation)?.shards ?? []) {
+    for (const { shard, height } of all.find((one) => one.generation === generation)?.shards ??
+      []) {
       const reached = perShard[shard]?.height ?? 0
       if (reached < (height ?? 0))
         return `the copies of ${nameOf(shard, generation)} lead to height ${reached}, and ${height} was committed`
@@ -102,7 +104,9 @@ function gapInCopies(all: readonly Copied[], required: Copied, report: AuditRepo
   }
   // Elsewhere a shard may still wait for its state, but not in the generation that has to be seen.
   const stateless = own.cut?.perShard.find((one) => one.kind === 'notChecked')
-  const isKnown = report.gaps.some(({ generation, isCut }) => isCut && generation === own.generation)
+  const isKnown = report.gaps.some(
+    ({ generation, isCut }) => isCut && generation === own.generation,
+  )
   if (stateless === undefined || isKnown) return null
   return `${nameOf(stateless.shard, own.generation)}: ${stateless.reason}`
 }

@@ -66,7 +66,10 @@ test('the folders of f + 1 validators of a shard pass, and those of f do not', a
       }),
     )
   assert.equal((await outcomeWith(2)).kind, 'passed')
-  assert.match((await outcomeWith(1)).reason ?? '', /^shard 0 .* of 2 validators, and has those of 1/)
+  assert.match(
+    (await outcomeWith(1)).reason ?? '',
+    /^shard 0 .* of 2 validators, and has those of 1/,
+  )
 })
 
 test('an audit that verifies only some signatures does not pass', async () => {

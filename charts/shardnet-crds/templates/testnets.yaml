@@ -1688,6 +1688,33 @@ spec:
                       type: string
                       description: Sum of the inherited balances, in decimal digits.
                       maxLength: 32
+                cutCheck:
+                  type: object
+                  description: The safety check that compares the first state of the serving network with the final state of its
+                    predecessor.
+                  required:
+                    - generation
+                    - result
+                    - message
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that began with the cut.
+                      minimum: 1
+                      maximum: 2147483647
+                      format: int32
+                    result:
+                      type: string
+                      description: The predecessor is removed when it is Passed.
+                      enum:
+                        - Pending
+                        - Passed
+                        - Failed
+                        - NotChecked
+                    message:
+                      type: string
+                      description: What was compared or found, or what is missing.
+                      maxLength: 1024
                 ended:
                   type: string
                   description: Why the testnet was taken down.

@@ -52,7 +52,13 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
   )
   const scratch = createScratchFolder('shardnet-check-')
   const folder = scratch.path
-  const input = { generations, stopped: stopped ?? [], serving: network.generation, accountsFile, folder }
+  const input = {
+    generations,
+    stopped: stopped ?? [],
+    serving: network.generation,
+    accountsFile,
+    folder,
+  }
   let safety: SafetyCheck | undefined
   try {
     safety = await auditRunning({ ...input, originDirectory: status.origin?.directory })

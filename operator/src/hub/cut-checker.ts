@@ -29,7 +29,11 @@ export class CutChecker {
   }
 
   /** Takes the next step of a check that is due. Returns the milliseconds until the one after. */
-  async advance(snapshot: TestnetSnapshot, { cutCheck }: Plan, attempts: Attempts): Promise<number> {
+  async advance(
+    snapshot: TestnetSnapshot,
+    { cutCheck }: Plan,
+    attempts: Attempts,
+  ): Promise<number> {
     const pair = cutCheck?.held ?? null
     if (pair === null || snapshot.desired.spec.paused) return Number.POSITIVE_INFINITY
     const dueInMs = cutCheckDueInMs(pair.to.cut, Date.now())
@@ -53,7 +57,7 @@ export class CutChecker {
   async #step(snapshot: TestnetSnapshot, { from, to }: Pair) {
     const { object, desired, records, shards } = snapshot
     const host = this.#host
-    const generations = [from, to].map(({ network }) => network.generation)
+    const generations = new Set([from, to].map(({ network }) => network.generation))
     const serving = to.network.generation
     const metadata = records.get(from.network.generation)
     if (metadata === undefined) return notChecked('the predecessor’s genesis ConfigMap is gone')
@@ -62,13 +66,13 @@ export class CutChecker {
     const name = cutJobName(to.network)
     const create = () => {
       const loaded = loadedTestnetOf(object, host)
-      const own = shards.filter(({ plan }) => generations.includes(plan.network.generation))
+      const own = shards.filter(({ plan }) => generations.has(plan.network.generation))
       const isHere = own.some(({ member }) => member.session === host.session)
       const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
       const plan = {
         ...{ name, serving, labels: { [LABEL.cut]: String(serving) } },
         pod: podOf(desired.spec, isHere),
-        networks: loaded.ledger().filter(({ network }) => generations.includes(network.generation)),
+        networks: loaded.ledger().filter(({ network }) => generations.has(network.generation)),
         budget: cutBudgetOf(sets, from.network, desired.spec.storage.size),
       }
       return createSafetyJob(host, { owner, testnet: object, image: loaded.image }, plan)

@@ -77,7 +77,11 @@ export class HubRole implements Role {
     })
   }
 
-  #controlTestnets(options: HubRoleOptions, informers: HubInformers, jobs: KindInformers): Controlled {
+  #controlTestnets(
+    options: HubRoleOptions,
+    informers: HubInformers,
+    jobs: KindInformers,
+  ): Controlled {
     const writer = options.session.writer(MANAGER)
     const controller = new TestnetController({
       ...options,
@@ -87,7 +91,8 @@ export class HubRole implements Role {
       writer,
     })
     jobs.onChange((_key, job) => {
-      if (job.metadata.labels?.[LABEL.cut] !== undefined) this.#testnets.add(TestnetController.keyOf(job))
+      if (job.metadata.labels?.[LABEL.cut] !== undefined)
+        this.#testnets.add(TestnetController.keyOf(job))
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'testnet', reconcile })
@@ -147,7 +152,11 @@ function controlFaults(options: HubRoleOptions, sources: RunSources): Controlled
   return role
 }
 
-function controlLoadTests(options: HubRoleOptions, sources: RunSources, jobs: KindInformers): Controlled {
+function controlLoadTests(
+  options: HubRoleOptions,
+  sources: RunSources,
+  jobs: KindInformers,
+): Controlled {
   const { loadTests, informers } = sources
   const loadFaults = new LoadFaults(sources.informers.faults)
   const witness = new LoadWitness({ ...sources, logger: options.logger })

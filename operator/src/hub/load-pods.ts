@@ -29,10 +29,7 @@ export async function podsOfJob(
 }
 
 /** The log of the first of them, which has the result of all; null when that pod is gone. */
-export async function logOfLoad(
-  client: ApiClient,
-  job: ObjectMetadata,
-): Promise<string | null> {
+export async function logOfLoad(client: ApiClient, job: ObjectMetadata): Promise<string | null> {
   const pods = await podsOfJob(client, job)
   const first = pods.find((pod) => pod.metadata.labels?.[COMPLETION_INDEX] === '0')
   if (first === undefined) return null

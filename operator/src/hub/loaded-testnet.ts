@@ -8,7 +8,13 @@ import { obstacleToLoad } from '../plan/load-start.ts'
 import type { LoadTestSnapshot } from '../plan/load-test-plan.ts'
 import { networkPlanOf } from '../plan/network-plan.ts'
 import type { ObservedGeneration } from '../plan/observed.ts'
-import { cutRecordOf, partsFrom, recordedNetworks, shardsEverywhere, type TestnetSources } from './hub-snapshot.ts'
+import {
+  cutRecordOf,
+  partsFrom,
+  recordedNetworks,
+  shardsEverywhere,
+  type TestnetSources,
+} from './hub-snapshot.ts'
 
 /** A testnet as its load tests see it, from the cluster in which their generators run. */
 export interface LoadedTestnet {

@@ -39,7 +39,7 @@ export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: 
 
 /** The JSON text of the generators' result, as it was kept or from their log; else null. */
 export async function readMeasured(host: LoadTestHost, test: RunningTest): Promise<string | null> {
-  const { object, status, job } = test
+  const { status, job } = test
   const kept = status.loadEndTime === undefined ? undefined : await keptLog(host, test)
   const log = kept ?? (job && (await logOfLoad(host.session.client, job.metadata)))
   return resultOfLog(log ?? '')

@@ -93,7 +93,11 @@ export class NetworkReconciler {
   }
 
   /** Stores the check of a successor's cut, on the same conditions as an attempt. */
-  async recordCut(network: NetworkPlan, record: CutRecord, snapshot: TestnetSnapshot): Promise<void> {
+  async recordCut(
+    network: NetworkPlan,
+    record: CutRecord,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
     if (!snapshot.records.has(network.generation)) return
     await this.#mark(network, { [CUT_ANNOTATION]: JSON.stringify(record) }, CUT_MANAGER, snapshot)
   }

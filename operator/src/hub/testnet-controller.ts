@@ -135,7 +135,8 @@ export class TestnetController {
       return null
     }
     // The next reconciliation observes what these actions changed, and reports it.
-    if (hub.actions.length === 0) return Math.min(keysMs, cutMs, await this.#report(object, snapshot, hub))
+    if (hub.actions.length === 0)
+      return Math.min(keysMs, cutMs, await this.#report(object, snapshot, hub))
     if (isWaitingForRemovals(hub, snapshot)) await this.#report(object, snapshot, hub)
     return SOON_MS
   }

@@ -105,7 +105,9 @@ export function planTestnet(
 /** Whether a successor has yet to take over from its predecessor. */
 function hasSuccessor({ generations }: ObservedTestnet): boolean {
   const living = generations.filter(isLiving)
-  return living.some((each) => each.cut === undefined && living.some((other) => succeeds(each, other)))
+  return living.some(
+    (each) => each.cut === undefined && living.some((other) => succeeds(each, other)),
+  )
 }
 
 function alone(network: NetworkPlan, serving = network): Course {
@@ -304,6 +306,7 @@ function conditionsOf(
 
 /** The cause of `Progressing` while a predecessor stays for the check of its cut. */
 function whileHeld({ reason, message }: Cause, cutCheck: CutCheck): Cause {
-  if (reason === 'ReplacingGeneration') return { reason: 'KeepingPredecessor', message: cutCheck.message }
+  if (reason === 'ReplacingGeneration')
+    return { reason: 'KeepingPredecessor', message: cutCheck.message }
   return { reason, message: `${message.replace(/\.?$/, '.')} ${cutCheck.message}` }
 }

@@ -19,7 +19,9 @@ export function reshardingFields(
   const { generation, predecessor, shards } = hub.plan.serving
   const current = {
     ...(resharding && { resharding: currentOf(resharding) }),
-    ...(cut && { cutCheck: { generation: cut.generation, result: cut.result, message: shortened(cut.message) } }),
+    ...(cut && {
+      cutCheck: { generation: cut.generation, result: cut.result, message: shortened(cut.message) },
+    }),
   }
   const byShard = new Map(
     serving.flatMap(({ plan, status }) =>

@@ -52,7 +52,8 @@ export function planResharding(situation: Situation): Course {
   const predecessor = living.find((each) => succeeds(holder, each))
   // A successor that has served does not start again when it loses a quorum.
   const isStarting = holder.cut === undefined && shardsWithoutQuorum(holder).length > 0
-  if (predecessor !== undefined && isStarting) return courseOf({ from: predecessor, to: holder }, startingState)
+  if (predecessor !== undefined && isStarting)
+    return courseOf({ from: predecessor, to: holder }, startingState)
   const successors = living
     .filter((each) => succeeds(each, holder))
     .map((each) => withKnownAttempt(each, holder, observed))

@@ -76,8 +76,12 @@ function reshardedEvents({ before, after }: StatusChange): readonly PlannedEvent
 function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   const { result = 'Pending', message: note = '' } = after.cutCheck ?? {}
   if (result === 'Pending' || note === before.cutCheck?.message) return []
-  const reason = { Passed: 'CutChecked', Failed: 'CutCheckFailed', NotChecked: 'CutNotChecked' }[result]
-  const isTold = after.conditions?.some((each) => each.type === 'Degraded' && each.reason === reason)
+  const reason = { Passed: 'CutChecked', Failed: 'CutCheckFailed', NotChecked: 'CutNotChecked' }[
+    result
+  ]
+  const isTold = after.conditions?.some(
+    (each) => each.type === 'Degraded' && each.reason === reason,
+  )
   const type = result === 'Passed' ? 'Normal' : 'Warning'
   return isTold === true ? [] : [{ type, reason, action: 'Reshard', note }]
 }

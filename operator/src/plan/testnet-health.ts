@@ -144,7 +144,8 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
   const cut = plan.cutCheck?.held ? plan.cutCheck : null
   if (cut?.result === 'Failed')
     return { reason: 'CutCheckFailed', message: cut.message, isStalled: true }
-  const unchecked = cut?.result === 'NotChecked' ? { reason: 'CutNotChecked', message: cut.message } : null
+  const unchecked =
+    cut?.result === 'NotChecked' ? { reason: 'CutNotChecked', message: cut.message } : null
   const found = blocker ?? withKeyProblem(shardObstacle(snapshot), snapshot.keyProblem)
   const fault = faultCause(snapshot.faults ?? [])
   if (found !== null && !isSymptom(found.reason))

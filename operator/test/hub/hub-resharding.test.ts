@@ -167,7 +167,10 @@ test('a check of the cut whose Job is refused says so, and a discarded predecess
   assert.match(conditionOf(hub, 'Degraded')?.message ?? '', /exceeded quota.*discard-generation=1/)
   await discardOld(hub, east)
   assert.match(statusIn(hub).cutCheck?.message ?? '', /^Generation 1 was removed before a check/)
-  assert.match(await safetyOfLoad(new PlayedJobs(hub)), /^Undecided: .*no check has compared the cut/)
+  assert.match(
+    await safetyOfLoad(new PlayedJobs(hub)),
+    /^Undecided: .*no check has compared the cut/,
+  )
 })
 
 test('a check of the cut that sees too little is repeated with a new Job', async (context) => {
@@ -176,7 +179,10 @@ test('a check of the cut that sees too little is repeated with a new Job', async
   await shows(hub, 'Degraded: CutNotChecked (Resharding: checking)')
   await waitUntil(() => hub.get(`${JOBS}/demo-g2-cut`) === undefined, 'the end of the first Job')
   const map = hub.get(RECORD) ?? assert.fail('no record')
-  const rested = { ...JSON.parse(map.metadata.annotations?.[CUT_ANNOTATION] ?? ''), atMs: 0 } as object
+  const rested = {
+    ...JSON.parse(map.metadata.annotations?.[CUT_ANNOTATION] ?? ''),
+    atMs: 0,
+  } as object
   const annotations = { ...map.metadata.annotations, [CUT_ANNOTATION]: JSON.stringify(rested) }
   hub.put(RECORD, { ...map, metadata: { ...map.metadata, annotations } })
   await jobs.complete('demo-g2-cut', PASSED)

@@ -44,10 +44,15 @@ test('pods that cannot start say why, and where there are none, who refused them
   const creationTimestamp = '2026-01-01T00:00:00Z'
   const job = {
     ...{ apiVersion: 'batch/v1', kind: 'Job', spec: { completions: 1 } },
-    metadata: { namespace: 'default', name: 'light-load', uid: 'new', labels: LABELS, creationTimestamp },
+    metadata: {
+      namespace: 'default',
+      name: 'light-load',
+      uid: 'new',
+      labels: LABELS,
+      creationTimestamp,
+    },
   }
-  const podProblem = () =>
-    problemOfJob(client, new FailedCreateEvents(client, 'Job'), job)
+  const podProblem = () => problemOfJob(client, new FailedCreateEvents(client, 'Job'), job)
   assert.equal(await podProblem(), null)
   server.put('/api/v1/namespaces/default/events/one', {
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'one', namespace: 'default' } },

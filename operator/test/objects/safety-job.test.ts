@@ -25,7 +25,14 @@ function jobAfter(sent: number, spec: object = {}) {
   const { network } = must(NETWORKS[0], 'a network')
   const budget = safetyBudgetOf({ counts: { sent }, shards: [] }, network)
   const names = { name: 'light-safety', testnet: 'demo', labels: {} }
-  const plan = { ...names, pod: loadTest.spec, networks: NETWORKS, dataSecret: '', image: 'image', budget }
+  const plan = {
+    ...names,
+    pod: loadTest.spec,
+    networks: NETWORKS,
+    dataSecret: '',
+    image: 'image',
+    budget,
+  }
   const job = safetyObjects({ ...plan, serving: 2 }, CONTEXT).at(-1) as unknown as V1Job
   const { template, activeDeadlineSeconds = 0 } = must(job.spec, 'a spec')
   const { requests = {}, limits = {} } =

@@ -44,7 +44,10 @@ test('in a cluster a predecessor stays until the check of the cut has passed', (
 })
 
 test('a resharding that waits for the check says so, and names the way out', () => {
-  const { conditions } = planTestnet(testnetWith({ shards: 4 }), observedWith(recordOf('NotChecked')))
+  const { conditions } = planTestnet(
+    testnetWith({ shards: 4 }),
+    observedWith(recordOf('NotChecked')),
+  )
   assert.match(
     conditions.find(({ type }) => type === 'Progressing')?.message ?? '',
     /created once generation 1 is removed\. .* gave no answer: why\. .*discard-generation=1$/,

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { Testnet } from '../../src/api/index.ts'
-import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../../src/api/resharding.ts'
+import type {
+  AttemptRecord,
+  CutRecord,
+  DrainRequest,
+  ProvedDrain,
+} from '../../src/api/resharding.ts'
 import { nextCutRecord } from '../../src/plan/cut-check.ts'
 import { drainSubmission, drainTimeoutMs } from '../../src/plan/drain.ts'
 import type * as plans from '../../src/plan/index.ts'
@@ -139,7 +144,8 @@ export class ReshardingWorld {
       const cut = nextCutRecord(held, held.to.cut === undefined ? '' : PASSED, this.#nowMs)
       const { network } = held.to
       const record = records.get(network.generation)
-      if (cut && record) at(this.#writes, operator).push(ending(() => this.#store(network, record, { cut })))
+      if (cut && record)
+        at(this.#writes, operator).push(ending(() => this.#store(network, record, { cut })))
     }
     // The hub restores the genesis of a generation that has sets.
     for (const { network, name } of plan.sets) {

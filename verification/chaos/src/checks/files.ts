@@ -79,7 +79,10 @@ function ownHeights({ perShard, checked }: AuditReport) {
  * Findings of the safety check, plus money that is still in flight or in escrow on an idle network.
  */
 export function auditProblems(report: AuditReport): readonly string[] {
-  const problems = [...report.findings.map(describeFinding), ...report.gaps.map(({ reason }) => reason)]
+  const problems = [
+    ...report.findings.map(describeFinding),
+    ...report.gaps.map(({ reason }) => reason),
+  ]
   if (!report.supply.holds) problems.push(`supply is broken: ${JSON.stringify(report.supply)}`)
   if (report.supply.inFlight !== '0')
     problems.push(`${report.supply.inFlight} are still in flight between the shards`)
