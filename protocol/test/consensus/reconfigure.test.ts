@@ -140,16 +140,36 @@ test('a member leaves once, when it has both the link and the configuration', ()
   assert.deepEqual(only('leave', memberOf(LEAVER, NOW).learn()), [])
 })
 
-test('a member that stays and lacks the last blocks joins when one peer has pruned them', () => {
-  const { feed, link } = memberOf(STAYER, NOW + 1)
-  const gone: Input = {
-    kind: 'message',
-    from: (STAYER + 1) % 4,
-    message: { kind: 'gone', epoch: NOW },
-  }
-  assert.equal(only('needState', feed(gone)).length, 0)
+/** A member that stays, has the last link and lacks the blocks before it. */
+function memberBehind() {
+  const { feed, link, replica } = memberOf(STAYER, NOW + 1)
   assert.deepEqual(only('leave', feed({ kind: 'configured', link })), [])
-  assert.equal(only('needState', feed(gone)).length, 1)
+  const hearGone = (turn: number, afterMs: number) => {
+    const message = { kind: 'gone', epoch: NOW } as const
+    const clock = { ...CLOCK, monotonicMs: CLOCK.monotonicMs + afterMs }
+    return step(replica, { kind: 'message', from: (STAYER + turn) % 4, message }, clock)
+  }
+  return hearGone
+}
+
+test('after one `gone` a member that stays asks the others for the last blocks, and joins later', () => {
+  const hearGone = memberBehind()
+  const effects = Array.from({ length: 13 }, (_, turn) => hearGone(1, 500 * turn)).flat()
+  assert.deepEqual(only('needState', effects), [])
+  const asked = effects.flatMap((effect) =>
+    effect.kind === 'send' && effect.message.kind === 'fetchProposal' ? effect.to : [],
+  )
+  assert.ok([2, 3].every((turn) => asked.includes((STAYER + turn) % 4)))
+  assert.equal(only('needState', hearGone(1, 6_400)).length, 1)
+  assert.equal(only('needState', hearGone(1, 7_000)).length, 0)
+})
+
+test('a member that stays joins at once when f + 1 members have pruned the last blocks', () => {
+  const hearGone = memberBehind()
+  assert.deepEqual(
+    [1, 2].map((turn) => only('needState', hearGone(turn, 0)).length),
+    [0, 1],
+  )
 })
 
 test('a former committee cannot end the current epoch', () => {

@@ -26,6 +26,9 @@ import { isReconfiguring, seatAfter } from './reconfigure.ts'
 import { votingEpochOf } from './rejoin.ts'
 import { findParcels } from './send-parcel.ts'
 
+/** In network delays for each member: how long we ask for blocks that some member calls `gone`. */
+const GONE_DELAYS = 16
+
 /** A link from a peer counts as the commit certificate of the epoch end. */
 export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | NothingNew | null {
   const { epoch, base, shard, configuration } = replica.parameters
@@ -60,21 +63,23 @@ export function askForLink(replica: Replica, member: number): void {
     replica.send([member], 'sync', { kind: 'fetchLink' })
 }
 
-/** One of f + 1 members that pruned our epoch is honest, and has a snapshot of a later one. */
+/**
+ * One of f + 1 members that pruned our epoch is honest, and has a snapshot of a later one. After a
+ * reconfiguration as few as f honest members hear us, but the link proves that the next epoch
+ * exists. Then one member's word is enough, once the others have had time to send the blocks.
+ */
 export function onEpochGone(replica: Replica, from: number): void {
-  const { handover, parameters } = replica
+  const { handover, parameters, nowMs } = replica
   const { link } = handover
-  // After a reconfiguration as few as f honest members hear us, but the link itself proves that
-  // the next epoch exists, and one who stays has its state.
   const isBehind = link !== null && replica.final.deliveredHeight < link.header.height
-  if (isBehind && isReconfiguring(link)) {
-    if (seatAfter(replica, link) === 'ours' && handover.leave()) replica.emit({ kind: 'needState' })
-    return
-  }
-  // A join would continue this log in a later epoch. The members say it again.
-  if (replica.logCheck.isPending || handover.gone.has(from)) return
+  const isLastEpoch = isBehind && isReconfiguring(link)
+  // The members say it again. A join would continue an unchecked log in a later epoch.
+  if (isLastEpoch ? seatAfter(replica, link) !== 'ours' : replica.logCheck.isPending) return
   handover.onGone(from)
-  if (handover.gone.size === parameters.faultyMax + 1) replica.emit({ kind: 'needState' })
+  const patienceMs = GONE_DELAYS * parameters.size * parameters.timing.networkDelayMs
+  const isOverdue = isLastEpoch && handover.waitedForBlocksMs(nowMs) >= patienceMs
+  if ((handover.gone.size > parameters.faultyMax || isOverdue) && handover.leave())
+    replica.emit({ kind: 'needState' })
 }
 
 /**

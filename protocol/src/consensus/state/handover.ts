@@ -11,6 +11,7 @@ export class Handover {
   readonly configurations = new RateLimit()
   readonly proofs = new RateLimit()
   #hasLeft = false
+  #waitingSinceMs: number | null = null
   readonly #gone = new Set<number>()
   readonly #open = new Set<number>()
   #link: EpochLink | null = null
@@ -39,6 +40,11 @@ export class Handover {
     const isFirst = !this.#hasLeft
     this.#hasLeft = true
     return isFirst
+  }
+
+  /** Milliseconds since the first call, which begins the wait for the last blocks of a committee. */
+  waitedForBlocksMs(nowMs: number): number {
+    return nowMs - (this.#waitingSinceMs ??= nowMs)
   }
 
   onGone(member: number): void {
