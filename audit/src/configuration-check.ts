@@ -60,7 +60,7 @@ export async function provedSeatingOf(
   return seating
 }
 
-/** A committed block carries only the proof of the configuration after its own, and not in shard 0. */
+/** A block may carry only the proof of the configuration after its own, and not in shard 0. */
 export async function checkCarriedProofs(
   seating: Seating,
   epochs: readonly KeptEpoch[],

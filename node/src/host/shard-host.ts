@@ -193,7 +193,7 @@ export class ShardHost {
   /** Starts consensus and relay, or a join if there is no state. The network must be running. */
   start(): void {
     this.#isRunning = true
-    if (this.#chain.hasState) this.#relay.start()
+    if (this.#chain.hasState) this.#relay.start(this.#chain)
     else this.#join()
     this.#runtime.start({ nonce: randomInt(2 ** 48 - 1) })
     if (this.#chain.hasState) this.#disk.start()

@@ -142,6 +142,16 @@ test('configuration and link are durable before they are used', () => {
   assert.equal(seen.moves.length, 1)
 })
 
+test('a member of shard 0 sends a new proof to the other shard once, and no other member does', () => {
+  const sent = [stayer, { shard: 1, validator: 0 }].map((id) => {
+    const { seen, learn } = validatorOf(id)
+    learn(first)
+    learn(first)
+    return seen.sent.filter(({ kind }) => kind === 'configurations').length
+  })
+  assert.deepEqual(sent, [1, 0])
+})
+
 test('a member that stays keeps its state, unless it has missed the last epoch', () => {
   const [present, behind] = [validatorOf(stayer), validatorOf(stayer)]
   present.learn(first, lastLink(0, 0))

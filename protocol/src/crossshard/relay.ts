@@ -129,6 +129,11 @@ export class Relay {
     }))
   }
 
+  /** The header with which messages are proved now; null before the first one. */
+  get proof(): CertifiedHeader | null {
+    return this.#exposed
+  }
+
   /**
    * A block of ours is committed with its own certificate: what its header exposes can be proved
    * from now on.

@@ -130,6 +130,7 @@ export class Checkpoint {
       .u16(shards)
       .u64(height)
     writeRoots(writer, roots)
+    this.#pairs.writeShown(writer)
     return { key: Uint8Array.of(ENTRY_KIND.head), value: writer.finish() }
   }
 

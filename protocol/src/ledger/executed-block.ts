@@ -22,6 +22,8 @@ export interface CommittedBlock {
   readonly timeMs: number
   /** Of its header; 0 if absent. */
   readonly configuration?: number
+  /** The executed height in its header. A checkpoint keeps the outboxes provable from there on. */
+  readonly shownHeight?: number
   /**
    * The block lies above the closing height of its epoch. No deadline passes in it: the epoch end
    * shows the roots of that height, and they have to be its own.

@@ -6,7 +6,7 @@ import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { BatchOutcome } from '../wire/commit-event.ts'
 import { shardOfKey } from '../wire/committee.ts'
-import { MESSAGES_PER_BUNDLE_MAX, type PairState } from '../wire/import-bundle.ts'
+import type { PairState } from '../wire/import-bundle.ts'
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
@@ -22,7 +22,6 @@ import { genesisPartsOf, genesisTableOf } from './genesis-table.ts'
 import type { BundleRange, SupplyParts } from './ledger-answers.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
-import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { checkNonce, type NonceVerdict } from './nonce-window.ts'
 import type { PairTable } from './pair-table.ts'
@@ -109,7 +108,7 @@ export class Ledger {
   }
 
   /**
-   * A ledger from stored entries in any order. Its pair history starts at the stored height.
+   * A ledger from stored entries in any order. It can prove what its last header shows.
    * @throws StateStoreError when the entries are not what one `takeDirty` after the other left.
    */
   static restore(
@@ -120,6 +119,7 @@ export class Ledger {
     const state = loadState(parameters, stored, hash)
     const ledger = Ledger.ofStored(parameters, { ...state, resultRoot: state.roots.result })
     state.mustMatch(ledger.roots)
+    state.pairs.restoreShown(state.shown)
     return ledger
   }
 
@@ -163,6 +163,7 @@ export class Ledger {
     // mutant: deadline-in-closing, drain-in-closing
     if (!block.isClosing) this.#endBlock(block)
     this.#height = block.height
+    this.#pairs.shownHeight = block.shownHeight ?? block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
     this.#checkpoint.noteTouched()
     const { height, view, timeMs, configuration = 0 } = block
@@ -278,6 +279,11 @@ export class Ledger {
     return this.#pairs.recordAt(height)?.pairs ?? null
   }
 
+  /** The newest of those heights whose outbox root is this one, which a header shows; or null. */
+  heightOfOutbox(root: Hash): number | null {
+    return this.#pairs.heightOf(root)
+  }
+
   /** One pair as of an executed height. */
   pairAt(height: number, destination: number): PairState | null {
     return this.pairsAt(height)?.[destination] ?? null
@@ -294,17 +300,7 @@ export class Ledger {
     first: number,
     countMax: number,
   ): BundleRange | null {
-    const record = this.#pairs.recordAt(height)
-    const pair = record?.pairs[destination]
-    if (record === null || pair === null || pair === undefined) return null
-    const outbox = this.#pairs.outboxOf(destination)
-    if (first < outbox.acknowledged || first > pair.outSequence) return null
-    const count = Math.min(countMax, MESSAGES_PER_BUNDLE_MAX, pair.outSequence - first)
-    const pairPath = merklePathOf(record.leaves, destination)
-    if (count <= 0)
-      return { pair, pairPath, first, count: 0, messages: new Uint8Array(0), proof: [] }
-    const proof = outbox.proveRange(first, count, pair.outSequence)
-    return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
+    return this.#pairs.rangeAt(height, destination, first, countMax)
   }
 
   /** Balances + escrows + all totalOut - all totalIn = the shard's genesis supply, modulo 2^53. */

@@ -1,9 +1,17 @@
+import type { ByteReader } from '../primitives/byte-reader.ts'
+import type { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
-import { HASH_BYTES, bytesOfHash } from '../primitives/hash.ts'
-import { pairLeafOf, type PairState } from '../wire/import-bundle.ts'
+import { HASH_BYTES, bytesOfHash, type Hash } from '../primitives/hash.ts'
+import {
+  MESSAGES_PER_BUNDLE_MAX,
+  pairLeafOf,
+  type PairState,
+  readPairState,
+  writePairState,
+} from '../wire/import-bundle.ts'
 import { Outbox } from '../crossshard/outbox.ts'
-import { merkleRootOf } from './merkle.ts'
-import type { Hash } from '../primitives/hash.ts'
+import type { BundleRange } from './ledger-answers.ts'
+import { merklePathOf, merkleRootOf, packHashes } from './merkle.ts'
 
 /** Executed heights whose pair states stay provable. */
 const PAIR_HISTORY_HEIGHTS = 128
@@ -23,9 +31,20 @@ export function totalAfter(total: number, amount: number): number {
  */
 export interface PairRecord {
   readonly height: number
+  readonly root: Hash
   readonly pairs: readonly (PairState | null)[]
   /** Packed leaves under the outbox root, one per shard. */
   readonly leaves: Uint8Array
+}
+
+/** Reads what {@link PairTable.writeShown} wrote. */
+export function readPairRecords(reader: ByteReader, shards: number): PairRecord[] {
+  return reader.list(PAIR_HISTORY_HEIGHTS, () => {
+    const [height, escrows] = [reader.u64(), reader.hash()]
+    const pairs = Array.from({ length: shards }, () => reader.optional(readPairState))
+    const leaves = packHashes(pairs.map((pair) => (pair === null ? escrows : pairLeafOf(pair))))
+    return { height, root: merkleRootOf(leaves), pairs, leaves }
+  })
 }
 
 /**
@@ -37,6 +56,8 @@ export class PairTable {
   /** Messages ever taken from each shard, and their amounts. */
   readonly inNext: Float64Array
   readonly totalIn: Float64Array
+  /** The executed height in the header of the last block. No later header shows a lower one. */
+  shownHeight = Infinity
   readonly #changed: Uint8Array
   readonly #history: PairRecord[] = []
 
@@ -73,15 +94,53 @@ export class PairTable {
         leaves.set(bytesOfHash(pairLeafOf(pair)), other * HASH_BYTES)
     }
     this.#changed.fill(0)
-    this.#history.push({ height, pairs, leaves })
+    const root = merkleRootOf(leaves)
+    this.#history.push({ height, root, pairs, leaves })
     if (this.#history.length > PAIR_HISTORY_HEIGHTS) this.#history.shift()
-    return merkleRootOf(leaves)
+    return root
   }
 
   /** The summaries as of an executed height; null when it is too old, or not executed. */
   recordAt(height: number): PairRecord | null {
     const first = must(this.#history[0], 'a ledger seals its first height').height
     return this.#history[height - first] ?? null
+  }
+
+  /** The newest executed height with this outbox root; null when the history has none. */
+  heightOf(root: Hash): number | null {
+    return this.#history.findLast((record) => record.root === root)?.height ?? null
+  }
+
+  /** Writes the earlier heights that a header may still show, for a checkpoint. */
+  writeShown(writer: ByteWriter): void {
+    const shown = this.#history.slice(0, -1).filter(({ height }) => height >= this.shownHeight)
+    writer.list(shown, (_, { height, pairs, leaves }) => {
+      const own = pairs.indexOf(null) * HASH_BYTES
+      writer.u64(height).raw(leaves.subarray(own, own + HASH_BYTES))
+      for (const pair of pairs) writer.optional(pair, writePairState)
+    })
+  }
+
+  /** Puts the records of a checkpoint in front of the one height that is sealed. */
+  restoreShown(records: readonly PairRecord[]): void {
+    // mutant: unprovable-after-restart
+    this.#history.unshift(...records)
+    this.shownHeight = records[0]?.height ?? Infinity
+  }
+
+  /** See `Ledger.bundleRange`. */
+  rangeAt(height: number, other: number, first: number, countMax: number): BundleRange | null {
+    const record = this.recordAt(height)
+    const pair = record?.pairs[other]
+    if (record === null || pair === null || pair === undefined) return null
+    const outbox = this.outboxOf(other)
+    if (first < outbox.acknowledged || first > pair.outSequence) return null
+    const count = Math.min(countMax, MESSAGES_PER_BUNDLE_MAX, pair.outSequence - first)
+    const pairPath = merklePathOf(record.leaves, other)
+    if (count <= 0)
+      return { pair, pairPath, first, count: 0, messages: new Uint8Array(0), proof: [] }
+    const proof = outbox.proveRange(first, count, pair.outSequence)
+    return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
   }
 
   #pairOf(other: number, outbox: Outbox | null, last: PairRecord | undefined): PairState | null {

@@ -41,7 +41,8 @@ const NO_DRAW = { attempt: 0, dealings: 0, blocks: 0 } as const
 /**
  * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it,
  * the other shards take it from a block, and no other is drawn until every shard has reported that
- * it runs under this one. All its state lies in system cells, so checkpoints and snapshots carry it.
+ * it runs under this one. All its state lies in system cells, so checkpoints and snapshots
+ * carry it.
  */
 export class ReconfigurationExecutor {
   readonly registrations: Registrations

@@ -33,7 +33,7 @@ export const ENTRY_KIND = {
   pair: 0x70,
 } as const
 /** Of the entries as a whole; the head carries it. */
-export const STATE_FORMAT_VERSION = 6
+export const STATE_FORMAT_VERSION = 7
 
 /** The entries of all parts in order; nothing is copied. */
 export function joinEntries(...parts: readonly Iterable<StateEntry>[]): Iterable<StateEntry> {

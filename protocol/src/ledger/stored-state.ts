@@ -18,15 +18,20 @@ import {
   type StateEntry,
 } from './state-entry.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
-import { PairTable } from './pair-table.ts'
+import { type PairRecord, PairTable, readPairRecords } from './pair-table.ts'
 import { decodeEscrow } from './escrow.ts'
 import { EscrowTable } from './escrow-table.ts'
 import type { ExecutedState } from './executed-state.ts'
 
-/** A state as it was stored, with the roots that it must lead to. */
-export interface LoadedState extends ExecutedState {
+interface Head {
   readonly height: number
   readonly roots: Roots
+  /** The earlier heights that a header may still show. */
+  readonly shown: readonly PairRecord[]
+}
+
+/** A state as it was stored, with the roots that it must lead to. */
+export interface LoadedState extends ExecutedState, Head {
   /** @throws StateStoreError when the recomputed roots are others. */
   mustMatch(recomputed: Roots): void
 }
@@ -52,7 +57,7 @@ export function loadState(
   const pairs = new Map<number, StoredPair>()
   const messages = new Map<number, Map<number, Uint8Array>>()
   const escrows: (Uint8Array | null)[] = []
-  let head: { height: number; roots: Roots } | null = null
+  let head: Head | null = null
   try {
     for (const { key, value } of stored) {
       const keyReader = new ByteReader(key)
@@ -72,14 +77,13 @@ export function loadState(
     throw error
   }
   if (head === null) throw new StateStoreError('no height is stored')
-  const { height, roots } = head
+  const { roots } = head
   return {
+    ...head,
     accounts,
     cells,
     escrows: new EscrowTable(parameters.escrowsMax, escrows),
     pairs: pairTableOf(parameters, pairs, messages),
-    height,
-    roots,
     mustMatch: (now) => mustMatch(now, roots),
   }
 }
@@ -91,10 +95,7 @@ function mustMatch(recomputed: Roots, stored: Roots): void {
     throw new StateStoreError('the stored outboxes and escrows have another root')
 }
 
-function readHead(
-  parameters: LedgerParameters,
-  reader: ByteReader,
-): { height: number; roots: Roots } {
+function readHead(parameters: LedgerParameters, reader: ByteReader): Head {
   const version = reader.u8()
   if (version !== STATE_FORMAT_VERSION)
     throw new StateStoreError(`state format version ${version} is not known`)
@@ -103,7 +104,11 @@ function readHead(
     reader.u16() === parameters.shard &&
     reader.u16() === parameters.shards
   if (!isOurs) throw new StateStoreError('the state is of another network or shard')
-  return { height: reader.u64(), roots: readRoots(reader) }
+  const [height, roots] = [reader.u64(), readRoots(reader)]
+  const shown = readPairRecords(reader, parameters.shards)
+  if (shown.some((record, at) => record.height !== height - shown.length + at))
+    throw new StateStoreError('the earlier outboxes are of other heights')
+  return { height, roots, shown }
 }
 
 function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {

@@ -156,10 +156,12 @@ test('after one `gone` a member that stays asks the others for the last blocks, 
   const hearGone = memberBehind()
   const effects = Array.from({ length: 13 }, (_, turn) => hearGone(1, 500 * turn)).flat()
   assert.deepEqual(only('needState', effects), [])
-  const asked = effects.flatMap((effect) =>
-    effect.kind === 'send' && effect.message.kind === 'fetchProposal' ? effect.to : [],
+  const asked = new Set(
+    effects.flatMap((effect) =>
+      effect.kind === 'send' && effect.message.kind === 'fetchProposal' ? [effect.to].flat() : [],
+    ),
   )
-  assert.ok([2, 3].every((turn) => asked.includes((STAYER + turn) % 4)))
+  assert.ok([2, 3].every((turn) => asked.has((STAYER + turn) % 4)))
   assert.equal(only('needState', hearGone(1, 6_400)).length, 1)
   assert.equal(only('needState', hearGone(1, 7_000)).length, 0)
 })

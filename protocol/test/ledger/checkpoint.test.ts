@@ -44,6 +44,21 @@ test('a restored ledger has the roots, the outbox and the proofs of the old one'
   )
 })
 
+test('a restored ledger proves the outbox that its last header shows, also after another restore', () => {
+  const { ledger } = stored()
+  const shown = ledger.roots.outbox
+  const to = [{ address: bob.address, amount: 1 }]
+  executeTransfers(ledger, [{ from: alice, nonce: 7, to }])
+  ledger.executeBlock({ ...blockOf(ledger, {}), shownHeight: 2 })
+  const restore = (from: Ledger) =>
+    Ledger.restore(parametersOf(0, 2), [...from.allEntries()].flat(), TABLE_HASH)
+  const restored = restore(restore(ledger))
+  assert.equal(restored.heightOfOutbox(shown), 2)
+  assert.equal(restored.bundleRange(2, 1, 2, 9)?.count, 5)
+  assert.deepEqual(restored.bundleRange(2, 1, 2, 9), ledger.bundleRange(2, 1, 2, 9))
+  assert.equal(restored.pairsAt(1), null)
+})
+
 test('a checkpoint writes what changed since the last one', () => {
   const { ledger } = stored()
   executeTransfers(ledger, [

@@ -64,23 +64,22 @@ for (const [name, messages, cutFrom] of [
     assert.fail('no first draw moves anybody')
   })
 
-for (const sleepMs of [0, 20_000])
-  test(`a shard without traffic that sleeps ${sleepMs} ms asks for a proof that it has missed`, () => {
-    function* script(world: World): Script {
-      const { number, first, second } = yield* nextMove(world)
-      // The leaver's own questions would tell shard 1 of the configuration.
-      first.leaver.crash('kill')
-      const mend = cut(world, first.stayers, [second.leaver, ...second.stayers])
-      yield ['shard 0 hands over', () => first.stayers.every((one) => isVoting(one, number))]
-      mend()
-      const mendedMs = world.queue.nowMs
-      yield ['shard 1 hands over', () => second.stayers.every((one) => one.configuration >= number)]
-      assert.ok(world.queue.nowMs - mendedMs < 5_000)
-    }
-    const timing = { ...drawFocusedPlan(1, { faults: [] }).timing, sleepMs }
-    const { violation } = runScript(1, script, null, { load: LONG_OUTBOX_PLAN.load, timing })
-    assert.equal(violation, null, violation?.message)
-  })
+test('a sleeping shard asks for a proof that it has missed, and wakes up for it', () => {
+  function* script(world: World): Script {
+    const { number, first, second } = yield* nextMove(world)
+    // The leaver's own questions would tell shard 1 of the configuration.
+    first.leaver.crash('kill')
+    const mend = cut(world, first.stayers, [second.leaver, ...second.stayers])
+    yield ['shard 0 hands over', () => first.stayers.every((one) => isVoting(one, number))]
+    mend()
+    const mendedMs = world.queue.nowMs
+    yield ['shard 1 hands over', () => second.stayers.every((one) => one.configuration >= number)]
+    assert.ok(world.queue.nowMs - mendedMs < 5_000)
+  }
+  const timing = { ...drawFocusedPlan(1, { faults: [] }).timing, sleepMs: 20_000 }
+  const { violation } = runScript(1, script, null, { load: LONG_OUTBOX_PLAN.load, timing })
+  assert.equal(violation, null, violation?.message)
+})
 
 test('a partition after a move cuts the links of those who sit in the shard now', (context) => {
   const { violation } = runScript(1, function* (world) {

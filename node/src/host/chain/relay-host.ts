@@ -36,8 +36,8 @@ export class RelayHost {
     this.#pusher = new RelayPusher(ledger, seat, ports, xor)
   }
 
-  start(): void {
-    this.#pusher.start()
+  start({ replica, index }: Pick<OpenedChain, 'replica' | 'index'>): void {
+    this.#pusher.start(replica, index)
     if (this.#hasOtherShards) this.#timer = setInterval(() => this.#pusher.tick(), TICK_MS)
   }
 

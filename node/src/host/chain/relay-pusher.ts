@@ -1,8 +1,15 @@
-import { repeatsTooMuch } from '@shardnet/protocol/consensus'
+import { repeatsTooMuch, type Replica } from '@shardnet/protocol/consensus'
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
-import { encodePeerMessage, type ImportBundle, type Seat } from '@shardnet/protocol/wire'
+import {
+  type CertifiedHeader,
+  encodePeerMessage,
+  type ImportBundle,
+  proofOfLink,
+  type Seat,
+} from '@shardnet/protocol/wire'
+import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */
@@ -50,13 +57,23 @@ export class RelayPusher {
     })
   }
 
-  /** Starts from what the restored ledger knows to be acknowledged. */
-  start(): void {
+  /** The header with which messages are proved now; null before the first one. */
+  get proof(): CertifiedHeader | null {
+    return this.#relay.proof
+  }
+
+  /**
+   * Starts from what the restored ledger knows to be acknowledged, and with the newest certified
+   * header of the log whose outboxes it has. So no message waits for another block.
+   */
+  start(replica: Replica, index: Pick<ChainIndex, 'parts'>): void {
     const { shard, shards } = this.#ledger.parameters
     for (let destination = 0; destination < shards; destination++) {
       if (destination !== shard)
         this.#relay.onAcknowledged(destination, this.#ledger.acknowledgedOf(destination))
     }
+    const newest = certifiedHeadersOf(replica, index).find((one) => this.#heightOf(one) !== null)
+    if (newest !== undefined) this.#onCertified(newest)
   }
 
   /** To be called a few times a second. */
@@ -79,10 +96,7 @@ export class RelayPusher {
       this.#relay.onAcknowledged(header.shard, this.#ledger.acknowledgedOf(header.shard))
     // mutant: no-relay
     if (certificate === null) return
-    const { header } = proposal
-    const pairs = this.#ledger.pairsAt(header.executed.height)
-    const nowMs = this.#ports.nowMs()
-    this.#push(this.#relay.onCommitted({ header, certificate, pairs, nowMs }))
+    this.#onCertified({ header: proposal.header, certificate })
   }
 
   /**
@@ -105,19 +119,48 @@ export class RelayPusher {
     return forwarded
   }
 
+  /** Null when the ledger cannot prove these messages with this header. */
+  bundleOf(order: Omit<RelayOrder, 'validators'>): ImportBundle | null {
+    const { destination, first, countMax, header, certificate } = order
+    const height = this.#heightOf(order)
+    const range =
+      height === null ? null : this.#ledger.bundleRange(height, destination, first, countMax)
+    return range && { ...range, header, certificate, destination }
+  }
+
+  /** By the root, since a ledger from a snapshot has only the last height of the closing blocks. */
+  #heightOf({ header }: CertifiedHeader): number | null {
+    return this.#ledger.heightOfOutbox(header.executed.roots.outbox)
+  }
+
+  #onCertified(proof: CertifiedHeader): void {
+    const height = this.#heightOf(proof)
+    const pairs = height === null ? null : this.#ledger.pairsAt(height)
+    this.#push(this.#relay.onCommitted({ ...proof, pairs, nowMs: this.#ports.nowMs() }))
+  }
+
   #push(orders: readonly RelayOrder[]): void {
     for (const order of orders) {
-      const { destination, validators, first, countMax, header, certificate } = order
-      const range = this.#ledger.bundleRange(header.executed.height, destination, first, countMax)
-      if (range === null) continue
-      const frame = encodePeerMessage({
-        kind: 'import',
-        bundle: { ...range, header, certificate, destination },
-      })
+      const { destination, validators } = order
+      const bundle = this.bundleOf(order)
+      if (bundle === null) continue
+      const frame = encodePeerMessage({ kind: 'import', bundle })
       const sends =
         this.#forwarder?.wrap(destination, validators, frame) ??
         validators.map((validator) => ({ to: { shard: destination, validator }, frame }))
       for (const { to, frame } of sends) this.#ports.push(to.shard, to.validator, frame)
     }
   }
+}
+
+/** The final blocks of the current epoch with a certificate of their own, the newest first. */
+function* certifiedHeadersOf(
+  { handover, blocks, tip }: Replica,
+  { parts }: Pick<ChainIndex, 'parts'>,
+): Generator<CertifiedHeader> {
+  if (handover.link !== null) yield proofOfLink(handover.link)
+  for (let block = blocks.get(tip.hash); block?.proposal; block = blocks.get(block.parentHash))
+    if (block.certificate) yield { header: block.proposal.header, certificate: block.certificate }
+  const base = parts.at(-1)?.link
+  if (base) yield proofOfLink(base)
 }

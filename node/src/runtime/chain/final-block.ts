@@ -81,6 +81,7 @@ export function* gatherBlock(
     hash,
     timeMs,
     configuration,
+    shownHeight: header.executed.height,
     isClosing: body.mark !== undefined,
     imports,
     batches,

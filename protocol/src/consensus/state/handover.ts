@@ -42,7 +42,7 @@ export class Handover {
     return isFirst
   }
 
-  /** Milliseconds since the first call, which begins the wait for the last blocks of a committee. */
+  /** Milliseconds since the first call, which begins the wait for a committee's last blocks. */
   waitedForBlocksMs(nowMs: number): number {
     return nowMs - (this.#waitingSinceMs ??= nowMs)
   }

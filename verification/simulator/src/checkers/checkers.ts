@@ -41,6 +41,7 @@ import { inheritedFault } from './inherited-fault.ts'
 import { LogOrder } from './log-order.ts'
 import { splitByEpoch, type PartRecords } from './log-parts.ts'
 import { Moves } from './moves.ts'
+import { ProvableOutboxes } from './provable-outboxes.ts'
 import { ReExecution } from './re-execution.ts'
 import { SignatureTap } from './signature-tap.ts'
 import type { Verdict } from './verdict.ts'
@@ -67,6 +68,7 @@ export class Checkers implements MachineWatch {
   readonly #facts: readonly CommitteeFacts[]
   readonly #admission: Admission
   readonly #draws: Draws
+  readonly #outboxes: ProvableOutboxes
   readonly #tap: SignatureTap
   readonly logs: LogOrder
   readonly folders: Folders
@@ -105,6 +107,7 @@ export class Checkers implements MachineWatch {
     this.clients = new ClientHistory(verdict, shards)
     this.#admission = new Admission(verdict)
     this.deals = new DealOutcomes(verdict, world)
+    this.#outboxes = new ProvableOutboxes(verdict)
     this.#draws = new Draws(verdict, world)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
     this.logs = new LogOrder(verdict, this.#facts, (machine, validator) =>
@@ -143,6 +146,7 @@ export class Checkers implements MachineWatch {
   onBoot(machine: Machine, restored: Restored): void {
     this.agreement.onBoot(machine)
     this.#draws.onBoot(machine, restored.records)
+    this.#outboxes.onBoot(machine, restored)
     this.meters.onBoot(machine, restored.records)
     for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
     this.folders.onBoot(machine, restored.hasState)
@@ -197,6 +201,7 @@ export class Checkers implements MachineWatch {
   onStepped(machine: Machine, step: Step): void {
     const { input, costMs } = step
     this.meters.onStepped(machine, step)
+    if (input.kind === 'start') this.#outboxes.onStarted(machine)
     if (step.effects.some(beginsEpoch)) this.#onHandover(machine)
     this.verdict.check(costMs <= STEP_MS_MAX, 'I15 step', () => {
       const what = input.kind === 'message' ? `${input.message.kind} of ${input.from}` : input.kind

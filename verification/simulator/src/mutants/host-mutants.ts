@@ -64,6 +64,11 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     edits: { 'no-relay': 'return' },
   },
   {
+    name: 'a relay that cannot prove its messages after a restart',
+    changes: { shards: 2, size: 4, checkpointMs: 100 },
+    edits: { 'unprovable-after-restart': '' },
+  },
+  {
     name: 'acknowledgements that need messages to travel with',
     edits: { 'no-acknowledgement-1': 'return []', 'no-acknowledgement-2': '' },
   },

@@ -114,7 +114,7 @@ export class ValidatorProcess {
     this.#opened.crypto.takeChargedMs()
     this.snapshots.work()
     if (this.#opened.source === 'peers') return this.#findState()
-    this.relay.start()
+    this.relay.start(this.replica, this.index)
     if (this.machine.process !== this) return
     if (shards > 1) this.#tickRelay()
     const { random, isLogChecked } = this.machine

@@ -130,6 +130,7 @@ export interface PlanChanges {
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
   readonly isCryptoReal?: boolean
+  readonly checkpointMs?: number
 }
 
 /** So slow that an author codes unless too many others are as busy. */
