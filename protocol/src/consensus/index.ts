@@ -4,7 +4,7 @@ export { TIMEOUTS_MAX } from './rules/enter-view.ts'
 export { parcelCapacity } from './rules/send-parcel.ts'
 export { isBodyFull } from './rules/propose.ts'
 export { type Effect, type Note, type Purpose, type ServeRequest } from './effect.ts'
-export { bundleBytesOf } from './state/import-shares.ts'
+export { bundleBytesOf } from './state/import-claims.ts'
 export { authorAllowanceOf, proposerAllowanceOf } from './state/disk-shares.ts'
 export {
   type BatchVerdict,

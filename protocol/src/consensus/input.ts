@@ -9,7 +9,8 @@ import type { PeerMessage } from '../wire/peer-message.ts'
  * The replica's timers: the view's deadline, the tick that repeats messages, their early
  * repetition, a delayed proposal, the next part of a range of blocks under check, the next wait in
  * the tree of votes, the next message of collected acknowledgements, the offers of bundles that
- * were put off, the next step of the check of its log, and the return of the oldest parcel.
+ * were put off, the next turn in the queue of bundles, the next step of the check of its log, and
+ * the return of the oldest parcel.
  */
 export type TimerName =
   | 'view'
@@ -20,6 +21,7 @@ export type TimerName =
   | 'tree'
   | 'acks'
   | 'offers'
+  | 'imports'
   | 'logCheck'
   | 'parcel'
 

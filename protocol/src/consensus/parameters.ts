@@ -90,7 +90,7 @@ export interface TestingOptions {
   readonly hasTree?: boolean
   /**
    * For thousands of honest replicas in one process: the replica remembers few verdicts on
-   * signatures, few delivered blocks and no signers, and does not charge bundles to their senders.
+   * signatures, few delivered blocks and no signers.
    */
   readonly isLean?: boolean
 }

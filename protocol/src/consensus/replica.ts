@@ -23,7 +23,6 @@ import { ChunkAssembler } from './state/chunk-assembler.ts'
 import { DirectPath } from './state/direct-path.ts'
 import { DiskShares } from './state/disk-shares.ts'
 import { DrawShares } from './state/draw-shares.ts'
-import { ImportCosts } from './state/import-costs.ts'
 import { PeerBudgets } from './state/peer-budgets.ts'
 import { EvidencePool } from './state/evidence-pool.ts'
 import { ExecutionState } from './state/execution-state.ts'
@@ -31,6 +30,7 @@ import { FetchQueue } from './state/fetch-queue.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
 import { HeldAcks } from './state/held-acks.ts'
 import { ImportPool } from './state/import-pool.ts'
+import { ImportQueue } from './state/import-queue.ts'
 import { LogCheck } from './state/log-check.ts'
 import { Pacemaker } from './state/pacemaker.ts'
 import { VoteAggregator } from './state/vote-aggregator.ts'
@@ -62,7 +62,7 @@ export class Replica {
 
   readonly execution: ExecutionState
   readonly imports = new ImportPool()
-  readonly importCosts: ImportCosts
+  readonly importQueue: ImportQueue
   readonly standing = new AuthorStanding()
   readonly direct = new DirectPath()
   readonly load = new UplinkLoad()
@@ -83,7 +83,7 @@ export class Replica {
     this.budgets = new PeerBudgets(parameters.size, this.checks)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
     this.proposerStats = new ProposerStats(parameters.size, parameters.faultyMax)
-    this.importCosts = new ImportCosts(parameters)
+    this.importQueue = new ImportQueue(parameters.size)
   }
 
   /** Starts from an epoch end as a network starts from its genesis block: without an activation. */

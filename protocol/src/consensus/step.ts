@@ -20,6 +20,7 @@ import {
   onImport,
   onImportAck,
   onImportDurable,
+  onImportsDue,
   onOffer,
   sendHeldImport,
 } from './rules/imports.ts'
@@ -140,6 +141,7 @@ function onTimer(replica: Replica, name: TimerName): void {
   if (name === 'tree') return onTreeTimer(replica)
   if (name === 'parcel') return onParcelTimer(replica)
   if (name === 'acks') return replica.heldAcks.onDue()
+  if (name === 'imports') return onImportsDue(replica)
   if (name === 'offers') return onOffersDue(replica)
   replica.pacemaker.onProposalDue()
 }

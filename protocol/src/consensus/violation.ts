@@ -80,10 +80,10 @@ export type ChunkViolation =
   | 'badSignature'
 
 /** Why a bundle is refused by its range and its sender, before its proofs are checked. */
-export type AdmissionViolation = 'unknownSource' | 'tooFarAhead' | 'overBudget' | 'tooManyBundles'
+export type AdmissionViolation = 'unknownSource' | 'tooFarAhead' | 'tooManyBundles'
 
 /** Why a bundle of another shard is not kept. */
-export type ImportViolation = AdmissionViolation | BundleRejection | 'silenced' | 'notAsked'
+type ImportViolation = AdmissionViolation | BundleRejection
 
 /** Why a range of final blocks is not taken during catch-up. */
 export type RangeViolation =
@@ -110,3 +110,4 @@ export type Violation =
   | RangeViolation
   | RequestViolation
   | LinkRejection
+  | 'overBudget'

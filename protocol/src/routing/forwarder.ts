@@ -124,7 +124,7 @@ export class Forwarder {
     return before !== undefined && isSameSeat(before, from) ? route.slice(at + 1) : null
   }
 
-  /** The replica charges and silences a bundle's sender, so no forwarder may impersonate it. */
+  /** The replica charges a bundle to its sender, so no forwarder may impersonate it. */
   #open({ origin, receiver, signature, frame }: Envelope): Forwarded {
     const { networkId, crypto } = this.#options
     const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')

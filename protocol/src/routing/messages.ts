@@ -74,8 +74,8 @@ export function recordPreimage(
 }
 
 /**
- * What the origin of a forwarded frame signs. The receiver is part of it, because a shard silences
- * the sender of a bundle that is for another shard.
+ * What the origin of a forwarded frame signs. The receiver is part of it, because the origin pays
+ * with its turns at whichever receiver gets the bundle.
  */
 export function forwardPreimage(networkId: Hash, receiver: Seat, frame: Uint8Array): Uint8Array {
   const writer = new ByteWriter().hash(networkId)

@@ -138,11 +138,6 @@ test('what only a proposal asks for is forgotten after its view', () => {
   for (const view of [1, 2, 3]) {
     const bundle = neighbour.bundle({ count: 4, height: 100 + view })
     const body = { imports: [referenceOf(bundle), nobodys], batches: [] }
-    assert.deepEqual(
-      refusalsIn(feed({ kind: 'import', bundle }, view)),
-      ['notAsked'],
-      'nobody brings what was not asked for',
-    )
     const asked = feed({ kind: 'proposal', proposal: forge.proposal(view, {}, { body }) }, view)
     assert.ok(
       asked.some((effect) => effect.kind === 'send' && effect.message.kind === 'fetchImport'),
@@ -153,7 +148,7 @@ test('what only a proposal asks for is forgotten after its view', () => {
   }
 })
 
-test('a member of another shard that pushes bundles which prove nothing costs one signature a second', () => {
+test("a member of another shard that pushes bundles which prove nothing costs no more than the queue's share", () => {
   const cluster = new Cluster(4, 7, [NEIGHBOUR])
   const options = cluster.optionsOf(0)
   const neighbour = new Neighbour(options.networkId, 10)
@@ -170,10 +165,11 @@ test('a member of another shard that pushes bundles which prove nothing costs on
     const certificate = { ...bundle.certificate, signature: new Uint8Array(96) }
     receive(BYZANTINE, { ...bundle, certificate }, CLOCK.monotonicMs + at)
   }
-  assert.equal(checks, 3)
+  assert(checks <= 50 * (3 + 3) + 1, `${checks} checks`)
+  checks = 0
   const honest = neighbour.bundle({ count: 4 })
-  for (let times = 0; times < 100; times++) receive(HONEST, honest, CLOCK.monotonicMs + 3_000)
-  assert.deepEqual([checks, replica.imports.size], [4, 1], 'a repetition costs none')
+  for (let times = 0; times < 100; times++) receive(HONEST, honest, CLOCK.monotonicMs + 3_030)
+  assert.deepEqual([checks, replica.imports.size], [1, 1], 'a repetition costs none')
 })
 
 test('a member of another shard pays for messages that it brings again and again', () => {
@@ -181,14 +177,15 @@ test('a member of another shard pays for messages that it brings again and again
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 300)
   const { replica } = voter(cluster, 0)
   const before = cluster.checks
-  const receive = (from: number, bundle: ImportBundle) =>
-    step(replica, { kind: 'foreignImport', from, bundle }, CLOCK)
+  const receive = (from: number, bundle: ImportBundle, monotonicMs = CLOCK.monotonicMs) =>
+    step(replica, { kind: 'foreignImport', from, bundle }, { ...CLOCK, monotonicMs })
   // Each reaches further than the ones before, so there is always capacity for it.
   for (let count = 1; count <= 300; count++)
     receive(BYZANTINE, neighbour.bundle({ count, height: 10 + count }))
   assert(cluster.checks - before <= 160, `${cluster.checks - before} checks`)
   const honest = neighbour.bundle({ count: 300 })
-  receive(HONEST, honest)
+  // The other relay has one more turn at most.
+  for (const ms of [40, 80]) receive(HONEST, honest, CLOCK.monotonicMs + ms)
   assert(replica.imports.get(importDigestOf(honest)))
 })
 

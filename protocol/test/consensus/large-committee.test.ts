@@ -198,14 +198,13 @@ test('a member that passes on the bundles of a Byzantine member is still heard',
   assert(!replica.budgets.isOver(1, 'import', replica.nowMs))
 })
 
-test('a large committee takes no long bundle unasked, and no small one that proves nothing', () => {
+test('a large committee takes no bundle that proves nothing from a member', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const forged = neighbour.bundle({ count: 1 })
   forged.messages[95] = 7
-  for (const bundle of [neighbour.bundle({ count: PUSHED_MESSAGES_MAX + 1 }), forged])
-    cluster.feed(0, { kind: 'message', from: 1, message: { kind: 'import', bundle } })
+  cluster.feed(0, { kind: 'message', from: 1, message: { kind: 'import', bundle: forged } })
   const { notes, replica } = cluster.machine(0)
-  assert.deepEqual(notes.slice(-2), ['refused:notAsked', 'refused:badRangeProof'])
+  assert.equal(notes.at(-1), 'refused:badRangeProof')
   assert.equal(replica.imports.size, 0)
 })
 
@@ -222,7 +221,7 @@ test('first receivers pass a bundle on although a member gave it to them first',
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
 
-test('a Byzantine member of the source makes a first receiver send one bundle to all, and offer its share of the rest', () => {
+test('a Byzantine member of the source makes a first receiver send one bundle to all, and only offer the rest', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const countOf = countMessages(cluster)
   for (let first = 1; first <= 60; first += 2)
@@ -232,6 +231,5 @@ test('a Byzantine member of the source makes a first receiver send one bundle to
       bundle: neighbour.bundle({ first, count: 9 }),
     })
   assert.equal(countOf('import'), 19)
-  // A twentieth of a burst of 150 certificates, of which the first was sent whole.
-  assert.equal(countOf('importAck'), 7 * 19)
+  assert.equal(countOf('importAck'), 29 * 19)
 })

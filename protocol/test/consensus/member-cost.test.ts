@@ -190,7 +190,7 @@ test('batches that nobody would take are not fetched from honest members', () =>
   assert.equal(sent, 0)
 })
 
-test('a relay that gives each member other bundles costs everybody two budgets, and an honest one gets through', () => {
+test('a relay that gives each member other bundles costs everybody one share, and an honest one gets through', () => {
   const cluster = new Cluster(7, 63, [NEIGHBOUR])
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 600)
   let fetched = 0
@@ -207,7 +207,7 @@ test('a relay that gives each member other bundles costs everybody two budgets, 
     }
     cluster.run(25)
   }
-  // A budget is 50 certificates a second, with a burst of three seconds.
+  // The share is 50 certificates a second, with a burst of three seconds.
   assert(fetched <= 50 * (seconds + 3), `${fetched} bundles`)
   cluster.feed(1, { kind: 'foreignImport', from: 0, bundle: neighbour.bundle({ count: 400 }) })
   cluster.run(200)

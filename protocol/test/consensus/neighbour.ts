@@ -13,12 +13,14 @@ import { OUTBOX_MESSAGE_BYTES, writeOutboxMessage } from '../../src/wire/outbox-
 
 const random = new Random(1, 'neighbour')
 
-/** Shard 1, beside the cluster's shard 0. */
-export const NEIGHBOUR: Committee = {
-  shard: 1,
-  epoch: 0,
-  members: Array.from({ length: 4 }, () => standInKeysOf(() => random.uint32())),
+/** The committee of another shard than the cluster's shard 0. */
+export function committeeOf(shard: number, size: number): Committee {
+  const members = Array.from({ length: size }, () => standInKeysOf(() => random.uint32()))
+  return { shard, epoch: 0, members }
 }
+
+/** Shard 1, beside the cluster's shard 0. */
+export const NEIGHBOUR = committeeOf(1, 4)
 
 /** What a bundle shows; every choice makes a valid one, with a digest of its own. */
 export interface BundleChoice {
@@ -35,12 +37,16 @@ export interface BundleChoice {
  * that is made here.
  */
 export class Neighbour {
+  readonly #committee: Committee
+  readonly #shards: number
   readonly #context: Hash
   readonly #messages: Uint8Array
   readonly #tree = new Accumulator()
 
-  constructor(networkId: Hash, sent: number) {
-    this.#context = contextHashOf(networkId, 1, 0, committeeHashOf(NEIGHBOUR))
+  constructor(networkId: Hash, sent: number, committee = NEIGHBOUR, shards = 2) {
+    this.#committee = committee
+    this.#shards = shards
+    this.#context = contextHashOf(networkId, committee.shard, 0, committeeHashOf(committee))
     const writer = new ByteWriter(sent * OUTBOX_MESSAGE_BYTES)
     for (let nonce = 0; nonce < sent; nonce++) {
       const parties = { from: new Uint8Array(32).fill(0xff), to: new Uint8Array(32) }
@@ -49,7 +55,7 @@ export class Neighbour {
         kind: 1,
         index: 0,
         deadline: 0,
-        source: 1,
+        source: committee.shard,
         tag,
         nonce,
         ...parties,
@@ -70,7 +76,8 @@ export class Neighbour {
       totalIn: 0,
       acknowledged: 0,
     }
-    const leaves = packHashes([pairLeafOf(pair), ZERO_HASH])
+    const others = Array.from({ length: this.#shards - 1 }, () => ZERO_HASH)
+    const leaves = packHashes([pairLeafOf(pair), ...others])
     const header = this.#header(height, merkleRootOf(leaves))
     return {
       header,
@@ -91,7 +98,7 @@ export class Neighbour {
   #header(height: number, outbox: Hash): BlockHeader {
     return {
       context: this.#context,
-      shard: 1,
+      shard: this.#committee.shard,
       epoch: 0,
       configuration: 0,
       view: height,
@@ -109,14 +116,14 @@ export class Neighbour {
   #certificate(header: BlockHeader): ImportBundle['certificate'] {
     const value = blockHashOf(header)
     const preimage = votePreimage(this.#context, 'commit', header.view, value)
-    const ports = NEIGHBOUR.members.map(createStandInCrypto)
+    const ports = this.#committee.members.map(createStandInCrypto)
     const signatures = ports.map((port) => port.signVote(preimage))
     const signature = ports[0]?.aggregate(signatures) ?? new Uint8Array(96)
     return {
       kind: 'commit',
       view: header.view,
       value,
-      signers: bitmapOf([0, 1, 2, 3], 4),
+      signers: bitmapOf([...ports.keys()], ports.length),
       signature,
     }
   }

@@ -229,7 +229,7 @@ test('only bundles of the own configuration and its two neighbours are taken', (
   assert.deepEqual(taken, [0, 1, 1, 1, 0])
 })
 
-test('a bundle of an unknown configuration makes one request, and does not silence its sender', () => {
+test('a bundle of an unknown configuration makes one request, and is taken once that is known', () => {
   const { push, learn, replica } = memberOf(STAYER, NOW)
   const bundle = bundleOf(NOW + 1)
   assert.deepEqual([...push(bundle), ...push(bundle)], [{ kind: 'needConfiguration', proof: null }])

@@ -93,7 +93,7 @@ test('a forwarder cannot put other bytes under the name of the origin', () => {
 
 test('a forwarder cannot take a bundle to a receiver of its own choice', () => {
   const { first, envelope } = farEnvelope()
-  // Another shard would silence the origin for it; in a large one each member would spread it.
+  // Another shard would charge the origin for it; in a large one each member would spread it.
   const others = allSeatsOf(membership).filter((seat) => !isSameSeat(seat, envelope.receiver))
   const codes = others.flatMap((receiver) => {
     if (receiver.shard === ORIGIN.shard) return []

@@ -10,7 +10,6 @@ import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import type { Held } from '../state/held-acks.ts'
 import type { ImportEntry } from '../state/import-pool.ts'
-import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
 
 /** The most messages of a bundle that is sent to the members of a large committee unasked. */
@@ -41,7 +40,7 @@ export function announceBatch(replica: Replica, entry: BatchEntry): void {
 export function announceImport(replica: Replica, entry: ImportEntry): void {
   const { bundle } = entry
   const pauseMs = 4 * replica.parameters.timing.networkDelayMs
-  const isSpread = spreadsAtOnce(replica, entry) && mayOffer(replica, entry)
+  const isSpread = entry.isRelayed && spreadsAtOnce(replica, entry)
   const isSmall = bundle !== null && isPushable(replica, entry)
   const isPushed = isSpread && isSmall && replica.imports.pushes.take(replica.nowMs, pauseMs)
   entry.announcements.begin(replica.nowMs)
@@ -69,38 +68,12 @@ export function onOffersDue(replica: Replica): void {
   }
 }
 
-/**
- * A relay sent a bundle that is here. Whoever gave it to us first may have given it to nobody else,
- * or may be a relay that keeps its budget used up.
- */
-export function onRelayedAgain(replica: Replica, entry: ImportEntry, relay: Payer): void {
-  if (entry.relay === null) {
-    entry.onSentBy(relay)
-    announceImport(replica, entry)
-  } else if (!entry.isOffered && mayOffer(replica, entry, relay) && spreadsAtOnce(replica, entry))
-    announceImport(replica, entry)
-}
-
 function isPushable({ parameters }: Replica, { bundle, range }: ImportEntry): boolean {
   return parameters.isLarge && bundle !== null && range.count <= PUSHED_MESSAGES_MAX
 }
 
 function spreadsAtOnce(replica: Replica, entry: ImportEntry): boolean {
   return !isPushable(replica, entry) || hasTurnToPush(replica, entry)
-}
-
-/**
- * Whether we offer a bundle to all members. A Byzantine relay can give each of us other valid
- * bundles, so what we offer for it is limited to a share of its budget.
- */
-function mayOffer(replica: Replica, entry: ImportEntry, relay = entry.relay): boolean {
-  if (relay === null || entry.isOffered) return entry.isOffered
-  if (!replica.parameters.testing?.isLean) {
-    if (!replica.importCosts.tryOffer(entry.range, relay, replica.nowMs)) return false
-    entry.onCharged(relay)
-  }
-  entry.onOffered()
-  return true
 }
 
 /**
@@ -130,7 +103,7 @@ export function announceAgain(replica: Replica, reason: 'start' | 'tick'): void 
     const { announcements } = entry
     if (!announcements.take(nowMs, 4 * timing.networkDelayMs + blocksMs, view)) continue
     const isSpread = isStuck || announcements.viewsOverdue(view) >= PASSED_OVER_VIEWS
-    if (isSpread && 'range' in entry && mayOffer(replica, entry)) offer(replica, entry)
+    if (isSpread && 'range' in entry && entry.isRelayed) offer(replica, entry)
     else if (isSmall || (isSpread && 'author' in entry && entry.author === self)) toAll.push(entry)
     else acknowledge(replica, entry)
   }

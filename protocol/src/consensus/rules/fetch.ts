@@ -8,20 +8,12 @@ import type { Certificate } from '../../wire/certificate.ts'
 import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { Reference, Request } from '../state/fetch-queue.ts'
-import { isObsolete } from '../state/ordering.ts'
 import type { RateLimit } from '../state/rate-limit.ts'
 import type { Violation } from '../violation.ts'
 import { checkPlace } from './batch-quota.ts'
 import { acceptCertificate } from './certificate.ts'
 import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 import { isCheckable } from './reconfigure.ts'
-
-/**
- * Requests to one member for a bundle that it offered. A relay can displace the bundle there, and
- * the member pays for each request: f relays with 1/n of a budget each must not use up a whole one.
- * A member that still has the bundle offers it again.
- */
-const REQUESTS_PER_OFFER_MAX = 3
 
 /**
  * Sends the requests that are due; called on every tick and at the end of a step that wants
@@ -39,31 +31,20 @@ export function askForMissing(replica: Replica): void {
 function ask(replica: Replica, { reference, member }: Request): void {
   // Its bytes came and are under check.
   if (replica.batches.get(reference.digest) !== undefined) return
-  const { fetches, hints } = replica
-  const signedUnder = fetches.configurationOf(reference) ?? hints.configurationOf(reference)
+  const signedUnder = replica.fetches.configurationOf(reference)
   if (signedUnder !== undefined && !isCheckable(replica, signedUnder)) return
   replica.budgets.expect(member, reference)
   replica.send([member], 'sync', messageOf(reference))
 }
 
-/** Only what we would still take is requested, and a bundle only within its holder's budget. */
+/** Only a batch that we would still take is requested. */
 function askOnHint(replica: Replica, request: Request): void {
-  const { reference, member, isRetry, turns } = request
-  const { hints, importCosts, nowMs } = replica
+  const { reference } = request
+  const { hints } = replica
   // mutant: wanted-refused-2
   if (reference.kind === 'acknowledged' && checkPlace(replica, reference) !== null)
     return hints.forget(reference)
-  if (reference.kind !== 'import') return ask(replica, request)
-  if (isObsolete(replica.finalOrdering, reference)) return hints.forget(reference)
-  if (!isRetry) return ask(replica, request)
-  if (turns > REQUESTS_PER_OFFER_MAX) return hints.excludeHolder(reference.digest, member)
-  // A large committee has two honest offers of a bundle, and f silent ones may stand before them.
-  const others = replica.parameters.isLarge ? hints.takeUnasked(reference) : []
-  for (const holder of [member, ...others]) {
-    if (importCosts.isOver(reference.source, `member ${holder}`, nowMs)) continue
-    importCosts.chargeFetched(reference, `member ${holder}`, nowMs)
-    ask(replica, { ...request, member: holder })
-  }
+  ask(replica, request)
 }
 
 /** A member that sent a wrong answer is not asked for that item again. Returns the violation. */

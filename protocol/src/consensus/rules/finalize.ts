@@ -12,6 +12,7 @@ import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import { RANGE_SYNC_GAP, RECENT_BLOCKS, RECENT_BLOCKS_OF_LEAN } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
+import { isObsolete, type Ordering } from '../state/ordering.ts'
 import { missingOf, orderingOf, wantMissing } from './block-body.ts'
 import { settleParcels } from './send-parcel.ts'
 import type { EpochLink } from '../../wire/epoch-link.ts'
@@ -175,16 +176,19 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   replica.batchAcks.dropThrough(ordering.lastSequence)
   replica.transit.dropThrough(ordering.lastSequence)
   replica.chunks.dropThrough(ordering.lastSequence)
-  for (const { digest } of entry.body.imports) refundImport(replica, digest)
+  if (entry.body.imports.length > 0) creditImports(replica, entry.body, ordering)
   replica.imports.dropObsolete(ordering)
   replica.importAcks.dropThrough(ordering.inNext)
   forgetBlocks(replica)
 }
 
-/** A bundle that was ordered is nobody's cost. */
-function refundImport({ imports, importCosts, nowMs }: Replica, digest: Hash): void {
-  const { range, charged } = must(imports.get(digest), 'a delivered bundle is here')
-  for (const payer of charged) importCosts.refund(range, payer, nowMs)
+/** Ordered bundles do not count against the queue's share, so it may go on at once. */
+function creditImports(replica: Replica, body: BlockBody, ordering: Ordering): void {
+  const { imports, importQueue, nowMs } = replica
+  importQueue.drop(({ range }) => isObsolete(ordering, range))
+  if (importQueue.isOver(nowMs)) replica.setTimer('imports', 0)
+  for (const { digest } of body.imports)
+    importQueue.credit(must(imports.get(digest), 'a delivered bundle is here').cost, nowMs)
 }
 
 /** Keeps the last delivered blocks and every block that may still become final. */

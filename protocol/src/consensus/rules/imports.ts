@@ -7,140 +7,196 @@ import { type BundleRejection, checkImportBundle } from '../../crossshard/check-
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import type { ImportRange, ImportReference } from '../../wire/block.ts'
-import { type ImportBundle, importDigestOf, importRangeOf } from '../../wire/import-bundle.ts'
-import type { Replica } from '../replica.ts'
-import { ImportEntry, referenceOf } from '../state/import-pool.ts'
-import type { Payer } from '../state/import-shares.ts'
-import { isObsolete } from '../state/ordering.ts'
 import {
-  type AdmissionViolation,
-  type ImportViolation,
-  NOTHING_NEW,
-  type NothingNew,
-} from '../violation.ts'
-import { announceImport, onRelayedAgain, PUSHED_MESSAGES_MAX } from './announce.ts'
+  type ImportBundle,
+  importDigestOf,
+  importRangeOf,
+  MESSAGES_PER_BUNDLE_MAX,
+} from '../../wire/import-bundle.ts'
+import { trustOf } from '../parameters.ts'
+import type { Replica } from '../replica.ts'
+import { bundleBytesOf, type Claim, keyOf, type Sender } from '../state/import-claims.ts'
+import { ImportEntry, referenceOf } from '../state/import-pool.ts'
+import type { Waiting } from '../state/import-queue.ts'
+import { isObsolete } from '../state/ordering.ts'
+import { BYTES_PER_COST } from '../state/peer-budgets.ts'
+import { AGGREGATE_COST } from '../state/signature-checks.ts'
+import { type AdmissionViolation, NOTHING_NEW, type NothingNew } from '../violation.ts'
+import { announceImport } from './announce.ts'
 import { excludeHolder, serveHeld } from './fetch.ts'
 import { isCheckable } from './reconfigure.ts'
-import { trustOf } from '../parameters.ts'
 
 /**
  * Messages above the next one that a bundle may start at: what the pair's window can hold, and then
  * some.
  */
 const AHEAD_MAX = 262_144
+/** Messages that are hashed in the time of one check of an ed25519 signature. */
+const MESSAGES_PER_COST = 50
+/** Requests, and bundles that became useless while they waited, take little time but not none. */
+const TURNS_PER_STEP_MAX = 32
 
-/**
- * How long a member of another shard is not listened to after a bundle that proves nothing: no
- * honest one makes such.
- */
-const SILENCE_MS = 1_000
-
-/**
- * A bundle that a member of its source shard pushed. What can be refused by its place costs no
- * hashing and no signature.
- */
+/** A bundle that a member of its source shard pushed. Nothing of it is hashed before its turn. */
 export function onForeignImport(
   replica: Replica,
-  from: number,
+  seat: number,
   bundle: ImportBundle,
-): ImportViolation | null {
-  const payer: Payer = `source ${from}`
-  const range = importRangeOf(bundle)
-  const violation = checkAdmission(replica, range, payer) ?? checkBudget(replica, range, payer)
-  if (violation !== null) return violation === 'old' ? null : violation
-  if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
+): AdmissionViolation | null {
   if (!isCheckable(replica, bundle.header.configuration)) return null
-  const alike = replica.imports.alikeOf(range, bundle.header)
-  if (alike !== null) {
-    onRelayedAgain(replica, alike, payer)
-    return null
-  }
-  const code = takeChecked(replica, bundle, payer)
-  if (code !== null) replica.imports.silence(range.source, from, replica.nowMs + SILENCE_MS)
-  else if (!replica.parameters.testing?.isLean)
-    replica.importCosts.chargePushed(range, payer, replica.nowMs)
-  return code
+  const sender = { isRelay: true, seat }
+  return enqueue(replica, { sender, range: importRangeOf(bundle), bundle, digest: null })
 }
 
-/**
- * A bundle from a member of our shard: accepted if we requested it, or if it is a small one in a
- * large committee.
- */
+/** A bundle from a member of our shard. One that a block names is checked at once. */
 export function onImport(
   replica: Replica,
-  from: number,
+  seat: number,
   bundle: ImportBundle,
-): ImportViolation | NothingNew | null {
-  const reference = { ...referenceOf(bundle), kind: 'import' } as const
-  const { digest } = reference
-  if (replica.imports.get(digest) !== undefined) return NOTHING_NEW
+): BundleRejection | NothingNew | null {
+  const range = referenceOf(bundle)
+  const { digest, source } = range
+  const { imports, importQueue, fetches } = replica
+  if (imports.get(digest) !== undefined) return NOTHING_NEW
+  const offer = importQueue
+    .waitingOf(source)
+    .find((one) => one.digest === digest && one.sender.seat === seat)
   const { configuration } = bundle.header
   if (!isCheckable(replica, configuration)) {
     // The digest covers the header, so every other holder would send the same.
-    for (const queue of [replica.fetches, replica.hints]) queue.postpone(digest, configuration)
+    fetches.postpone(digest, configuration)
+    if (offer !== undefined) importQueue.update(offer, { configuration })
     return NOTHING_NEW
   }
-  if (replica.fetches.isWanted(reference))
-    return excludingSender(replica, bundle, from, takeChecked(replica, bundle, null))
-  const payer: Payer = `member ${from}`
-  const admission = checkAdmission(replica, reference, payer)
-  // A request is charged when it is made.
-  const isOffered = replica.hints.isWanted(reference)
-  if (!isOffered) {
-    const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
-    if (!isPushed) return admission === 'old' ? NOTHING_NEW : 'notAsked'
-    if ((admission ?? checkBudget(replica, reference, payer)) !== null) return NOTHING_NEW
-    chargeFetched(replica, reference, payer)
+  if (fetches.isWanted({ ...range, kind: 'import' })) {
+    const code = takeChecked(replica, bundle, null, 0)
+    // The digest does not cover the certificate, so another member may have a valid one.
+    return code === null ? null : excludeHolder(replica, digest, seat, code)
   }
-  if (admission !== null) {
-    replica.hints.settle(digest)
-    return NOTHING_NEW
-  }
-  const code = takeChecked(replica, bundle, payer)
-  if (!isOffered && !replica.parameters.testing?.isLean)
-    replica.imports.get(digest)?.onCharged(payer)
-  return excludingSender(replica, bundle, from, code)
+  importQueue.drop((one) => one === offer, source)
+  const sender = { isRelay: false, seat }
+  enqueue(replica, { paid: offer?.paid ?? 0, sender, range, bundle, digest })
+  return null
 }
 
 /**
- * The digest does not cover the certificate, so another member may have a bundle that proves what
- * this one does not.
+ * A first receiver offers a bundle: if we would keep it, we request it there once. Other holders
+ * only acknowledge, or one member could make all the others pass on its bundles.
  */
-function excludingSender(
-  replica: Replica,
-  bundle: ImportBundle,
-  from: number,
-  code: BundleRejection | null,
-): BundleRejection | null {
-  return code === null ? null : excludeHolder(replica, importDigestOf(bundle), from, code)
+export function onOffer(replica: Replica, seat: number, range: ImportReference): null {
+  const { digest, source } = range
+  const { importQueue, evidence, nowMs } = replica
+  // The request is charged by this count.
+  if (evidence.isFaulty(seat) || range.count > MESSAGES_PER_BUNDLE_MAX) return null
+  const isExpired = ({ expiresAtMs = Number.POSITIVE_INFINITY, configuration }: Waiting) =>
+    configuration === undefined ? expiresAtMs <= nowMs : isCheckable(replica, configuration)
+  importQueue.drop(isExpired, source)
+  const sender = { isRelay: false, seat }
+  const isKnown = (one: Waiting) =>
+    one.digest === digest && (keyOf(one.sender) === seat || one.configuration !== undefined)
+  if (!importQueue.waitingOf(source).some(isKnown))
+    enqueue(replica, { sender, range, bundle: null, digest })
+  return null
+}
+
+function enqueue(replica: Replica, waiting: Waiting): AdmissionViolation | null {
+  const violation = checkAdmission(replica, waiting)
+  if (violation === 'old' || settleIfHeld(replica, waiting)) return null
+  if (violation !== null) return violation
+  if (!replica.importQueue.add(waiting, nextOf(replica, waiting.range))) return 'tooManyBundles'
+  serveImports(replica)
+  return null
 }
 
 /**
  * Whether a bundle that no block names may be kept, by its range and its sender alone. `old`: no
  * block can name it any more.
  */
-function checkAdmission(
-  replica: Replica,
-  range: ImportRange,
-  payer: Payer,
-): AdmissionViolation | 'old' | null {
-  const { source, first, count } = range
+function checkAdmission(replica: Replica, claim: Claim): AdmissionViolation | 'old' | null {
+  const { source, first, count } = claim.range
   const ordering = replica.finalOrdering
   const next = ordering.inNext[source]
   if (next === undefined || source === replica.parameters.shard) return 'unknownSource'
-  // mutant: obsolete-bundle
-  if (isObsolete(ordering, range)) return 'old'
+  if (isObsolete(ordering, claim.range)) return 'old'
   if (count > 0 && first > next + AHEAD_MAX) return 'tooFarAhead'
-  return replica.imports.hasCapacity(range, payer, next) ? null : 'tooManyBundles'
+  return replica.imports.hasCapacity(claim, next) ? null : 'tooManyBundles'
 }
 
-function checkBudget(replica: Replica, { source }: ImportRange, payer: Payer): 'overBudget' | null {
-  return replica.importCosts.isOver(source, payer, replica.nowMs) ? 'overBudget' : null
+function nextOf(replica: Replica, { source }: ImportRange): number {
+  return must(replica.finalOrdering.inNext[source], 'a source is a shard')
 }
 
-function chargeFetched(replica: Replica, range: ImportRange, payer: Payer): void {
-  if (!replica.parameters.testing?.isLean)
-    replica.importCosts.chargeFetched(range, payer, replica.nowMs)
+/**
+ * True when we have the bundle already. If a relay sends what a member gave us first, we announce
+ * it as its first receiver, because that member may have given it to nobody else.
+ */
+function settleIfHeld(replica: Replica, { range, bundle, digest }: Waiting): boolean {
+  if (digest !== null) return replica.imports.get(digest) !== undefined
+  const entry = bundle === null ? null : replica.imports.alikeOf(range, bundle.header)
+  if (entry?.isRelayed === false) {
+    entry.onRelayed()
+    announceImport(replica, entry)
+  }
+  return entry !== null
+}
+
+/** The timer of the queue fired. */
+export function onImportsDue(replica: Replica): void {
+  replica.importQueue.onTimer()
+  serveImports(replica)
+}
+
+/** Serves the queue, and sets the timer for its next turn. One step checks at most one bundle. */
+function serveImports(replica: Replica): void {
+  const { importQueue, nowMs } = replica
+  for (let turn = 0; turn < TURNS_PER_STEP_MAX; turn++) {
+    const waiting = importQueue.next(replica.finalOrdering.inNext, nowMs)
+    if (waiting === null) break
+    if (settleIfHeld(replica, waiting) || checkAdmission(replica, waiting) !== null)
+      importQueue.drop((one) => one === waiting, waiting.range.source)
+    else if (waiting.bundle === null) requestOffered(replica, waiting)
+    else {
+      checkWaiting(replica, waiting, waiting.bundle)
+      break
+    }
+  }
+  const delayMs = importQueue.takeTimerDelay(nowMs)
+  if (delayMs !== null) replica.setTimer('imports', delayMs)
+}
+
+/**
+ * Pays for reading an offered bundle, and requests it. While it is on its way from another member,
+ * the offer waits, but only once: f silent members may have offered it first.
+ */
+function requestOffered(replica: Replica, offer: Waiting): void {
+  const { importQueue, nowMs } = replica
+  const { sender, range } = offer
+  const digest = must(offer.digest, 'an offer has a digest')
+  const answerAtMs = nowMs + 4 * replica.parameters.timing.networkDelayMs
+  const isUnderWay = (one: Waiting) => one.digest === digest && one.paid !== undefined
+  if (offer.dueAtMs === undefined && importQueue.waitingOf(range.source).some(isUnderWay))
+    return importQueue.update(offer, { dueAtMs: answerAtMs })
+  const paid = 1 + bundleBytesOf(range) / BYTES_PER_COST
+  importQueue.update(offer, { paid, dueAtMs: Number.POSITIVE_INFINITY, expiresAtMs: answerAtMs })
+  importQueue.charge(offer, paid, nowMs)
+  replica.budgets.expect(sender.seat, { ...range, digest, kind: 'import' })
+  replica.send([sender.seat], 'sync', { kind: 'fetchImport', digest })
+}
+
+/** The queue pays for the check whatever its verdict, so no peer budget does. */
+function checkWaiting(replica: Replica, waiting: Waiting, bundle: ImportBundle): void {
+  const { sender, range, paid = 0 } = waiting
+  const cost = AGGREGATE_COST + bundle.count / MESSAGES_PER_COST
+  replica.importQueue.charge(waiting, cost, replica.nowMs)
+  replica.importQueue.drop((one) => one === waiting, range.source)
+  // The configuration may have changed while the bundle waited.
+  if (!isCheckable(replica, bundle.header.configuration)) return
+  const code = takeChecked(replica, bundle, sender, paid + cost)
+  replica.budgets.waive()
+  if (code === null) return
+  const [from, message] = sender.isRelay
+    ? ([-1, 'foreignImport'] as const)
+    : ([sender.seat, 'import'] as const)
+  replica.emit({ kind: 'note', note: { kind: 'refused', from, message, code } })
 }
 
 /** Where the acknowledgements of a bundle are kept: above the messages that make it obsolete. */
@@ -155,7 +211,8 @@ function placeOf({ first, count }: ImportRange): number {
 function takeChecked(
   replica: Replica,
   bundle: ImportBundle,
-  payer: Payer | null,
+  sender: Sender | null,
+  cost: number,
 ): BundleRejection | null {
   const { shard, self } = replica.parameters
   const { networkId, committees, configurations, verifyAggregate } = trustOf(replica.parameters)
@@ -163,21 +220,15 @@ function takeChecked(
   const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
-  // The budgets for bundles, or the allowance of a proposer, bound these checks.
+  // The queue's share, or the allowance of a proposer, bounds these checks.
   replica.budgets.waive()
   const range = referenceOf(bundle)
   const others = replica.importAcks.membersOf(range.source, placeOf(range), digest)
   const holders = [self, ...others]
-  const entry = new ImportEntry(bundle, { payer, view: replica.view, holders })
-  replica.imports.add(
-    entry,
-    must(replica.finalOrdering.inNext[entry.range.source], 'a source is a shard'),
-  )
-  // Whoever brought it, these members paid for our requests.
-  for (const member of replica.hints.askedFor({ ...range, kind: 'import' }))
-    entry.onCharged(`member ${member}`)
+  const entry = new ImportEntry(bundle, { sender, cost, view: replica.view, holders })
+  replica.imports.add(entry, nextOf(replica, range))
   replica.fetches.settle(digest)
-  replica.hints.settle(digest)
+  replica.importQueue.drop((one) => one.digest === digest, range.source)
   // mutant: logged-on-arrival
   announceImport(replica, entry)
   return null
@@ -187,7 +238,7 @@ function takeChecked(
 export function addLoggedImport(replica: Replica, bundle: ImportBundle): void {
   if (replica.imports.get(importDigestOf(bundle)) !== undefined) return
   const holders = [replica.parameters.self]
-  const entry = new ImportEntry(bundle, { payer: null, view: 0, holders })
+  const entry = new ImportEntry(bundle, { sender: null, cost: 0, view: 0, holders })
   entry.onDurable()
   replica.imports.add(entry, 0)
 }
@@ -210,23 +261,6 @@ export function onImportAck(
   if (known !== undefined) known.addHolder(from)
   else if (!isObsolete(replica.finalOrdering, reference))
     replica.importAcks.add(source, placeOf(reference), digest, from)
-  return null
-}
-
-/**
- * A first receiver offers a bundle: if we would keep it, we fetch it there. Other holders only
- * acknowledge, or one member could make all the others pass on its bundles.
- */
-export function onOffer(replica: Replica, from: number, offered: ImportReference): null {
-  const reference = { ...offered, kind: 'import' } as const
-  const { hints, imports, evidence } = replica
-  if (imports.get(reference.digest) !== undefined || evidence.isFaulty(from)) return null
-  const payer: Payer = `member ${from}`
-  const isNew = !hints.isWanted(reference)
-  if (isNew && (checkAdmission(replica, offered, payer) ?? checkBudget(replica, offered, payer)))
-    return null
-  hints.want(reference, [from])
-  if (isNew && hints.isWanted(reference)) chargeFetched(replica, reference, payer)
   return null
 }
 

@@ -37,8 +37,6 @@ interface Want {
   readonly holders: number[]
   /** Members that sent something else: they are not asked again. */
   readonly excluded: Set<number>
-  /** By member: how often it was its turn to be asked. */
-  readonly asked: Map<number, number>
   /** The member whose claim alone made us want it; undefined when nobody may have it. */
   readonly broughtBy: number | undefined
   /** Only the proposal of this view names it, so it is forgotten with the view. */
@@ -53,9 +51,6 @@ interface Want {
 export interface Request {
   readonly reference: Reference
   readonly member: number
-  readonly isRetry: boolean
-  /** How often it was this member's turn, this time included. */
-  readonly turns: number
 }
 
 /** Requests sent at once; the rest waits for the next step. */
@@ -91,19 +86,6 @@ export class FetchQueue {
 
   isWanted(reference: Reference): boolean {
     return this.#find(reference) !== undefined
-  }
-
-  /** The members that were asked for an item which is still wanted. */
-  askedFor(reference: Reference): Iterable<number> {
-    return this.#find(reference)?.asked.keys() ?? []
-  }
-
-  /** The holders that have not had a turn yet; they have one now. */
-  takeUnasked(reference: Reference): readonly number[] {
-    const want = this.#find(reference)
-    const unasked = want?.holders.filter((holder) => !want.asked.has(holder)) ?? []
-    for (const holder of unasked) want?.asked.set(holder, 1)
-    return unasked
   }
 
   get size(): number {
@@ -186,9 +168,8 @@ export class FetchQueue {
       const member = want.holders[want.attempts % Math.max(1, want.holders.length)]
       if (member === undefined) continue
       if (want.askAgainAtMs <= nowMs) {
-        const turns = (want.asked.get(member) ?? 0) + 1
-        want.asked.set(member, turns)
-        due.push({ reference: want.reference, member, isRetry: want.attempts++ > 0, turns })
+        due.push({ reference: want.reference, member })
+        want.attempts++
         want.askAgainAtMs = nowMs + pauseMs * Math.min(8, want.attempts)
       }
       nextMs = Math.min(nextMs, want.attempts < ATTEMPTS_MAX ? want.askAgainAtMs : nowMs)
@@ -212,7 +193,7 @@ export class FetchQueue {
     if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) + 1)
     const excluded = new Set<number>()
     const search = { holders: [...holders], excluded, broughtBy, attempts: 0, askAgainAtMs: 0 }
-    const want = { reference, claim: claimOf(reference), isNamed, asked: new Map(), ...search }
+    const want = { reference, claim: claimOf(reference), isNamed, ...search }
     this.#wants.add(want)
     this.#byDigest.set(reference.digest, [...(this.#byDigest.get(reference.digest) ?? []), want])
     this.#quietUntilMs = Number.NEGATIVE_INFINITY

@@ -9,19 +9,18 @@ import {
   type ImportReference,
 } from '../../wire/block.ts'
 import { importDigestOf, importRangeOf, type ImportBundle } from '../../wire/import-bundle.ts'
-import { compareUse, ImportShares, type Claim, type Payer } from './import-shares.ts'
+import { type Claim, compareUse, keyOf, overflowOf, type Sender } from './import-claims.ts'
 import { RateLimit } from './rate-limit.ts'
 import { Repeats } from './repeats.ts'
 import { type ImportOrder, isObsolete, type Ordering } from './ordering.ts'
 
 /** How a bundle came; `holders` are different members. */
 interface Arrival {
-  readonly payer: Payer | null
+  readonly sender: Sender | null
+  readonly cost: number
   readonly view: number
   readonly holders: readonly number[]
 }
-
-const NOBODY: readonly Payer[] = []
 
 /** What a block says of a bundle that it names; one object for all who get the same bundle. */
 export const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
@@ -41,7 +40,9 @@ export class ImportEntry {
    * Null when a block named the bundle: it is then requested, and kept as long as that block needs
    * it.
    */
-  readonly payer: Payer | null
+  readonly sender: Sender | null
+  /** What the queue spent on it. */
+  readonly cost: number
   /** View in which it came. */
   readonly view: number
   /** When it was announced last. */
@@ -52,50 +53,30 @@ export class ImportEntry {
   #holders: readonly number[] | Set<number>
   #status: 'held' | 'logging' | 'durable' = 'held'
   #bundle: ImportBundle | null
-  #relay: Payer | null
-  #isOffered = false
-  #charged: readonly Payer[] = NOBODY
+  #isRelayed: boolean
 
-  constructor(bundle: ImportBundle, { payer, view, holders }: Arrival) {
+  constructor(bundle: ImportBundle, { sender, cost, view, holders }: Arrival) {
     this.range = referenceOf(bundle)
     this.headerHash = blockHashOf(bundle.header)
-    this.payer = payer
+    this.sender = sender
+    this.cost = cost
     this.view = view
     this.#holders = holders
     this.#bundle = bundle
-    this.#relay = payer?.startsWith('source') === true ? payer : null
+    this.#isRelayed = sender?.isRelay === true
   }
 
   get status(): 'held' | 'logging' | 'durable' {
     return this.#status
   }
 
-  /** The first member of its source shard that sent it to us; null if none did. */
-  get relay(): Payer | null {
-    return this.#relay
+  /** True when a relay sent it to us, which makes us a first receiver. */
+  get isRelayed(): boolean {
+    return this.#isRelayed
   }
 
-  /** A member of its source shard sent it too, after one of ours. */
-  onSentBy(relay: Payer): void {
-    this.#relay = relay
-  }
-
-  /** True once a relay is charged for our offering it to all members. */
-  get isOffered(): boolean {
-    return this.#isOffered
-  }
-
-  onOffered(): void {
-    this.#isOffered = true
-  }
-
-  /** Whose budgets get its cost back when it is ordered. */
-  get charged(): readonly Payer[] {
-    return this.#charged
-  }
-
-  onCharged(payer: Payer): void {
-    if (!this.#charged.includes(payer)) this.#charged = [...this.#charged, payer]
+  onRelayed(): void {
+    this.#isRelayed = true
   }
 
   /** Null once it is on our disk. */
@@ -124,37 +105,18 @@ export class ImportEntry {
   }
 }
 
-type PaidEntry = ImportEntry & Claim
-
-/** The bundles of one source, and their payers. */
-interface SourceTable {
-  entries: readonly ImportEntry[]
-  /** Made when a second bundle comes: among many shards most sources have one at a time. */
-  shares: ImportShares<PaidEntry> | null
-}
-
-function sharesOf(table: SourceTable): ImportShares<PaidEntry> {
-  if (table.shares !== null) return table.shares
-  table.shares = new ImportShares()
-  for (const entry of table.entries)
-    if (isPaid(entry) && entry.status === 'held') table.shares.add(entry)
-  return table.shares
-}
-
-/** Bundles from other shards, in memory until a block names them; a table for each source. */
+/** Checked bundles of other shards, in memory until a block names them. */
 export class ImportPool {
   /** When we last sent a bundle to all members unasked. */
   readonly pushes = new RateLimit()
   readonly #byDigest = new Map<Hash, ImportEntry>()
   /** Only of sources with a bundle here. */
-  readonly #bySource = new Map<number, SourceTable>()
+  readonly #bySource = new Map<number, readonly ImportEntry[]>()
   /**
-   * Bundles that nobody pays for and no disk has: they came for a proposal, and outlive its view
-   * only with a certificate.
+   * Bundles that came for a proposal and that no disk has. They outlive its view only with a
+   * certificate.
    */
   readonly #named = new Set<ImportEntry>()
-  /** By source: its members that are not listened to, and until when. */
-  readonly #silencedUntilMs = new Map<number, Map<number, number>>()
 
   get(digest: Hash): ImportEntry | undefined {
     return this.#byDigest.get(digest)
@@ -162,6 +124,10 @@ export class ImportPool {
 
   get size(): number {
     return this.#byDigest.size
+  }
+
+  entries(): Iterable<ImportEntry> {
+    return this.#byDigest.values()
   }
 
   hasAnyOf(source: number): boolean {
@@ -181,48 +147,39 @@ export class ImportPool {
     return null
   }
 
-  silence(source: number, member: number, untilMs: number): void {
-    const members = this.#silencedUntilMs.get(source) ?? new Map<number, number>()
-    this.#silencedUntilMs.set(source, members.set(member, untilMs))
+  /** True when a bundle would be kept; `next` is the next message to take of its source. */
+  hasCapacity(claim: Claim, next: number): boolean {
+    return !this.#displacedBy(claim, next).includes(claim)
   }
 
-  isSilenced(source: number, member: number, nowMs: number): boolean {
-    return nowMs < (this.#silencedUntilMs.get(source)?.get(member) ?? Number.NEGATIVE_INFINITY)
-  }
-
-  /**
-   * True when a bundle would be kept if this payer brought it; `next` is the next message to take
-   * of its source.
-   */
-  hasCapacity(range: ImportRange, payer: Payer, next: number): boolean {
-    const table = this.#bySource.get(range.source)
-    return table === undefined || sharesOf(table).displacedBy({ payer, range }, next) !== null
-  }
-
-  /** Keeps a bundle if there is capacity for it; bundles that have to make way are dropped. */
+  /** Keeps a bundle for which there is capacity; bundles that have to make way are dropped. */
   add(entry: ImportEntry, next: number): void {
     const { source, digest } = entry.range
     for (const other of this.#named) if (other.view < entry.view) this.#remove(other)
-    const table = this.#bySource.get(source)
-    const shares = table === undefined ? null : sharesOf(table)
-    if (table === undefined) this.#bySource.set(source, { entries: [entry], shares })
-    else table.entries = [...table.entries, entry]
-    if (isPaid(entry)) {
-      for (const other of shares?.displacedBy(entry, next) ?? []) this.#remove(other)
-      shares?.add(entry)
-    } else if (entry.status === 'held') this.#named.add(entry)
+    const displaced = isClaim(entry) ? this.#displacedBy(entry, next) : []
+    this.#bySource.set(source, [...this.#entriesOf(source), entry])
     this.#byDigest.set(digest, entry)
+    if (entry.sender === null && entry.status === 'held') this.#named.add(entry)
+    for (const other of displaced) this.#remove(other)
   }
 
-  /**
-   * The bundle of a digest if it has to be written down now: a block names it. It costs nobody
-   * anything any more.
-   */
+  /** Bundles with messages share the capacity. Of the others, each sender keeps its highest. */
+  #displacedBy<One extends Claim>(claim: One, next: number): (One | (ImportEntry & Claim))[] {
+    const { sender, range } = claim
+    const held = this.#entriesOf(range.source).filter(isClaim)
+    if (range.count > 0)
+      return overflowOf([...held.filter((one) => one.range.count > 0), claim], next)
+    const own = held.find((one) => one.range.count === 0 && keyOf(one.sender) === keyOf(sender))
+    if (own === undefined) return []
+    return own.range.acknowledged < range.acknowledged ? [own] : [claim]
+  }
+
+  /** The bundle of a digest if it has to be written down now, because a block names it. */
   startLogging(digest: Hash): ImportBundle | null {
     const entry = this.#byDigest.get(digest)
     if (entry?.status !== 'held') return null
     entry.startLogging()
-    this.#release(entry)
+    this.#named.delete(entry)
     return entry.bundle
   }
 
@@ -246,7 +203,7 @@ export class ImportPool {
   foremost(inNext: readonly number[]): readonly ImportEntry[] {
     const found: ImportEntry[] = []
     for (let source = 0; source < inNext.length; source++) {
-      const entries = this.#bySource.get(source)?.entries
+      const entries = this.#bySource.get(source)
       if (entries === undefined) continue
       const next = must(inNext[source], 'a source is a shard')
       found.push(...(entries.length === 1 ? entries : foremostOf(entries, next)))
@@ -265,8 +222,7 @@ export class ImportPool {
    * and the next epoch must not rest on that. Relays send it again.
    */
   dropNamed(): void {
-    for (const entry of this.#byDigest.values())
-      if (entry.status !== 'held' || !isPaid(entry)) this.#remove(entry)
+    for (const entry of this.#byDigest.values()) if (!isClaim(entry)) this.#remove(entry)
   }
 
   /** Drops the bundles in memory that were certified under an earlier configuration. */
@@ -279,21 +235,14 @@ export class ImportPool {
   #remove(entry: ImportEntry): void {
     const { source, digest } = entry.range
     this.#byDigest.delete(digest)
-    this.#release(entry)
-    const table = this.#bySource.get(source)
-    if (table === undefined) return
-    table.entries = table.entries.filter((other) => other !== entry)
-    if (table.entries.length === 0) this.#bySource.delete(source)
+    this.#named.delete(entry)
+    const others = this.#entriesOf(source).filter((other) => other !== entry)
+    if (others.length === 0) this.#bySource.delete(source)
+    else this.#bySource.set(source, others)
   }
 
-  /** The entry uses no memory any more. */
-  #release(entry: ImportEntry): void {
-    if (isPaid(entry)) this.#bySource.get(entry.range.source)?.shares?.delete(entry)
-    else this.#named.delete(entry)
-  }
-
-  #entriesOf(source: number): Iterable<ImportEntry> {
-    return this.#bySource.get(source)?.entries ?? []
+  #entriesOf(source: number): readonly ImportEntry[] {
+    return this.#bySource.get(source) ?? []
   }
 }
 
@@ -306,8 +255,9 @@ function foremostOf(entries: readonly ImportEntry[], next: number): ImportEntry[
   )
 }
 
-function isPaid(entry: ImportEntry): entry is PaidEntry {
-  return entry.payer !== null
+/** True while a bundle counts against its sender's part of the memory. */
+function isClaim(entry: ImportEntry): entry is ImportEntry & Claim {
+  return entry.sender !== null && entry.status === 'held'
 }
 
 /**

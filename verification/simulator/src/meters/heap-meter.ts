@@ -61,8 +61,9 @@ function readingsOf(replica: Replica, facts: ShardFacts): readonly Reading[] {
     votes.map(({ view }) => view).filter((view) => view > replica.committedView),
   )
   const acknowledged = Math.max(replica.batchAcks.mostOfMember, replica.importAcks.mostOfMember)
-  // Each member of the source and each of ours has one acknowledgement beside the messages.
-  const waiting = (committees.length - 1) * (BUNDLES_PER_SOURCE + 2 * size)
+  // Checked bundles and the queue each have a table, in which each member of the source and each of
+  // ours may keep one bundle beyond the capacity. Each also has one checked acknowledgement.
+  const waiting = (committees.length - 1) * (2 * Math.max(BUNDLES_PER_SOURCE, 2 * size) + 2 * size)
   const heights = Math.min(facts.height, RECENT_HEIGHTS)
   const tables = TABLE_BYTES + size * TABLE_BYTES_PER_MEMBER + heights * BYTES_PER_HEIGHT
   return [

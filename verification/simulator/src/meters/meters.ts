@@ -105,10 +105,7 @@ export class Meters {
       const { note } = effect
       if (note.kind === 'enteredView') metered.traffic.onView(machine.monotonicMs())
       if (note.kind !== 'refused' || note.code !== 'overBudget') continue
-      const sender =
-        input.kind === 'foreignImport'
-          ? { shard: input.bundle.header.shard, validator: input.from }
-          : { shard: machine.seat.shard, validator: note.from }
+      const sender = { shard: machine.seat.shard, validator: note.from }
       const excess = `a ${note.message} of ${seatName(sender)}, which is honest`
       if (this.#isHonest(machine, sender)) this.#report('I28 throttled', machine, 'ignores', excess)
     }
@@ -174,10 +171,8 @@ export class Meters {
       this.#verdict.report(invariant, `${name} ${verb} ${excess}`)
   }
 
-  /** A seat of another shard has one budget for all who may hold it under the three in force. */
-  #isHonest({ seat: own, configuration }: Machine, seat: Seat): boolean {
-    const offsets = seat.shard === own.shard ? [0] : [-1, 0, 1]
-    return offsets.every((offset) => this.#isHonestUnder(seat, Math.max(0, configuration + offset)))
+  #isHonest({ configuration }: Machine, seat: Seat): boolean {
+    return this.#isHonestUnder(seat, configuration)
   }
 
   #diskOf(machine: Machine): DiskMeter {

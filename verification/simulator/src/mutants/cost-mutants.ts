@@ -25,20 +25,19 @@ export const COST_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'cost: each member passes on a whole budget of bundles',
+    name: 'cost: the queue of bundles is served without a limit',
     scenario: 'other bundles for each member',
-    edits: {
-      'unshared-offers': ['share / size', '1_000'],
-      'obsolete-bundle': [
-        'isObsolete(ordering, range)',
-        'count > 0 ? first + count <= next : isObsolete(ordering, range)',
-      ],
-    },
+    edits: { 'unlimited-queue': '' },
+  },
+  {
+    name: 'cost: the bundles that members pass on are left out of the sum',
+    scenario: 'other bundles for each member',
+    edits: { 'free-members': 'if (sender.isRelay) $&' },
   },
   {
     name: 'cost: an answer that comes second is a debt',
     scenario: 'long bundles for one member, then for all',
-    edits: { 'charged-answer': [' - expected', ''], 'unlimited-offers': ['share / size', 'share'] },
+    edits: { 'charged-answer': [' - expected', ''] },
   },
   {
     name: 'cost: a join takes the first snapshot, however old',
