@@ -29,7 +29,7 @@ export function testCodec<T>(
   arbitrary: Arbitrary<T>,
   hasOpenEnd = (_bytes: Uint8Array) => false,
 ): void {
-  test(`${name}: what is written is read back`, () => {
+  void test(`${name}: what is written is read back`, () => {
     fc.assert(
       fc.property(arbitrary, (value) => {
         const decoded = codec.decode(codec.encode(value))
@@ -40,7 +40,7 @@ export function testCodec<T>(
     )
   })
 
-  test(`${name}: damaged bytes are refused or stand for exactly one value`, () => {
+  void test(`${name}: damaged bytes are refused or stand for exactly one value`, () => {
     fc.assert(
       fc.property(arbitrary, damage, (value, how) => {
         mustBeReadExactlyOrRefused(codec, damaged(codec.encode(value), how))
@@ -49,7 +49,7 @@ export function testCodec<T>(
     )
   })
 
-  test(`${name}: every cut is refused`, () => {
+  void test(`${name}: every cut is refused`, () => {
     fc.assert(
       fc.property(arbitrary, (value) => {
         const bytes = codec.encode(value)
@@ -61,7 +61,7 @@ export function testCodec<T>(
     )
   })
 
-  test(`${name}: arbitrary bytes are refused or stand for exactly one value`, () => {
+  void test(`${name}: arbitrary bytes are refused or stand for exactly one value`, () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) =>
         mustBeReadExactlyOrRefused(codec, bytes),
