@@ -149,6 +149,7 @@ export class FakeTestnet {
       batches,
       credits: creditOutcomes(credits),
       configuration: 0,
+      forfeits: new Uint8Array(0),
       decisions: [],
     }
   }

@@ -113,6 +113,7 @@ function eventOf({
     batches: names.length > 0 ? [batch] : [],
     credits: credits.length > 0 ? [credit] : [],
     configuration: 0,
+    forfeits: new Uint8Array(0),
     decisions: [],
   }
 }

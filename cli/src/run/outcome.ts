@@ -58,7 +58,9 @@ export async function followToEnd(
 export function isComplete(state: State): boolean {
   const end = 'locks' in state ? state.decision : state.result
   const isGood = end === 'OK' || end === 'LOCKED' || end === 'SETTLED'
-  return isGood && state.credits.every(({ status }) => status === 'credited')
+  return (
+    isGood && state.credits.every(({ status }) => status === 'credited' || status === 'delivered')
+  )
 }
 
 /** False if `--json` could not be written. The text comes first: a disk may be full. */

@@ -53,9 +53,10 @@ function decisionText({ decision, height, shard, deadline, locks, credits }: Dea
 function creditsText(credits: readonly Credit[], unseen: string): string {
   const words = credits.map(({ shard, status, height }) => {
     if (status === 'pending') return `, the credit in shard ${shard} ${unseen}`
-    return height === null
-      ? `, credited in shard ${shard} before a resharding`
-      : `, credited at height ${height} of shard ${shard}`
+    if (status === 'delivered') return `, delivered to shard ${shard} before a resharding`
+    const place = `at height ${height} of shard ${shard}`
+    if (status === 'credited') return `, credited ${place}`
+    return `, FORFEITED ${place}, which is full: its fee account got the money of a new payee`
   })
   return words.join('')
 }

@@ -108,7 +108,10 @@ export const committeeMethods = {
         credits: z
           .object({ count: whole, height: whole })
           .nullable()
-          .describe('how many payees were credited, and the height of the last one'),
+          .describe('for how many payees money arrived, and the height of the last one'),
+        forfeited: whole.describe(
+          'new payees whose money went to the fee account because the shard is full; also those of a deal that it decided',
+        ),
       }),
     ),
   },

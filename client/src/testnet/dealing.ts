@@ -10,7 +10,13 @@ import {
   proposalOf,
   termsOf,
 } from './deal-terms.ts'
-import { awaitCredits, creditsOf, NETWORK_GONE, unknownOutcome } from './following.ts'
+import {
+  awaitCredits,
+  creditsOf,
+  NETWORK_GONE,
+  unknownOutcome,
+  unpaidAtDecision,
+} from './following.ts'
 import { type Account, checkPayer, parseFee } from './inputs.ts'
 import type { Network } from './network.ts'
 import type { Nonces } from './nonces.ts'
@@ -137,19 +143,21 @@ export async function settle(
   if (opening.status !== 'executed') return current()
   const network = must(made.network, 'a lock was signed')
   const proposal = proposalOf(network.id, must(made.terms, 'a lock was signed'))
+  const [shard, tag] = [opening.shard, must(opening.tag, 'we signed it')]
   const following = opening.result === 'LOCKED' ? others : []
   const [{ decision }] = await Promise.all([
-    awaitDecision(context, network, proposal.id, opening.height ?? 0).then((decided) => {
-      const credits =
-        decided.decision === 'SETTLED' ? creditsOf(network, opening.shard, parties.payees) : []
-      update({ ...decided, credits })
+    awaitDecision(context, network, proposal.id, opening.height ?? 0).then(async (decided) => {
+      const { height, decision: name } = decided
+      const payees = name === 'SETTLED' ? parties.payees : []
+      const unpaid = await unpaidAtDecision(context, { network, shard, tag, height }, payees)
+      update({ ...decided, credits: [...unpaid, ...creditsOf(network, shard, payees)] })
       return decided
     }),
     ...following.map((payer, index) =>
       sendLock(parseLock(proposal, payer, fee), index + 1).catch(unlessResharded),
     ),
   ])
-  const paid = { network, tag: must(opening.tag, 'we signed it'), credits: current().credits }
+  const paid = { network, tag, credits: current().credits }
   if (decision === 'SETTLED') await awaitCredits(context, paid, (credits) => update({ credits }))
   return current()
 }

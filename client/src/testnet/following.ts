@@ -10,6 +10,9 @@ const UNSETTLED: ReadonlySet<string> = new Set(['AHEAD', 'UNKNOWN'])
 /** Results that use no nonce, so that another copy may have had an effect. */
 export const INCONCLUSIVE: ReadonlySet<string> = new Set(['EXPIRED', 'STALE', 'STOPPED'])
 
+/** A resharding is decided only when no money is under way. */
+const DELIVERED = { status: 'delivered', height: null } as const
+
 /** Takes each new state of a transaction. */
 export type Report = (state: TransactionState) => void
 
@@ -36,26 +39,64 @@ export async function awaitCredits(
 ): Promise<void> {
   let known = credits
   const awaitOne = async ({ shard, payees, status }: Credit, index: number): Promise<void> => {
-    if (status === 'credited') return
+    if (status !== 'pending') return
     const search = new TagSearch(tag, 0)
-    // Null after a resharding, which is decided only when no money is under way.
-    const height = await poll(context, {
+    const arrival = await poll(context, {
       network,
       shard,
       subject: `the credit in shard ${shard}`,
       patience: 'wait',
       ask: async (validator, signal) => {
         const next = await validator.call('shardnet_findTag', search.nextOf(validator), { signal })
-        const { credits: seen } = search.add(validator, next)
-        return seen !== null && seen.count >= payees ? seen.height : null
+        const { credits: seen, forfeited } = search.add(validator, next)
+        return seen !== null && seen.count >= payees ? arrivalOf(seen.height, forfeited) : null
       },
       decide: ({ answers }) => agreeing(answers.values(), network.needed)?.[0],
     })
-    network.raiseFloor(shard, height ?? 0)
-    known = known.with(index, { shard, payees, status: 'credited', height })
+    network.raiseFloor(shard, arrival?.height ?? 0)
+    known = known.with(index, { shard, payees, ...(arrival ?? DELIVERED) })
     report(known)
   }
   await Promise.all(credits.map(awaitOne))
+}
+
+/**
+ * What became of the payees of a settled deal in the shard that decided it at `height`. The list is
+ * empty if there are none, or if all were credited.
+ */
+export async function unpaidAtDecision(
+  context: Context,
+  deal: { network: Network; shard: number; tag: string; height: number },
+  parties: readonly { readonly address: Uint8Array }[],
+): Promise<Credit[]> {
+  const { network, shard, tag, height } = deal
+  const payees = parties.filter(({ address }) => network.shardOf(address) === shard).length
+  if (payees === 0) return []
+  const arrival = await poll(context, {
+    network,
+    shard,
+    subject: `the credit in shard ${shard}`,
+    patience: 'outlive',
+    ask: async (validator, signal) => {
+      const found = await validator.call(
+        'shardnet_findTag',
+        { tag, fromHeight: height },
+        { signal },
+      )
+      const isCovered = found.fromHeight <= height && height <= found.toHeight
+      return isCovered ? arrivalOf(height, found.forfeited) : null
+    },
+    decide: ({ answers }) => agreeing(answers.values(), network.needed)?.[0],
+  })
+  return arrival?.status === 'credited' ? [] : [{ shard, payees, ...(arrival ?? DELIVERED) }]
+}
+
+function arrivalOf(height: number, forfeited: number) {
+  return { status: forfeited === 0 ? 'credited' : 'forfeited', height } as const
+}
+
+function afterResharding(credit: Credit): Credit {
+  return credit.status === 'pending' ? { ...credit, ...DELIVERED } : credit
 }
 
 /** Waits for the credits of a transaction that has its result; the state with them. */
@@ -88,7 +129,7 @@ export async function follow(
   const { id, shard, status, networkId, signedAtHeight } = state
   if (status === 'refused' || status === 'dropped') return state
   if (status === 'executed' && connection.hasFollowed(networkId))
-    return { ...state, credits: state.credits.map((each) => ({ ...each, status: 'credited' })) }
+    return { ...state, credits: state.credits.map(afterResharding) }
   if (networkId !== network.id) throw unknownOutcome('it was signed for another network')
   if (status === 'executed') return complete(context, network, state, report)
   const outcome = await poll(context, {

@@ -22,8 +22,14 @@ export interface Credit {
   readonly shard: number
   /** Of the transaction's payees, those in that shard. */
   readonly payees: number
-  readonly status: 'pending' | 'credited'
-  /** Null while pending, and where a resharding showed it: that delivers all money first. */
+  /**
+   * - `pending`: the money is not known to have arrived.
+   * - `credited`: every one of these payees has it.
+   * - `forfeited`: the shard is full, and its fee account got the money of a payee without account.
+   * - `delivered`: one of the last two. A resharding delivers all money first, but does not show which.
+   */
+  readonly status: 'pending' | 'credited' | 'forfeited' | 'delivered'
+  /** Null while `pending`, and if `delivered`. */
   readonly height: number | null
 }
 
@@ -73,6 +79,9 @@ export interface DealState {
   readonly height: number | null
   /** By payer; null for one that was not signed. */
   readonly locks: readonly (TransactionState | null)[]
-  /** Of a settled deal, one for each other shard with a payee. */
+  /**
+   * Of a settled deal, one for each other shard with a payee, and one for its own shard unless the
+   * payees there were `credited`.
+   */
   readonly credits: readonly Credit[]
 }

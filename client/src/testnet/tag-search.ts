@@ -33,7 +33,8 @@ export class TagSearch {
   }
 }
 
-function joined(before: Found, { fromHeight, toHeight, executed, credits }: Found): Found {
+function joined(before: Found, next: Found): Found {
+  const { fromHeight, toHeight, executed, credits, forfeited } = next
   const count = (before.credits?.count ?? 0) + (credits?.count ?? 0)
   return {
     // A search is complete only from its last gap on.
@@ -41,5 +42,6 @@ function joined(before: Found, { fromHeight, toHeight, executed, credits }: Foun
     toHeight,
     executed: before.executed ?? executed,
     credits: credits === null ? before.credits : { ...credits, count },
+    forfeited: before.forfeited + forfeited,
   }
 }

@@ -123,13 +123,20 @@ test('a tag is found as a whole tag, by the copy that had an effect, between the
       batches: [batch],
       credits,
       configuration: 0,
+      forfeits: new Uint8Array(0),
       decisions: [],
     })
     ring.push({ ...block, event: writer.finish(), digest: ZERO_HASH })
   }
   const find = (fromHeight: number, sought = tag) =>
     tagLookups(ring, { height: 4 }).shardnet_findTag({ tag: sought, fromHeight })
-  assert.deepEqual(find(1), { fromHeight: 5, toHeight: 4, executed: null, credits: null })
+  assert.deepEqual(find(1), {
+    fromHeight: 5,
+    toHeight: 4,
+    executed: null,
+    credits: null,
+    forfeited: 0,
+  })
   push(5, `00000000${tag}00000000`, resultCode.ok, `00${tag}00000000000000`)
   push(6, tag, resultCode.ahead, tag + other)
   push(7, other + tag, resultCode.insufficient, tag + tag)
@@ -140,8 +147,15 @@ test('a tag is found as a whole tag, by the copy that had an effect, between the
     toHeight: 8,
     executed,
     credits: { count: 3, height: 7 },
+    forfeited: 0,
   })
-  assert.deepEqual(find(8), { fromHeight: 8, toHeight: 8, executed: null, credits: null })
+  assert.deepEqual(find(8), {
+    fromHeight: 8,
+    toHeight: 8,
+    executed: null,
+    credits: null,
+    forfeited: 0,
+  })
   for (let height = 9; height < 100; height++) push(height, other, resultCode.ok)
   assert.deepEqual(
     [find(9).toHeight, find(9, other).toHeight],

@@ -28,8 +28,9 @@ const TIMEOUTS_PER_BLOCK_MAX = 256
 interface DealPorts {
   readonly escrows: EscrowTable
   readonly pairs: PairTable
-  /** Adds to an account of this shard; cannot fail. */
-  credit(address: Uint8Array, amount: number): void
+  readonly forfeits: Uint8Array[]
+  /** Adds to an account of this shard; false if the fee account got the amount instead. */
+  credit(address: Uint8Array, amount: number): boolean
 }
 
 /**
@@ -151,8 +152,8 @@ export class DealExecutor {
 
   #pay(message: OutboxMessage): void {
     const { shard, shards } = this.#parameters
-    if (shardOfKey(message.to, shards) === shard) this.#ports.credit(message.to, message.amount)
-    else this.send(message)
+    if (shardOfKey(message.to, shards) !== shard) this.send(message)
+    else if (!this.#ports.credit(message.to, message.amount)) this.#ports.forfeits.push(message.tag)
   }
 
   #decide({ to, tag }: OutboxMessage, code: DecisionCode): void {

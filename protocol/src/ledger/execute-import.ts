@@ -64,7 +64,8 @@ export function executeImport(
       continue
     }
     // mutant: redeemed-twice
-    executor.credit(arena.view, at + MESSAGE_PAYEE, amount)
+    if (!executor.credit(arena.view, at + MESSAGE_PAYEE, amount))
+      executor.forfeits.push(arena.bytes.subarray(at + MESSAGE_TAG, at + MESSAGE_TAG + TAG_BYTES))
     // mutant: return-as-credit
     if (kind !== outboxMessageKind.credit) continue
     for (let j = 0; j < TAG_BYTES; j++)

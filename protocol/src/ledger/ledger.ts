@@ -1,4 +1,5 @@
 import type { DrawProgress } from '../membership/draw.ts'
+import { joinBytes } from '../primitives/bytes.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import { arenaOf, ADDRESS_BYTES } from '../wire/transaction.ts'
 import type { Hash } from '../primitives/hash.ts'
@@ -176,6 +177,7 @@ export class Ledger {
       configuration,
       batches,
       credits,
+      forfeits: joinBytes(this.#executor.forfeits.splice(0)),
       decisions: this.#executor.deals.takeDecisions(),
       ...this.#drainField(),
     }

@@ -62,6 +62,8 @@ export class TransactionExecutor {
   readonly deals: DealExecutor
   readonly drain: DrainExecutor
   readonly reconfiguration: ReconfigurationExecutor
+  /** Tags of the running block's credits that went to the fee account. */
+  readonly forfeits: Uint8Array[] = []
   readonly #networkId: Uint8Array
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
@@ -86,7 +88,7 @@ export class TransactionExecutor {
     this.#cells = new CellExecutor(cells)
     const credit = (address: Uint8Array, amount: number) =>
       this.credit(arenaOf(address).view, 0, amount)
-    this.deals = new DealExecutor(parameters, { escrows, pairs, credit })
+    this.deals = new DealExecutor(parameters, { escrows, pairs, credit, forfeits: this.forfeits })
     this.drain = new DrainExecutor(parameters, state)
     this.reconfiguration = new ReconfigurationExecutor(parameters, state)
     this.#networkId = bytesOfHash(parameters.networkId)
@@ -112,16 +114,17 @@ export class TransactionExecutor {
   }
 
   /**
-   * Adds an amount to the address at `offset`, whose account is created if need be. Cannot fail:
-   * what another shard sent to a new address of a full one goes to the fee account.
+   * Adds an amount to the address at `offset`, whose account is created if need be. Returns false
+   * if it is a new address of a full shard: the fee account then gets the amount.
    */
-  credit(view: DataView, offset: number, amount: number): void {
+  credit(view: DataView, offset: number, amount: number): boolean {
     const hasPlace = this.#placesLeft() > 0 || this.#accounts.find(view, offset) !== NO_ACCOUNT
     // mutant: lost-credit
     const row = hasPlace
       ? this.#accounts.findOrAdd(view, offset)
       : this.#accounts.findOrAdd(this.#feeView, 0)
     this.#creditRow(row, amount)
+    return hasPlace
   }
 
   #creditRow(row: AccountRow, amount: number): void {

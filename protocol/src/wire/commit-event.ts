@@ -23,6 +23,8 @@ export interface CommitEvent {
   readonly configuration: number
   readonly batches: readonly BatchOutcome[]
   readonly credits: readonly CreditOutcome[]
+  /** Tags of the payments that went to the fee account, once for each new payee of a full shard. */
+  readonly forfeits: Uint8Array
   /** In the order in which they were made. */
   readonly decisions: readonly Decision[]
   /** After this block; absent until the first attempt of a resharding. */
@@ -65,6 +67,7 @@ export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   writer.list(event.credits, (to, credit) => {
     to.u16(credit.source).u64(credit.first).u32(credit.count).raw(credit.tags)
   })
+  writer.u32(event.forfeits.length / TAG_BYTES).raw(event.forfeits)
   writer.u32(event.decisions.length)
   for (const { deal, tag, code } of event.decisions) writer.raw(deal).raw(tag).u8(code)
   writeDrain(writer, event.drain)
@@ -81,6 +84,7 @@ export function readCommitEvent(reader: ByteReader): CommitEvent {
     configuration: reader.u32(),
     batches: reader.list(BATCHES_PER_BLOCK_MAX, readBatchOutcome),
     credits: reader.list(IMPORTS_PER_BLOCK_MAX, readCreditOutcome),
+    forfeits: reader.raw(reader.u32() * TAG_BYTES),
     decisions: readDecisions(reader),
     ...readDrain(reader),
   }

@@ -25,7 +25,13 @@ export function tagLookups(
     shardnet_findTag: ({ tag: text, fromHeight: asked }) => {
       const tag = Buffer.from(text, 'hex')
       const fromHeight = Math.max(asked, ring.from(0)?.height ?? ledger.height + 1)
-      const found: Found = { fromHeight, toHeight: fromHeight - 1, executed: null, credits: null }
+      const found: Found = {
+        fromHeight,
+        toHeight: fromHeight - 1,
+        executed: null,
+        credits: null,
+        forfeited: 0,
+      }
       let decoded = 0
       for (
         let notice = ring.at(fromHeight);
@@ -37,6 +43,7 @@ export function tagLookups(
         decoded++
         const event = decodeStoredEvent(notice.event)
         found.executed ??= executionIn(event, tag)
+        found.forfeited += placesOf(tag, event.forfeits).length
         const count = event.credits.flatMap(({ tags }) => placesOf(tag, tags)).length
         if (count > 0)
           found.credits = { count: count + (found.credits?.count ?? 0), height: event.height }

@@ -86,7 +86,7 @@ export class FakeNetwork {
   readonly #host: string
   readonly #calls = new EventEmitter()
 
-  constructor(genesis = genesisOf(), inherited?: readonly Ledger[]) {
+  constructor(genesis = genesisOf(), inherited?: readonly Ledger[], accountsMax = ACCOUNTS_MAX) {
     const { shards, protocol } = genesis
     this.genesis = genesis
     this.id = networkIdOf(genesis)
@@ -101,7 +101,7 @@ export class FakeNetwork {
         shard,
         shards,
         outboxWindow: protocol.outboxWindow,
-        accountsMax: ACCOUNTS_MAX,
+        accountsMax,
       }
       const rows = accountsOfShard(accountTable, ACCOUNTS_PER_SHARD, shard)
       const ledger = inherited

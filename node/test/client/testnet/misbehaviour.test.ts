@@ -48,6 +48,7 @@ const OPTIMIST: Lies = {
     toHeight: FAR,
     executed,
     credits: { count: 9, height: FAR },
+    forfeited: 9,
   }),
   shardnet_getDeal: () => ({ decision: 'REFUSED', height: FAR }),
   shardnet_getProof: (truth) => ({ ...truth(), proof: '00' }),
@@ -75,13 +76,25 @@ const MISBEHAVIOURS: Record<string, (network: FakeNetwork, seat: Seat) => Conduc
     lying({
       shardnet_getTransaction: refusing({ code: 'PRUNED', lowestHeight: FAR }),
       shardnet_getDeal: refusing({ code: 'PRUNED', lowestHeight: FAR }),
-      shardnet_findTag: () => ({ fromHeight: FAR, toHeight: FAR, executed: null, credits: null }),
+      shardnet_findTag: () => ({
+        fromHeight: FAR,
+        toHeight: FAR,
+        executed: null,
+        credits: null,
+        forfeited: 0,
+      }),
     }),
   'reports success at once': () => lying(OPTIMIST),
   'commits, and then says that another transaction took the nonce': () =>
     lying({
       shardnet_sendTransaction: (truth) => truth() && refusing({ code: 'BAD_SIGNATURE' })(),
-      shardnet_findTag: () => ({ fromHeight: 0, toHeight: FAR, executed: null, credits: null }),
+      shardnet_findTag: () => ({
+        fromHeight: 0,
+        toHeight: FAR,
+        executed: null,
+        credits: null,
+        forfeited: 0,
+      }),
       shardnet_getAccount: (truth) => ({ ...truth(), nonceBase: FAR }),
       shardnet_getTransaction: () => null,
     }),

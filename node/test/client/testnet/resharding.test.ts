@@ -89,7 +89,7 @@ test('a credit that was not seen has arrived when the resharding is decided', as
   old.reshard()
   assert.partialDeepStrictEqual(await paying, {
     networkId: old.id,
-    credits: [{ status: 'credited', height: null }],
+    credits: [{ status: 'delivered', height: null }],
   })
 })
 

@@ -114,7 +114,7 @@ test('three processes with one key and equal orders pay once for each', async (t
 
 test('a used nonce is no reason to sign again where the events cannot show by what', async () => {
   const { network, testnet, ann, order } = await open()
-  const nothing = { executed: null, credits: null }
+  const nothing = { executed: null, credits: null, forfeited: 0 }
   network.conductOf = () =>
     changing('shardnet_findTag', () => ({ ...nothing, fromHeight: 1, toHeight: 0 }))
   const onProgress = ({ status }: TransactionState) => assert.notEqual(status, 'dropped')

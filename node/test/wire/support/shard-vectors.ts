@@ -182,6 +182,7 @@ export const fixedEvent: CommitEvent = {
     },
   ],
   credits: [{ source: 1, first: 0, count: 2, tags: fixedBytes('credited', 16) }],
+  forfeits: fixedBytes('credited', 16).slice(8),
   configuration: 0,
   decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('lock', 8), code: 1 }],
 }
@@ -189,7 +190,12 @@ export const fixedEvent: CommitEvent = {
 /** docs/reference/vectors/commit-event.json */
 export function commitEventVectors(): VectorFile {
   const bytes = codecs.commitEvent.encode(fixedEvent)
-  const empty: CommitEvent = { ...fixedEvent, batches: [], credits: [] }
+  const empty: CommitEvent = {
+    ...fixedEvent,
+    batches: [],
+    credits: [],
+    forfeits: new Uint8Array(0),
+  }
   return {
     about: 'Commit events. Validators that agree report the same SHA-256 of the bytes, no domain.',
     vectors: [

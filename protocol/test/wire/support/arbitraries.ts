@@ -297,6 +297,7 @@ const commitEvent: Arbitrary<CommitEvent> = fc.record({
   blockHash: hash,
   timeMs: u64,
   configuration: u32,
+  forfeits: outcomeCount.chain((count) => bytesOf(8 * count)),
   decisions: fc.array(
     fc.record({ deal: bytesOf(32), tag: bytesOf(8), code: fc.constantFrom(1, 2, 3) }),
     { maxLength: 3 },
