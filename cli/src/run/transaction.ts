@@ -21,6 +21,8 @@ interface Known {
   state: TransactionState | null
   /** Why the latest search found nothing. */
   problem: ProofProblem | null
+  /** What the search was waiting for when its time ended. */
+  stopped: string | null
 }
 
 /** `shardnet transaction`. An id does not show whether it is of a transaction or of a deal. */
@@ -28,7 +30,7 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   const problems: string[] = []
   const id = parseHash('ID', typed, problems)
   const { testnet, timeoutMs = TIMEOUT_MS } = await openTarget(flags, problems)
-  const known: Known = { state: null, problem: null }
+  const known: Known = { state: null, problem: null, stopped: null }
   const over = new AbortController()
   const options = { timeoutMs, signal: over.signal }
   const found = await Promise.any([
@@ -51,7 +53,7 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   const state = found ?? known.state
   if (state !== null)
     return say(transactionLines(state, UNSEEN).join('\n'), state, isComplete(state))
-  const reason = known.problem?.reason ?? 'no validator sent a proof in time'
+  const reason = known.problem?.reason ?? known.stopped ?? 'no validator sent a proof in time'
   const text = `Transaction or deal ${id}: UNKNOWN; ${reason}.\n${OTHERWISE}`
   return say(text, { status: 'unknown', reason }, false)
 }
@@ -65,7 +67,12 @@ async function search(
   const signal = AbortSignal.any([over, AbortSignal.timeout(timeoutMs)])
   const onProgress = (state: TransactionState) => void (known.state = state)
   for (; ; await delay(ASK_EVERY_MS, undefined, { signal })) {
-    const found = await testnet.find(id, { signal, timeoutMs, onProgress })
+    const found = await testnet
+      .find(id, { signal, timeoutMs, onProgress })
+      .catch((error: unknown) => {
+        if (error instanceof ClientError) known.stopped = error.message
+        throw error
+      })
     if (!('kind' in found)) return found
     known.problem = found
   }

@@ -60,4 +60,19 @@ export const proofMethods = {
         .describe('null when the key is of another shard'),
     ),
   },
+  shardnet_getNewestHeader: {
+    text:
+      "The newest header of this validator's shard that has a commit certificate of its own. Its " +
+      'time and its configuration show a client that a committee is not a former one.',
+    params: z.strictObject({}),
+    result: z.lazy(() =>
+      z.object({
+        commit: hex
+          .nullable()
+          .describe(
+            'header and commit certificate; null until it has executed such a block since its start',
+          ),
+      }),
+    ),
+  },
 } as const

@@ -4,6 +4,8 @@ import type { DealState, TransactionState } from './states.ts'
  * Why a call of the client has no result.
  * - `badInput`: see `problems`.
  * - `unreachable`: fewer validators answer than are needed.
+ * - `noRecentBlock`: the validators that answer may be a former committee, or their shard stands
+ *   still.
  * - `wrongNetwork`: the validators are not of the network that was named.
  * - `noAccount`: a payer has no account.
  * - `timeout` and `aborted`: `timeoutMs` or `signal` ended it.
@@ -14,6 +16,7 @@ import type { DealState, TransactionState } from './states.ts'
 export type ClientErrorCode =
   | 'badInput'
   | 'unreachable'
+  | 'noRecentBlock'
   | 'wrongNetwork'
   | 'noAccount'
   | 'timeout'

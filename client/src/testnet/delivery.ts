@@ -92,7 +92,8 @@ async function submit(
       validator.passedOverAtMs = performance.now()
       progress.refusal = agreed(unable)
       const reason = agreed(refusals)
-      if (reason !== undefined) return { kind: 'refused', reason }
+      if (reason !== undefined && survey.network.isCommitteeCurrent(survey.shard))
+        return { kind: 'refused', reason }
     }
   }
 }

@@ -2,12 +2,15 @@ import { type Hash, must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
 import { hasConfigurations } from '../genesis/network-id.ts'
+import { stallAfterMsOf } from '../genesis/protocol-parameters.ts'
 import type { GenesisTrust } from '../proofs/commit-proof.ts'
 import type { Directory } from './directory.ts'
 import { type Access, Validator } from './validator.ts'
 
 /** Between two questions for new configurations where validators do not move. */
 const KEYS_CHECK_MS = 60_000
+/** By how much the local clock may be ahead of the validators' clocks. */
+const CLOCK_SKEW_MS_MAX = 60_000
 
 /** One generation of a testnet, as its genesis and its proved configurations say. */
 export class Network {
@@ -24,6 +27,8 @@ export class Network {
   readonly #access: Access
   readonly #committees = new Map<number, { configuration: number; members: readonly Validator[] }>()
   readonly #floors = new Map<number, number>()
+  /** By shard, the time of the newest header whose certificate was verified. */
+  readonly #headerTimesMs = new Map<number, number>()
 
   constructor(genesis: Genesis, trust: GenesisTrust, access: Omit<Access, 'networkId'>) {
     this.genesis = genesis
@@ -72,6 +77,27 @@ export class Network {
     })
     this.#committees.set(shard, { configuration, members })
     return members
+  }
+
+  /** The greatest age of a recent header. A healthy shard, idle or not, always has a younger one. */
+  get headerAgeMsMax(): number {
+    const { protocol, validatorsPerShard } = this.genesis
+    return stallAfterMsOf(protocol, validatorsPerShard) + CLOCK_SKEW_MS_MAX
+  }
+
+  /**
+   * Whether the word of f + 1 members of `committee(shard)` counts: either committees never change,
+   * or a recent header has shown that the shard is under no later configuration than ours.
+   */
+  isCommitteeCurrent(shard: number): boolean {
+    if (!hasConfigurations(this.genesis)) return true
+    // The wall clock, because the monotonic one stops while a machine sleeps.
+    return Date.now() - (this.#headerTimesMs.get(shard) ?? -Infinity) <= this.headerAgeMsMax
+  }
+
+  /** Takes the time of a certified header. One from the future counts no longer than one of now. */
+  noteHeader(shard: number, timeMs: number): void {
+    this.#headerTimesMs.set(shard, Math.min(timeMs, Date.now()))
   }
 
   /** The shards in the ids of a committee's members, by which their addresses are listed. */

@@ -3,6 +3,7 @@ import { RpcCallError } from '../rpc/rpc-client.ts'
 import { pause, shuffled, within } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Connection } from './connection.ts'
+import { askForHeader, type HeaderAge, headerProblemText } from './header-search.ts'
 import type { Network } from './network.ts'
 import type { Progress } from './operation.ts'
 import type { Validator } from './validator.ts'
@@ -12,7 +13,10 @@ const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
 const LOOK_EVERY_MS = 1_000
 /** How long a question that wants many answers waits for the slow ones. */
 const SETTLE_MS = 1_000
-/** A poll begins anew with another committee: the answers of two do not add up to f + 1. */
+/**
+ * A poll begins anew with another committee, because the answers of two do not add up to f + 1, and
+ * when its committee is no longer known to be the present one.
+ */
 const RESEATED = Symbol('reseated')
 
 /** What every step of a call works with. */
@@ -28,6 +32,8 @@ export interface Heard<Answer> {
   readonly answers: ReadonlyMap<Validator, Answer>
   /** Whether it is not worth waiting for more: all but f have an answer, or had their time. */
   readonly isSettled: boolean
+  /** Since this committee was first asked. */
+  readonly elapsedMs: number
 }
 
 /** A question to all validators of a shard. */
@@ -46,6 +52,8 @@ export interface Question<Answer, Result> {
    * happen, and no reason to give up.
    */
   readonly isOfAnyHeight?: boolean
+  /** Whether `decide` believes no validator's word, so that a former committee may be asked. */
+  readonly believesNobody?: boolean
   /** Null for a validator that has nothing to say yet. */
   ask(validator: Validator, signal: AbortSignal): Promise<Answer | null>
   /** Undefined to go on. */
@@ -71,19 +79,55 @@ export function agreeing<Answer>(
 /**
  * Asks each validator again and again, each at its own pace, until the question is decided.
  * @returns null if the network has a successor by then, which may be asked instead.
- * @throws ClientError when too few can answer; the reason of the signal.
+ * @throws ClientError when too few can answer, or they may be a former committee; the reason of the signal.
  */
 export async function poll<Answer, Result>(
   context: Context,
   question: Question<Answer, Result>,
 ): Promise<Result | null> {
+  const { network, shard } = question
+  const run = <A, R>(asked: Question<A, R>) =>
+    within(context, (signal) => new Poll({ ...context, signal }, asked).run())
   for (;;) {
     context.progress.waitsFor = question.subject
-    await locate(context, question.network, question.shard)
-    const result = await within(context, (signal) =>
-      new Poll({ ...context, signal }, question).run(),
-    )
-    if (result !== RESEATED) return result
+    await locate(context, network, shard)
+    if (mayBeDecided(question)) {
+      const result = await run(question)
+      if (result !== RESEATED) return result
+    } else if ((await run(headerQuestionOf(context, question))) === null) return null
+  }
+}
+
+type Asked = Pick<Question<never, never>, 'network' | 'shard' | 'patience' | 'believesNobody'>
+
+function mayBeDecided({ network, shard, believesNobody }: Asked): boolean {
+  return believesNobody === true || network.isCommitteeCurrent(shard)
+}
+
+/** The question that comes before one whose committee may be a former one. */
+function headerQuestionOf(
+  { progress }: Context,
+  { network, shard, patience }: Asked,
+): Question<HeaderAge, true> {
+  const { idleBlockIntervalMs, viewTimeoutMs } = network.genesis.protocol
+  const block = `recent block of shard ${shard} that proves who its present validators are`
+  return {
+    network,
+    shard,
+    subject: `a ${block}`,
+    patience,
+    believesNobody: true,
+    ask: (validator, signal) => askForHeader(network, shard, validator, signal),
+    decide: ({ answers, elapsedMs }) => {
+      if (network.isCommitteeCurrent(shard)) return true
+      if (answers.size < network.needed) return undefined
+      const problem = headerProblemText(network, [...answers.values()])
+      progress.waitsFor = `a ${block} (${problem})`
+      // A shard that has just been started makes its next block within this time.
+      if (patience === 'fail' && elapsedMs > idleBlockIntervalMs + 2 * viewTimeoutMs)
+        throw new ClientError('noRecentBlock', `found no ${block}; ${problem}`)
+      return undefined
+    },
   }
 }
 
@@ -145,9 +189,10 @@ class Poll<Answer, Result> {
     for (let ms = PAUSE_MS.first; ; ms = Math.min(PAUSE_MS.last, ms * PAUSE_MS.growth)) {
       await this.#askOnce(validator)
       signal.throwIfAborted()
+      if (network.committee(shard) !== this.#committee || !mayBeDecided(this.#question))
+        return RESEATED
       const result = this.#result()
       if (result !== undefined) return result
-      if (network.committee(shard) !== this.#committee) return RESEATED
       await this.#giveUpIfHopeless()
       await pause(Math.max(ms, leastMs), signal)
       signal.throwIfAborted()
@@ -172,12 +217,13 @@ class Poll<Answer, Result> {
     const { length } = this.#committee
     const isReplaced = network.decidedAttempt !== null
     if (isReplaced && patience !== 'outlive') return null
+    const elapsedMs = performance.now() - this.#startMs
     const isSettled =
       this.#answers.size > length - network.needed ||
       this.#ends.size === length ||
-      performance.now() - this.#startMs > SETTLE_MS
+      elapsedMs > SETTLE_MS
     this.#context.progress.waitsFor = `${subject}${this.#count('answered') < network.needed ? ` (${this.#shortage()})` : ''}`
-    const result = this.#question.decide({ answers: this.#answers, isSettled })
+    const result = this.#question.decide({ answers: this.#answers, isSettled, elapsedMs })
     return result === undefined && isReplaced && this.#isHopeless() ? null : result
   }
 

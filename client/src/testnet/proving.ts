@@ -49,7 +49,7 @@ export async function proveState<Fact, Value extends AccountState | Uint8Array |
   prover: StateProver<Fact, Value>,
 ): Promise<Proved<Fact> | ProofProblem> {
   const { key, ageMsMax } = prover
-  const agreed = await prover.read(context, key).catch(nullIfUnreachable)
+  const agreed = await prover.read(context, key).catch(nullIfUnconfirmed)
   const { network } = agreed ?? context.connection
   const shard = network.shardOf(key)
   const floor = agreed?.height ?? network.floorOf(shard)
@@ -97,9 +97,10 @@ async function servingNetwork(context: Context): Promise<Network> {
     shard: 0,
     subject: 'a validator',
     patience: 'fail',
+    believesNobody: true,
     ask: (validator, signal) => validator.call('shardnet_status', {}, { signal }),
     decide: ({ answers }) => (answers.size > 0 ? true : undefined),
-  }).catch(nullIfUnreachable)
+  }).catch(nullIfUnconfirmed)
   return context.connection.network
 }
 
@@ -139,7 +140,8 @@ function answersIn<Fact>(error: unknown): (Proved<Fact> | ProofProblem)[] {
   throw error
 }
 
-function nullIfUnreachable(error: unknown): null {
-  if (error instanceof ClientError && error.code === 'unreachable') return null
+function nullIfUnconfirmed(error: unknown): null {
+  const code = error instanceof ClientError ? error.code : null
+  if (code === 'unreachable' || code === 'noRecentBlock') return null
   throw error
 }

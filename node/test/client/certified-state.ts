@@ -38,11 +38,15 @@ export function ledgerOf(shard: number, balance: number): Ledger {
   )
 }
 
-/** A committed header with the ledger's roots; by default of now, epoch 7 and the newest seats. */
+/**
+ * A committed header with the ledger's roots; by default of now, epoch 7 and the newest seats.
+ * @param signedUnder the configuration whose committee signs; by default the header's own.
+ */
 export function certify(
   ledger: Ledger,
   changes: Partial<BlockHeader> = {},
   known = new Configurations({ networkId, committees }),
+  signedUnder?: number,
 ): CertifiedHeader {
   const { shard = ledger.parameters.shard, epoch = 7, configuration = known.newest } = changes
   const committee = committeeAt(must(known.committeeOf(shard, configuration), 'a committee'), epoch)
@@ -65,13 +69,11 @@ export function certify(
   }
   const vote = { kind: 'commit', view: header.view, value: blockHashOf(header) } as const
   const preimage = votePreimage(context, vote.kind, vote.view, vote.value)
-  const seats = [0, 1, 3]
+  const [seats, signing] = [[0, 1, 3], signedUnder ?? configuration]
   const votes = seats
-    .map((validator) => known.idAt({ shard, validator }, configuration))
+    .map((validator) => known.idAt({ shard, validator }, signing))
     .map((id) =>
-      blst.SecretKey.fromBytes(secretsOf(id, known, configuration).blsSecret.reveal()).sign(
-        preimage,
-      ),
+      blst.SecretKey.fromBytes(secretsOf(id, known, signing).blsSecret.reveal()).sign(preimage),
     )
   const signature = blst.aggregateSignatures(votes).toBytes()
   return { header, certificate: { ...vote, signers: bitmapOf(seats, 4), signature } }

@@ -46,6 +46,21 @@ const DECIDED = {
 } as const
 const DRAINED = { ...DECIDED, round: 3 } as const
 
+/** Knows the configurations up to this one, under which shard 0 has other members than at first. */
+const PRESENT = 3
+const laterTrust = nativeTrustOf(genesis)
+for (let number = 1; number <= PRESENT; number++) {
+  const next = { number, randomness: fixedHash(`draw ${number}`) }
+  const executed = { height: 0, roots: { ...first.roots, next } }
+  laterTrust.configurations.add(certify(first, { executed }, laterTrust.configurations))
+}
+
+/** The same block as one of the present configuration, certified by the committee of `signers`. */
+function later({ header }: wire.CertifiedHeader, signers: number): wire.CertifiedHeader {
+  const { context: _, ...rest } = header
+  return certify(first, { ...rest, configuration: PRESENT }, laterTrust.configurations, signers)
+}
+
 function transferOf(nonce: number): Uint8Array {
   const { seed, slot } = fixedAccount(0, 1)
   const payees = [{ address: fixedAccount(1, 1).address, amount: 1 }]
@@ -80,7 +95,11 @@ function linkOf(
   return { ...certify(ledger, { bodyRoot, executed, ...changes }), mark, filler: null }
 }
 
-const contextOf = ({ parameters }: state.Ledger) => ({ parameters, trust, checksum: crc32 })
+const contextOf = ({ parameters }: state.Ledger) => ({
+  parameters,
+  trust: laterTrust,
+  checksum: crc32,
+})
 
 function fileOf(ledger: state.Ledger, link = linkOf(ledger)): Uint8Array {
   return joinBytes([...snapshot.draftSnapshot(ledger.freeze(), link, contextOf(ledger)).chunks])
@@ -107,10 +126,10 @@ function isRead(read: () => unknown): boolean {
 }
 
 /** Whether a join of shard 0 from epoch 8 on ends with what all its peers serve. */
-function joins(ledger: state.Ledger, epoch: number): boolean {
+function joins(ledger: state.Ledger, epoch: number, configuration = 0): boolean {
   const file = fileOf(ledger, linkOf(ledger, undefined, { epoch: epoch - 1 }))
   const server = new snapshot.StateServer(contextOf(ledger))
-  const options = { self: 1, size: 2, epochMin: 8, timeoutMs: 1 }
+  const options = { self: 1, size: 2, epochMin: 8, timeoutMs: 1, configuration }
   const join = new snapshot.Join({ ...contextOf(first), ...options })
   for (let nowMs = 0; nowMs < 3; nowMs++)
     for (const { bytes } of join.requests(nowMs)) {
@@ -125,14 +144,15 @@ function joins(ledger: state.Ledger, epoch: number): boolean {
   return join.draft !== null
 }
 
-function inherits(decision: wire.Drain, ofSecond: wire.Drain, last = second): boolean {
+function inherits(decision: wire.Drain, ofSecond: wire.Drain, last = second, under = 0): boolean {
   const parameters = { ...first.parameters, networkId: successor, shards: 1 }
-  const link = linkOf(first, decision)
+  const plain = linkOf(first, decision)
+  const link = under === 0 ? plain : { ...plain, ...later(plain, under) }
   const files = {
     decision: link,
     snapshots: [fileOf(first, link), fileOf(last, linkOf(last, ofSecond))],
   }
-  const context = { parameters, predecessor: trust, checksum: crc32 }
+  const context = { parameters, predecessor: under === 0 ? trust : laterTrust, checksum: crc32 }
   return isRead(() => snapshot.inheritLedger(files, context, tableHash))
 }
 
@@ -140,12 +160,13 @@ interface Served {
   readonly key?: Uint8Array
   readonly kind?: 'account' | 'cell'
   readonly header?: Partial<wire.BlockHeader>
+  readonly commit?: wire.CertifiedHeader
 }
 
 /** A validator of shard 0 whose proofs are true, but for this key, kind and header. */
-function sourceOf({ key, kind, header }: Served = {}): proofs.ProofSource {
+function sourceOf({ key, kind, header, commit }: Served = {}): proofs.ProofSource {
   const headers = new CertifiedHeaders(1)
-  headers.add(certify(first, header))
+  headers.add(commit ?? certify(first, header))
   const lookups = proofLookups(genesis, first, headers)
   const call = (_: string, asked: { kind: 'account' | 'cell' }) =>
     Promise.resolve(lookups.shardnet_getProof({ kind: kind ?? asked.kind, key: key ?? own }))
@@ -171,6 +192,7 @@ function lightClientRow(verify: typeof proofs.verifyAccount | typeof proofs.veri
     time: taken({ header: { timeMs: Date.now() - 2 * HOUR_MS } }),
     generation: taken({ header: { executed } }),
     network: () => isProved(verify(own, otherNetwork, sourceOf())),
+    configuration: () => isProved(verify(own, laterTrust, sourceOf())),
   }
 }
 
@@ -234,6 +256,7 @@ const VERIFIERS: Readonly<Record<string, Row>> = {
     shard: () => isProved(proofs.verifyDrain(1, trust, sourceOf())),
     time: () => isProved(proofs.verifyDrain(0, trust, sourceOf({ header: { timeMs: 1 } }))),
     network: () => isProved(proofs.verifyDrain(0, otherNetwork, sourceOf())),
+    configuration: () => isProved(proofs.verifyDrain(0, laterTrust, sourceOf())),
   },
   'epoch link': {
     same: () => wire.checkEpochLink(linkOf(first), 0, trust) === null,
@@ -264,6 +287,7 @@ const VERIFIERS: Readonly<Record<string, Row>> = {
     same: () => joins(first, 8),
     epoch: () => joins(first, 7),
     shard: () => joins(second, 8),
+    configuration: () => joins(first, 8, 1),
   },
   inheritance: {
     same: () => inherits(DECIDED, DRAINED),
@@ -273,6 +297,7 @@ const VERIFIERS: Readonly<Record<string, Row>> = {
     successor: () => inherits(DECIDED, { ...DRAINED, successor: ZERO_HASH }),
     decision: () =>
       inherits({ ...DECIDED, successor: ZERO_HASH }, { ...DRAINED, successor: ZERO_HASH }),
+    configuration: () => inherits(DECIDED, DRAINED, second, PRESENT),
     layout: () => inherits({ ...DECIDED, shards: 2 }, DRAINED),
   },
   succession: {
@@ -281,11 +306,14 @@ const VERIFIERS: Readonly<Record<string, Row>> = {
     round: () => proofs.isSuccession(linkOf(first, DRAINED), successor, trust),
     shard: () => proofs.isSuccession(linkOf(second, DECIDED), successor, trust),
     predecessor: () => proofs.isSuccession(linkOf(first, DECIDED), successor, otherNetwork),
+    configuration: () => proofs.isSuccession(linkOf(first, DECIDED), successor, laterTrust),
   },
   'signed answer': {
     same: () => isSignedAnswer(answer, question),
     request: () => isSignedAnswer(answer, { ...question, request: 'earlier' }),
     seat: () => isSignedAnswer(answer, { ...question, peerKey: peerKeyOf(0, 2) }),
+    'replaced key': () =>
+      isSignedAnswer(answer, { ...question, peerKey: fixed.newKeysOf(signer).peerKey }),
     shard: () => isSignedAnswer(answer, { ...question, shard: 1 }),
     network: () => isSignedAnswer(answer, { ...question, networkId: successor }),
   },
@@ -296,4 +324,34 @@ for (const [verifier, row] of Object.entries(VERIFIERS))
     const taken: string[] = []
     for (const [part, isTaken] of Object.entries(row)) if (await isTaken()) taken.push(part)
     assert.deepEqual(taken, ['same'])
+  })
+
+const [proof, link, decision] = [executedBy(0), linkOf(first), linkOf(first, DECIDED)]
+const sourceUnder = (signers: number) => sourceOf({ commit: later(certified, signers) })
+
+/** What these prove stays true, so an earlier committee is refused only for a present block. */
+const OF_CERTIFICATES: Readonly<Record<string, (signers: number) => ReturnType<Taken>>> = {
+  'commit certificate': (signers) => {
+    const { header, certificate } = later(certified, signers)
+    return proofs.commitProblemOf(header, certificate, 0, laterTrust) === null
+  },
+  'transaction proof': (signers) =>
+    isProved(proofs.verifyTransactionProof({ ...proof, ...later(proof, signers) }, id, laterTrust)),
+  "light client's account": (signers) =>
+    isProved(proofs.verifyAccount(own, laterTrust, sourceUnder(signers))),
+  'epoch link': (signers) =>
+    wire.checkEpochLink({ ...link, ...later(link, signers) }, 0, laterTrust) === null,
+  bundle: (signers) => isImported({ ...bundle, ...later(bundle, signers) }, 1, laterTrust),
+  snapshot: (signers) => {
+    const all = [1, 2, PRESENT].map((at) => must(laterTrust.configurations.proofOf(at), 'a proof'))
+    const file = relinked(first, { ...link, ...later(link, signers) })
+    return isRead(() => checkSnapshot(file, genesis, 0, all))
+  },
+  succession: (signers) =>
+    proofs.isSuccession({ ...decision, ...later(decision, signers) }, successor, laterTrust),
+}
+
+for (const [verifier, isTaken] of Object.entries(OF_CERTIFICATES))
+  test(`${verifier}: an earlier committee cannot certify for the present one`, async () => {
+    assert.deepEqual([await isTaken(PRESENT), await isTaken(0)], [true, false])
   })

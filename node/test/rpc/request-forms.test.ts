@@ -21,6 +21,7 @@ const given: { readonly [M in RpcMethod]: Required<RpcParams<M>> } & Record<stri
   shardnet_getConfigurations: { from: 3, ofPredecessor: true },
   shardnet_getGenesis: { fromShard: 3 },
   shardnet_getProof: { kind: 'cell', key: KEY, earlierRoots: [KEY] },
+  shardnet_getNewestHeader: {},
   shardnet_sendTransaction: { transaction: '01' },
   shardnet_getTransaction: { id: KEY, receipt: false, fromHeight: 7 },
   shardnet_getDeal: { id: KEY, fromHeight: 7 },

@@ -17,6 +17,11 @@ export class CertifiedHeaders {
     this.#countMax = countMax
   }
 
+  /** The header that was added last; null before the first. */
+  get newest(): CertifiedHeader | null {
+    return [...this.#byState.values()].at(-1) ?? null
+  }
+
   /** In order of height. */
   add({ header, certificate }: CertifiedHeader): void {
     // Small arrays share 8 KiB with their neighbours, and would keep these for as long.

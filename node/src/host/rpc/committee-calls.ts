@@ -23,6 +23,7 @@ const SIGNABLE: ReadonlySet<string> = new Set<RpcMethod>([
   'shardnet_getAccount',
   'shardnet_getCell',
   'shardnet_getProof',
+  'shardnet_getNewestHeader',
   'shardnet_getConfigurations',
   'shardnet_sendTransaction',
   'shardnet_getTransaction',

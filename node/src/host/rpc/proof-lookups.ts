@@ -29,6 +29,9 @@ export function proofLookups(genesis: Genesis, ledger: Ledger, headers: Certifie
       const certified = headers.showingState([...earlierRoots, root])
       return { root, proof, commit: canonicalText(certified, writeCertifiedHeader) }
     },
+    shardnet_getNewestHeader: () => ({
+      commit: canonicalText(headers.newest, writeCertifiedHeader),
+    }),
   } satisfies Partial<Lookups>
 }
 

@@ -47,6 +47,10 @@ export class FakeShard {
         headers.add(certify(ledger, {}, configurations))
         return proofs.shardnet_getProof(params)
       },
+      shardnet_getNewestHeader: () => {
+        headers.add(certify(ledger, {}, configurations))
+        return proofs.shardnet_getNewestHeader()
+      },
       shardnet_status: () => {
         const { height, roots } = ledger
         const drain = roots.drain === undefined ? null : { ...drainView(roots.drain), waitsFor: [] }
