@@ -21,7 +21,7 @@ function entriesOf(hub: FakeApiServer, secret = ''): Record<string, string> {
 
 /** The files that kubelet makes of the Secrets in a volume. */
 function filesOf(hub: FakeApiServer, { secret, projected }: V1Volume): Record<string, string> {
-  const whole = secret === undefined ? [] : [{ ...secret, name: secret.secretName }]
+  const whole = secret === undefined ? [] : [{ name: secret.secretName, items: secret.items }]
   const sources = [...whole, ...(projected?.sources ?? []).flatMap((each) => each.secret ?? [])]
   const files = sources.flatMap(({ name, items }) => {
     const entries = entriesOf(hub, name)
