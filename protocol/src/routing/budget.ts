@@ -1,21 +1,25 @@
-/** What each payer may spend: a token bucket for each. The caller bounds the number of payers. */
+/**
+ * A token bucket for each payer, with a bound on their sum: while more than `payersMax` payers have
+ * spent something, they share that many rates equally. The caller bounds the number of payers.
+ */
 export class Budget<Payer> {
-  readonly #perMs: number
-  readonly #burst: number
+  readonly #limits: { perSecond: number; burst: number; payersMax: number }
   /** When each payer's bucket is full again. */
   readonly #fullAtMs = new Map<Payer, number>()
 
-  /** Both are in the unit of the costs. */
-  constructor(perSecond: number, burst: number) {
-    this.#perMs = perSecond / 1_000
-    this.#burst = burst
+  /** `perSecond` and `burst` are in the unit of the costs. */
+  constructor(perSecond: number, burst: number, payersMax = Infinity) {
+    this.#limits = { perSecond, burst, payersMax }
   }
 
   /** True when the payer can afford the cost; then it is spent. */
   take(payer: Payer, cost: number, nowMs: number): boolean {
-    const spent = Math.max(0, (this.#fullAtMs.get(payer) ?? nowMs) - nowMs) * this.#perMs + cost
-    if (spent > this.#burst) return false
-    this.#fullAtMs.set(payer, nowMs + spent / this.#perMs)
+    const { perSecond, burst, payersMax } = this.#limits
+    const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(payer) ?? nowMs)
+    if (((fullAtMs - nowMs) * perSecond) / 1_000 + cost > burst) return false
+    for (const [other, atMs] of this.#fullAtMs) if (atMs <= nowMs) this.#fullAtMs.delete(other)
+    const slowdown = Math.max(1, this.#fullAtMs.set(payer, fullAtMs).size / payersMax)
+    this.#fullAtMs.set(payer, fullAtMs + (1_000 * cost * slowdown) / perSecond)
     return true
   }
 }

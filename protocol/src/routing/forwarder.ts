@@ -33,14 +33,17 @@ export type Forwarded =
       readonly code: 'overBudget' | 'malformed' | 'offRoute' | 'badSignature'
     }
 
-/** Of one sender: about a seventh of a slow core in signatures and hashes. */
+/** Of all senders together: about a seventh of a slow core in signatures and hashes. */
 const BYTES_PER_SECOND = 4 * 1_048_576
 /** A relay repeats a whole window at once. */
 const BURST_SECONDS = 3
 /** A small envelope costs a signature too. */
 const COUNTED_BYTES_MIN = 8_192
+/** What an envelope counts as before it is known to end here, where its signature is checked. */
+const READ_BYTES_MIN = 2_048
 /** The next hop has one budget for all that we send; one of our senders gets this part of it. */
 const SHARE_OF_LINK = 1 / 4
+const OVER_BUDGET = { kind: 'refused', code: 'overBudget' } as const
 
 /**
  * The seats that an envelope visits, its origin first; origin and receiver are seats of different
@@ -73,7 +76,7 @@ export function routeOf(
  */
 export class Forwarder {
   readonly #options: RoutingOptions
-  readonly #ofSenders = budgetOf<number>(1)
+  readonly #ofSenders = budgetOf<number>(1, 1)
   readonly #ofLinks = budgetOf<string>(SHARE_OF_LINK)
   #path = 0
 
@@ -100,16 +103,17 @@ export class Forwarder {
   /** An envelope from a seat of the genesis; the channel proved which. `nowMs` is monotonic. */
   onFrame(from: Seat, frame: Uint8Array, nowMs: number): Forwarded {
     const cost = Math.max(frame.length, COUNTED_BYTES_MIN)
-    if (!this.#ofSenders.take(seatKeyOf(from), cost, nowMs))
-      return { kind: 'refused', code: 'overBudget' }
+    const readCost = Math.max(frame.length, READ_BYTES_MIN)
+    const pays = (bytes: number) => this.#ofSenders.take(seatKeyOf(from), bytes, nowMs)
+    if (!pays(readCost)) return OVER_BUDGET
     const decoded = decodeWith(frame, readEnvelope)
     if (decoded.kind === 'malformed') return { kind: 'refused', code: 'malformed' }
     const rest = this.#restOfRoute(from, decoded.value)
     if (rest === null) return { kind: 'refused', code: 'offRoute' }
     const [to] = rest
-    if (to === undefined) return this.#open(decoded.value)
+    if (to === undefined) return pays(cost - readCost) ? this.#open(decoded.value) : OVER_BUDGET
     const isPaid = this.#ofLinks.take(`${seatKeyOf(from)} ${seatKeyOf(to)}`, cost, nowMs)
-    return isPaid ? { kind: 'send', to, frame } : { kind: 'refused', code: 'overBudget' }
+    return isPaid ? { kind: 'send', to, frame } : OVER_BUDGET
   }
 
   /** The hops after ours; null unless the route leads from the sender to us. */
@@ -134,6 +138,6 @@ export class Forwarder {
   }
 }
 
-function budgetOf<Payer>(share: number): Budget<Payer> {
-  return new Budget(share * BYTES_PER_SECOND, share * BYTES_PER_SECOND * BURST_SECONDS)
+function budgetOf<Payer>(share: number, payersMax?: number): Budget<Payer> {
+  return new Budget(share * BYTES_PER_SECOND, share * BYTES_PER_SECOND * BURST_SECONDS, payersMax)
 }

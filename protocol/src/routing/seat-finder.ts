@@ -36,6 +36,8 @@ export interface FinderOptions extends RoutingOptions {
 /** Of each asker, in questions. */
 const QUESTIONS_PER_SECOND = 16
 const QUESTIONS_BURST = 128
+/** All askers together get the rate of this many. */
+const ASKERS_MAX = 64
 /** A question whose record needs a signature check counts as so many. */
 const CHECK_COST = 16
 /** Pauses double from `timeoutMs` to this many times that. */
@@ -61,7 +63,7 @@ export class SeatFinder {
   readonly #options: FinderOptions
   readonly #directory: Directory
   readonly #random: Random
-  readonly #askers = new Budget<number>(QUESTIONS_PER_SECOND, QUESTIONS_BURST)
+  readonly #askers = new Budget<number>(QUESTIONS_PER_SECOND, QUESTIONS_BURST, ASKERS_MAX)
   /** Our committee and our contacts; empty until we have a reason to exchange records. */
   #neighbours: ReadonlySet<number> = new Set()
   /** Neighbours that have not answered since our record was made. */

@@ -128,7 +128,7 @@ test('a flood spends the budget of its sender, and leaves the next hop open for 
   const pass = (from: Seat, frame: Uint8Array, nowMs: number) =>
     middle.onFrame(from, frame, nowMs).kind === 'send' &&
     next.onFrame(first, frame, nowMs).kind === 'send'
-  const passed = Array.from({ length: 2_000 }, () => pass(ORIGIN, send.frame, 0)).filter(Boolean)
+  const passed = Array.from({ length: 8_000 }, () => pass(ORIGIN, send.frame, 0)).filter(Boolean)
   assert.equal(passed.length, 384)
   // Over its own budget a sender's bytes are not even read.
   assert.equal(codeOf(middle.onFrame(ORIGIN, new Uint8Array(2), 0)), 'overBudget')

@@ -30,6 +30,8 @@ const POLL_TICKS = 4
 const FRAMES_PER_SECOND = 20
 /** Questions each second to a validator that claims to be ahead. */
 const QUESTIONS_PER_SECOND = 4
+/** All validators together get these rates of this many. */
+const SENDERS_MAX = 32
 /** Who sent a wrong proof is not heard for so long: each costs a pairing. */
 const SILENCE_MS = 10_000
 
@@ -83,8 +85,8 @@ export class Mover {
   readonly #options: MoverOptions
   readonly #configurations: Configurations
   readonly #ports: MoverPorts
-  readonly #frames = new Budget<string>(FRAMES_PER_SECOND, FRAMES_PER_SECOND)
-  readonly #questions = new Budget<string>(QUESTIONS_PER_SECOND, 1)
+  readonly #frames = new Budget<string>(FRAMES_PER_SECOND, FRAMES_PER_SECOND, SENDERS_MAX)
+  readonly #questions = new Budget<string>(QUESTIONS_PER_SECOND, 1, SENDERS_MAX)
   readonly #silentUntilMs = new Map<string, number>()
   /** The latest reply of each validator, until what is being saved is durable. */
   readonly #replies = new Map<string, { readonly from: ValidatorId; readonly reply: Reply }>()
