@@ -4,7 +4,6 @@ import { addCheck } from './commands/check.ts'
 import { addCommittees } from './commands/committees.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addConfig } from './commands/config.ts'
-import { addCost } from './commands/cost.ts'
 import { addDoctor } from './commands/doctor.ts'
 import { addDown } from './commands/down.ts'
 import { addFault } from './commands/fault.ts'
@@ -51,7 +50,6 @@ const commands: readonly AddCommand[] = [
   addJoin,
   addKubectl,
   addReport,
-  addCost,
   addCommittees,
   addConfig,
   addDoctor,

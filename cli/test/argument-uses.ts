@@ -158,7 +158,6 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'up FILE|TESTNET': ['up %', MISSPELT, 'bad.yaml'],
     'load FILE|TESTNET': ['load %', MISSPELT, 'bad.yaml'],
     'fault apply FILE': ['fault apply %', MISSPELT, 'bad.yaml'],
-    'cost FILE': ['cost %', MISSPELT, 'bad.yaml'],
     'start --trace': ['start --trace %', BAD_KIND, 'bad.csv'],
     'matrix --trace': ['matrix --trace %', BAD_KIND, 'bad.csv'],
     'config print --trace': ['config print --trace %', BAD_KIND, 'bad.csv'],

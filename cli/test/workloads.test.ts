@@ -106,38 +106,3 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   for (const part of [/A: expected/, /B: .*expected JSON/, /--tolerance: expected/])
     assert.match(bad.errors, part)
 })
-
-test('what a testnet costs is known before it is made, and what has no price is named with its field', async (context) => {
-  const place = await Workplace.create(context)
-  const testnet = `
-apiVersion: shardnet.dev/v1alpha1
-kind: Testnet
-metadata: {name: costly}
-spec: {shards: 2, validatorsPerShard: 4, placement: {clusters: [{name: east}, {name: west}]}}
----
-apiVersion: shardnet.dev/v1alpha1
-kind: Cluster
-metadata: {name: east}
-spec: {cloud: aws, region: us-east-1, pricePerHour: "3.50"}
----
-apiVersion: shardnet.dev/v1alpha1
-kind: Cluster
-metadata: {name: west}
-spec: {cloud: gcp, region: us-west1WEST}
-`
-  writeFileSync(join(place.home, 'good.yaml'), testnet.replace('WEST', ', pricePerHour: "1.25"'))
-  const good = await place.run(['cost', 'good.yaml'])
-  assert.equal(good.code, 0, good.errors)
-  assert.match(good.output, /Per hour +\$4\.75/)
-  writeFileSync(join(place.home, 'bad.yaml'), testnet.replace('WEST', ''))
-  const bad = await place.run(['cost', 'bad.yaml'])
-  assert.equal(bad.code, 2)
-  assert.match(bad.errors, /bad\.yaml: Cluster west: spec\.pricePerHour: expected its price/)
-  writeFileSync(
-    join(place.home, 'layout.yaml'),
-    `kind: Layout\nname: huge\nshards: 2\nvalidators: 8\nfor: 1h\nplaces: [{cloud: aws, region: us-east-1, machineType: x99.huge, machines: 8}]\n`,
-  )
-  const unpriced = await place.run(['cost', 'layout.yaml'])
-  assert.equal(unpriced.code, 2)
-  assert.match(unpriced.errors, /places\[0\]\.machineType: expected .*, got "x99\.huge"/)
-})

@@ -1,48 +1,14 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, test } from 'node:test'
+import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { stringify } from 'yaml'
 import { parseConfig } from '../src/config/parse-config.ts'
 import type { StackConfig } from '../src/config/stack-config.ts'
 import { billOf, estimateOf, estimateText } from '../src/cost/estimate.ts'
 import { threeClouds, TODAY } from './example-config.ts'
 import { stackOf } from './stack-file.ts'
-
-const CLI = join(import.meta.dirname, '..', '..', 'cli', 'src', 'main.ts')
-
-/** What `shardnet cost` says of the same machines, as a Layout in a file. */
-function costOf(config: StackConfig): { readonly perHour: number; readonly text: string } {
-  const { shards, validatorsPerShard, spread } = config.testnet
-  const places = billOf(config).machines.map((group) => ({
-    cloud: group.cloud,
-    region: group.region,
-    machineType: group.machineType,
-    purchase: group.purchase,
-    diskGigabytes: group.diskGigabytes,
-    machines: group.count,
-    ...(group.pricePerHour === null ? {} : { pricePerHour: group.pricePerHour }),
-  }))
-  const validators = shards * validatorsPerShard
-  const layout = { kind: 'Layout', name: 'same', places, shards, validators, spread, for: '1h' }
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-cost-'))
-  try {
-    const file = join(folder, 'layout.yaml')
-    writeFileSync(file, stringify(layout))
-    const words = [CLI, 'cost', file]
-    const text = execFileSync(process.execPath, words, { encoding: 'utf8' })
-    const json = execFileSync(process.execPath, [...words, '--json', '-'], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    })
-    return { perHour: JSON.parse(json).estimate.perHour, text }
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
-}
 
 function configOf(raw: unknown): StackConfig {
   const parsed = parseConfig(raw, TODAY)
@@ -50,23 +16,13 @@ function configOf(raw: unknown): StackConfig {
   return parsed.config
 }
 
-describe('the price of a stack is the one that `shardnet cost` prints for the same machines', () => {
-  const stacks = [
-    ['three clouds with spot machines', threeClouds],
-    ['Pulumi.example.yaml', stackOf('example')],
-    ['Pulumi.testnet-2018.yaml', stackOf('testnet-2018')],
-  ] as const
-  for (const [name, raw] of stacks)
-    test(name, () => {
-      const config = configOf(raw)
-      const own = estimateOf(config)
-      const cost = costOf(config)
-      assert.equal(own.usdPerHour, cost.perHour)
-      assert.ok(own.usdPerHour > 1)
-      assert.ok(cost.text.includes(own.asOf), 'of the same day')
-      const sum = own.clusters.reduce((total, { usdPerHour }) => total + usdPerHour, 0)
-      assert.ok(Math.abs(sum - own.usdPerHour) < 1e-6, 'clusters add up')
-    })
+test('the prices of a stack’s clusters add up to its price', () => {
+  for (const raw of [threeClouds, stackOf('example'), stackOf('testnet-2018')]) {
+    const { clusters, usdPerHour } = estimateOf(configOf(raw))
+    assert.ok(usdPerHour > 1)
+    const sum = clusters.reduce((total, cluster) => total + cluster.usdPerHour, 0)
+    assert.ok(Math.abs(sum - usdPerHour) < 1e-6)
+  }
 })
 
 test('an estimate is machines, spot machines, the hub’s and disks, and says what it leaves out', () => {

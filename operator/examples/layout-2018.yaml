@@ -1,6 +1,6 @@
 # The layout of 2018: 8 regions of AWS x 3,000 machines and 3 of Azure x 6,000, 42,000 machines for 41,440 validators in
 # 100 shards, 300 s. t3.micro and Standard_B1s stand for the machines of that time. Which regions of Azure they were
-# is not known; three on three continents stand for them. Try: npx shardnet cost operator/examples/layout-2018.yaml
+# is not known; three on three continents stand for them. The large-scale simulation prices it with --layout.
 kind: Layout
 name: layout-2018
 shards: 100

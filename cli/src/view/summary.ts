@@ -12,7 +12,6 @@ import {
   scenarioText,
 } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
-import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
 import { factsText } from './safety-text.ts'
 import { searchText } from './search-text.ts'
@@ -197,4 +196,11 @@ function verdictRows(
   const lines =
     kind === 'passed' || first === undefined ? [word, ...reasons] : [`${word}: ${first}`, ...others]
   return lines.map((line, index) => [index === 0 ? 'Verdict' : '', line])
+}
+
+/** Formats US dollars. Amounts below one dollar keep two significant digits. */
+function dollars(amount: number): string {
+  if (amount === 0) return '$0'
+  if (amount >= 1_000) return `$${Math.round(amount).toLocaleString('en-US')}`
+  return amount >= 1 ? `$${amount.toFixed(2)}` : `$${amount.toPrecision(2)}`
 }

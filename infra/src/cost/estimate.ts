@@ -51,16 +51,14 @@ interface Machines extends MachineGroup {
 
 const HOUR_MS = 3_600_000
 const TRAFFIC_NOTE =
-  'Traffic between clouds is not in these figures either: it follows the load, and `shardnet cost` estimates it for a Layout with `committedPerSecond`.'
+  'Traffic between clouds is not in these figures either: it follows the load, and the report of a LoadTest estimates it.'
 
 /** The stack's machines for an hour, as the load generator's function prices them. */
 export function billOf(config: Stack): Bill {
   return hourOf(config.clouds.flatMap((cloud) => (isMade(cloud) ? groupsOf(cloud, config) : [])))
 }
 
-/**
- * Pure: configuration in, figures out, by the one dated table that `shardnet cost` reads as well.
- */
+/** Prices a configuration by the dated table that reports use as well. */
 export function estimate(config: Stack): Estimated {
   const problems = config.clouds.flatMap((cloud, index) =>
     isMade(cloud) ? unpricedOf(cloud, index) : [],

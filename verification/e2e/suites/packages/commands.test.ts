@@ -37,8 +37,7 @@ describe('every command, installed into a project on Node 24', () => {
     await user.must(
       'git init -q && git -c user.name=u -c user.email=u@example.org commit -qm u --allow-empty',
     )
-    for (const name of ['cluster.yaml', 'layout-2018.yaml'])
-      copyFileSync(join(ROOT, 'operator/examples', name), join(user.folder, name))
+    copyFileSync(join(ROOT, 'operator/examples/cluster.yaml'), join(user.folder, 'cluster.yaml'))
     asInstalled = await packages()
   })
   after(() => user?.remove(BIN))
@@ -49,7 +48,6 @@ describe('every command, installed into a project on Node 24', () => {
     const forced = await user.must(`SHARDNET_SIGNATURE_KERNEL=webassembly ${BIN} doctor`)
     assert.match(forced, /^good +signatures \(Ed25519\) +webassembly/m)
     await prints('config print cluster.yaml', /accountsPerShard: 1000\b/)
-    await prints('cost layout-2018.yaml', /^Per hour +\$/m)
     await prints('committees --shards 112 --faulty 20%', /^Committees of 319 /)
     await prints('completion bash', /complete -F _shardnet shardnet/)
     await prints('report ls', /Try: npx shardnet start$/m)
