@@ -10,7 +10,7 @@ import { defaultLoadTest, type LoadTest } from '@shardnet/operator/api'
 import { isDeepStrictEqual } from 'node:util'
 import { type ChainFlags, flagOf } from './chain-flags.ts'
 import { flagProblem, InputError, refuse } from './input-error.ts'
-import { readTyped } from './typed-file.ts'
+import { readTyped, readTypedTransactions } from './typed-file.ts'
 
 type Flags = ChainFlags & { readonly target?: readonly string[] }
 
@@ -44,7 +44,7 @@ export function readChain(
   if (spec === null || problems.length > 0) throw new InputError(problems)
   const typed = flags.target?.flatMap((text) => text.split(','))
   const endpoints = [...(typed ?? loadTest.spec.chain?.endpoints ?? []), ...listed]
-  const file = flags.file === undefined ? undefined : readTyped(flags.file, '--file')
+  const file = flags.file === undefined ? undefined : readTypedTransactions(flags.file, '--file')
   const inputs = { endpoints, funder, file }
   refuse(problemsOfChain(spec, inputs, flags.refund !== true).map(chainProblemText))
   if (flags.refund === true && funder === undefined)

@@ -25,7 +25,7 @@ export function withClusterFlags(
 
 /** These flags alone, with the file as the user means it. */
 export function clusterChoiceOf({ kubeconfig, context, namespace }: ClusterFlags): ClusterFlags {
-  return { namespace, context, kubeconfig: kubeconfig && resolveTyped(kubeconfig) }
+  return { namespace, context, kubeconfig: kubeconfig && resolveTyped(kubeconfig, '--kubeconfig') }
 }
 
 /** For a command that was not told to go to a cluster: these flags would be ignored. */

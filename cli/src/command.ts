@@ -13,7 +13,7 @@ export function jsonOption(purpose: string): Option {
 /** Declares a testnet as the first argument, and as the `--name` that other commands take. */
 export function withTestnetArgument(command: Command): Command {
   return command
-    .argument('[TESTNET]', 'name, folder or manifest of a testnet (default: the one that runs)')
+    .argument('[TESTNET]', 'name or folder of a testnet (default: the one that runs)')
     .option('--name <TESTNET>', 'the same as the argument')
 }
 

@@ -3,7 +3,14 @@ import { join } from 'node:path'
 import { flagProblem, InputError, refuse } from './input-error.ts'
 import { resolveTyped } from './place.ts'
 import { foreignFileProblems } from './run/report-files.ts'
-import { isStream, isWritableFile, isWritableFolder, readTyped, writeTyped } from './typed-file.ts'
+import {
+  gzipNameProblems,
+  isStream,
+  isWritableFile,
+  isWritableFolder,
+  readTyped,
+  writeTyped,
+} from './typed-file.ts'
 
 const OUTPUT_BYTES_MAX = 256 * 2 ** 20
 
@@ -24,14 +31,14 @@ export function placeProblemsOf({
   readonly json?: string
   readonly out?: string
 }): readonly string[] {
-  const problems: string[] = []
-  if (json !== undefined && json !== '-' && !isWritableFile(resolveTyped(json)))
+  const problems = [...gzipNameProblems(json ?? '-', '--json')]
+  if (json !== undefined && json !== '-' && !isWritableFile(resolveTyped(json, '--json')))
     problems.push(flagProblem('--json', 'a file that can be written, or -', JSON.stringify(json)))
   else if (json !== undefined && json !== '-' && !holdsOnlyOutput(resolveTyped(json))) {
     const got = `${JSON.stringify(json)}, which holds something else`
     problems.push(flagProblem('--json', 'a new file, one that --json wrote, or -', got))
   }
-  if (out === '-' || (out !== undefined && !isWritableFolder(resolveTyped(out))))
+  if (out === '-' || (out !== undefined && !isWritableFolder(resolveTyped(out, '--out'))))
     problems.push(flagProblem('--out', 'a folder that can be written', JSON.stringify(out)))
   else if (out !== undefined) {
     const files = ['result.json', 'report.html'].map((name) => join(resolveTyped(out), name))

@@ -2,9 +2,9 @@ import { programFile } from '@shardnet/node/config'
 import { accessSync, constants, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { unescape } from 'node:querystring'
 import { fileURLToPath } from 'node:url'
 import type { LocalPlace } from '@shardnet/operator/local'
+import { flagProblem, InputError } from './input-error.ts'
 
 /** Absolute path of the clone, or of the installed package. */
 export const PROJECT_ROOT = fileURLToPath(new URL('../../', import.meta.url))
@@ -26,11 +26,14 @@ export const isInstalled = manifest.workspaces === undefined
 export const packagedCommit = manifest.gitHead
 
 /**
- * Resolves a path against the folder in which the user ran the command, which npm leaves. It may be
- * a browser's `file:///…`, or begin with the `~/` that shells do not expand behind `--flag=`.
+ * Resolves a path against the folder in which the user ran the command, which npm leaves. The path
+ * may begin with `~/`, which shells do not expand after `--flag=`.
+ * @param field is the flag or argument that an error names.
+ * @throws {InputError} for a `file://` URL, which would otherwise create a folder named `file:`.
  */
-export function resolveTyped(path: string): string {
-  if (path.startsWith('file:///')) return resolve(unescape(new URL(path).pathname))
+export function resolveTyped(path: string, field = 'FILE'): string {
+  if (path.startsWith('file://'))
+    throw new InputError([flagProblem(field, 'a path without file://', JSON.stringify(path))])
   if (path.startsWith('~/')) return join(homedir(), path.slice(2))
   // A path in a script of the user's own project is meant from where that script runs.
   return resolve((isInstalled ? undefined : process.env['INIT_CWD']) ?? process.cwd(), path)
@@ -61,7 +64,7 @@ function testnetsHome(): string {
 
 function typedHome(): string | undefined {
   const home = process.env['SHARDNET_HOME']
-  return home === undefined ? undefined : resolveTyped(home)
+  return home === undefined ? undefined : resolveTyped(home, 'SHARDNET_HOME')
 }
 
 /**

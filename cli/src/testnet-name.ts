@@ -1,19 +1,18 @@
 /** The one place that says what a TESTNET is. */
 
-import { DEFAULT_NAME, parseRunDocuments } from '@shardnet/operator/api'
+import { DEFAULT_NAME } from '@shardnet/operator/api'
 import { isSupervised, listTestnets, type LocalPlace } from '@shardnet/operator/local'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { flagProblem, InputError } from './input-error.ts'
 import { resolveTyped } from './place.ts'
-import { readTyped } from './typed-file.ts'
 
 /**
  * The name of the testnet that is meant: the one typed, else the only one that runs, else the
- * default name. It may be typed as its name, as `testnet/NAME` (which kubectl prints), as its
- * folder or as the file of its manifest. It need not exist.
+ * default name. It may be typed as its name, as `testnet/NAME` (which kubectl prints) or as its
+ * folder (which `status` prints). It need not exist.
  * @param typed all that name it, such as an argument and `--name`.
- * @throws {InputError} when those differ; DocumentError for a file that has no Testnet.
+ * @throws {InputError} when those differ, or one is the path of something else.
  */
 export function testnetName(place: LocalPlace, ...typed: readonly (string | undefined)[]): string {
   const meant = new Set(typed.flatMap((text) => (text === undefined ? [] : nameOf(place, text))))
@@ -37,8 +36,7 @@ export function fileOrTestnet<Flags extends { readonly name?: string }>(
   flags: Flags,
 ): { readonly file: string | undefined; readonly flags: Flags } {
   const isFile = file === undefined || file === '-' || isPlainFile(file)
-  if (isFile || !listTestnets(place).includes(nameOf(place, file)))
-    return { file, flags: withTestnetName(place, flags) }
+  if (isFile || !isLocalTestnet(place, file)) return { file, flags: withTestnetName(place, flags) }
   return { file: undefined, flags: { ...flags, name: testnetName(place, file, flags.name) } }
 }
 
@@ -50,15 +48,27 @@ export function withTestnetName<Flags extends { readonly name?: string }>(
   return flags.name === undefined ? flags : { ...flags, name: nameOf(place, flags.name) }
 }
 
+/** Whether the text spells a testnet that exists on this machine. */
+export function isLocalTestnet(place: LocalPlace, typed: string): boolean {
+  return listTestnets(place).includes(findName(place, typed) ?? '')
+}
+
 function nameOf(place: LocalPlace, typed: string): string {
+  const name = findName(place, typed)
+  if (name !== null) return name
+  const expected = 'the name or folder of a testnet'
+  throw new InputError([flagProblem('TESTNET', expected, JSON.stringify(typed))])
+}
+
+/** The name that the text spells; null for the path of something that is no testnet's folder. */
+function findName(place: LocalPlace, typed: string): string | null {
   const names = listTestnets(place)
   // A word that can be a name is one, whatever files lie around.
   if (names.includes(typed) || /^[\w-]*$/.test(typed)) return typed
-  if (isPlainFile(typed))
-    return parseRunDocuments(readTyped(typed, 'TESTNET'), typed).testnet.metadata.name
-  const path = existsSync(resolveTyped(typed)) ? realpathSync(resolveTyped(typed)) : null
-  const ofFolder = names.find((name) => realpathSync(join(place.home, name)) === path)
-  return ofFolder ?? /^testnets?(?:\.shardnet\.dev)?\/([^/]+)$/i.exec(typed)?.[1] ?? typed
+  const path = resolveTyped(typed, 'TESTNET')
+  if (!existsSync(path))
+    return /^testnets?(?:\.shardnet\.dev)?\/([^/]+)$/i.exec(typed)?.[1] ?? typed
+  return names.find((name) => realpathSync(join(place.home, name)) === realpathSync(path)) ?? null
 }
 
 function isPlainFile(typed: string): boolean {

@@ -1,9 +1,9 @@
-/** The one place that says what a FILE is: a path, `-` for a standard stream, plain or gzip. */
+/** Reads and writes a FILE argument, which is a path, or `-` for a standard stream. */
 
 import { constants } from 'node:buffer'
 import { existsSync, mkdirSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { gunzipSync, gzipSync } from 'node:zlib'
+import { gunzipSync } from 'node:zlib'
 import { flagProblem, InputError } from './input-error.ts'
 import { mayWrite, resolveTyped } from './place.ts'
 
@@ -18,25 +18,32 @@ const RETRY_MS = 10
 const readOfPipe = new Map<string, Buffer>()
 
 /**
- * Text of a file that somebody named, in `name`.
- * @throws {InputError} when it cannot be read.
+ * Reads a FILE as text.
+ * @param name is the flag or argument that an error names.
+ * @throws {InputError} when it cannot be read, or is compressed.
  */
 export function readTyped(file: string, name = 'FILE'): string {
-  return new TextDecoder().decode(readUpTo(file, name, constants.MAX_STRING_LENGTH))
+  return new TextDecoder().decode(readUpTo(file, name, constants.MAX_STRING_LENGTH, false))
 }
 
-/** As `readTyped`, its bytes. */
+/** Like `readTyped`, for a list of transactions, which may be compressed with gzip. */
+export function readTypedTransactions(file: string, name: string): string {
+  return new TextDecoder().decode(readUpTo(file, name, constants.MAX_STRING_LENGTH, true))
+}
+
+/** Like `readTyped`, for the bytes of a snapshot, which may be compressed with gzip. */
 export function readTypedBytes(file: string, name = 'FILE'): Uint8Array {
-  return readUpTo(file, name, BYTES_MAX)
+  return readUpTo(file, name, BYTES_MAX, true)
 }
 
-function readUpTo(file: string, name: string, bytesMax: number): Uint8Array {
+function readUpTo(file: string, name: string, bytesMax: number, mayBeGzip: boolean): Uint8Array {
   const refuse = (expected: string, got = JSON.stringify(file)) =>
     new InputError([flagProblem(name, expected, got)])
   const smaller = `a file of less than ${Math.round(bytesMax / 2 ** 20)} MiB`
   try {
-    const raw = readRaw(file)
+    const raw = readRaw(file === '-' ? file : resolveTyped(file, name))
     const isGzip = raw[0] === 0x1f && raw[1] === 0x8b
+    if (isGzip && !mayBeGzip) throw refuse('a file that is not compressed')
     const bytes = isGzip ? gunzipSync(raw, { maxOutputLength: bytesMax }) : raw
     if (bytes.length > bytesMax) throw refuse(smaller)
     return bytes
@@ -49,11 +56,10 @@ function readUpTo(file: string, name: string, bytesMax: number): Uint8Array {
   }
 }
 
-function readRaw(file: string): Buffer {
-  if (file !== '-' && statSync(resolveTyped(file)).isFile()) return readFileSync(resolveTyped(file))
-  const bytes =
-    readOfPipe.get(file) ?? (file === '-' ? readStandardInput() : readFileSync(resolveTyped(file)))
-  readOfPipe.set(file, bytes)
+function readRaw(path: string): Buffer {
+  if (path !== '-' && statSync(path).isFile()) return readFileSync(path)
+  const bytes = readOfPipe.get(path) ?? (path === '-' ? readStandardInput() : readFileSync(path))
+  readOfPipe.set(path, bytes)
   return bytes
 }
 
@@ -80,8 +86,8 @@ function codeOf(error: unknown): string {
 }
 
 /**
- * Writes to standard output for `-`, and compresses for a name that ends with `.gz`. The folder is
- * created. Only `mayReplace` lets it replace a file: the caller has looked at what that holds.
+ * Writes a FILE and creates its folder. An existing file is replaced only with `mayReplace`, which
+ * a caller passes after checking what the file holds.
  */
 export function writeTyped(file: string, content: string | Uint8Array, mayReplace = false): void {
   if (file === '-') {
@@ -93,16 +99,21 @@ export function writeTyped(file: string, content: string | Uint8Array, mayReplac
   const flag = mayReplace || isStream(path) ? 'w' : 'wx'
   // A new file may be all that is left of something, such as a snapshot.
   const flush = flag === 'wx'
-  writeFileSync(path, path.endsWith('.gz') ? gzipSync(content) : content, { flag, flush })
+  writeFileSync(path, content, { flag, flush })
 }
 
 /** Checks before the work that `writeTyped` will find neither a file nor an obstacle. */
 export function newFileProblems(file: string, name = 'FILE'): readonly string[] {
-  const path = resolveTyped(file)
+  const path = resolveTyped(file, name)
   const isFree = file === '-' || ((!existsSync(path) || isStream(path)) && isWritableFile(path))
   return isFree
     ? []
     : [flagProblem(name, 'a new file that can be written, or -', JSON.stringify(file))]
+}
+
+/** Refuses an output name that promises compression, since only snapshots are compressed. */
+export function gzipNameProblems(file: string, name: string): readonly string[] {
+  return file.endsWith('.gz') ? [flagProblem(name, 'a name without .gz', JSON.stringify(file))] : []
 }
 
 /** Whether a path that can be written keeps nothing. With `> log`, /dev/stdout is a plain file. */

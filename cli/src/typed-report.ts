@@ -12,21 +12,17 @@ const EXPECTED = 'the name, folder, page or result file of a report'
 const PROBLEMS_SHOWN = 3
 
 /**
- * The results of a list of reports with commas between them, in which patterns are expanded. Each
- * one that cannot be read adds a line to `problems`.
+ * Reads the result of a report, or of all reports that match a pattern. Each one that cannot be
+ * read adds a line to `problems`.
  */
 export function parseReports(
   label: string,
   typed: string,
   problems: string[],
 ): readonly NamedResult[] {
-  const parts = resultFileOf(typed) === null ? typed.split(',').filter(Boolean) : [typed]
-  if (parts.length === 0) problems.push(flagProblem(label, 'a report', 'nothing'))
-  return parts.flatMap((part) => {
-    const files = resultFilesOf(part)
-    if (files.length === 0) problems.push(flagProblem(label, EXPECTED, JSON.stringify(part)))
-    return files.flatMap((file) => readResult(label, file, problems))
-  })
+  const files = resultFilesOf(typed)
+  if (files.length === 0) problems.push(flagProblem(label, EXPECTED, JSON.stringify(typed)))
+  return files.flatMap((file) => readResult(label, file, problems))
 }
 
 /**
@@ -60,10 +56,10 @@ export function reportFolder(typed: string): string {
 }
 
 /** What exists under that very name is no pattern. */
-function resultFilesOf(part: string): readonly string[] {
-  const named = resultFileOf(part)
+function resultFilesOf(typed: string): readonly string[] {
+  const named = resultFileOf(typed)
   if (named !== null) return [named]
-  const paths = globSync(part, { cwd: resolveTyped('.') }).map((path) => resolveTyped(path))
+  const paths = globSync(typed, { cwd: resolveTyped('.') }).map((path) => resolveTyped(path))
   // A pattern may match both files of one report.
   return [...new Set(paths.flatMap((path) => resultFileAt(path) ?? []))].toSorted()
 }
@@ -74,7 +70,7 @@ function resultFileOf(typed: string): string | null {
   // A path such as ./run must never come to mean the report of that name.
   const isName = !/^(?:\.{0,2}\/|\.{1,2}$)/.test(typed)
   const stored = isName ? resultFileAt(join(reportsHome(), typed)) : null
-  return stored ?? resultFileAt(resolveTyped(typed))
+  return stored ?? resultFileAt(resolveTyped(typed, 'REPORT'))
 }
 
 function resultFileAt(path: string): string | null {

@@ -10,11 +10,8 @@ import {
   statusOf,
   type TestnetStatus,
 } from '@shardnet/operator/local'
-import { existsSync, realpathSync } from 'node:fs'
-import { relative } from 'node:path'
 import { isSameSeat } from '@shardnet/protocol/routing'
 import { flagProblem, InputError } from './input-error.ts'
-import { resolveTyped } from './place.ts'
 import { testnetName } from './testnet-name.ts'
 import { addressOf } from './typed-url.ts'
 
@@ -32,15 +29,14 @@ export type FoundValidator = TestnetStatus['generations'][number]['validators'][
 }
 
 export const VALIDATOR_EXPECTED =
-  'a validator as shard/index such as 0/2, or its name, RPC address or folder'
+  'a validator as shard/index such as 0/2, or its name or RPC address'
 
 const SEAT = /^(\d{1,5})\/(\d{1,5})$/
 const NAME = /^(?:pods?\/)?([a-z0-9-]+)-g(\d{1,9})-shard-(\d{1,5})-(\d{1,5})$/
-const FOLDER = /^([^/]+)\/generation-(\d+)\/shard-(\d+)\/validator-(\d+)(?:\/data)?$/
 
 /**
- * Reads `shard/index`, a name as `status` and kubectl print it, or the folder, data folder or RPC
- * address of a validator of this machine. Null when the text is none of these.
+ * Reads `shard/index`, a name as `status` and kubectl print it, or the RPC address of a validator
+ * of this machine. Null when the text is none of these.
  */
 export async function parseValidator(
   place: LocalPlace,
@@ -48,7 +44,7 @@ export async function parseValidator(
 ): Promise<TypedValidator | null> {
   const seat = SEAT.exec(typed)
   if (seat !== null) return { shard: Number(seat[1]), validator: Number(seat[2]) }
-  const [, testnet, ...numbers] = NAME.exec(typed) ?? FOLDER.exec(belowHome(place, typed)) ?? []
+  const [, testnet, ...numbers] = NAME.exec(typed) ?? []
   const [generation = 0, shard = 0, validator = 0] = numbers.map(Number)
   if (testnet !== undefined) return { testnet, generation, shard, validator }
   return /:\d/.test(typed) ? listenerAt(place, addressOf(typed)) : null
@@ -85,15 +81,7 @@ export function parsePodName(typed: string): { testnet: string; name: string } |
   return testnet === undefined ? null : { testnet, name: typed.slice(typed.indexOf('/') + 1) }
 }
 
-function belowHome({ home }: LocalPlace, typed: string): string {
-  const path = resolveTyped(typed)
-  // A data folder may be missing, and the way to a home may lead through links.
-  const isThere = existsSync(path) && existsSync(home)
-  return isThere ? relative(realpathSync(home), realpathSync(path)) : relative(home, path)
-}
-
 async function listenerAt(place: LocalPlace, address: string | null) {
-  const wanted = address?.replace(/^localhost:/, '127.0.0.1:')
   for (const testnet of listTestnets(place)) {
     const status = await statusOf(place, testnet).catch((error: unknown) => {
       if (error instanceof LocalError) return null // It must not hide the others.
@@ -102,7 +90,7 @@ async function listenerAt(place: LocalPlace, address: string | null) {
     // A testnet that is stopped may have left its ports to another one.
     if (status === null || status.state === 'stopped') continue
     const all = [...status.validators, ...status.otherValidators]
-    const found = all.find(({ httpAddress }) => httpAddress === wanted)
+    const found = all.find(({ httpAddress }) => httpAddress === address)
     if (found === undefined) continue
     const { generation, shard, validator } = found
     return { testnet, generation, shard, validator }

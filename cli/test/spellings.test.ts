@@ -3,8 +3,6 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { pathToFileURL } from 'node:url'
-import { gunzipSync, gzipSync } from 'node:zlib'
 import { API_VERSION } from '@shardnet/operator/api'
 import { reportsHome } from '../src/place.ts'
 import { type Kind, USES } from './argument-uses.ts'
@@ -56,7 +54,7 @@ class Table {
 
   async #run(line: string, piped: string | null): Promise<string> {
     if (piped === null) return this.#user.run(line)
-    const input = gzipSync(piped === '' ? '' : readFileSync(join(this.#user.place.home, piped)))
+    const input = piped === '' ? Buffer.alloc(0) : readFileSync(join(this.#user.place.home, piped))
     return textOf(await this.#user.start(line, input).ended)
   }
 
@@ -93,8 +91,8 @@ function* reportSpellings(context: TestContext, home: string, isRemoved: boolean
   const stored = join(reportsHome(), `spelling-${basename(home)}`)
   context.after(() => rmSync(stored, { recursive: true, force: true }))
   const page = join(stored, 'report.html')
-  const copies = isRemoved ? [] : ['copy.json.gz', '-']
-  const own = [basename(stored), stored, page, pathToFileURL(page).href, `${stored}/result.json`]
+  const copies = isRemoved ? [] : ['copy.json', '-']
+  const own = [basename(stored), stored, page, `${stored}/result.json`]
   for (const spelling of [...own, ...copies]) {
     cpSync(join(home, 'run'), stored, { recursive: true })
     yield spelling
@@ -113,28 +111,36 @@ test('what one command prints, the next one takes', async (context) => {
   await context.test('a validator behind a TLS proxy is asked, and takes load', async () => {
     const verify = `verify account 0/9 --genesis ${networkId} --target ${proxy.https}`
     await user.expect(user.start(verify), /^0 .*: balance 5000\n/)
-    const load = `load --target ${proxy.https} --rate 10 --out run --json copy.json.gz --duration`
+    const load = `load --target ${proxy.https} --rate 10 --out run --json copy.json --duration`
     const loaded = await runMeasured(2, (seconds) => user.start(`${load} ${seconds}s`).ended)
     assert.match(textOf(loaded), /^0 /)
     assert.ok(
       proxy.paths.has('/rpc/stream') && proxy.paths.has('/rpc/metrics'),
       [...proxy.paths].join(),
     )
-    const copy = gunzipSync(readFileSync(join(home, 'copy.json.gz')))
+    const copy = readFileSync(join(home, 'copy.json'))
     assert.deepEqual(copy, readFileSync(join(home, 'run/result.json')))
   })
   await table.try('REPORT', (_, use) => reportSpellings(context, home, use.includes(' rm ')))
   await user.until('snapshot export 0/2 state', /^0 /)
   cpSync(user.status.genesisFile ?? '', join(home, 'genesis'))
-  const addresses = [httpAddress, `http://${local}/`]
-  const folders = [dataDirectory, `${dirname(dataDirectory)}/`]
-  await table.try('VALIDATOR', () => ['0/2', name, `pod/${name}`, ...addresses, ...folders])
-  await table.try('FILE', (file) => {
-    if (file === '') return ['new/file', 'new/file.gz', '-']
-    writeFileSync(join(home, `${file}.gz`), gzipSync(readFileSync(join(home, file))))
-    return [file, `${pathToFileURL(join(home, file)).href}.gz`, '-']
+  await table.try('VALIDATOR', () => [
+    '0/2',
+    name,
+    `pod/${name}`,
+    httpAddress,
+    `http://${httpAddress}/`,
+  ])
+  await table.try('FILE', (file) => [file === '' ? 'new/file' : file, '-'])
+  await context.test('only snapshot commands take the folder of a validator', async () => {
+    for (const path of [dataDirectory, dirname(dataDirectory)]) {
+      await user.expect(`snapshot export ${path} /dev/null`, /^0 Snapshot of shard 0/)
+      await user.expect(`validator replace ${path}`, /^2 shardnet: VALIDATOR: expected a validator/)
+      await user.expect(`logs ${path}`, /^2 shardnet: TESTNET: expected the name or folder/)
+      await user.expect(`fault kill --validator ${path}`, /^2 shardnet: --validator: expected/)
+    }
   })
   await user.expect('down one', /^0 /)
-  await table.try('TESTNET', () => ['one', 'testnet/one', folder, 'testnets/one/', 'one.json'])
+  await table.try('TESTNET', () => ['one', 'testnet/one', folder, 'testnets/one/'])
   rmSync(join(home, 'testnets/local'), { recursive: true })
 })

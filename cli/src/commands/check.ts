@@ -19,20 +19,18 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
 }
 
 async function check(typed: string | undefined, name: string | undefined): Promise<ExitCode> {
-  const { listTestnets, statusOf } = await import('@shardnet/operator/local')
+  const { statusOf } = await import('@shardnet/operator/local')
   const { localPlace, resolveTyped } = await import('../place.ts')
   const { copiedFiles } = await import('../run/copied-files.ts')
   const { checkFiles, checkRunning } = await import('../run/safety.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { isLocalTestnet, testnetName } = await import('../testnet-name.ts')
   const { safetyText } = await import('../view/safety-text.ts')
   const place = localPlace()
   const isFolder =
-    typed !== undefined && name === undefined && existsSync(`${resolveTyped(typed)}/genesis.json`)
-  if (
-    !isFolder &&
     typed !== undefined &&
-    !listTestnets(place).includes(testnetName(place, typed))
-  ) {
+    name === undefined &&
+    existsSync(`${resolveTyped(typed, 'TESTNET|DIR')}/genesis.json`)
+  if (!isFolder && typed !== undefined && !isLocalTestnet(place, typed)) {
     const expected = 'a testnet of this machine, or a folder with a genesis.json'
     throw new InputError([flagProblem('TESTNET|DIR', expected, JSON.stringify(typed))])
   }

@@ -24,7 +24,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     .description('inspect a testnet in a cluster; as a plugin: kubectl shardnet')
   const add = (name: string, description: string): Command =>
     withClusterFlags(group.command(name))
-      .argument('<TESTNET>', 'name or manifest of the Testnet')
+      .argument('<TESTNET>', 'name of the Testnet')
       .description(description)
   add('status', 'print its state, its shards and where clients find it').action(
     async (name: string, flags: ClusterFlags) => end(await status(await nameOf(name), flags)),

@@ -46,7 +46,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .command('diff')
     .argument(
       '<REPORTS_A>',
-      'baseline: name, folder, page or result file of a report; several with commas or a pattern',
+      'baseline: name, folder, page or result file of a report; several with a pattern',
     )
     .argument('<REPORTS_B>', 'runs to compare with it, in the same form')
     .addOption(jsonOption('also write the comparison to FILE'))

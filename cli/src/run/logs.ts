@@ -14,7 +14,7 @@ import { flagProblem, refuse } from '../input-error.ts'
 import { LogTail } from '../log-tail.ts'
 import { localPlace } from '../place.ts'
 import { testnetName } from '../testnet-name.ts'
-import { newFileProblems, writeTyped } from '../typed-file.ts'
+import { gzipNameProblems, newFileProblems, writeTyped } from '../typed-file.ts'
 import { parseValidator, type TypedValidator, VALIDATOR_EXPECTED } from '../typed-validator.ts'
 import { logJson, logText, mergedByTime, parseLogLine } from '../view/log-lines.ts'
 
@@ -70,7 +70,8 @@ export async function runLogs(
 
 /** Logs replace no file, and only standard output follows them. */
 export function logFileProblems(json = '-', follow = false): readonly string[] {
-  if (!follow || json === '-') return newFileProblems(json, '--json')
+  if (!follow || json === '-')
+    return [...gzipNameProblems(json, '--json'), ...newFileProblems(json, '--json')]
   return [flagProblem('--json', '- together with --follow', JSON.stringify(json))]
 }
 

@@ -18,7 +18,7 @@ export interface ReportFiles {
  * @throws {InputError} when the report would replace a file of the user's.
  */
 export async function reportFilesFor(out: string | undefined): Promise<ReportFiles> {
-  const folder = out === undefined ? await newFolder() : resolveTyped(out)
+  const folder = out === undefined ? await newFolder() : resolveTyped(out, '--out')
   const files = reportFilesIn(folder)
   await mkdir(folder, { recursive: true })
   return files

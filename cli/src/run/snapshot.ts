@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import {
   type Genesis,
   loadNodeConfig,
@@ -43,7 +44,7 @@ export async function runExport(
     problems.push(flagProblem('FILE', 'a file, or - with a pipe', '- on a terminal'))
   const { bytes, facts, skipped } = await newestOf(validator, flags, problems)
   for (const sentence of skipped) process.stderr.write(`Skipped ${sentence}.\n`)
-  writeTyped(file, bytes)
+  writeTyped(file, file.endsWith('.gz') ? gzipSync(bytes) : bytes)
   if (file === '-') return report(facts, 'Written to standard output', flags, process.stderr)
   return report(facts, `Written to ${resolveTyped(file)}`, flags)
 }

@@ -36,7 +36,9 @@ test('only the parsers read what was typed', () => {
     sources
       .filter(({ code }) => pattern.test(code))
       .map(({ path }) => path.slice('cli/src/'.length))
-  assert.deepEqual(having(/readFile\w*\(resolveTyped|process\.stdin/), ['typed-file.ts'])
+  assert.deepEqual(having(/readFile\w*\(resolveTyped|readSync\(0|process\.stdin/), [
+    'typed-file.ts',
+  ])
   assert.deepEqual(having(/\{64\}/), ['typed-hash.ts'])
   assert.deepEqual(having(/[+}]\)?\\\/\(?(?:\\d|\[0-9\])/), [
     'typed-account.ts',
