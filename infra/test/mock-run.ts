@@ -51,7 +51,7 @@ export interface MockFaults {
   readonly suffix?: string
   /** What registries and address services answer. */
   readonly internet?: Internet
-  /** The programs on the PATH; those of all clouds when left out. */
+  /** The programs on the PATH; skopeo and those of all clouds when left out. */
   readonly programs?: readonly string[]
   readonly isPreview?: boolean
 }

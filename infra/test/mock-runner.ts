@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { Worker } from 'node:worker_threads'
 import type { MockFaults, MockRun } from './mock-run.ts'
 
-/** A run, what it told the user beside its error, and its requests: `METHOD host/path status`. */
-export type ToldRun = MockRun & { readonly said: string; readonly requests: readonly string[] }
+/** A run, what it told the user beside its error, and its calls of skopeo for a registry. */
+export type ToldRun = MockRun & { readonly said: string; readonly registryCalls: readonly string[] }
 
 /**
  * Runs the program under mocks in a worker thread, because the test runner's promise hooks would

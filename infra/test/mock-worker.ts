@@ -1,4 +1,6 @@
+import childProcess from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parentPort } from 'node:worker_threads'
@@ -19,7 +21,26 @@ export interface MockRequest {
   readonly faults: MockFaults
 }
 
-const PROGRAMS = ['aws', 'az', 'gcloud', 'gke-gcloud-auth-plugin']
+const PROGRAMS = ['aws', 'az', 'gcloud', 'gke-gcloud-auth-plugin', 'skopeo']
+const { execFile } = childProcess
+
+type Exited = (error: Error | null, output: Buffer, errors: Buffer) => void
+
+/** Lets the recorded skopeo answer in place of the program, which need not be installed. */
+function replaceSkopeo(internet: RecordedInternet): void {
+  const standIn = (...given: [string, string[], object, Exited]): unknown => {
+    const [file, args, , exited] = given
+    if (file !== 'skopeo') return Reflect.apply(execFile, undefined, given)
+    try {
+      return exited(null, Buffer.from(internet.skopeo(args)), Buffer.alloc(0))
+    } catch (error) {
+      const line = `level=fatal msg=${JSON.stringify((error as Error).message)}\n`
+      return exited(new Error('exit 1'), Buffer.alloc(0), Buffer.from(line))
+    }
+  }
+  Reflect.set(childProcess, 'execFile', standIn)
+  syncBuiltinESMExports()
+}
 
 let turn: Promise<void> = Promise.resolve()
 
@@ -38,14 +59,15 @@ async function answer(before: Promise<void>, { id, config, faults }: MockRequest
   // A worker has an environment and globals of its own.
   process.env['PATH'] = folder
   globalThis.fetch = (...given) => internet.answer(new Request(...given))
+  replaceSkopeo(internet)
   const run = await runIn(
     config,
     () => program(() => Promise.resolve(state), ask, new Date(now)),
     faults,
   )
   rmSync(folder, { recursive: true })
-  const { requests } = internet
-  parentPort?.postMessage({ id, run: { ...run, said: said.join('\n'), requests } }, [])
+  const { registryCalls } = internet
+  parentPort?.postMessage({ id, run: { ...run, said: said.join('\n'), registryCalls } }, [])
 }
 
 // The SDK has one state for the whole thread: runs take turns.

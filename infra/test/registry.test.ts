@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { loadArchive } from '../src/image/archive.ts'
-import { pushImage } from '../src/image/push.ts'
 import { record } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import type { Asked, MockFaults } from './mock-run.ts'
 import { MockRunner, type ToldRun } from './mock-runner.ts'
-import { ACR_TOKEN, type Internet, RecordedInternet } from './recorded-internet.ts'
+import { ACR_TOKEN, type Internet } from './recorded-internet.ts'
 import { CLOUD_TOKENS } from './recorded-outputs.ts'
 import { stackOf } from './stack-file.ts'
 import { archiveFile, testImage } from './test-image.ts'
@@ -22,7 +20,7 @@ after(async () => {
 })
 
 const both = testImage(['amd64', 'arm64', 'unknown'])
-const { digest } = both.root
+const { digest } = both
 const { image: _image, ...unnamed } = threeClouds
 const pushing = { ...unnamed, imageArchive: archiveFile(folder, both) }
 const [aws, gcp] = threeClouds.clouds
@@ -73,8 +71,11 @@ describe('without a named image', () => {
       repositories.map((repository) => ({ repository, digest })),
     )
     for (const repository of repositories) {
-      const tagged = `PUT ${repository.replace('/', '/v2/')}/manifests/image-${digest.slice(-12)} 201`
-      assert.ok(run.requests.includes(tagged), tagged)
+      const tagged = `.tar docker://${repository}:image-${digest.slice(-12)}`
+      assert.ok(
+        run.registryCalls.some((line) => line.endsWith(tagged)),
+        tagged,
+      )
     }
     assert.equal(specOf(run)['image'], digest)
     assert.deepEqual(valuesOf(run, 'imagePullSecrets'), [[], [], []])
@@ -127,25 +128,36 @@ describe('without a named image', () => {
     assert.equal(grants.filter(({ type, name }) => awaited.has(`${type}::${name}`)).length, 2)
   })
 
-  test('no token is in an input, an output, a log line or an address', () => {
+  test('no token is in an input, an output, a log line or a command line', () => {
     assert.equal(run.said.match(/Pushed/g)?.length, 3)
     for (const token of [...Object.values(CLOUD_TOKENS), ACR_TOKEN])
       assert.ok(!JSON.stringify(run).includes(token), token)
   })
 
+  test('skopeo gets each login in a file that is removed afterwards, and verifies TLS', () => {
+    assert.equal(run.registryCalls.length, 6)
+    for (const line of run.registryCalls) {
+      assert.ok(!existsSync(/authfile=(\S+)/.exec(line)?.[1] ?? assert.fail(line)), line)
+      assert.doesNotMatch(line, /creds|tls-verify/)
+    }
+  })
+
   test('a preview asks no registry, and a second `up` sends nothing', async () => {
     const preview = await runner.launch(onAws, { isPreview: true })
-    assert.deepEqual(preview.requests, [])
+    assert.deepEqual(preview.registryCalls, [])
     assert.deepEqual(valuesOf(preview, 'image'), valuesOf(run, 'image').slice(0, 1))
     const again = await runner.launch(onAws, {
       internet: { images: { [`${ECR}/${names[0]}`]: both } },
     })
-    assert.deepEqual(new Set(again.requests.map((line) => line.split(' ')[0])), new Set(['HEAD']))
+    assert.deepEqual(
+      again.registryCalls.map((line) => line.split(' ')[2]),
+      ['inspect'],
+    )
   })
 
-  test('a push that fails says so, and no operator is installed to wait for it', async () => {
-    const failed = await runner.run(onAws, { internet: { statuses: { [ECR]: 400 } } })
-    assert.match(failed.error ?? '', /could not be pushed to \d+\.dkr.*answers 400.*\n.*again/)
+  test('an archive that changes after its check fails the push, and no operator is installed', async () => {
+    const failed = await runner.run(onAws, { internet: { rebuilt: testImage(['amd64']) } })
+    assert.match(failed.error ?? '', /could not be pushed to \d+\.dkr.*has changed.*\n.*again/)
     assert.deepEqual(operatorsOf(failed), [])
   })
 
@@ -159,61 +171,23 @@ describe('without a named image', () => {
         .filter((line) => line.includes('image changes'))
     assert.deepEqual(await warnings(pushing.imageArchive), [])
     const [warning = ''] = await warnings(archiveFile(folder, next))
-    assert.ok(warning.includes(`from ${digest} to ${next.root.digest}`), warning)
+    assert.ok(warning.includes(`from ${digest} to ${next.digest}`), warning)
   })
 
   test('an archive that cannot be used is refused with the command that builds one', async () => {
-    const [layer = ''] = Object.keys(both.contents)
-    const { [layer]: _layer, ...others } = both.contents
-    const cut = join(folder, 'cut.tar')
-    writeFileSync(cut, readFileSync(pushing.imageArchive).subarray(0, 5_000))
-    const damaged = { ...both, contents: { ...others, [layer]: 'other' } }
     for (const [imageArchive, why] of [
       [join(folder, 'none.tar'), 'there is no'],
       [
         archiveFile(folder, testImage(['arm64'])),
         'is for linux/arm64, and the pools are linux/amd64',
       ],
-      [archiveFile(folder, { ...both, contents: others }), `it lacks ${layer}`],
-      [archiveFile(folder, damaged), `${layer} is damaged`],
-      [cut, 'is no whole OCI archive'],
-      [import.meta.filename, 'is no whole OCI archive'],
-      [folder, 'is no whole OCI archive'],
+      [import.meta.filename, 'is no usable OCI archive .*invalid tar header'],
     ])
       assert.match(
         await refusal({ ...pushing, imageArchive }),
         new RegExp(`1 problem:\n  shardnet:imageArchive: .*${why}.*npm run release`),
       )
   })
-
-  test('an archive whose index.json lists the platforms is that index', async () => {
-    const read = await loadArchive(archiveFile(folder, both, both.contents[digest]))
-    assert.ok(read.kind === 'archive')
-    assert.equal(read.archive.root.digest, digest)
-    assert.deepEqual(read.archive.platforms, ['linux/amd64', 'linux/arm64'])
-  })
-})
-
-test('a push gives its login to no other host, and to no token service without TLS', async (context) => {
-  const read = await loadArchive(pushing.imageArchive)
-  assert.ok(read.kind === 'archive')
-  const login = { username: 'AWS', password: CLOUD_TOKENS.aws }
-  const push = () => pushImage(read.archive, { host: ECR, path: 'a' }, async () => login, [])
-  const sentElsewhere = async (header: string, value: string) => {
-    const internet = new RecordedInternet()
-    const seen: (string | null)[] = []
-    context.mock.method(globalThis, 'fetch', async (url: URL, init: RequestInit) => {
-      const request = new Request(url, init)
-      if (url.host !== ECR) seen.push(request.headers.get('authorization'))
-      const answer = await internet.answer(request)
-      if (answer.headers.has(header)) answer.headers.set(header, value)
-      return answer
-    })
-    await assert.rejects(push)
-    return seen
-  }
-  assert.deepEqual(await sentElsewhere('location', 'https://other.test/v2/a/blobs/1'), [null])
-  assert.deepEqual(await sentElsewhere('www-authenticate', 'Bearer realm="http://other.test"'), [])
 })
 
 describe('a named image', () => {
@@ -232,15 +206,15 @@ describe('a named image', () => {
     const single = testImage(['amd64'])
     for (const [image, place, found] of [
       [`${NAME}:1.0`, NAME, both],
-      ['lab/shardnet:1.0', 'registry-1.docker.io/lab/shardnet', single],
-      ['docker.io/shardnet:1.0', 'registry-1.docker.io/library/shardnet', single],
+      ['lab/shardnet:1.0', 'docker.io/lab/shardnet', single],
+      ['docker.io/shardnet:1.0', 'docker.io/library/shardnet', single],
     ] as const) {
       const run = await runner.launch(
         { ...named, image },
         { internet: { images: { [place]: found } } },
       )
-      assert.equal(specOf(run)['image'], `${image}@${found.root.digest}`)
-      assert.deepEqual(valuesOf(run, 'image'), [{ repository: image, digest: found.root.digest }])
+      assert.equal(specOf(run)['image'], `${image}@${found.digest}`)
+      assert.deepEqual(valuesOf(run, 'image'), [{ repository: image, digest: found.digest }])
       assert.deepEqual(all(run, ':Repository'), [])
     }
   })
@@ -278,7 +252,7 @@ describe('a named image', () => {
   const arm = 'is for linux/arm64, and the pools are linux/amd64: .*--platform linux/amd64'
   const unasked = 'image: could not be asked for: .*add image to skipChecks'
   const refusals: readonly (readonly [string, object, Internet, string])[] = [
-    ['does not exist', {}, {}, 'image: .* does not exist: ghcr.io answers 404'],
+    ['does not exist', {}, {}, 'image: .* does not exist: manifest unknown'],
     ['was built on an Apple laptop', {}, { images: { [NAME]: testImage(['arm64']) } }, arm],
     [
       'has an index without amd64',
@@ -289,8 +263,12 @@ describe('a named image', () => {
     ['is private', {}, { images, login }, 'image: .* is private .*Set imageCredentials'],
     ['has wrong credentials', wrong, { images, login }, 'imageCredentials: may not pull'],
     ['has a registry that is away', {}, { down: ['ghcr.io'] }, unasked],
-    ['has a registry that limits requests', {}, { statuses: { 'ghcr.io': 429 } }, unasked],
-    ['has a registry that is none', {}, { statuses: { 'ghcr.io': 200 } }, unasked],
+    [
+      'has a registry that is none',
+      {},
+      { images: { [NAME]: { ...both, manifest: '<html>' } } },
+      unasked,
+    ],
     ['is on this machine', { image: 'localhost:5000/shardnet:1' }, {}, 'cannot pull from this'],
     ['stands beside an archive', { imageArchive: 'a.tar' }, {}, 'imageArchive: is not used'],
     ['is left out beside credentials', { image: '', imageCredentials }, {}, 'are for a named'],
@@ -305,7 +283,7 @@ describe('a named image', () => {
     const existing = { cloud: 'existing', name: 'here', kubeconfigFile: 'none' }
     assert.match(await refusal({ ...pushing, clouds: [aws, existing] }), /image: an existing/)
     const run = await runner.launch({ ...named, skipChecks: threeClouds.skipChecks })
-    assert.deepEqual([run.requests, specOf(run)['image']], [[], named.image])
+    assert.deepEqual([run.registryCalls, specOf(run)['image']], [[], named.image])
   })
 })
 
@@ -346,6 +324,18 @@ describe('the caller’s address', () => {
       assert.match(await refusal(mine, { internet }), /write it in place of my-address/)
     }
   })
+})
+
+test('a missing skopeo is refused before anything is made, unless no image is pushed or checked', async () => {
+  const faults = { programs: ['aws'] }
+  const named = { ...threeClouds, clouds: [aws] }
+  const missing = 'needs skopeo, which is not on the PATH: install it'
+  assert.match(await refusal(onAws, faults), new RegExp(`1 problem:\n.*imageArchive: .*${missing}`))
+  assert.match(
+    await refusal({ ...named, skipChecks: ['placeholders', 'address'] }, faults),
+    new RegExp(`1 problem:\n.*image: .*${missing}.*add image to skipChecks`),
+  )
+  await runner.launch(named, faults)
 })
 
 test('every program that a kubeconfig runs is looked for, and only for the clouds of the stack', async () => {

@@ -1,9 +1,9 @@
 import * as pulumi from '@pulumi/pulumi'
 import { createHash } from 'node:crypto'
 import type { ImageArchive } from '../image/archive.ts'
+import type { Login } from '../image/docker-config.ts'
 import { pushImage } from '../image/push.ts'
 import { parseReference } from '../image/reference.ts'
-import type { Login } from '../image/registry-client.ts'
 
 /**
  * The name of a cluster's registry, from the id of a resource that only this cluster has. Letters
@@ -28,13 +28,12 @@ interface Target {
  */
 export function pushed(archive: ImageArchive, target: Target): pulumi.Output<string> {
   return target.repository.apply(async (name) => {
-    const image = `${name}@${archive.root.digest}`
+    const image = `${name}@${archive.digest}`
     if (pulumi.runtime.isDryRun()) return image
-    const repository = parseReference(image)
+    const { host } = parseReference(image)
     try {
-      const sent = await pushImage(archive, repository, () => target.loginOf(repository.host))
-      if (sent > 0)
-        await pulumi.log.info(`Pushed ${image} (${(sent / 1e6).toFixed(1)} MB).`, target.resource)
+      const outcome = await pushImage(archive, name, () => target.loginOf(host))
+      if (outcome === 'pushed') await pulumi.log.info(`Pushed ${image}.`, target.resource)
       return image
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)

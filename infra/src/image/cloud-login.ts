@@ -1,10 +1,9 @@
 // Each cloud's provider has the user's credentials already, so no program is run. What a function
 // of a provider returns is not stored in the stack's state.
 import type * as pulumi from '@pulumi/pulumi'
-import { z } from 'zod'
-import { jsonOf } from './manifest.ts'
-import { originOf } from './reference.ts'
-import { accepted, type Login, RegistryError, send } from './registry-client.ts'
+import { fetchText } from '../fetch-text.ts'
+import type { Login } from './docker-config.ts'
+import { isLoopback } from './reference.ts'
 
 /** For the ECR registries of a region. */
 export async function ecrLogin(region: string, options?: pulumi.InvokeOptions): Promise<Login> {
@@ -19,8 +18,6 @@ export async function artifactRegistryLogin(options?: pulumi.InvokeOptions): Pro
   return { username: 'oauth2accesstoken', password: (await getClientConfig(options)).accessToken }
 }
 
-const Exchanged = z.object({ refresh_token: z.string() })
-
 /**
  * ACR exchanges an access token of Microsoft Entra for a refresh token, which is the password of
  * the null GUID (https://azure.github.io/acr/AAD-OAuth.html).
@@ -33,13 +30,10 @@ export async function acrLogin(host: string, options: pulumi.InvokeOptions): Pro
     tenant: (await azure.getClientConfig(options)).tenantId,
     access_token: (await azure.getClientToken({}, options)).token,
   })
-  const url = new URL('/oauth2/exchange', originOf(host))
-  const { bytes } = accepted(
-    url,
-    await send(url, { method: 'POST', body, redirect: 'manual' }),
-    [200],
-  )
-  const password = Exchanged.safeParse(jsonOf(bytes)).data?.refresh_token
-  if (password === undefined) throw new RegistryError(400, `${host} gave no refresh token`)
+  const url = new URL(`${isLoopback(host) ? 'http' : 'https'}://${host}/oauth2/exchange`)
+  const answer = await fetchText(url, { method: 'POST', body })
+  // An error of JSON.parse would quote the answer, and with it the token.
+  const password = /"refresh_token"\s*:\s*"([^"]+)"/.exec(answer)?.[1]
+  if (password === undefined) throw new Error(`${host} gave no refresh token`)
   return { username: '00000000-0000-0000-0000-000000000000', password }
 }

@@ -1,9 +1,15 @@
 import { DOCKER_HUB, parseReference } from './reference.ts'
-import { basicOf, type Login } from './registry-client.ts'
 
-/** The content of a pull Secret for the registry of an image. */
-export function dockerConfigOf(image: string, login: Login): string {
+/** What `docker login` would be given. */
+export interface Login {
+  readonly username: string
+  readonly password: string
+}
+
+/** The content of a pull Secret, or of skopeo's auth file, for the registry of an image. */
+export function dockerConfigOf(image: string, { username, password }: Login): string {
   const { host } = parseReference(image)
   const server = host === DOCKER_HUB ? 'https://index.docker.io/v1/' : host
-  return JSON.stringify({ auths: { [server]: { auth: basicOf(login) } } })
+  const auth = Buffer.from(`${username}:${password}`).toString('base64')
+  return JSON.stringify({ auths: { [server]: { auth } } })
 }

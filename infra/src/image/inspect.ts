@@ -1,28 +1,71 @@
-import { digestOf, MANIFEST_TYPES, parseManifest, platformsOf } from './manifest.ts'
-import type { Reference } from './reference.ts'
-import { type Login, RegistryClient, RegistryError } from './registry-client.ts'
+import { createHash } from 'node:crypto'
+import { z } from 'zod'
+import type { Login } from './docker-config.ts'
+import { parseReference } from './reference.ts'
+import { runSkopeo, SkopeoError, withRegistryFlags } from './skopeo.ts'
 
-/** What a registry says of an image. `unasked` says nothing about the image. */
+/** The digest of an image's index or only manifest, and its platforms, such as `linux/amd64`. */
+export interface ImageFacts {
+  readonly digest: string
+  readonly platforms: readonly string[]
+}
+
+/** What a registry says of an image. `failed` says nothing about the image. */
 export type Inspection =
-  | { readonly kind: 'image'; readonly digest: string; readonly platforms: readonly string[] }
-  | { readonly kind: 'missing' | 'denied' | 'unasked'; readonly reason: string }
+  | ({ readonly kind: 'image' } & ImageFacts)
+  | { readonly kind: SkopeoError['kind']; readonly reason: string }
+
+const Platform = z.object({ os: z.string(), architecture: z.string() })
+const Manifest = z.union([
+  z.object({ manifests: z.array(z.object({ platform: Platform.optional() })) }),
+  z.object({ config: z.object({}) }),
+])
 
 /** Asks for an image's manifest as a machine does that pulls it; without a login, anonymously. */
-export async function inspectImage(image: Reference, login: Login | null): Promise<Inspection> {
-  const client = new RegistryClient(image, login, 'pull')
-  const get = async (place: string, accept: string) =>
-    (await client.ask(client.urlOf(place), { method: 'GET', headers: { accept } }, [200])).bytes
+export async function inspectImage(image: string, login: Login | null): Promise<Inspection> {
+  // skopeo refuses a name with both tag and digest (findings/skopeo-tag-and-digest.sh).
+  const { host, path, version } = parseReference(image)
+  const source = `docker://${host}/${path}${version.includes(':') ? '@' : ':'}${version}`
   try {
-    const bytes = await get(`manifests/${image.version}`, MANIFEST_TYPES)
-    const manifest = parseManifest(bytes)
-    if (manifest === null)
-      return { kind: 'unasked', reason: `${image.host} answers with something that is no manifest` }
-    const platforms = await platformsOf(manifest, (digest) => get(`blobs/${digest}`, '*/*'))
-    return { kind: 'image', digest: digestOf(bytes), platforms }
+    const read = (flags: readonly string[]) => readImageFacts(source, flags)
+    return { kind: 'image', ...(await withRegistryFlags('inspect', { image, login }, read)) }
   } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    const { status, message: reason } = error
-    if (status === 404) return { kind: 'missing', reason }
-    return { kind: status === 401 || status === 403 ? 'denied' : 'unasked', reason }
+    if (!(error instanceof SkopeoError)) throw error
+    return { kind: error.kind, reason: error.message }
+  }
+}
+
+/**
+ * Reads the digest and platforms of an image.
+ * @param source is the image in skopeo's notation, such as `dir:PATH`.
+ * @throws {SkopeoError} when there is no such image.
+ */
+export async function readImageFacts(
+  source: string,
+  flags: readonly string[] = [],
+): Promise<ImageFacts> {
+  const read = (...more: string[]) => runSkopeo('inspect', ['--raw', ...more, ...flags, source])
+  const bytes = await read()
+  const manifest = Manifest.safeParse(parseJson(bytes)).data
+  if (manifest === undefined) throw new SkopeoError('the answer is no manifest')
+  // An index lists its platforms, and a single image has its platform in its configuration.
+  const platforms =
+    'manifests' in manifest
+      ? manifest.manifests.map(({ platform }) => platform)
+      : [Platform.safeParse(parseJson(await read('--config'))).data]
+  return {
+    digest: `sha256:${createHash('sha256').update(bytes).digest('hex')}`,
+    // Build attestations are listed as images of the platform unknown/unknown.
+    platforms: platforms.flatMap((each) =>
+      each === undefined || each.os === 'unknown' ? [] : [`${each.os}/${each.architecture}`],
+    ),
+  }
+}
+
+function parseJson(bytes: Buffer): unknown {
+  try {
+    return JSON.parse(String(bytes))
+  } catch {
+    return undefined
   }
 }

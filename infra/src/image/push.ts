@@ -1,73 +1,54 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Content, ImageArchive } from './archive.ts'
-import { MANIFEST_TYPES } from './manifest.ts'
-import type { Repository } from './reference.ts'
-import { type Login, RegistryClient, RegistryError } from './registry-client.ts'
+import { EXACT_COPY, type ImageArchive } from './archive.ts'
+import type { Login } from './docker-config.ts'
+import { inspectImage } from './inspect.ts'
+import { runSkopeo, withPrivateFolder, withRegistryFlags } from './skopeo.ts'
 
 /** The name of a new registry, and the rights on it, can take a minute to be known everywhere. */
 const RETRY_DELAYS_MS = [2_000, 5_000, 15_000, 40_000]
-const PASSING = new Set([401, 403, 404, 408, 429])
 
 /**
- * Copies an image into a repository, and sends only what is not there: a second push sends nothing,
- * and one after a failure goes on with the missing layers. Resolves with the bytes sent.
- * @param loginOf is asked for each attempt, because its password may be short-lived.
- * @throws {RegistryError} of the last attempt.
+ * Copies an archive into a repository, unless the image is `present`. skopeo uploads only missing
+ * layers, so a push continues one that failed.
+ * @param repository is the registry's host and the path.
+ * @param getLogin is called for each attempt, because a password may be short-lived.
+ * @throws the error of the last attempt, or an error if the archive has changed since its check.
  */
 export async function pushImage(
   archive: ImageArchive,
-  repository: Repository,
-  loginOf: () => Promise<Login>,
+  repository: string,
+  getLogin: () => Promise<Login>,
   delaysMs: readonly number[] = RETRY_DELAYS_MS,
-): Promise<number> {
+): Promise<'pushed' | 'present'> {
+  let digest: string
   try {
-    return await pushOnce(archive, new RegistryClient(repository, await loginOf(), 'pull,push'))
+    const login = await getLogin()
+    // The root manifest is uploaded last, so a registry that has it has every layer.
+    const found = await inspectImage(`${repository}@${archive.digest}`, login)
+    if (found.kind === 'image') return 'present'
+    digest = await copyToRegistry(archive, repository, login)
   } catch (error) {
     const [delayMs, ...later] = delaysMs
-    if (delayMs === undefined || !mayPass(error)) throw error
+    if (delayMs === undefined) throw error
     await delay(delayMs)
-    return pushImage(archive, repository, loginOf, later)
+    return pushImage(archive, repository, getLogin, later)
   }
+  if (digest !== archive.digest) throw new Error(`${archive.file} has changed since it was checked`)
+  return 'pushed'
 }
 
-function mayPass(error: unknown): boolean {
-  if (!(error instanceof RegistryError)) return false
-  return error.status === null || error.status >= 500 || PASSING.has(error.status)
-}
-
-async function pushOnce(
-  { root, manifests, blobs }: ImageArchive,
-  client: RegistryClient,
-): Promise<number> {
-  const has = async (kind: 'manifests' | 'blobs', { digest }: Content): Promise<boolean> => {
-    const request = { method: 'HEAD', headers: { accept: MANIFEST_TYPES } } as const
-    return (await client.ask(client.urlOf(`${kind}/${digest}`), request, [200, 404])).status === 200
-  }
-  const putManifest = ({ mediaType, bytes: body }: Content, name: string) => {
-    const request = { method: 'PUT', headers: { 'content-type': mediaType }, body } as const
-    return client.ask(client.urlOf(`manifests/${name}`), request, [200, 201])
-  }
-  // The root goes last, so where it is, everything is.
-  if (await has('manifests', root)) return 0
-  let sent = root.bytes.length
-  for (const blob of blobs) {
-    if (await has('blobs', blob)) continue
-    await putBlob(client, blob)
-    sent += blob.bytes.length
-  }
-  for (const manifest of manifests) await putManifest(manifest, manifest.digest)
-  // Pods use the digest. The tag keeps the image from cleanups of what has none.
-  await putManifest(root, `image-${root.digest.slice(-12)}`)
-  return sent
-}
-
-/** In one request: Artifact Registry takes no chunks, and ECR's answers to them are irregular. */
-async function putBlob(client: RegistryClient, { digest, bytes: body }: Content): Promise<void> {
-  const uploads = client.urlOf('blobs/uploads/')
-  const { headers } = await client.ask(uploads, { method: 'POST' }, [202])
-  const url = new URL(headers.get('location') ?? '', uploads)
-  // The registry's own query stays as it is written.
-  url.search += `${url.search === '' ? '' : '&'}digest=${encodeURIComponent(digest)}`
-  const type = { 'content-type': 'application/octet-stream' }
-  await client.ask(url, { method: 'PUT', headers: type, body }, [201])
+/** Resolves with the digest of what was pushed. */
+function copyToRegistry(archive: ImageArchive, repository: string, login: Login): Promise<string> {
+  // Pods use the digest. The tag protects the image from cleanups of untagged images.
+  const image = `${repository}:image-${archive.digest.slice(-12)}`
+  return withPrivateFolder(async (folder) => {
+    const digestFile = join(folder, 'digest')
+    const args = [`--digestfile=${digestFile}`, `oci-archive:${archive.file}`, `docker://${image}`]
+    await withRegistryFlags('copy', { image, login }, (flags) =>
+      runSkopeo('copy', [...EXACT_COPY, ...flags, ...args]),
+    )
+    return readFile(digestFile, 'utf8')
+  })
 }

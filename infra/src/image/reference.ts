@@ -1,12 +1,8 @@
-/** A repository of images in a registry. */
-export interface Repository {
+/** An image in a registry. */
+export interface Reference {
   /** With its port, as the image's name has it. */
   readonly host: string
   readonly path: string
-}
-
-/** An image in a registry. */
-export interface Reference extends Repository {
   /** Its digest if the name has one, else its tag. */
   readonly version: string
 }
@@ -27,10 +23,4 @@ export function parseReference(image: string): Reference {
 /** Whether a host, with or without its port, is the machine itself. */
 export function isLoopback(host: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3})(?::\d+)?$/.test(host)
-}
-
-/** Where a registry answers. As for container runtimes, only one on this machine has no TLS. */
-export function originOf(host: string): string {
-  if (host === DOCKER_HUB) return 'https://registry-1.docker.io'
-  return `${isLoopback(host) ? 'http' : 'https'}://${host}`
 }

@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net'
 import { overlap } from '../config/address-blocks.ts'
 import { keyOf, type Problem } from '../config/problem.ts'
 import { MY_ADDRESS } from '../config/stack-config.ts'
-import { accepted, RegistryError, send } from '../image/registry-client.ts'
+import { fetchText } from '../fetch-text.ts'
 
 /** They answer with the caller's address, and have IPv4 only, as the API servers do. */
 const SERVICES = ['https://checkip.amazonaws.com', 'https://api.ipify.org']
@@ -48,12 +48,11 @@ async function publicAddress(): Promise<Found> {
   const reasons: string[] = []
   for (const url of SERVICES.map((each) => new URL(each))) {
     try {
-      const { bytes } = accepted(url, await send(url, { method: 'GET' }), [200])
-      const address = new TextDecoder().decode(bytes).trim()
+      const address = (await fetchText(url)).trim()
       if (isIPv4(address)) return { kind: 'address', address }
       reasons.push(`${url.host} answers with no IPv4 address`)
     } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
+      if (!(error instanceof Error)) throw error
       reasons.push(error.message)
     }
   }

@@ -4,15 +4,18 @@ import { keyOf, type Problem } from '../config/problem.ts'
 import type { StackConfig } from '../config/stack-config.ts'
 import { type ImageArchive, loadArchive } from '../image/archive.ts'
 import { artifactRegistryLogin, ecrLogin } from '../image/cloud-login.ts'
+import type { Login } from '../image/docker-config.ts'
 import { inspectImage } from '../image/inspect.ts'
 import { isLoopback, parseReference, type Reference } from '../image/reference.ts'
-import type { Login } from '../image/registry-client.ts'
+import { canRun } from './programs.ts'
 
 /** Of every pool that this program creates. */
 const POOL_PLATFORM = 'linux/amd64'
 const ROOT = join(import.meta.dirname, '..', '..', '..')
 const RELEASE_ARCHIVE = join(ROOT, 'dist', `shardnet-image-${manifest.version}.tar`)
 const GO_ON = 'add image to skipChecks'
+const NO_SKOPEO =
+  'needs skopeo, which is not on the PATH: install it with `apt install skopeo` or `brew install skopeo`'
 
 /** The keys that say what the pods run. */
 export type ImageConfig = Pick<
@@ -49,15 +52,16 @@ export async function checkImage(config: ImageConfig): Promise<ImageCheck> {
 }
 
 async function checkArchive(file: string): Promise<ImageCheck> {
+  if (!canRun('skopeo')) return refused('imageArchive', `pushing it ${NO_SKOPEO}`)
   const read = await loadArchive(file)
   const built = file === RELEASE_ARCHIVE ? 'it' : `${RELEASE_ARCHIVE}, the default`
   const cure = `on Linux, \`npm run release -- --platform ${POOL_PLATFORM}\` in ${ROOT} builds ${built}. For other systems, see "The image" in infra/README.md`
   if (read.kind === 'missing') return refused('imageArchive', `there is no ${file}: ${cure}`)
   if (read.kind === 'unusable')
-    return refused('imageArchive', `${file} is no whole OCI archive (${read.reason}): ${cure}`)
+    return refused('imageArchive', `${file} is no usable OCI archive (${read.reason}): ${cure}`)
   const { archive } = read
   return archive.platforms.includes(POOL_PLATFORM)
-    ? { kind: 'image', name: archive.root.digest, archive }
+    ? { kind: 'image', name: archive.digest, archive }
     : refused('imageArchive', `${file} ${platformsText(archive.platforms)}: ${cure}`)
 }
 
@@ -67,13 +71,14 @@ async function checkNamed(name: string, config: ImageConfig): Promise<ImageCheck
   if (hasPools && isLoopback(reference.host))
     return refused('image', 'clusters in a cloud cannot pull from this machine: remove the key')
   if (config.skipChecks.includes('image')) return { kind: 'image', name, archive: null }
+  if (!canRun('skopeo')) return refused('image', `checking it ${NO_SKOPEO}, or ${GO_ON}`)
   const found = await loginOf(reference, config).then(
-    (login) => inspectImage(reference, login),
-    ({ message }: Error) => ({ kind: 'unasked', reason: message.split('\n')[0] }) as const,
+    (login) => inspectImage(name, login),
+    ({ message }: Error) => ({ kind: 'failed', reason: message.split('\n')[0] }) as const,
   )
   const OR_REMOVE = hasPools ? ', or remove the key to have the release’s image pushed' : ''
   switch (found.kind) {
-    case 'unasked':
+    case 'failed':
       return refused('image', `could not be asked for: ${found.reason}. To go on anyway, ${GO_ON}`)
     case 'missing':
       return refused('image', `${name} does not exist: ${found.reason}. Push it${OR_REMOVE}`)

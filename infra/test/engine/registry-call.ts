@@ -1,31 +1,30 @@
-// Test equipment: one push or one look at an image, for a suite that cannot import infra/. It reads
-// a call as JSON, and prints its outcome.
+// Test equipment: one push or one inspection of an image, for a suite that cannot import infra/. It
+// reads a call as JSON, and prints its outcome.
 import { json } from 'node:stream/consumers'
 import { loadArchive } from '../../src/image/archive.ts'
+import type { Login } from '../../src/image/docker-config.ts'
 import { inspectImage } from '../../src/image/inspect.ts'
 import { pushImage } from '../../src/image/push.ts'
-import { parseReference } from '../../src/image/reference.ts'
-import { type Login, RegistryError } from '../../src/image/registry-client.ts'
+import { SkopeoError } from '../../src/image/skopeo.ts'
 
 interface Call {
+  /** The image to inspect, or the repository to push to. */
   readonly image: string
   readonly login: Login | null
-  /** What is pushed; without it the image is looked at. */
+  /** What is pushed; without it the image is inspected. */
   readonly archive?: string
   readonly delaysMs?: readonly number[]
 }
 
 async function outcomeOf({ image, login, archive, delaysMs = [] }: Call): Promise<object> {
-  const reference = parseReference(image)
-  if (archive === undefined || login === null) return inspectImage(reference, login)
+  if (archive === undefined || login === null) return inspectImage(image, login)
   const read = await loadArchive(archive)
   if (read.kind !== 'archive') return read
   try {
-    const sent = await pushImage(read.archive, reference, () => Promise.resolve(login), delaysMs)
-    return { kind: 'pushed', sent, digest: read.archive.root.digest }
+    return { kind: await pushImage(read.archive, image, () => Promise.resolve(login), delaysMs) }
   } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    return { kind: 'failed', reason: error.message }
+    if (!(error instanceof SkopeoError)) throw error
+    return { kind: error.kind, reason: error.message }
   }
 }
 

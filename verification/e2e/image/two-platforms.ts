@@ -5,8 +5,7 @@ import { gzipSync } from 'node:zlib'
 import { mustCapture } from '../cluster/process/capture.ts'
 
 const OCI = 'application/vnd.oci.image'
-/** More than a socket holds, so that an upload can break in the middle. */
-const LAYER_BYTES = 3_000_000
+const LAYER_BYTES = 100_000
 
 export function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`

@@ -39,7 +39,7 @@ type Caller = 'user' | 'machine'
 export class CloudRegistry {
   /** `METHOD path` of each request that the registry accepted. */
   readonly accepted: string[] = []
-  /** The connection of the next upload of this digest breaks in the middle. */
+  /** The connection breaks at the next request that would complete an upload of this digest. */
   cutAt: string | null = null
   readonly #cloud: RegistryCloud
   readonly #processes: Processes
@@ -129,12 +129,12 @@ export class CloudRegistry {
       ask.headers.authorization =
         this.#cloud === 'aws' ? basic : `Bearer ${await this.#token(scope)}`
     }
-    const isCut = this.cutAt !== null && query.get('digest') === this.cutAt
-    if (isCut) this.cutAt = null
-    this.#forward(ask, answer, isCut)
+    if (this.cutAt === null || query.get('digest') !== this.cutAt) return this.#forward(ask, answer)
+    this.cutAt = null
+    answer.destroy()
   }
 
-  #forward(ask: IncomingMessage, answer: ServerResponse, isCut: boolean): void {
+  #forward(ask: IncomingMessage, answer: ServerResponse): void {
     const { method, url: path, headers } = ask
     const onward = request({ socketPath: this.#file('socket'), method, path, headers }, (given) => {
       const { statusCode = 500 } = given
@@ -142,9 +142,7 @@ export class CloudRegistry {
       given.pipe(answer.writeHead(statusCode, given.headers))
     })
     onward.on('error', () => answer.destroy())
-    if (isCut)
-      ask.once('data', (part) => onward.write(part, () => onward.destroy(new Error('cut'))))
-    else ask.pipe(onward)
+    ask.pipe(onward)
   }
 
   /** A JSON Web Token as the registry checks it. */

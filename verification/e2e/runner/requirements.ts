@@ -29,7 +29,7 @@ const NODE_PACKAGES = {
   'util-linux': 'nsenter',
 } as const
 
-/** A real registry, and a client of somebody else's. */
+/** A real registry, and skopeo, with which `infra/` and `.ci/release` push. */
 const REGISTRY_PACKAGES = {
   'docker-registry': 'docker-registry',
   openssl: 'openssl',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { newFolder, takeDown } from '../../cluster/cluster.ts'
@@ -12,7 +13,6 @@ const CALL = join(import.meta.dirname, '../../../../infra/test/engine/registry-c
 
 interface Outcome {
   readonly kind: string
-  readonly sent?: number
   readonly reason?: string
 }
 
@@ -42,21 +42,25 @@ for (const [cloud, kind] of [
 
     const nameOf = (path: string, digest = built.digest) => `${registry.host}/${path}@${digest}`
     const push = (path: string, more: object = {}) =>
-      call({ image: nameOf(path), login, archive: built.file, ...more })
+      call({ image: `${registry.host}/${path}`, login, archive: built.file, ...more })
     const uploadsOf = (digest: string): number =>
       registry.accepted.filter((line) => line.endsWith(`digest=${digest}`)).length
 
     test('takes a push that broke off, and gets only the missing layers the next time', async () => {
       const [first = '', last = ''] = built.layers
       registry.cutAt = last
-      assert.equal((await push('lab/shardnet')).kind, 'failed')
+      const { kind, reason = '' } = await push('lab/shardnet')
+      assert.equal(kind, 'failed')
+      assert.doesNotMatch(reason, /_state=/)
       assert.equal((await call({ image: nameOf('lab/shardnet'), login })).kind, 'missing')
       assert.equal((await push('lab/shardnet')).kind, 'pushed')
       assert.deepEqual([uploadsOf(first), uploadsOf(last)], [1, 1])
-      assert.equal((await push('lab/shardnet')).sent, 0)
+      assert.equal((await push('lab/shardnet')).kind, 'present')
     })
 
-    test('gives skopeo both platforms back, byte for byte', async () => {
+    test('gets a push that is retried, and gives both platforms back byte for byte', async () => {
+      // skopeo would mount layers that the registry has, and upload none.
+      built = await twoPlatformArchive(processes.folder)
       registry.cutAt = built.layers[0] ?? null
       assert.equal((await push('again', { delaysMs: [0] })).kind, 'pushed')
       assert.equal(registry.cutAt, null)
@@ -82,11 +86,32 @@ for (const [cloud, kind] of [
         const found = await call({ image: nameOf('asked', digest), login })
         assert.deepEqual(found, { kind: 'image', digest, platforms })
       }
+      const pinned = await call({ image: nameOf('asked:moved'), login })
+      assert.equal(pinned.kind, 'image')
+      assert.equal((await call({ image: '127.0.0.1:1/asked:1', login })).kind, 'failed')
       const wrong = { ...login, password: 'of-yesterday' }
       for (const other of [null, wrong])
         assert.equal((await call({ image: nameOf('asked'), login: other })).kind, 'denied')
-      const { reason = '' } = await push('asked', { login: wrong })
-      assert.match(reason, /answers 401/)
+      const { kind, reason = '' } = await push('asked', { login: wrong })
+      assert.equal(kind, 'denied')
       assert.ok(!reason.includes(wrong.password))
     })
   })
+
+test('an archive with a damaged or missing layer is refused before any push', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-archives-'))
+  context.after(() => rm(folder, { recursive: true }))
+  const { file, layers } = await twoPlatformArchive(folder)
+  const layout = file.replace(/\.tar$/, '')
+  const layer = join(layout, 'blobs', ...(layers[1] ?? '').split(':'))
+  for (const [damage, expected] of [
+    [() => writeFile(layer, 'other'), /Digest did not match/],
+    [() => rm(layer), /no such file/],
+  ] as const) {
+    await damage()
+    await mustCapture('tar', ['-cf', file, '-C', layout, '.'])
+    const { kind, reason = '' } = await call({ image: 'a/b', login: LOGINS.aws, archive: file })
+    assert.equal(kind, 'unusable')
+    assert.match(reason, expected)
+  }
+})
