@@ -138,7 +138,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'verify transaction --target': ['verify transaction $ID --genesis $HASH --target %', /^0 /],
     'verify randomness --target': [
       'verify randomness --genesis $HASH --target %',
-      /^1 .*without reconfiguration/,
+      /^1 .*generates no randomness/,
     ],
     'load --target': [
       'load --out out --profile blob --target %',
