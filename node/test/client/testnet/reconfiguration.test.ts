@@ -101,6 +101,10 @@ test('randomness is that of the certified header, and there is none before its d
     [0, 1, 2, 3].map((validator) => seatName(truth.idAt({ shard, validator }, 3))),
   )
   assert.partialDeepStrictEqual(await prove(), { configuration: 3, committees })
+  // A configuration that replaces keys only repeats the randomness of the one before.
+  network.reconfigure({ shard: 1, validator: 0 })
+  assert.partialDeepStrictEqual(await prove(4), { code: 'noProof' })
+  assert.partialDeepStrictEqual(await prove(), { configuration: 3 })
   await assert.rejects(prove(0), /configuration: expected/)
 })
 
