@@ -21,8 +21,8 @@ export interface RegistrarContext {
   /** Null if it is lost. */
   readonly ownerSeed: Uint8Array | null
   /**
-   * Whether this is the one key that the validator's disk may register. Each registration draws a
-   * seat, so a faulty validator must not get as many as it likes.
+   * Whether this is the one key that the validator's disk may register. Each registration ends an
+   * epoch, so a faulty validator must not get as many as it likes.
    */
   readonly admit: (id: ValidatorId, peerKey: string) => Promise<boolean>
 }

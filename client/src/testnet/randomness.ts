@@ -14,7 +14,7 @@ export interface RandomnessFact {
   readonly committees: readonly (readonly string[])[]
 }
 
-/** Without `wanted`, the newest that was drawn: only f + 1 of the reference committee can say which that is. */
+/** Without `wanted`, the newest drawn one, which only f + 1 of the reference committee can tell. */
 export async function proveRandomness(
   context: Context,
   wanted: number | undefined,

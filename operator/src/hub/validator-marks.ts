@@ -22,7 +22,7 @@ export async function refreshMounts({ writer }: Access, pod: Address): Promise<v
 
 /**
  * Whether a pod's new key may be registered: only the first on each volume claim, or a faulty pod
- * could draw seats until it likes one. That key is written on the claim before this says yes.
+ * could end epochs at will. That key is written on the claim before this says yes.
  * @throws ApiError
  */
 export async function admitKey(own: Access, pod: Address, key: string): Promise<boolean> {

@@ -46,7 +46,7 @@ export async function replaceValidators(
     const target = { place, testnet, name }
     await awaitSpare(target, follower)
     follower.signal.throwIfAborted()
-    // Read before the request: for a validator that is down, the answer has its new process already.
+    // Read first: for a validator that is down, the answer has its new process already.
     const { pid } = replaceableIn(await statusOf(place, testnet), name)
     const { controlSocket } = knownFolder(place, testnet)
     await askSupervisor(controlSocket, { kind: 'replace', validator: name })

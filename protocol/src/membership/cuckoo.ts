@@ -68,7 +68,7 @@ export interface SeatChange {
 }
 
 /**
- * The moves that lead to a configuration, by `Draws` seeded with its hash; none if it replaces keys.
+ * The moves that lead to a configuration, by `Draws` seeded with its hash; none with new keys.
  * 1. Shard by shard, `moversOf` seats are taken from the list of its seats, and appended to a pool.
  * 2. Shard by shard, as many are taken from the pool. Who is drawn into its own shard keeps its
  *    seat. The others, in the order of this step, get the remaining seats in the order of step 1.

@@ -48,8 +48,8 @@ export interface WorldPlan {
   /** The world hands its ledger to a successor. */
   readonly reshard?: ReshardPlan
   /**
-   * The network has configurations. With 0 they only replace keys; otherwise validators move between
-   * shards, so f bounds the faulty ones of the whole network.
+   * The network has configurations. With 0 they only replace keys; otherwise validators move
+   * between shards, so f bounds the faulty ones of the whole network.
    */
   readonly reconfigureEveryMs?: number
   /** With reconfiguration: most wipes take the keys too, and the owner registers new ones. */
