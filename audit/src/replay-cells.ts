@@ -6,7 +6,7 @@ import { kinds, transactionLayout } from './transaction-form.ts'
 
 /**
  * What bringing a cell into being costs at least, and how many its clients may have: once more,
- * from docs/explanation/consensus.md.
+ * from docs/explanation/execution.md.
  */
 const CREATION_FEE = 100n
 export const CELLS_MAX = 65_536

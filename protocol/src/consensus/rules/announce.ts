@@ -1,7 +1,7 @@
 /**
  * Acknowledgements of batches and bundles, by which a proposer learns what a quorum holds. Unlike
  * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which no vote
- * depends. See docs/explanation/consensus.md.
+ * depends. See docs/explanation/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'

@@ -1,7 +1,7 @@
 /**
  * Batch dissemination: transactions travel ahead of the proposals that order their digests, as in
  * Narwhal (Danezis et al., EuroSys 2022). Unlike there, acknowledgements are unsigned, and the
- * prepare certificate proves availability. See docs/explanation/consensus.md.
+ * prepare certificate proves availability. See docs/explanation/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'

@@ -1,7 +1,7 @@
 /**
  * Erasure-coded batches, after the IDA gossip of RapidChain (Zamani et al., CCS 2018). Unlike
  * there, a chunk takes two hops, and chunks are transport only: the hash of the body decides what a
- * batch is. See docs/explanation/consensus.md.
+ * batch is. See docs/explanation/batches.md.
  */
 import { merkleDepthOf, rootOfPath } from '../../ledger/merkle.ts'
 import type { CoderPort } from '../../primitives/coder-port.ts'

@@ -2,7 +2,7 @@
  * The tree of votes, at its root: a collector adds the heads' partial aggregates and single votes
  * up to a certificate, like the leader in ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018).
  * Unlike CoSi, BLS needs no second round and no restart when a member is missing. See
- * docs/explanation/consensus.md.
+ * docs/explanation/large-committees.md.
  */
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Replica } from '../replica.ts'

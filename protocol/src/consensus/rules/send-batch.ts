@@ -1,6 +1,6 @@
 /**
  * How an author sends a batch: whole, or in erasure-coded chunks after the IDA gossip of RapidChain
- * (Zamani et al., CCS 2018) when that is faster. See docs/explanation/consensus.md.
+ * (Zamani et al., CCS 2018) when that is faster. See docs/explanation/batches.md.
  */
 import { carrierOf, chunkCodeOf, encodeChunks } from '../chunk-code.ts'
 import type { Replica } from '../replica.ts'

@@ -2,7 +2,7 @@
  * The direct path at the validator that a client talks to. At light load it sends transactions to
  * the next proposer as a parcel, instead of making a batch that waits for acknowledgements. It
  * keeps the parcel until a final block has it, or returns it to the host for a batch of its own.
- * This is the project's own policy, on which no vote depends. See docs/explanation/consensus.md.
+ * This is the project's own policy, on which no vote depends. See docs/explanation/batches.md.
  */
 import { equalBytes } from '../../primitives/bytes.ts'
 import { must } from '../../primitives/errors.ts'

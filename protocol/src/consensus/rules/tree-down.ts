@@ -1,7 +1,7 @@
 /**
  * The tree of votes, downwards: certificates go from the collectors through the heads to their
  * groups. The groups follow ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). See
- * docs/explanation/consensus.md.
+ * docs/explanation/large-committees.md.
  */
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'

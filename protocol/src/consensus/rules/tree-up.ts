@@ -2,7 +2,7 @@
  * The tree of votes, upwards: the head of each group aggregates its votes for the collectors. The
  * groups follow ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). Unlike there, the tree
  * carries only votes and certificates, and a late vote goes to the collectors directly. See
- * docs/explanation/consensus.md.
+ * docs/explanation/large-committees.md.
  */
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
