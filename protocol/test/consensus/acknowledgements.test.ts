@@ -112,7 +112,7 @@ test('batches that wait on a full link are not fetched as well, and a lost one s
   assert(fetchesOfBatch() > 0)
   assert.equal(fetchesOfBatch() + fetchesOfBatch(), 0)
   isLost = true
-  // The fetch takes two ticks, which are far apart in a shard that has seen no proposal for so long.
+  // The fetch takes two ticks, which are far apart in a shard without proposals.
   assert(fetchesOfBatch(40_000) > 0)
 })
 

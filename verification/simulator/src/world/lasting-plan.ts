@@ -1,13 +1,6 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { HEALTHY_NETWORK, type NetworkPlan } from './network-plan.ts'
+import { HEALTHY_NETWORK } from './network-plan.ts'
 import type { WorldPlan } from './world-plan.ts'
-
-/** Links that stay slow or lossy after the fault phase. Every shard has to progress on them. */
-export interface LastingPlan {
-  readonly network: NetworkPlan
-  /** How long clients send nothing after the fault phase, in milliseconds. */
-  readonly idleMs: number
-}
 
 /** Of the worlds that demand progress, which makes a quarter of all. */
 const LASTING_SHARE = 0.36

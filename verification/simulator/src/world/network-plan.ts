@@ -19,6 +19,13 @@ export interface NetworkPlan {
   readonly replayRate: number
 }
 
+/** Links that stay slow or lossy after the fault phase. Every shard has to progress on them. */
+export interface LastingPlan {
+  readonly network: NetworkPlan
+  /** How long clients send nothing after the fault phase, in milliseconds. */
+  readonly idleMs: number
+}
+
 /** The links while everything is well. */
 export const HEALTHY_NETWORK: NetworkPlan = {
   delayMinMs: 0.2,
