@@ -5,20 +5,20 @@ import { cometbftChain, includedIn, kvstoreSource } from '../src/drivers/cometbf
 import { type ClosedLoopOptions, runClosedLoop } from '../src/engine/run.ts'
 import type { LoadResult } from '../src/result/result.ts'
 
-/** Enough that HTTP costs neither end much; the nodes have to allow it. */
+/** Calls per JSON-RPC batch: enough to make HTTP cheap. The nodes must allow that many. */
 const CALLS_MAX = 250
 const POLL_MS = 50
 const SIGNATURES = 10_000
 
 const loadSigning = () => import('../src/drivers/evm/signing.ts')
 
-/** The address of a private key in hexadecimal. */
+/** Returns the EVM address of a private key that is given in hexadecimal. */
 export async function evmAddressOf(key: string): Promise<string> {
   const { Key, parseSecret } = await loadSigning()
   return new Key(parseSecret(key), 1).address
 }
 
-/** EIP-1559 transfers that are encoded, signed and hashed in a second of processor time. */
+/** Measures how many EIP-1559 transfers are encoded, signed and hashed per CPU second. */
 export async function measureEvmSigning(): Promise<{ perSecond: number; signer: string }> {
   const { Key, signerName } = await loadSigning()
   const key = new Key(randomBytes(32), 1)
@@ -39,9 +39,9 @@ export async function measureEvmSigning(): Promise<{ perSecond: number; signer: 
 }
 
 /**
- * A closed loop on CometBFT's kvstore with transactions of so many bytes, through the driver of
- * `--chain cometbft`. It reads no results: kvstore has no failures, and encoding its events would
- * take from the cores of the nodes.
+ * Runs a closed loop on CometBFT's kvstore with transactions of `bytes` bytes, through the driver
+ * of `--chain cometbft`. It reads no results: kvstore has no failures, and encoding its events
+ * would take CPU time from the nodes.
  * @throws LoadError when a node does not answer.
  */
 export function saturateCometbft(

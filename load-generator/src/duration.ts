@@ -5,8 +5,8 @@ const DURATION = /^(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/
 const DURATION_MS_MAX = 30 * 24 * UNIT_MS.h
 
 /**
- * Milliseconds of a validated duration such as `1h30m`: the sum of its parts, in any order and
- * without an upper bound. The empty text is 0.
+ * Converts a validated duration such as `1h30m` to milliseconds by summing its parts, in any order
+ * and without an upper bound. The empty text gives 0.
  */
 export function durationMs(text: string): number {
   const parts = [...text.matchAll(/(\d+)(ms|s|m|h)/g)]
@@ -26,7 +26,7 @@ export function durationMsOf(text: string): number | null {
   return total <= DURATION_MS_MAX ? total : null
 }
 
-/** The shortest text for a number of milliseconds that `durationMsOf` reads back. */
+/** Formats milliseconds as a duration such as `1h30m`, which `durationMsOf` reads back. */
 export function durationText(ms: number): string {
   const whole = Math.round(ms)
   const parts = [
@@ -40,8 +40,8 @@ export function durationText(ms: number): string {
 }
 
 /**
- * A positive duration as people write it in a document; stays text, because resources hold integers
- * and strings only.
+ * Schema of a positive duration such as `30s`, of up to 30 days. The value stays text, because
+ * Kubernetes resources hold only integers and strings.
  */
 export const Duration = z
   .string()

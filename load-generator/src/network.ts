@@ -22,18 +22,18 @@ export interface NetworkFacts {
   readonly accounts: { readonly shards: number; readonly perShard: number }
 }
 
-/** A testnet with the accounts that a load pays from. The genesis fixes all but the name. */
+/** A testnet's identity and size, with the genesis accounts that a load pays from. */
 export interface LoadNetwork extends NetworkFacts {
   /** Public seed that the accounts' keys derive from. */
   readonly genesisSeed: string
-  /** Rows of 64 bytes, public key (32) and address (32), in the order of `accounts`. */
+  /** The genesis accounts, in rows of 64 bytes: public key (32), then address (32). */
   readonly accountTable: Uint8Array
 }
 
 /**
- * Resolves with a target for every seat of the network whose `predecessor` is the given id, or with
- * none while that network is not known. A load asks again until f + 1 validators of each shard
- * serve, and takes only validators of `successor`, the network that the predecessor has decided on.
+ * Looks up the validators of the network that replaces `predecessor` in a resharding. It resolves
+ * with a target for every seat, or with none while that network is unknown. A load polls until f +
+ * 1 validators of each shard serve, and accepts only those whose network id is `successor`.
  */
 export type FindSuccessor = (
   predecessor: Hash,

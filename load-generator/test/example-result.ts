@@ -38,7 +38,7 @@ function exampleTally(): Tally {
   return tally
 }
 
-/** What the example run was asked to do. */
+/** The configuration of the example run that tests use. */
 export const REQUEST: RunRequest = {
   network: {
     name: 'demo',
@@ -73,7 +73,7 @@ export const REQUEST: RunRequest = {
   command: 'npm start -- --rate 500 --seed 1',
 }
 
-/** How the example run ended. */
+/** The times and heights at the end of the example run that tests use. */
 export const END: LoadRunEnd = {
   startedAt: new Date('2026-11-23T08:00:00Z'),
   elapsedMs: 30_400,
@@ -92,7 +92,7 @@ const MARKS: LoadResult['marks'] = [
   { atMs: 24_000, kind: 'epoch', text: 'epoch 2' },
 ]
 
-/** The result of a run that never took place, with every section filled. */
+/** A made-up result for tests, with every section filled. */
 export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
   const readings = { readings: [], cores: null, substitutions: 0 }
   const filled: LoadResult = {
@@ -107,7 +107,7 @@ export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
   return { ...withVerdict(filled), ...changes }
 }
 
-/** The result of a saturation search that never took place. */
+/** A made-up result of a saturation search, for tests. */
 export function exampleSearchResult(changes: Partial<LoadResult> = {}): LoadResult {
   return { ...withVerdict({ ...exampleResult(), search: searchSection }), ...changes }
 }

@@ -60,7 +60,7 @@ export interface NamedResult {
   readonly result: LoadResult
 }
 
-/** A change below this does not matter, however sure it is. */
+/** The default tolerance: a relative change below it counts as no change. */
 const TOLERANCE = 0.02
 const METHOD =
   'Welch’s t interval of the difference; runs are the sample where a side has two or more, batch means of its run otherwise'
@@ -109,7 +109,7 @@ function offeredText(side: readonly NamedResult[]): string {
   return [...new Set(rates)].sort().join(', ')
 }
 
-/** Nothing committed is no figure with an interval; null where both sides have one. */
+/** The outcome when a side committed nothing; null when both sides committed something. */
 function silenceOutcome(
   before: readonly NamedResult[],
   after: readonly NamedResult[],
@@ -125,7 +125,7 @@ function hasLoss({ result }: NamedResult): boolean {
   return result.counts.lost > result.configuration.criteria.lostMax
 }
 
-/** Null unless every run of one side lost transactions, and none of the other. */
+/** The outcome when every run of one side lost transactions and none of the other; else null. */
 function lossOutcome(
   before: readonly NamedResult[],
   after: readonly NamedResult[],
@@ -137,7 +137,7 @@ function lossOutcome(
 interface MetricDefinition {
   readonly name: ComparedMetric['name']
   readonly isMoreBetter: boolean
-  /** Null: this result does not have it. */
+  /** Reads the metric from a result; null if the result does not have it. */
   readonly of: (result: LoadResult) => Estimate | number | null
 }
 
@@ -215,8 +215,8 @@ function comparedMetric(
 }
 
 /**
- * Several runs: their spread. One run: the spread of its batches; a bare figure is as unsure as can
- * be.
+ * Estimates a metric for one side. The variance comes from its runs if there are several, and
+ * otherwise from the batch means of its run. It is infinite for a figure without an interval.
  */
 function sideOf(metric: MetricDefinition, results: readonly NamedResult[]): Side | null {
   const found = results.map(({ result }) => metric.of(result)).filter((each) => each !== null)

@@ -2,12 +2,12 @@ import { z } from 'zod'
 import type { LoadProblem } from '../network.ts'
 import { Amount } from './amount.ts'
 
-/** The most senders of a load on an EVM chain. */
+/** The maximum number of sender accounts in a load on an EVM chain. */
 export const ACCOUNTS_MAX = 20_000
-/** The most URLs of one chain. */
+/** The maximum number of endpoint URLs that a load accepts for one chain. */
 export const ENDPOINTS_MAX = 32
 
-/** The profiles of each kind of chain; the first is its default. */
+/** The workload profiles that each kind of chain supports; the first is its default. */
 export const chainProfiles = {
   evm: ['transfer', 'erc20', 'call', 'signed'],
   cometbft: ['kvstore', 'signed'],
@@ -69,10 +69,13 @@ export const ChainSpec = z.strictObject({
 })
 export type ChainSpec = z.infer<typeof ChainSpec>
 
-/** A load cannot be made on a chain as it is described. No money has moved. */
+/** Thrown when the settings of a load on another chain are invalid. No money has moved. */
 export class ChainInputError extends Error {
   override readonly name = 'ChainInputError'
-  /** A path is a field of {@link ChainSpec}, or `endpoints`, `funder`, `file` or `duration`. */
+  /**
+   * The invalid inputs. A path is a {@link ChainSpec} field, `endpoints`, `funder`, `file` or
+   * `duration`.
+   */
   readonly problems: readonly LoadProblem[]
 
   constructor(problems: readonly LoadProblem[]) {
@@ -87,7 +90,7 @@ export class ChainInputError extends Error {
   }
 }
 
-/** What comes with a {@link ChainSpec} and may be secret. */
+/** The inputs of a load that are kept out of {@link ChainSpec} because they may be secret. */
 export interface ChainInputs {
   readonly endpoints: readonly string[]
   /** The funder's private key, in hexadecimal. */
@@ -100,7 +103,7 @@ export function profileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['
   return profile ?? chainProfiles[kind][0]
 }
 
-/** An http or https URL, or `host:port`; null for any other text. */
+/** Parses an endpoint given as an HTTP(S) URL or as `host:port`; null for any other text. */
 export function endpointUrlOf(text: string): URL | null {
   const url = URL.parse(/^[^/]+:\d+(?:\/|$)/.test(text) ? `http://${text}` : text)
   if (url === null || !/^https?:$/.test(url.protocol)) return null
@@ -113,8 +116,9 @@ export function endpointUrlOf(text: string): URL | null {
 }
 
 /**
- * What is wrong with a load before any node is asked. No problem repeats a URL or a key. Pure.
- * @param spends false for a refund, which needs no bound.
+ * Validates the settings of a load on another chain without contacting a node. No problem quotes a
+ * secret part of a URL or a key.
+ * @param spends false for a refund, which needs no `spendMax`.
  */
 export function problemsOfChain(
   spec: ChainSpec,

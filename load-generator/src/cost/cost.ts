@@ -10,7 +10,7 @@ import {
 
 /** Machines of one type in one region. */
 export interface MachineGroup {
-  /** Name for people, and for the ends of links. */
+  /** The group's display name, by which `LinkTraffic` also refers to it. */
   readonly place: string
   readonly cloud: string
   readonly region: string
@@ -41,14 +41,14 @@ export interface Bill {
 
 /** A field of a machine group for which the price table has no entry. */
 export interface PriceProblem {
-  /** Which of the bill's machines, from 0. */
+  /** The index of the group in the bill's `machines`. */
   readonly index: number
   readonly field: 'cloud' | 'region' | 'machineType' | 'purchase'
   readonly expected: string
   readonly got: string
 }
 
-/** A priced bill, or everything in it that has no price. */
+/** The result of pricing a bill: its costs, or the entries that the price table lacks. */
 export type PricedBill =
   | {
       readonly kind: 'priced'

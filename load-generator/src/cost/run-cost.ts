@@ -7,13 +7,13 @@ import { estimatedTraffic, measuredTraffic, type PlaceOf } from './traffic.ts'
 /** What the machines of a testnet cost, and how much may be spent on a run. */
 export interface RunPrices {
   readonly machines: readonly MachineGroup[]
-  /** Where each validator runs: the place of one of the machines. */
+  /** Maps each validator to the `place` of one of the machine groups. */
   readonly placeOf: PlaceOf
-  /** US dollars; null for no limit. */
+  /** The most that the run may cost, in US dollars; null for no limit. */
   readonly budget: number | null
 }
 
-/** What a run was, for its price. */
+/** The size, duration and transaction counts of a run, from which its cost is computed. */
 export interface PricedRun {
   /** In the order of the run's stages; the estimate is that of the first. */
   readonly networks: readonly {
@@ -36,7 +36,7 @@ export function spentBy({ machines }: RunPrices, elapsedMs: number): number {
   return bill.kind === 'priced' ? bill.figures.run : 0
 }
 
-/** Cost of a run: what it was expected to be, and what it was. */
+/** Computes the estimated and the actual cost of a run. */
 export function runCost(prices: RunPrices, run: PricedRun): Cost | null {
   const { machines, placeOf, budget } = prices
   const first = must(run.networks[0], 'a run has a network')

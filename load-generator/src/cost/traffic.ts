@@ -23,8 +23,8 @@ const PROTOCOL_FACTOR = 1.4
 const MESSAGE_BYTES = 160
 
 /**
- * Bytes between places before a run: every member of a shard gets each batch once; a few relays
- * push each message.
+ * Estimates the bytes that a run will send between machine groups. It assumes that every member of
+ * a shard gets each batch once, and that a few relays push each cross-shard message.
  */
 export function estimatedTraffic(estimate: TrafficEstimate): readonly LinkTraffic[] {
   const { shards, validatorsPerShard, placeOf, committed, transactionBytes, crossShard } = estimate

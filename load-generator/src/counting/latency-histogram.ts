@@ -11,7 +11,7 @@ import {
 const BINS_PER_OCTAVE = 8
 const BINS = 40 * BINS_PER_OCTAVE
 
-/** What people ask of a distribution of times, in milliseconds. */
+/** The count, mean and percentiles of a distribution of times, in milliseconds. */
 export interface LatencySummary {
   readonly count: number
   readonly meanMs: number
@@ -29,14 +29,14 @@ export interface LatencyBin {
   readonly count: number
 }
 
-/** A distribution as data, of which nothing is lost. */
+/** A `LatencyHistogram` serialised as JSON data, without loss. */
 export interface HistogramRecord {
-  /** HdrHistogram V2, compressed, base64. */
+  /** The histogram in HdrHistogram's compressed V2 format, as base64. */
   readonly encoded: string
-  /** Drawn bins from the first that is not empty. */
+  /** The index of the first non-empty plot bin, at which `bins` starts. */
   readonly firstBin: number
   readonly bins: readonly number[]
-  /** To the microsecond: what is encoded knows it to three digits. */
+  /** The exact maximum; `encoded` keeps only three significant digits of it. */
   readonly maxMicroseconds: number
 }
 
@@ -59,7 +59,7 @@ export class LatencyHistogram {
     return this.#histogram.totalCount
   }
 
-  /** A time below zero can only be a rounding of the clock and counts as zero. */
+  /** Records one time. A negative one, which clock rounding can cause, counts as zero. */
   recordMs(ms: number): void {
     const microseconds = Math.max(0, Math.round(ms * 1_000))
     this.#histogram.recordValue(microseconds)
@@ -78,13 +78,13 @@ export class LatencyHistogram {
       this.#bins[bin] = (this.#bins[bin] ?? 0) + (other.#bins[bin] ?? 0)
   }
 
-  /** The time that `percentile` percent of all are at or below; null when there are none. */
+  /** The given percentile (0 to 100) in milliseconds; null when nothing was recorded. */
   percentileMs(percentile: number): number | null {
     if (this.count === 0) return null
     return Math.min(this.#histogram.getValueAtPercentile(percentile), this.#maxMicroseconds) / 1_000
   }
 
-  /** Null when nothing was recorded: an absent latency is no latency of zero. */
+  /** Returns the count, mean, percentiles and maximum; null when nothing was recorded. */
   summary(): LatencySummary | null {
     if (this.count === 0) return null
     const at = (percentile: number): number =>
@@ -100,7 +100,7 @@ export class LatencyHistogram {
     }
   }
 
-  /** The bars from the first to the last that is not empty. */
+  /** Returns the bins for plotting, from the first non-empty one to the last. */
   bins(): LatencyBin[] {
     const counts = Array.from(this.#bins)
     const first = counts.findIndex((count) => count > 0)
@@ -127,7 +127,7 @@ export class LatencyHistogram {
     }
   }
 
-  /** Adds what another process recorded. */
+  /** Merges a histogram that another process serialised into this one. */
   addRecord({ encoded, firstBin, bins, maxMicroseconds }: HistogramRecord): void {
     this.#histogram.add(decodeFromCompressedBase64(encoded, 64))
     this.#maxMicroseconds = Math.max(this.#maxMicroseconds, maxMicroseconds)
@@ -137,7 +137,7 @@ export class LatencyHistogram {
     }
   }
 
-  /** The format HdrHistogram V2, compressed, as base64, which HdrHistogram's libraries read. */
+  /** Encodes the histogram in HdrHistogram's compressed V2 format, as base64. */
   encoded(): string {
     return withStandardHeader(encodeIntoCompressedBase64(this.#histogram))
   }

@@ -22,7 +22,7 @@ export interface MeasuredWindow {
   readonly toMs: number
 }
 
-/** What is counted one by one. */
+/** The names of a tally's plain counters. */
 export const counters = [
   'scheduled',
   'scheduledInWindow',
@@ -64,7 +64,7 @@ export interface TallyRecord {
  */
 export class Tally {
   readonly series = new Series()
-  /** One for each network that the run has sent to. */
+  /** The counts of each stage. A run has one stage for each network that it has sent to. */
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
   readonly overdue: OverdueLog
@@ -72,7 +72,7 @@ export class Tally {
   readonly lateness = new LatencyHistogram()
   scheduled = 0
   scheduledInWindow = 0
-  /** Arrivals that still waited for the end of a pause when the run ended. */
+  /** Transactions never sent because a resharding still paused the testnet when the run ended. */
   unsentInPause = 0
   sent = 0
   committed = 0
@@ -86,7 +86,7 @@ export class Tally {
   acknowledged = 0
   resent = 0
   busy = 0
-  /** Bytes of transactions that left, repetitions included. */
+  /** Total bytes of transactions sent to validators, resends included. */
   clientBytes = 0
   readonly failedByCode = new Map<string, number>()
   readonly refusedByCode = new Map<string, number>()
@@ -113,7 +113,7 @@ export class Tally {
     return this.#window
   }
 
-  /** The sending stopped: the window ends there at the latest. */
+  /** Cuts the measurement window off at `atMs`, the time at which sending stopped. */
   endWindow(atMs: number): void {
     const toMs = Math.min(this.#window.toMs, atMs)
     this.#window = { fromMs: Math.min(this.#window.fromMs, toMs), toMs }
@@ -133,10 +133,7 @@ export class Tally {
     }
   }
 
-  /**
-   * Adds what another generator counted in the same run; a tally has no generator's number, so any
-   * order will do.
-   */
+  /** Merges what another generator counted in the same run. The order of merges does not matter. */
   add(record: TallyRecord): void {
     const { fromMs, toMs } = record.window
     this.#window = {
@@ -159,7 +156,7 @@ export class Tally {
     for (const group of record.overdue) this.overdue.add(group)
   }
 
-  /** An arrival of the schedule, sent or not. */
+  /** Counts a transaction that the schedule called for, whether or not it is sent. */
   onScheduled(scheduledMs: number): void {
     this.scheduled += 1
     if (this.#holds(scheduledMs)) this.scheduledInWindow += 1
@@ -168,7 +165,7 @@ export class Tally {
     slices.offered(scheduledMs - fromMs)
   }
 
-  /** An arrival that was due when the sending stopped. */
+  /** Counts a transaction that was due but not yet sent when sending stopped. */
   onUnsent(scheduledMs: number): void {
     this.onScheduled(scheduledMs)
     const pause = this.pauses.open
@@ -177,13 +174,13 @@ export class Tally {
     this.unsentInPause += 1
   }
 
-  /** A confirmed block with that many entries, that long after it was proposed. */
+  /** Counts a confirmed block. `busyMs` is the time from its proposal to its confirmation. */
   onBlock(nowMs: number, shard: number, entries: number, busyMs: number): void {
     const { slices, fromMs } = this.stage
     slices.block(nowMs - fromMs, shard, entries, busyMs)
   }
 
-  /** A transaction that leaves the generator for the first time. */
+  /** Counts the first sending of a transaction, and records how late it was. */
   onSent(payerShard: number, scheduledMs: number, nowMs: number): void {
     this.sent += 1
     const { sentByShard } = this.stage
@@ -226,8 +223,8 @@ export class Tally {
   }
 
   /**
-   * Rate is counted by when a transaction committed, latency by when it was scheduled: neither
-   * favours the quick.
+   * Counts a committed transaction. It counts towards the rate by its commit time and towards
+   * latency by its scheduled time, so that neither figure favours fast transactions.
    */
   #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Completion): void {
     this.committed += 1

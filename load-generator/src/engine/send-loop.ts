@@ -15,15 +15,15 @@ import type { RunClock } from './run-clock.ts'
  * transaction.
  */
 const TICK_MS = 10
-/** Below so many transactions a second ticks may be shorter in proportion, to meet an arrival. */
+/** Below this rate per second, the shortest tick shrinks in proportion, to send on time. */
 const FULL_TICK_RATE = 1_500
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
 /** An interrupted run waits no longer than this for final statuses. */
 const INTERRUPTED_DRAIN_MS = 10_000
-/** After the schedule a scenario goes on for so many times the wait for final statuses. */
+/** How long a scenario may go on sending after the schedule, in multiples of `drainMsMax`. */
 const FOLLOW_UP_WAITS = 3
-/** A deal takes several blocks in each of two shards, one after the other. */
+/** Block intervals to wait for final statuses; a deal takes several in each of two shards. */
 const DRAIN_BLOCKS = 20
 
 /** A snapshot of a running load, for a live view. Counts are totals since the start. */
@@ -32,28 +32,28 @@ export interface LoadProgress {
   readonly scheduled: number
   readonly sent: number
   readonly committed: number
-  /** Over the last two seconds. */
+  /** The commit rate over the last two seconds. */
   readonly committedPerSecond: number
   readonly failed: number
-  /** Of these, deals by their decision. */
+  /** Failed deals that ended as `REFUSED`. They are included in `failed`. */
   readonly dealsRefused: number
   readonly dealsTimedOut: number
   readonly inFlight: number
-  /** Durable at a validator, and in no block yet. */
+  /** Transactions that a validator has stored durably and that are in no block yet. */
   readonly acknowledgedInFlight: number
-  /** Debited in their shard, the credit in another shard still on its way. */
+  /** Transactions that are debited in the payer's shard and not yet credited in another. */
   readonly receiptsInFlight: number
   readonly p50Ms: number | null
   readonly p99Ms: number | null
-  /** From the scheduled to the actual sending. */
+  /** The 99th percentile of the delay between scheduled and actual sending. */
   readonly latenessP99Ms: number | null
-  /** The generator, not the testnet, limits the run so far. */
+  /** Whether the generator, rather than the testnet, has limited the run so far. */
   readonly isLimited: boolean
-  /** A resharding keeps the testnet from taking transactions; arrivals wait. */
+  /** Whether a resharding has paused the testnet, so that scheduled transactions wait. */
   readonly isPaused: boolean
-  /** Of the network that the run sends to now. */
+  /** The block height of each shard of the network that the run currently sends to. */
   readonly heights: readonly number[]
-  /** Of the newest block of an EVM chain. */
+  /** The gas figures of the newest block; set on EVM chains only. */
   readonly gas?: BlockGas | undefined
 }
 
@@ -65,7 +65,7 @@ export interface SendLoopParts {
   readonly pace: PauseWatch
   /** Longest wait for final statuses after the last send, pauses apart. */
   readonly drainMsMax: number
-  /** The wait grows up to this on a chain with slow blocks. */
+  /** The limit to which `drainMsMax` is extended on a chain with slow blocks. */
   readonly slowDrainMsMax: number
   readonly onProgress: (progress: LoadProgress) => void
   readonly signal: AbortSignal
@@ -80,9 +80,9 @@ export interface LoadRunEnd extends Pick<DriverEnd, 'chain'> {
   readonly interrupted: boolean
   /** Absent unless a resharding ended the run. */
   readonly earlyEnd?: EarlyEnd | undefined
-  /** Of the first network. */
+  /** The height of each shard of the first network, at the start of the run. */
   readonly heightsFirst: readonly number[]
-  /** Of the last network. */
+  /** The height of each shard of the last network, at the end of the run. */
   readonly heightsLast: readonly number[]
   readonly connectionsLost: number
   readonly contradictions: number

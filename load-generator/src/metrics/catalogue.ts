@@ -1,6 +1,6 @@
 import type { MetricCatalogue } from '@shardnet/node/metrics'
 
-/** Every metric of a running load generator, for dashboards and rules to compile against. */
+/** The name, kind and help text of every Prometheus metric that a load generator exports. */
 export const loadCatalogue = {
   running: {
     kind: 'gauge',

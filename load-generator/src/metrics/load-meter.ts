@@ -29,8 +29,8 @@ export class LoadMeter {
   }
 
   /**
-   * Opens a free port for this machine alone, or the one that is given for everybody, and answers
-   * `host:port`.
+   * Starts listening and returns `host:port`. Without `port` it takes a free one on loopback; with
+   * `port` it listens on all interfaces.
    */
   async start(port?: number): Promise<string> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
@@ -42,7 +42,7 @@ export class LoadMeter {
     return `${LOOPBACK}:${opened.port}`
   }
 
-  /** Somebody reads these figures. */
+  /** Whether the metrics have been scraped at least once. */
   get isWatched(): boolean {
     return this.#isWatched
   }
@@ -88,7 +88,7 @@ export class LoadMeter {
     }
   }
 
-  /** Waits until the figures of now were read, but no longer than this. */
+  /** Waits for the next scrape, for at most `withinMs`. */
   async shown(withinMs: number): Promise<void> {
     this.#scraped = Promise.withResolvers()
     const { promise, resolve } = Promise.withResolvers<void>()

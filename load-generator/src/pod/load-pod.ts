@@ -6,18 +6,21 @@ import { SearchSpec } from '../search/search-spec.ts'
 import { GENERATORS_MAX } from '../workload/share.ts'
 import { WorkloadSpec } from '../workload/workload.ts'
 
-/** The port of a load generator pod's `GET /started`, of its successors and of its rendezvous. */
+/**
+ * The port on which a generator pod serves `GET /started`, and takes requests from the operator and
+ * from the other generators.
+ */
 export const LOAD_PORT = 8_080
 /** The port of a load generator pod's `GET /metrics`. */
 export const LOAD_METRICS_PORT = 9_100
-/** The mount of the gzipped genesis, in parts named `genesis-0`, `genesis-1` and so on. */
+/** The folder in a generator pod with the gzipped genesis, in parts `genesis-0`, `genesis-1`, … */
 export const GENESIS_FOLDER = '/etc/shardnet/genesis'
-/** The mount of the ConfigMap that holds a trace. */
+/** The folder in a generator pod at which the ConfigMap with a load trace is mounted. */
 export const TRACE_FOLDER = '/etc/shardnet/trace'
 /** The mount of the validators' address book; absent when the testnet has a single cluster. */
 export const BOOK_FOLDER = '/etc/shardnet/validators'
 
-/** The variables with what `spec.chain` takes from Secrets, by its fields. */
+/** The environment variables that pass the Secrets of `spec.chain` to a pod, by field name. */
 export const CHAIN_VARIABLES = {
   funder: 'SHARDNET_FUNDER',
   endpointsFrom: 'SHARDNET_ENDPOINTS',
@@ -29,7 +32,7 @@ export const loadExitCode = {
   failed: 1,
   badInput: 2,
   platform: 3,
-  /** Another pod of the load ended, or this pod was stopped. */
+  /** The run was aborted: another generator pod exited, or this one was stopped. */
   aborted: 4,
 } as const
 

@@ -8,15 +8,15 @@ import { Successors, SUCCESSORS_PATH, successorTargets } from './successors.ts'
 const SUCCESSORS_BYTES_MAX = 32 * 2 ** 20
 
 /**
- * The HTTP server of a generator. It shows whether the load has started, takes the operator's word
- * of successors, and the first of several generators meets the others here.
+ * The HTTP server of a generator pod. It reports whether the load has started and receives the
+ * successor networks from the operator. In the first pod it also coordinates the other generators.
  */
 export class PodServer {
   readonly #server: Server
   #isStarted = false
   #successors: Successors = []
   #startedMs = 0
-  /** By a successor's hosts, which name its generation: when it was first heard of. */
+  /** When each successor network was first announced, keyed by its host pattern. */
   readonly #heardMs = new Map<string, number>()
 
   /** `run`: identifies this run; successors are taken only from whoever knows it. */
@@ -38,15 +38,15 @@ export class PodServer {
     })
   }
 
-  /** By what the operator has said last. */
+  /** Looks a successor's validators up in the list that the operator sent last. */
   readonly findSuccessor: FindSuccessor = (predecessor) =>
     Promise.resolve(successorTargets(this.#successors, predecessor))
 
-  /** When the operator created each successor's validators, counted from `started`. */
+  /** When the operator first announced each successor, in milliseconds since `started`. */
   readonly standbyStartsMs = (): readonly number[] =>
     [...this.#heardMs.values()].map((ms) => ms - this.#startedMs)
 
-  /** Resolves with the port. */
+  /** Starts listening, and resolves with the port that was bound. */
   async listen(port: number, host?: string): Promise<number> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     this.#server.once('error', reject)
@@ -61,7 +61,7 @@ export class PodServer {
     this.#startedMs = performance.now()
   }
 
-  /** The result is there, whatever the pod does until it goes. */
+  /** Marks the load as finished, so that `GET /started` answers 503 again. */
   ended(): void {
     this.#isStarted = false
   }

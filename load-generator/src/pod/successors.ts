@@ -6,12 +6,12 @@ import type { Target } from '../network.ts'
 const VALIDATORS_PER_SHARD_MAX = 4_096
 const SUCCESSORS_MAX = 16
 
-/** Where the operator sends {@link Successors} with `PUT`, and the header `shardnet-run`. */
+/** The URL path to which the operator PUTs {@link Successors}, with the header `shardnet-run`. */
 export const SUCCESSORS_PATH = '/v1/successors'
 
 /**
- * The networks that inherit from another one, oldest first, as the operator tells a generator's pod
- * of them. A mounted ConfigMap would reach it up to a minute late, in the middle of the pause.
+ * Schema of the list of networks that reshardings have created, oldest first, which the operator
+ * sends to a generator pod. A mounted ConfigMap would reach the pod up to a minute late.
  */
 export const Successors = z
   .array(

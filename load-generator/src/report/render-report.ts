@@ -39,7 +39,7 @@ ${sections}
   return pageOf(`${result.name} · shardnet load report`, styles, body)
 }
 
-/** In the order of the questions that a sceptic asks. Those that have nothing to say are empty. */
+/** The report's non-empty sections, in the order in which they are shown. */
 function sectionsOf(result: LoadResult): readonly Markup[] {
   const ofStage = (part: Markup): Markup => withStageNote(part, mainStageText(result))
   return [
@@ -71,7 +71,7 @@ function withStageNote(part: Markup, stage: string): Markup {
   return trusted(part.text.replace('</h2>', () => note.text))
 }
 
-/** Links to the sections, made of their headings: the two cannot part. */
+/** Builds the table of contents from the sections' own headings, so that the two always agree. */
 function contents(sections: readonly Markup[]): Markup {
   const headings = sections.flatMap(({ text }) => [
     ...text.matchAll(/<section id="([^"]+)"[^>]*>\s*<h2[^>]*>([^<]*)<\/h2>/g),

@@ -1,14 +1,14 @@
 import { urlBelow } from '@shardnet/client/rpc'
 import { parseMetrics, type Scrape } from '@shardnet/node/metrics'
 
-/** Scrapes a validator at `host:port`. */
+/** Fetches and parses the Prometheus metrics of the validator at `host:port`. */
 export async function scrape(httpAddress: string, signal: AbortSignal): Promise<Scrape> {
   const response = await fetch(urlBelow(httpAddress, '/metrics'), { signal })
   if (!response.ok) throw new Error(`${httpAddress} answers ${response.status}`)
   return parseMetrics(await response.text())
 }
 
-/** The observations of several histograms between two scrapes: counts by upper bound, summed. */
+/** Sums how much the buckets of several histograms grew between two scrapes, by upper bound. */
 export function bucketsBetween(
   before: readonly ReadonlyMap<number, number>[],
   after: readonly ReadonlyMap<number, number>[],
@@ -21,7 +21,7 @@ export function bucketsBetween(
   return sums
 }
 
-/** A quantile between 0 and 1, interpolated inside its bucket; null when nothing was observed. */
+/** Interpolates a quantile (0 to 1) from cumulative histogram buckets; null if they are empty. */
 export function quantileOf(buckets: ReadonlyMap<number, number>, quantile: number): number | null {
   const sorted = [...buckets].toSorted(([a], [b]) => a - b)
   const count = sorted.at(-1)?.[1] ?? 0

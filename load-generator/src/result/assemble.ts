@@ -32,26 +32,26 @@ export interface RunRequest {
   readonly arrivals: Arrivals
   readonly criteria: Criteria
   readonly mode: 'open' | 'saturation'
-  /** Somebody said how long the warm-up is; null for the test to find it. */
+  /** The length of the warm-up; null to detect it from the measurements. */
   readonly warmUpMs: number | null
-  /** When a successor's validators were started. */
+  /** When the validators of each successor network were started, in ms since the run began. */
   readonly standbyStartsMs?: readonly number[]
   readonly facts: readonly ResultFact[]
   readonly command: string | null
 }
 
-/** What was read beside the transactions. */
+/** What a run measured apart from its tally of transactions, such as validators' metrics. */
 export interface RunReadings {
   readonly readings: readonly Reading[]
   /** Cores that the validators share or have together; null when it is not known. */
   readonly cores: number | null
   readonly substitutions: number
   readonly scenario?: LoadResult['scenario']
-  /** Of several generators; that of the tally, if not said. */
+  /** How well several generators kept the schedule; derived from the tally if absent. */
   readonly adherence?: ScheduleAdherence
 }
 
-/** Nobody is late for a run that goes as fast as the testnet takes. */
+/** The adherence of a closed-loop run, which has no schedule to fall behind. */
 const NO_SCHEDULE: ScheduleAdherence = { reasons: [], latenessP99Ms: null, unsentShare: 0 }
 
 const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
@@ -144,7 +144,7 @@ function pauseMarksOf(resharding: Resharding | null): ResultMark[] {
   })
 }
 
-/** Proposers' clocks compared with ours say nothing after a jump. */
+/** Returns the figure, or null if the clock jumped: it compares proposers' clocks with ours. */
 function unlessJumped<Figure>({ clockJumps }: LoadRunEnd, figure: Figure): Figure | null {
   return clockJumps.length > 0 ? null : figure
 }

@@ -48,7 +48,7 @@ function agreementText({
   return `not compared: ${endpoints.length === 1 ? 'one endpoint' : 'no two endpoints showed a block'}`
 }
 
-/** What became of a funder's money, and what to do if some is missing; without a full stop. */
+/** Says how much of a funder's money was spent and refunded, or how to recover what was not. */
 export function moneyText({ funder, wei, problem }: Money): string {
   const text = (amount: string): string => amountText(BigInt(amount))
   const left = wei === null ? 'an unknown sum' : text(wei.left)
@@ -57,7 +57,7 @@ export function moneyText({ funder, wei, problem }: Money): string {
   return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders`
 }
 
-/** Names and texts of what only a run on another chain has; none for shardnet's own. */
+/** The summary rows (label, text) of a run on an EVM or CometBFT chain; none for a testnet. */
 export function chainRows({
   chain,
   steadyState,

@@ -3,10 +3,7 @@ import { STEADY_RUN_MS_MIN } from '../counting/slices.ts'
 import type { CriteriaSpec } from './criteria.ts'
 import type { LoadProblem } from '../network.ts'
 
-/**
- * Growth or fall of the planned rate over the second half from which no run is steady: what counts
- * as a trend.
- */
+/** The largest relative change of the planned rate in a run's second half that is still steady. */
 const PLANNED_DRIFT_MAX = 0.05
 
 /**

@@ -31,7 +31,7 @@ export interface Criteria {
   readonly committedPerSecondMin: number | null
   readonly p99MaxMs: number | null
   readonly lostMax: number
-  /** From 0 to 1, of what is sent. */
+  /** The largest fraction of sent transactions that may fail, from 0 to 1. */
   readonly failedShareMax: number
   readonly steady: boolean
 }

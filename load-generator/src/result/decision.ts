@@ -12,7 +12,7 @@ import { failureText, isBeyond, MET_FAULT } from './failures.ts'
 import { unseenText } from './unseen-shape.ts'
 import type { Verdict } from './verdict-shape.ts'
 
-/** The note of a verdict whose run had no safety check. */
+/** The note that is added to the verdict of a run without a safety check. */
 export const SAFETY_NOTE = 'Safety was not checked'
 
 /** A short run that commits less of the offered rate gets a note. */
@@ -20,7 +20,7 @@ const COMMITTED_SHARE_MIN = 0.8
 
 type Decision = readonly [kind: Verdict['kind'], reasons: readonly string[]]
 
-/** Why rate and latency are no figures of the testnet. */
+/** A reason why the measured rate and latency may not describe the testnet. */
 interface Doubt {
   /** Null: worth telling, and no reason to withhold a verdict. */
   readonly kind: 'clockJumped' | 'generatorLimited' | 'notSteady' | 'undecided' | null
@@ -90,14 +90,14 @@ function isOpen(checks: readonly Check[]): boolean {
   return checks.some(({ outcome }) => outcome === 'unknown')
 }
 
-/** Of what is met, only a standstill is worth a sentence. */
+/** The reasons of the checks with the given outcome. Of those met, only `progress` counts. */
 function reasonsOf(checks: readonly Check[], wanted: Check['outcome']): readonly string[] {
   return checks
     .filter(({ outcome, name }) => outcome === wanted && (wanted !== 'met' || name === 'progress'))
     .flatMap(({ reasons }) => reasons)
 }
 
-/** What the generator did not see, those times first that lasted until the end. */
+/** Describes the gaps in the generator's observation, first those that lasted until the end. */
 function sightOf({ unseen, unobserved, sent, terms }: Evidence): readonly string[] {
   const open = unseen.filter(({ untilMs }) => untilMs === null)
   const ordered = [...open, ...unseen.filter((each) => !open.includes(each))]
@@ -149,7 +149,7 @@ function toleratedOf(evidence: Evidence): readonly string[] {
   ]
 }
 
-/** The gravest first. */
+/** The doubts about a run's rate and latency, the gravest first. */
 function doubtsOf(evidence: Evidence): readonly Doubt[] {
   const { clockJumps, generatorReasons, hasRestarts, steadyState, search, terms } = evidence
   const doubts: Doubt[] = []

@@ -53,7 +53,7 @@ const OTHER_CAUSES = {
 /** Profiles whose writers race for cells on purpose. */
 const RACING = new Set(['cells', 'mix', 'trace', 'collectibles', 'jackpot'])
 
-/** Sorts the failed, refused and expired transactions of a run by their cause; the most first. */
+/** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
 export function failuresOf(result: LoadResult): readonly Failure[] {
   const { failedByCode, refusedByCode, expired } = result.counts
   const ends = [
@@ -76,7 +76,7 @@ export function failuresOf(result: LoadResult): readonly Failure[] {
     .sort((a, b) => b.count - a.count)
 }
 
-/** Such as `278 failed: INSUFFICIENT (the accounts have too little money; …)`. */
+/** Formats a group of failures, such as `278 failed: INSUFFICIENT (the accounts have …)`. */
 export function failureText({ status, code, count, why }: Failure): string {
   return `${countText(count)} ${status}${code === null ? '' : `: ${code}`} (${why})`
 }

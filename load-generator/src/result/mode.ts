@@ -19,7 +19,7 @@ export function modeOf(readings: readonly Reading[]): ModeFields {
   return counts.includes(1) ? { mode: 'processes', shared: [] } : {}
 }
 
-/** The mode of a run and what follows from it, in sentences; none where it is not known. */
+/** Sentences that say whether the validators ran as processes or in dense mode; none if unknown. */
 export function modeSentences({ mode, shared = [] }: ModeFields): readonly string[] {
   if (mode === undefined) return []
   if (mode === 'processes') return ['processes: each validator has its own.']

@@ -7,7 +7,7 @@ import type { LoadResult } from './result.ts'
 import type { ResultMark } from './series-shape.ts'
 import type { ResultFact } from './shapes.ts'
 
-/** Beyond the period: a draw and the moves take seconds, also with a member down. */
+/** How long a reconfiguration may be overdue before it is reported as missing. */
 const LATE_MS_MAX = 20_000
 
 type Run = Pick<LoadResult, 'reconfigurations' | 'elapsedMs' | 'resharding'> & {
@@ -36,7 +36,7 @@ function periodMsOf(facts: readonly ResultFact[]): number {
   return Number(facts.find(({ name }) => name === 'reconfigureEveryMs')?.value) || 0
 }
 
-/** The reconfigurations of a run, and those that failed to come; null if it has neither. */
+/** Describes the reconfigurations during a run, and overdue ones; null if there were neither. */
 export function reconfiguredText(run: Run): string | null {
   const parts = [run.reconfigurations && reconfigurationsText(run.reconfigurations), gapText(run)]
   return parts.filter((part) => part !== undefined).join('; ') || null
@@ -77,7 +77,7 @@ export function captureText(shards: number, size: number): string {
   return `If ${countText(faulty)} of ${countText(shards * size)} validators were faulty, random seats would let them capture a committee (more than ${faultyMaxOf(size)} of ${size}) with probability ${bound}`
 }
 
-/** A probability from its logarithm to base 10, with three digits: `0.245`, `6.61e-10`. */
+/** Formats a probability, given as its base-10 logarithm, with three digits: `6.61e-10`. */
 export function probabilityText(log10: number): string {
   if (log10 === -Infinity) return '0'
   if (log10 >= -3) return String(Number((10 ** log10).toPrecision(3)))

@@ -1,7 +1,7 @@
 import { countText, timeText } from '../report/figures.ts'
 import type { Pause, Resharding, Stage } from './resharding-shape.ts'
 
-/** The layout of a stage, such as `4 shards × 4 validators`. */
+/** Formats the network size during a stage of a run, such as `4 shards × 4 validators`. */
 export function layoutText({ shards, validatorsPerShard }: Stage): string {
   return `${several(shards.length, 'shard')} × ${validatorsPerShard} validators`
 }
@@ -16,7 +16,7 @@ export function changeText(
   return `Resharding ${stages[stage]?.shards.length} → ${stages[stage + 1]?.shards.length} shards`
 }
 
-/** A pause in one sentence. */
+/** Describes a resharding pause in one sentence: its length and the transactions it affected. */
 export function pauseText(pause: Pause, resharding: Pick<Resharding, 'stages'>): string {
   const { fromMs, untilMs, drainedMs, waited, expired, dealsTimedOut } = pause
   const drain = drainedMs === null ? '' : ` (drain ${timeText(drainedMs - fromMs)})`
@@ -32,7 +32,7 @@ export function pauseText(pause: Pause, resharding: Pick<Resharding, 'stages'>):
 /** Of what was offered, a stage that keeps up commits at least this share in its window. */
 const KEPT_UP_SHARE = 0.95
 
-/** What the stages of a run cannot say about each other, as sentences; often none. */
+/** Caveats for comparing the throughput before and after a resharding, as sentences; often none. */
 export function comparisonNotes({ stages }: Pick<Resharding, 'stages'>): string[] {
   const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
   if (measured.length < 2) return []

@@ -22,7 +22,7 @@ export const ScenarioResult = z.strictObject({
 })
 export type ScenarioResult = z.infer<typeof ScenarioResult>
 
-/** One line for people, such as `12 held, 0 broken, 0 undecided`, with the first example if any. */
+/** Summarises a scenario's invariant checks in one line: `12 held, 0 broken, 0 undecided`. */
 export function scenarioText({ held, broken, undecided, example }: ScenarioResult): string {
   const counts = `${held} held, ${broken} broken, ${undecided} undecided`
   return example === null ? counts : `${counts}; first ${example}`

@@ -26,8 +26,8 @@ export const Criterion = z.strictObject({
 export type CriterionOutcome = z.infer<typeof Criterion>
 
 /**
- * Kinds of verdict. Only the first two speak of the testnet; the others say why the run's rate and
- * latency are no figures of it.
+ * The kinds of verdict. `passed` and `failed` judge the testnet; the others say why the run could
+ * not judge it.
  */
 export const verdictKinds = [
   'passed',

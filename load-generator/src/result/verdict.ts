@@ -13,8 +13,8 @@ export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult 
 }
 
 /**
- * Adds sentences that say how the run differed from what was written, and recomputes its verdict.
- * A run with a deviation is `invalid`, unless it failed.
+ * Records in a result how the run differed from its specification, and recomputes its verdict. A
+ * run with a deviation is `invalid`, unless it failed.
  */
 export function withDeviations(result: LoadResult, sentences: readonly string[]): LoadResult {
   return withVerdict({ ...result, deviations: [...new Set([...result.deviations, ...sentences])] })
@@ -61,7 +61,7 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
   }
 }
 
-/** What was full says little while those who should have used it were away. */
+/** The bottleneck of a run in which validators exited, so that resource use says little. */
 const WITHOUT_VALIDATORS = {
   kind: 'unknown',
   text: 'Validators ended while the load ran: nothing else is known to have been the limit.',

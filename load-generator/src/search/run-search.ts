@@ -23,9 +23,9 @@ import { trialFiguresOf } from './trial-figures.ts'
 /** A saturation search on a testnet. */
 export interface KneeSearchOptions extends EngineOptions {
   readonly search: SearchOptions
-  /** Null leaves the overload out. */
+  /** The overload test that follows the search; null to skip it. */
   readonly overload?: OverloadPlan | null
-  /** Of the trials; Poisson by default. */
+  /** The arrival process of the trials; Poisson by default. */
   readonly process?: 'poisson' | 'constant'
   /** Called before each trial and before the overload, with how long it lasts. */
   readonly onTrialStart?: (forMs: number) => void
@@ -36,7 +36,7 @@ export interface KneeSearchOptions extends EngineOptions {
 const OVERLOAD_DRAIN_MS_MAX = 120_000
 const IN_FLIGHT_MAX = 400_000
 
-/** A trial whose transactions are signed before it begins, because no generator signs so fast. */
+/** The time allowed for signing the transactions of a trial in advance. */
 const SIGNING_MS_MAX = 60_000
 
 /** An upper bound on the duration of a search with its overload, in milliseconds. */
@@ -51,12 +51,12 @@ export function searchMsMax({
   return trialsMs + SIGNING_MS_MAX + beforeMs + forMs + afterMs + overloadDrainMsOf(forMs)
 }
 
-/** A trial offers at most twice what was carried, so its backlog takes as long again to commit. */
+/** How long a trial waits for final statuses. It offers at most twice a rate that was sustained. */
 function drainMsOf(trialMs: number): number {
   return Math.max(DRAIN_MS_MAX, 2 * trialMs)
 }
 
-/** Two minutes for an overload of ten seconds. */
+/** How long an overload waits for final statuses: twelve times its length, two minutes at least. */
 function overloadDrainMsOf(forMs: number): number {
   return Math.max(OVERLOAD_DRAIN_MS_MAX, 12 * forMs)
 }
@@ -118,7 +118,7 @@ export async function findKnee(
 
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
-/** Trials on both sides of a pause may be those of two networks, and one within it says nothing. */
+/** The result of a search that a resharding aborted: its trials would measure two networks. */
 function abortedBy(run: LoadResult, resharding: Resharding, state: SearchState): LoadResult {
   const reason = 'A resharding paused the testnet, and a search measures one network'
   const ending: Ending = { limit: 'interrupted', knee: null, endedBecause: `${reason}.` }

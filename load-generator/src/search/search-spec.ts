@@ -4,7 +4,7 @@ import { checkedDurationMs, Duration } from '../duration.ts'
 import { DEFAULT_OVERLOAD, type OverloadPlan } from './overload.ts'
 import type { SearchOptions } from './search.ts'
 
-/** The shortest trial: a shorter one has too few observations for the steady-state test. */
+/** The minimum length of a search trial; a shorter one is too short for the steady-state test. */
 export const TRIAL_MS_MIN = 8_000
 const RATE_MAX = 1_000_000
 /** The p99 latency objective of a search that names none. */
@@ -80,7 +80,7 @@ export function searchPlanOf({ limits, rateMin, rateMax, trialMs, hasOverload }:
   }
 }
 
-/** The settings of a request that `spec.search` leaves at their defaults. */
+/** The names of the search settings that `spec.search` leaves at their defaults. */
 export function searchDefaultsOf(spec: SearchSpec): readonly ('limits' | 'rateMin' | 'rateMax')[] {
   const defaults = SearchSpec.parse({})
   const rates = (['rateMin', 'rateMax'] as const).filter((name) => spec[name] === defaults[name])

@@ -26,7 +26,7 @@ export class ArrivalClock {
     return this.#nextMs
   }
 
-  /** Gives the next arrival out. */
+  /** Returns the time of the next arrival, and advances to the one after it. */
   take(): number {
     const now = this.#nextMs
     this.#nextMs = this.#next()

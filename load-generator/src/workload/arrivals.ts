@@ -62,9 +62,9 @@ export interface Phase {
   /** Transactions per second. */
   readonly rate: number
   readonly forMs: number
-  /** Rate at its end, when that is another one. */
+  /** The rate per second at the end of the phase, if the phase is a ramp. */
   readonly toRate?: number | undefined
-  /** Equal steps to `toRate` in place of a slope. */
+  /** The number of equal steps in which the rate goes to `toRate`; absent for a linear ramp. */
   readonly steps?: number | undefined
   readonly burst?: Burst | undefined
 }
@@ -72,7 +72,7 @@ export interface Phase {
 /** When the transactions of a load are sent: a process over a schedule, or the times of a trace. */
 export interface Arrivals {
   readonly process: 'poisson' | 'constant' | 'trace'
-  /** Empty for a trace. */
+  /** The phases, in order; empty when a trace is replayed. */
   readonly schedule: readonly Phase[]
   /** Times of a trace, ascending, in milliseconds after the start. */
   readonly timesMs?: Float64Array

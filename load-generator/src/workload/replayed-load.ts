@@ -8,7 +8,7 @@ export interface PlannedLoad {
   readonly arrivals: Arrivals
 }
 
-/** Gives a load the profiles and the times of a parsed trace. */
+/** Returns a load that replays the transaction profiles and send times of a parsed trace. */
 export function replayedLoad({ workload, arrivals }: PlannedLoad, trace: Trace): PlannedLoad {
   return { workload: { ...workload, trace }, arrivals: { ...arrivals, timesMs: trace.timesMs } }
 }

@@ -1,13 +1,13 @@
-/** Which of several generators one is; together they send one schedule. */
+/** A generator's index among the `of` generators that send one schedule together. */
 export interface Share {
   readonly index: number
   readonly of: number
 }
 
-/** The only generator there is. */
+/** The share of a generator that runs alone. */
 export const WHOLE: Share = { index: 0, of: 1 }
 
-/** The most generators of one load. It is small because each of them draws the whole schedule. */
+/** The maximum number of generators of one load. Each draws the whole schedule, so it is small. */
 export const GENERATORS_MAX = 16
 
 /**

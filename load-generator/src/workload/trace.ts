@@ -4,7 +4,7 @@ import { CsvError, parse } from 'csv-parse/sync'
 export interface Trace {
   /** Milliseconds after the start, ascending. */
   readonly timesMs: Float64Array
-  /** Places in the list of profile names that it was read with. */
+  /** Each transaction's profile, as an index into the names that `parseTrace` was given. */
   readonly kinds: Uint8Array
 }
 
@@ -19,7 +19,7 @@ export interface TraceProblem {
 const HEADER = 'timeMs,kind'
 const ROWS_MAX = 10_000_000
 const DECIMAL = /^(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)?$/
-/** Who begins later did not count from the start of the load: seconds since 1970 come to weeks. */
+/** The latest time of a trace's first row. A later one is probably a timestamp, not an offset. */
 const FIRST_MS_MAX = 3_600_000
 const CLOCK = /^\d{4}-\d\d-\d\d|^\d\d?:\d\d/
 const FROM_START =
@@ -77,7 +77,7 @@ export function parseTrace(
     : inShort(problems, header === HEADER)
 }
 
-/** Where no row can be read, all say the same; under another header, it is another kind of file. */
+/** Shortens the problems of a file without a valid row: one of each kind, or just the header's. */
 function inShort(problems: readonly TraceProblem[], isHeaded: boolean): readonly TraceProblem[] {
   const expectations = problems.map(({ expected }) => expected)
   return isHeaded

@@ -22,11 +22,11 @@ import type { Trace } from './trace.ts'
 const profiles = { ...simpleProfiles, mix, trace, market, collectibles, jackpot, map } as const
 export type ProfileName = keyof typeof profiles
 
-/** Names of all profiles. */
+/** The names of all workload profiles. */
 // The keys of a constant object are what its type says.
 export const profileNames = Object.keys(profiles) as readonly ProfileName[]
 
-/** Names of the profiles whose transactions depend on how earlier ones ended. */
+/** The names of the scenarios: profiles whose transactions depend on how earlier ones ended. */
 export const scenarioNames = profileNames.filter((name) => profiles[name].scenario !== undefined)
 
 /** One line about a profile, for help and documents. */
@@ -136,7 +136,7 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly fee: number
   readonly validityHeights: number
   readonly seed: number
-  /** Rows of the file of the profile `trace`. */
+  /** The parsed trace file; set only for the profile `trace`. */
   readonly trace?: Trace
 }
 
@@ -180,8 +180,8 @@ export function isScenario({ profile }: Workload): boolean {
 }
 
 /**
- * Deadlines of deals are near, and a scenario depends on what happens: neither is signed long
- * before.
+ * Whether a workload must be signed while it runs: deals have near deadlines, and the transactions
+ * of a scenario depend on earlier outcomes.
  */
 export function isSignedInTime(workload: Workload): boolean {
   return isScenario(workload) || dealShareOf(workload) > 0

@@ -12,7 +12,7 @@ const METHOD_NOT_FOUND = -32_601
 interface Answer {
   readonly address: string
   readonly id: Seat
-  /** Where it sits now. */
+  /** The shard in which the validator sits now. */
   readonly shard: number
   readonly network: Network
 }
@@ -41,7 +41,7 @@ export type Discovery =
  * Identifies a running testnet from the `host:port` of its validators. The answers must agree, come
  * from at least f + 1 validators of each shard, and name the hash of the accounts that their seed
  * derives; otherwise the result lists the problems.
- * @throws {LoadError} when so many validators are unreachable that too few are left.
+ * @throws {LoadError} when unreachable validators leave a shard with fewer than f + 1 answers.
  */
 export async function discoverNetwork(
   addresses: readonly string[],

@@ -25,7 +25,7 @@ export interface LoadEnvironment {
   /** Least time from one block to the next. */
   readonly blockIntervalMs: number
   readonly cores: number
-  /** Of each account in the genesis; not known of every testnet. */
+  /** The genesis balance of each account, if it is known. */
   readonly balance?: number
 }
 
@@ -59,7 +59,8 @@ export function problemsOfLoad(
 }
 
 /**
- * Deals and scenarios are signed as the run goes, and each lock pays a fee that accounts notice.
+ * The problems of a load with deals or a scenario, which is signed while it runs: a rate that the
+ * cores cannot sign, or lock fees that an account cannot pay.
  */
 function inTimeProblems(
   workload: Workload,
@@ -103,8 +104,8 @@ function payloadFieldOf(workload: Workload): string {
 }
 
 /**
- * Above what the workers sign while it runs, everything is signed before: that has bounds of its
- * own.
+ * The problems of a load that is too fast to sign while it runs, and so is signed in advance: too
+ * many transactions, too many bytes, or a validity that ends within the schedule.
  */
 function rateProblems(
   workload: Workload,

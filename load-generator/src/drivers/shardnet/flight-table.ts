@@ -67,7 +67,7 @@ export class FlightTable {
   readonly crossShard: Uint8Array
   readonly step: Float64Array
   readonly scheduledMs: Float64Array
-  /** When it left for the first time. */
+  /** When the transaction was first sent. */
   readonly sentMs: Float64Array
   /**
    * When to send again without a final status; infinity while an answer of the network is being

@@ -9,7 +9,7 @@ import { NONCE_WINDOW } from '@shardnet/protocol/wire'
 export class NonceTracker {
   readonly #base: Uint32Array
   readonly #next: Uint32Array
-  /** Bits 0–31 and 32–63 of the window: spent nonces at and above the base. */
+  /** The low and high 32 bits of each account's bitmap of spent nonces, from its base up. */
   readonly #spentLow: Uint32Array
   readonly #spentHigh: Uint32Array
   readonly #returned = new Map<number, number[]>()
@@ -23,7 +23,7 @@ export class NonceTracker {
     this.#outstanding = new Uint8Array(accounts)
   }
 
-  /** Nonces taken and neither spent nor given back. */
+  /** The number of the account's nonces that are taken, and neither spent nor given back. */
   outstandingOf(account: number): number {
     return this.#outstanding[account] ?? 0
   }
@@ -34,8 +34,8 @@ export class NonceTracker {
   }
 
   /**
-   * Sets where the account stands in a testnet that has run before: its window's base and the used
-   * nonces above.
+   * Initialises an account on a testnet that has run before, from the base of its nonce window and
+   * the bitmap of used nonces above it.
    */
   begin(account: number, base: number, used: bigint): void {
     this.#base[account] = base
@@ -58,7 +58,7 @@ export class NonceTracker {
     return next
   }
 
-  /** A block used the nonce up. */
+  /** Marks a nonce as used by a block, and advances the account's window if it can. */
   spend(account: number, nonce: number): void {
     const offset = nonce - this.baseOf(account)
     mustHold(
@@ -71,7 +71,7 @@ export class NonceTracker {
     this.#slide(account)
   }
 
-  /** The transaction with this nonce can never execute: another one may carry it. */
+  /** Releases the nonce of a transaction that can never execute, so that it is taken again. */
   giveBack(account: number, nonce: number): void {
     const returned = this.#returned.get(account)
     this.#count(account, -1)

@@ -6,7 +6,7 @@ import type { OpenStream, ValidatorStream } from './stream.ts'
 
 const RECONNECT_MS_MIN = 100
 const RECONNECT_MS_MAX = 1_000
-/** The wait for a validator that is about to start would count as part of a pause. */
+/** How long a link retries without backoff while its validator is about to start. */
 const EXPECTED_WITHIN_MS = 60_000
 const FRAME_BYTES_MAX = 512 * 1_024
 const FRAME_BYTES_MIN = 16 * 1_024
@@ -17,17 +17,17 @@ const BUFFERED_BYTES_MAX = 4 * 1_024 * 1_024
  * makes a block that often.
  */
 const SILENT_MS = 3_000
-/** A validator that leaves so many probes unanswered does not answer. */
+/** Unanswered probes after which a validator counts as unresponsive. */
 const PROBES_UNANSWERED_MAX = 4
-/** After so many its connection is made anew: the other end may be gone without a word. */
+/** Unanswered probes after which the link reconnects, since the peer may have vanished. */
 const PROBES_BEFORE_RECONNECT = 15
-/** References remembered: more transactions are never unanswered at one validator. */
+/** How many references a link remembers; fewer are ever unanswered at one validator. */
 const REFERENCES = 1 << 18
 
 /** The events of a link. */
 export interface LinkListener {
   onFrame(link: ValidatorLink, frame: ServerFrame): void
-  /** It was open and is not any more. */
+  /** Called when a connection that was ready closes. */
   onLost(link: ValidatorLink): void
 }
 
@@ -36,11 +36,11 @@ export interface LinkListener {
  * answers back to rows, and reconnects with exponential backoff until `close`.
  */
 export class ValidatorLink {
-  /** Its address may become known after the link was made. */
+  /** The validator to connect to. Its address may be filled in later. */
   target: Target
-  /** As its last accepted welcome had it. */
+  /** The validator's seat, according to the last welcome frame that was accepted. */
   seat: Seat
-  /** The first frame of the present connection, accepted or not. */
+  /** The welcome frame of the current connection, accepted or not; null until it arrives. */
   welcome: StreamWelcome | null = null
   readonly #openStream: OpenStream
   readonly #listener: LinkListener
@@ -48,12 +48,12 @@ export class ValidatorLink {
   #isReady = false
   #isClosed = false
   #heardMs = 0
-  /** Calls of `probe` since its last frame. */
+  /** The number of calls of `probe` since the validator's last frame. */
   #silentProbes = 0
   #pauseMs = RECONNECT_MS_MIN
   #expectedUntilMs = 0
   #timer: NodeJS.Timeout | undefined
-  /** The next frame; grows to what the link has needed, at most to a frame. */
+  /** The buffer in which the next frame is assembled; it grows on demand. */
   #frame = new Uint8Array(FRAME_BYTES_MIN)
   #queueBytes = 0
   #nextReference = 0
@@ -68,32 +68,32 @@ export class ValidatorLink {
     this.#listener = listener
   }
 
-  /** The validator sent its welcome, and `accept` accepted it. */
+  /** Whether the link is connected and the validator's welcome frame was accepted. */
   get isReady(): boolean {
     return this.#isReady
   }
 
-  /** Ready, and the validator reads what it is sent. */
+  /** Whether the link is ready and its send buffer is below the limit. */
   get isTaking(): boolean {
     return this.#isReady && (this.#stream?.bufferedBytes() ?? 0) < BUFFERED_BYTES_MAX
   }
 
   /**
-   * Taking, and the validator sent something lately: a paused validator keeps its connection and is
-   * silent.
+   * Whether `isTaking` holds and the validator sent a frame within the last three seconds. A paused
+   * validator keeps its connection but sends nothing.
    */
   get isTalking(): boolean {
     return this.isTaking && performance.now() - this.#heardMs < SILENT_MS
   }
 
-  /** Ready, and it has not left its probes unanswered. Its shard may stand still all the same. */
+  /** Whether the link is ready and the validator answers probes, even if its shard stalls. */
   get isAnswering(): boolean {
     return this.#isReady && this.#silentProbes <= PROBES_UNANSWERED_MAX + 1
   }
 
   /**
-   * Called once a second. Asks a silent validator for the event of a height: even one that has no
-   * such block says so.
+   * Checks that a silent validator is alive by requesting the event at `height`, which it answers
+   * even if it lacks that block. Call it once a second.
    */
   probe(height: number): void {
     if (!this.#isReady || this.#silentProbes++ === 0) return
@@ -101,7 +101,7 @@ export class ValidatorLink {
     else this.requestEvent(height)
   }
 
-  /** `isExpected`: it is about to start, so the first tries follow each other without backoff. */
+  /** Opens the stream. With `isExpected`, for a starting validator, retries skip the backoff. */
   connect(isExpected = false): void {
     if (isExpected) this.#expectedUntilMs = performance.now() + EXPECTED_WITHIN_MS
     this.#stream = this.#openStream(this.target, {
@@ -115,7 +115,7 @@ export class ValidatorLink {
     })
   }
 
-  /** The welcome came from the expected validator. */
+  /** Marks the link as ready, once the welcome frame has shown the expected validator. */
   accept(seat: Seat = this.target): void {
     this.seat = seat
     this.#isReady = true
@@ -152,8 +152,8 @@ export class ValidatorLink {
   }
 
   /**
-   * The row that a reference was given to, if that row still has the same generation; `NO_ROW`
-   * else.
+   * Maps the reference in an answer to its row in the flight table; `NO_ROW` if the reference is
+   * too old or the row has been reused.
    */
   rowOf(reference: number, generations: ArrayLike<number>): number {
     const age = (this.#nextReference - reference) >>> 0

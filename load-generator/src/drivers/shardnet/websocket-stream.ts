@@ -2,7 +2,7 @@ import { StreamClient, StreamError } from '@shardnet/node/client'
 import type { Target } from '../../network.ts'
 import type { StreamHandlers, ValidatorStream } from './stream.ts'
 
-/** Opens the binary stream of a validator. Whatever goes wrong ends as one `onClosed`. */
+/** Opens a validator's WebSocket stream. Any failure results in one call of `onClosed`. */
 export function openWebSocketStream(target: Target, handlers: StreamHandlers): ValidatorStream {
   const abort = new AbortController()
   let client: StreamClient | null = null

@@ -50,11 +50,11 @@ export class PaymentSource implements DraftSource {
   readonly #payloadBytes: number
   readonly #deals: number
   readonly #random: Random
-  /** Apart from the other: the transfers that stay are those of the same load without deals. */
+  /** A separate random stream for deals, so that adding deals does not change the transfers. */
   readonly #dealRandom: Random
   readonly #popularity: Popularity
 
-  /** `label`: independent of all sources with another one. */
+  /** Sources with different `label`s draw independent sequences from the same seed. */
   constructor(settings: PaymentSettings, { seed, space }: SourceContext, label = 'payments') {
     if (space.accountsPerShard < 2) throw new RangeError('a transfer needs two accounts in a shard')
     this.#space = space
@@ -72,7 +72,7 @@ export class PaymentSource implements DraftSource {
     return isDeal ? this.#dealOf(transfer) : transfer
   }
 
-  /** The payee pays something back, from another shard where there is one. */
+  /** Turns a transfer into a deal in which the payee, in another shard if any, pays back. */
   #dealOf(transfer: Draft): Draft {
     const random = this.#dealRandom
     const { shards } = this.#space
