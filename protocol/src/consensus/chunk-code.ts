@@ -10,7 +10,7 @@ import type { ReplicaParameters } from './parameters.ts'
 
 /** The smallest committee in which batches are erasure-coded; below it chunks save too little. */
 export const CODED_SIZE_MIN = 8
-/** Header and path of a chunk take up to 500 bytes, and each chunk is a frame at every member. */
+/** The minimum chunk length. A chunk's header and Merkle path alone take up to 500 bytes. */
 const CHUNK_BYTES_MIN = 1_024
 
 /** How a body is coded in a committee. */
@@ -19,7 +19,7 @@ export interface ChunkCode {
   readonly size: number
   /** Chunks: one for each member but the author, 256 at most. */
   readonly count: number
-  /** Any so many give the body back; the first so many are the body. */
+  /** How many chunks suffice to decode the body. The first `needed` are the body itself. */
   readonly needed: number
   readonly chunkBytes: number
 }
@@ -44,7 +44,7 @@ export function carrierOf({ size, count }: ChunkCode, author: number, index: num
   return (author + 1 + Math.floor((index * (size - 1)) / count)) % size
 }
 
-/** The chunk that a member carries; null for the author, and for members between two carriers. */
+/** The index of the chunk that a member forwards to the others; null if it forwards none. */
 export function chunkIndexOf(code: ChunkCode, author: number, member: number): number | null {
   const { size, count } = code
   const index = Math.ceil((((member - author - 1 + size) % size) * count) / (size - 1))
@@ -67,7 +67,7 @@ export function encodeChunks(
   return all.map((bytes, i) => ({ signed, rootSignature, path: must(paths[i], 'a leaf'), bytes }))
 }
 
-/** What `needed` chunks give, by index. Only its hash shows whether that is the body. */
+/** Decodes a body from `needed` chunks, given by index. The caller must check its hash. */
 export function decodeChunks(
   coder: CoderPort,
   known: ReadonlyMap<number, Uint8Array>,

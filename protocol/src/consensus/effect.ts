@@ -9,27 +9,27 @@ import type { Proposal } from '../wire/proposal.ts'
 import type { TimerName } from './input.ts'
 import type { Violation } from './violation.ts'
 
-/** The stream on which a message travels. Each has its own queue, so that none starves another. */
+/** The stream on which a message travels. Each has its own queue, so none starves another. */
 export type Purpose = 'consensus' | 'data' | 'sync'
 
 /**
- * What the replica wants done, in order. A `send` follows its `persist` through the `persisted`
- * input: the replica itself emits it only then, so the host never has to hold anything back.
+ * An action that the replica asks its host to perform, in order. A `send` that depends on a
+ * `persist` is emitted only after `persisted`, so the host never has to hold anything back.
  */
 export type Effect =
   /**
-   * Append to the log as one group or part of one; answer with `persisted` once it is synced. Ids
+   * Append the records to the log atomically, and answer with `persisted` once they are synced. Ids
    * ascend. Records that begin with an epoch start begin a segment.
    */
   | { readonly kind: 'persist'; readonly id: number; readonly records: readonly LogRecord[] }
-  /** To the other members of our committee; 'all' leaves ourselves out. */
+  /** Send a message to members of our committee; 'all' means all but ourselves. */
   | {
       readonly kind: 'send'
       readonly to: 'all' | readonly number[]
       readonly purpose: Purpose
       readonly message: PeerMessage
     }
-  /** Check the bytes off this thread and answer with `batchChecked`. */
+  /** Validate a batch's body off the consensus thread, and answer with `batchChecked`. */
   | {
       readonly kind: 'checkBatch'
       readonly signed: SignedBatchHeader
@@ -54,9 +54,9 @@ export type Effect =
       readonly digest: Hash
       readonly index: number
     }
-  /** No proposer ordered our parcel in time: its transactions have to go into a batch of ours. */
+  /** No proposer ordered our parcel in time: the host must put its transactions in a batch. */
   | { readonly kind: 'parcelReturned'; readonly id: number }
-  /** Replaces the timer of that name; the input carries the same sequence. */
+  /** Set or replace the named timer. The `timer` input will carry the same `sequence`. */
   | {
       readonly kind: 'setTimer'
       readonly name: TimerName
@@ -70,7 +70,7 @@ export type Effect =
       readonly proposal: Proposal
       readonly certificate: Certificate | null
     }
-  /** A block got its prepare certificate: soft, may still be skipped. */
+  /** A block got its prepare certificate. It is not final: its view may still be skipped. */
   | { readonly kind: 'prepared'; readonly header: BlockHeader; readonly hash: Hash }
   /**
    * Answer a peer from the log: the bytes of a batch, an import, a proposal, committed blocks, or
@@ -78,18 +78,18 @@ export type Effect =
    */
   | { readonly kind: 'serve'; readonly to: number; readonly request: ServeRequest }
   /**
-   * Our own batch is durable: its transactions may be acknowledged. With `replaces` they were
-   * already, under that digest of an earlier epoch.
+   * Our own batch is durable, so its transactions may be acknowledged to clients. If `replaces` is
+   * set they already were, under that digest in an earlier epoch.
    */
   | { readonly kind: 'batchLogged'; readonly digest: Hash; readonly replaces: Hash | null }
-  /** The peers have pruned our epoch: only a snapshot brings this validator further. */
+  /** The peers have pruned our epoch from their logs, so the host must fetch a snapshot. */
   | { readonly kind: 'needState' }
   /**
-   * Store the configuration after the newest, and answer with `configured`. Without a proof it has
-   * to be fetched, and may not exist.
+   * Store the next configuration, and answer with `configured`. If `proof` is null the host has to
+   * fetch it, and it may not exist.
    */
   | { readonly kind: 'needConfiguration'; readonly proof: ConfigurationProof | null }
-  /** After this epoch end our seat is another validator's. The replica begins no further epoch. */
+  /** Our seat passes to another validator after this epoch end, so the replica stops here. */
   | { readonly kind: 'leave'; readonly link: EpochLink }
   /**
    * More than f members are faulty, or our kernel disagrees with a certificate: stop the process,
@@ -124,15 +124,15 @@ export type Note =
       readonly message: PeerMessage['kind'] | 'foreignImport'
       readonly code: Violation
     }
-  /** What became of a batch in chunks: our own, or one of another author. */
+  /** We sent our batch as erasure-coded chunks, or decoded or gave up another author's. */
   | { readonly kind: 'coded'; readonly outcome: 'sent' | 'decoded' | 'abandoned' }
-  /** We made a batch of so many transactions from parcels. */
+  /** We made a batch of `count` transactions from parcels. */
   | { readonly kind: 'packedParcels'; readonly count: number }
-  /** The current view begins later, or that wait is over. */
+  /** The idle shard has put off the start of the current view, or that wait has ended. */
   | { readonly kind: 'sleep'; readonly isAsleep: boolean }
   | { readonly kind: 'evidence'; readonly validator: number; readonly view: number }
-  /** Our key signed something that is missing from our log: this replica signs nothing any more. */
+  /** Our key signed something that our log lacks, so this replica stops signing. */
   | { readonly kind: 'signedElsewhere' }
-  /** The members know of no signature that our log lacks: signing begins. */
+  /** No member knows a signature of ours that our log lacks, so the replica may sign. */
   | { readonly kind: 'logConfirmed' }
   | { readonly kind: 'vote'; readonly vote: 'prepare' | 'commit' | 'skip'; readonly view: number }

@@ -25,10 +25,7 @@ export type TimerName =
   | 'logCheck'
   | 'parcel'
 
-/**
- * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and
- * the genesis.
- */
+/** The result of validating a batch's body, which depends only on its bytes and the genesis. */
 export type BatchVerdict = 'valid' | 'badBody' | 'badForm' | 'badSignature'
 
 /**
@@ -44,7 +41,7 @@ export interface Clock {
 /** The host's estimate of its outgoing link, while that link is a bottleneck. */
 export interface Uplink {
   readonly bytesPerMs: number
-  /** What waits for it now. */
+  /** The bytes that are queued for sending on the link. */
   readonly backlogBytes: number
 }
 
@@ -58,23 +55,18 @@ export type DiskLevel = 'ample' | 'low' | 'full'
 /** An event that `step` hands to a replica: a message, a timer, or the completion of an effect. */
 export type Input =
   /**
-   * `nonce`: drawn at random for each start. Without one the replica asks nothing: it trusts its
-   * log, and an observer stays an observer. `isLogNewest` is for a simulated disk, which can know.
+   * Starts the replica. With `nonce`, random for each start, it asks its peers whether it may vote;
+   * without, it trusts its log. `isLogNewest` skips the check of the log in simulations.
    */
   | { readonly kind: 'start'; readonly nonce?: number; readonly isLogNewest?: boolean }
-  /** From a validator of our own shard; the channel proved the sender. */
+  /** A message from a member of our shard. The connection has authenticated `from`. */
   | { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
-  /** Bytes from a validator of our own shard that are no message. */
+  /** A member of our shard sent `bytes` bytes that do not decode as a message. */
   | { readonly kind: 'undecodable'; readonly from: number; readonly bytes: number }
-  /**
-   * A bundle pushed by this validator of the bundle's source shard; the channel proved the sender.
-   */
+  /** A bundle pushed by member `from` of its source shard, authenticated by the connection. */
   | { readonly kind: 'foreignImport'; readonly from: number; readonly bundle: ImportBundle }
   | { readonly kind: 'timer'; readonly name: TimerName; readonly sequence: number }
-  /**
-   * The host is busy: the interval between our blocks is this many times that of the genesis, 1 or
-   * more.
-   */
+  /** The host is busy: multiply the block interval of the genesis by `stretch`, at least 1. */
   | { readonly kind: 'paced'; readonly stretch: number }
   /** A client waits for the next block, so the shard does not sleep before it. */
   | { readonly kind: 'awaited' }
@@ -86,7 +78,7 @@ export type Input =
   | { readonly kind: 'disk'; readonly level: DiskLevel }
   /** The persist with this id, and all before it, are on disk. */
   | { readonly kind: 'persisted'; readonly id: number }
-  /** `unchecked`: the host had no capacity for the check, and nothing is known about the bytes. */
+  /** The answer to `checkBatch`. `unchecked` means that the host had no capacity for it. */
   | {
       readonly kind: 'batchChecked'
       readonly digest: Hash
@@ -98,7 +90,7 @@ export type Input =
       readonly body: Uint8Array
       readonly bodyHash: Hash
       readonly count: number
-      /** Without it the batch is sent whole. */
+      /** The state of the host's outgoing link. Without it the batch is not erasure-coded. */
       readonly uplink?: Uplink | null
     }
   /**
@@ -124,11 +116,11 @@ export type Input =
       readonly kind: 'executed'
       readonly height: number
       readonly roots: Roots
-      /** Escrows are open, whose deadlines count blocks. */
+      /** Whether escrows are open. Their deadlines are heights, so blocks must keep coming. */
       readonly hasDeadlines?: boolean
-      /** In shard 0 of a network that reconfigures. */
+      /** The state of the randomness draw; set only in shard 0 of a reconfiguring network. */
       readonly drawProgress?: DrawProgress | null
-      /** What came of each batch; only honest proposers' choices depend on it. */
+      /** Transaction counts of the block's batches. They only guide what we propose. */
       readonly batches?: readonly ExecutedBatch[]
     }
 

@@ -26,25 +26,23 @@ import { fallbackMsOf, isTreeFaster } from './vote-tree.ts'
 
 /** Block intervals and timeouts in milliseconds; the genesis fixes them for a network. */
 export interface Timing {
-  /**
-   * Least time that a view gets before a SKIP vote; above idleBlockIntervalMs + 6 x networkDelayMs.
-   */
+  /** Minimum wait before a SKIP vote; must exceed idleBlockIntervalMs + 6 x networkDelayMs. */
   readonly viewTimeoutMs: number
   /** A proposer without work makes an empty block after this long. */
   readonly idleBlockIntervalMs: number
-  /** How much later a view begins while nobody waits for a block; absent or 0: at once. */
+  /** How long an idle shard puts off each view; absent or 0 for no delay. */
   readonly sleepMs?: number
-  /** Least pause between two proposals with work: each block costs every validator two pairings. */
+  /** Minimum time between non-empty proposals; a block costs each validator two pairings. */
   readonly blockIntervalMs: number
   /** Assumed bound of one network delay. */
   readonly networkDelayMs: number
 }
 
-/** An epoch closes at the first of these limits; the genesis fixes them for a network. */
+/** The limits at which an epoch ends, whichever comes first. The genesis fixes them. */
 export interface EpochLimits {
-  /** 0: one epoch for ever. */
+  /** Blocks after which an epoch closes; 0 means that the first epoch never ends. */
   readonly epochBlocks: number
-  /** Of the batches and imports that its blocks name. */
+  /** Bytes of ordered batches and imports after which an epoch closes. */
   readonly epochBytes: number
 }
 
@@ -54,7 +52,7 @@ export interface BaseBlock {
   readonly view: number
   readonly height: number
   readonly timeMs: number
-  /** After it. */
+  /** The state roots after this block. */
   readonly roots: Roots
 }
 
@@ -65,7 +63,7 @@ export interface ReplicaOptions {
   readonly shard: number
   /** All shards' committees in the genesis, by shard. */
   readonly committees: readonly Committee[]
-  /** Of a network that reconfigures. The host adds what is durable, and then feeds `configured`. */
+  /** The known configurations, if the network reconfigures. The host adds durable ones. */
   readonly configurations?: Configurations | undefined
   /** Our seat in the committee of `shard`. */
   readonly self: number
@@ -76,9 +74,9 @@ export interface ReplicaOptions {
   readonly timing: Timing
   readonly epochLimits: EpochLimits
   readonly crypto: CryptoPort
-  /** Without it the replica neither sends nor takes chunks. */
+  /** The erasure coder. Without it the replica neither sends nor accepts chunks. */
   readonly coder?: CoderPort
-  /** Never set by a validator. */
+  /** Switches for tests and the simulator; a real validator never sets them. */
   readonly testing?: TestingOptions
 }
 
@@ -97,7 +95,7 @@ export interface TestingOptions {
 
 /** The options with what follows from them in one epoch. */
 export interface ReplicaParameters extends ReplicaOptions {
-  /** Number of the configuration that `committee` is of. */
+  /** The number of the configuration that `committee` belongs to. */
   readonly configuration: number
   readonly committee: Committee
   readonly size: number
@@ -195,11 +193,9 @@ const SMALL_SIZE_MAX = 6
  * committee above it is large.
  */
 export const ALL_TO_ALL_SIZE_MAX = 16
-/**
- * Shortest pause between blocks when the load is not light: more would only have smaller batches.
- */
+/** The minimum time between blocks under heavy load; more blocks would only be smaller. */
 export const BUSY_PAUSE_MS_MIN = 50
-/** Unordered batches that an author may have under way. */
+/** The most batches that one author may have sent and that no block has ordered yet. */
 export const UNORDERED_BATCHES_MAX = 8
 /** A voter refuses a block whose time is further ahead of its own clock. */
 export const CLOCK_AHEAD_MAX_MS = 60_000
@@ -212,8 +208,5 @@ export const RECENT_BLOCKS_OF_LEAN = 4
 export const RANGE_SYNC_GAP = 4
 /** Bytes of batches and imports that an honest proposer names in one block. */
 export const BLOCK_BYTES_TARGET = 4 * 1_048_576
-/**
- * Aggregate signatures that one step checks, about: each takes up to 3 ms, and votes wait
- * meanwhile. A proposal carries as many.
- */
+/** About how many aggregate signatures one step checks at most; each takes up to 3 ms. */
 export const CHECKS_PER_STEP_MAX = SKIPS_PER_PROPOSAL_MAX + 2

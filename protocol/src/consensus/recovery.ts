@@ -15,10 +15,7 @@ import { startRecordsOf } from './rules/epoch-end.ts'
 import type { EpochStart } from '../wire/epoch-link.ts'
 import { mustHold } from '../primitives/errors.ts'
 
-/**
- * Roots that the ledger's checkpoint remembers, oldest first; the last one is the checkpoint's own
- * height.
- */
+/** The ledger's roots after one executed height, as its checkpoint remembers them. */
 export interface ExecutedRoots {
   readonly height: number
   readonly roots: Roots
@@ -38,7 +35,7 @@ export class Recovery {
   readonly #id: ValidatorId | null
   #replica: Replica
 
-  /** @param id with it the seat comes from the log, and that of `options` is only the first. */
+  /** @param id if given, the log decides the seat, and `options` only names the first one. */
   constructor(
     options: ReplicaOptions,
     executed: readonly ExecutedRoots[],
@@ -51,14 +48,14 @@ export class Recovery {
     for (const { height, roots } of executed) this.replica.execution.add(height, roots)
   }
 
-  /** A new one after each change of seat. It must not be stepped if the log ends with `moved`. */
+  /** The replica so far, replaced at each change of seat. Do not step it right after `moved`. */
   get replica(): Replica {
     return this.#replica
   }
 
   /**
-   * Takes the next record; returns the blocks that it makes final, including those that the
-   * checkpoint has executed.
+   * Replays the next log record. Returns `commit` effects for the blocks that it makes final,
+   * including those that the checkpoint has executed.
    */
   take(record: LogRecord): readonly Effect[] {
     const reason = this.#followSeat(record)
@@ -80,14 +77,14 @@ export class Recovery {
     return startRecordsOf(this.replica, start)
   }
 
-  /** The ledger executed a block that `take` returned. */
+  /** Reports the roots that the ledger got by executing a block that `take` returned. */
   executed(height: number, roots: Roots): void {
     this.replica.execution.add(height, roots)
   }
 
   /**
-   * Ends the reading: the view is above every vote and certificate of the log, so no vote can be
-   * repeated with another value.
+   * Ends the replay and returns the replica. It resumes at or above every view in the log, so it
+   * cannot repeat a vote with another value.
    */
   finish(): Replica {
     const { replica } = this
@@ -103,7 +100,7 @@ export class Recovery {
     return replica
   }
 
-  /** A log whose `moved` is pruned begins with an epoch start. Returns what is wrong, or null. */
+  /** Changes seat if a `moved` or `epochStart` record requires it. Returns an error or null. */
   #followSeat(record: LogRecord): string | null {
     if (record.kind !== 'moved' && record.kind !== 'epochStart') return null
     const { configurations, shard, self } = this.replica.parameters

@@ -44,7 +44,7 @@ import { startProgressOf } from './state/epoch-progress.ts'
 import { genesisOrdering, type Ordering } from './state/ordering.ts'
 import type { EpochStart } from '../wire/epoch-link.ts'
 
-/** The sides of a fork may be so many epochs apart, and the one ahead still notices. */
+/** How many epoch ends a replica remembers in order to detect a fork. */
 const RECENT_EPOCHS = 1_024
 
 /**
@@ -71,7 +71,7 @@ export class Replica {
   readonly shares = new DrawShares()
   readonly sleep = new Sleep()
   readonly proposerStats: ProposerStats
-  /** All signatures are checked here: `parameters.crypto`. */
+  /** The crypto port through which all signatures are checked; also `parameters.crypto`. */
   readonly checks: SignatureChecks
   readonly budgets: PeerBudgets
   readonly output = new StepOutput()
@@ -86,7 +86,7 @@ export class Replica {
     this.importQueue = new ImportQueue(parameters.size)
   }
 
-  /** Starts from an epoch end as a network starts from its genesis block: without an activation. */
+  /** Begins the epoch after the given epoch end. Voting in it needs a new activation record. */
   beginEpoch({ link, inNext, acknowledged }: EpochStart): void {
     // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
@@ -100,7 +100,7 @@ export class Replica {
     this.output.endEpoch()
   }
 
-  /** A newcomer inherits nothing that is held against its seat. */
+  /** Forgets the penalties and statistics of each seat whose holder has changed. */
   #reconfigure({ committee, configuration }: ReplicaParameters): void {
     this.imports.dropBelow(configuration - 1)
     for (const [seat, { peerKey }] of this.parameters.committee.members.entries()) {
@@ -110,7 +110,7 @@ export class Replica {
     }
   }
 
-  /** Monotonic time of the last handover. */
+  /** When the current epoch began at this replica, on the monotonic clock. */
   get epochBeganAtMs(): number {
     return this.#epochBeganAtMs
   }
@@ -120,7 +120,7 @@ export class Replica {
     return this.#ends
   }
 
-  /** Of the current epoch, as are the parts that follow. */
+  /** The parameters of the current epoch. The parts below also begin anew with each epoch. */
   get parameters(): ReplicaParameters {
     return this.#epoch.parameters
   }
@@ -187,12 +187,12 @@ export class Replica {
     return this.#epoch.heldAcks
   }
 
-  /** What votes and the final chain wait for. */
+  /** The queue of missing data that a vote or a final block is waiting for. */
   get fetches(): FetchQueue {
     return this.#epoch.fetches
   }
 
-  /** What others announced and no vote waits for; apart, so that false claims displace nothing. */
+  /** The queue of data that peers only announced; false claims cannot displace `fetches`. */
   get hints(): FetchQueue {
     return this.#epoch.hints
   }
@@ -209,7 +209,7 @@ export class Replica {
     return this.#epoch.handover
   }
 
-  /** What this process asks with whether it may vote; null when it never asks. */
+  /** The random value that marks this process's questions on whether it may vote, or null. */
   get nonce(): number | null {
     return this.#nonce
   }
@@ -218,12 +218,12 @@ export class Replica {
     this.#nonce = nonce
   }
 
-  /** Monotonic milliseconds: pace and deadlines. */
+  /** The current monotonic time in milliseconds, for pacing and deadlines. */
   get nowMs(): number {
     return this.#clock.monotonicMs
   }
 
-  /** Milliseconds since 1970: only header times. */
+  /** The wall-clock time in milliseconds since 1970, used only for block headers. */
   get wallMs(): number {
     return this.#clock.wallMs
   }
@@ -293,7 +293,7 @@ export class Replica {
     this.emit({ kind: 'send', to, purpose, message: stamped(message, this.parameters.epoch) })
   }
 
-  /** Adds a record to this step's group. */
+  /** Queues a record for the log, to be persisted with the others of this step. */
   log(record: LogRecord, after?: AfterPersist): void {
     this.output.log(record, after)
   }
@@ -305,8 +305,8 @@ export class Replica {
   }
 
   /**
-   * Logs a block once, at its proposer's expense, preceded by what it names and only memory holds;
-   * what comes later is logged by the next call.
+   * Logs a block once, after the batches and imports it names that are only in memory, and charges
+   * its proposer's disk allowance. Data that arrives later is logged by the next call.
    */
   logBlock(entry: BlockEntry): void {
     const { proposal, body, hash } = entry

@@ -260,7 +260,7 @@ function onOfferingAck(replica: Replica, from: number, reference: ImportReferenc
   return onImportAck(replica, from, reference) ?? onOffer(replica, from, reference)
 }
 
-/** As if each came alone; the first refusal ends the message. */
+/** Handles a list of acknowledgements one by one, and stops at the first refusal. */
 function onAcks(
   replica: Replica,
   from: number,
@@ -272,7 +272,7 @@ function onAcks(
   return code
 }
 
-/** What is signed in one epoch means nothing in another; it shows who is behind. */
+/** Handles a message of another epoch: it only shows whether we or the sender are behind. */
 function onOtherEpoch(
   replica: Replica,
   from: number,

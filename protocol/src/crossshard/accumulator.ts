@@ -26,11 +26,11 @@ export function zeroNodeOf(height: number): Uint8Array {
  * That suffices for range proofs above the boundary, also under the root of any earlier size.
  */
 export class Accumulator {
-  /** Per height: hashes of full subtrees. */
+  /** The hashes of the full subtrees, by tree height. */
   readonly #levels: RowDeque[] = []
   #acknowledged: number
 
-  /** Starts at a boundary with the frontier of everything before it (see `frontier`). */
+  /** Resumes after `acknowledged` leaves, from the `frontier` hashes that cover them. */
   constructor(acknowledged = 0, frontier: readonly Hash[] = []) {
     this.#acknowledged = acknowledged
     let next = 0
@@ -74,7 +74,7 @@ export class Accumulator {
     }
   }
 
-  /** Moves the boundary up; what only older ranges need is dropped. */
+  /** Marks the leaves below `boundary` as acknowledged, and drops what only they need. */
   acknowledge(boundary: number): void {
     mustHold(
       boundary >= this.#acknowledged && boundary <= this.size,
@@ -91,9 +91,7 @@ export class Accumulator {
     return hashOfBytes(this.#nodeAt(ACCUMULATOR_DEPTH, 0, size))
   }
 
-  /**
-   * Hashes of the full subtrees that cover exactly the leaves below the boundary, smallest first.
-   */
+  /** Roots of the full subtrees that cover exactly the acknowledged leaves, smallest first. */
   frontier(): Hash[] {
     const frontier: Hash[] = []
     for (let height = 0; height < ACCUMULATOR_DEPTH; height++) {

@@ -89,7 +89,7 @@ function checkAnew(bundle: ImportBundle, context: BundleContext): Checked {
   return { networkId, committees, configurations, ourShard, verdict, signed }
 }
 
-/** Between which shards, of which pair, and how many messages: a few hashes. */
+/** Checks a bundle's shards, pair path and message range, which costs only a few hashes. */
 function checkPlace(bundle: ImportBundle, context: BundleContext): BundleRejection | null {
   const { header, pair, first, count } = bundle
   const shards = context.committees.length

@@ -13,10 +13,7 @@ export interface RangeClaim {
   readonly proof: readonly Hash[]
 }
 
-/**
- * The root that follows from the claim, or null when the proof has another length than the range
- * needs.
- */
+/** Computes the Merkle root from a range of leaves and its proof; null if they do not fit. */
 export function rootOfRange(claim: RangeClaim): Hash | null {
   const { size, first, proof } = claim
   const count = claim.leaves.length / HASH_BYTES
@@ -55,7 +52,7 @@ export function widened(
   return wide
 }
 
-/** The level above an even number of packed nodes. */
+/** Hashes an even number of packed nodes pairwise into the level above. */
 export function parentsOf(nodes: Uint8Array): Uint8Array {
   if (nodes.length === 2 * HASH_BYTES)
     return digest2Bytes32(nodes.subarray(0, HASH_BYTES), nodes.subarray(HASH_BYTES))

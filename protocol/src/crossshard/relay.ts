@@ -26,10 +26,10 @@ const STILL_BLOCK_MS = 250
  * there.
  */
 const WINDOW_PARTS = 8
-/** However small the window, so many messages may be under way to a shard. */
+/** The messages that may be in flight to a shard, however small the outbox window is. */
 const UNDER_WAY_MIN = 4 * MESSAGES_PER_BUNDLE_MAX
 
-/** Members of a committee of this size that push each bundle. */
+/** How many members of a committee of this size push each bundle to the destination shard. */
 export function sendersOf(size: number): number {
   return size > ALL_TO_ALL_SIZE_MAX ? SENDERS_OF_LARGE : faultyMaxOf(size) + 1
 }
@@ -48,12 +48,12 @@ export interface RelayParameters {
   readonly acknowledgeMs: number
 }
 
-/** A bundle to make, of messages that the header shows, and to push to those validators. */
+/** An instruction to build a bundle, proved by this header, and push it to `validators`. */
 export interface RelayOrder extends CertifiedHeader {
   readonly destination: number
   readonly validators: readonly number[]
   readonly first: number
-  /** 0 makes a bundle that only acknowledges. */
+  /** The most messages to include; 0 makes a bundle that only acknowledges. */
   readonly countMax: number
 }
 
@@ -100,7 +100,7 @@ interface Exposed extends CertifiedHeader {
 export class Relay {
   readonly #parameters: RelayParameters
   readonly #size: number
-  /** Least time between two bundles of a pair; 0 in a network of few shards. */
+  /** Minimum time between two bundles to one shard; 0 in a network of few shards. */
   readonly #paceMs: number
   readonly #routes: readonly Route[]
   #exposed: Exposed | null = null
@@ -129,14 +129,14 @@ export class Relay {
     }))
   }
 
-  /** The header with which messages are proved now; null before the first one. */
+  /** The certified header that currently proves our outgoing messages; null at first. */
   get proof(): CertifiedHeader | null {
     return this.#exposed
   }
 
   /**
-   * A block of ours is committed with its own certificate: what its header exposes can be proved
-   * from now on.
+   * Takes a block of our shard with its own commit certificate, which proves the outbox that its
+   * header shows. Returns the bundles to push now.
    */
   onCommitted(commit: RelayCommit): RelayOrder[] {
     const { header, certificate, pairs, nowMs } = commit
@@ -152,7 +152,7 @@ export class Relay {
     return orders
   }
 
-  /** The destination took our messages below `inNext`, as our own chain has executed. */
+  /** Records that the destination has imported our messages below `inNext`. */
   onAcknowledged(destination: number, inNext: number): void {
     const route = this.#routeTo(destination)
     if (route === undefined || inNext <= route.acknowledged) return
@@ -166,10 +166,10 @@ export class Relay {
   }
 
   /**
-   * The source pushed again to us what we took long ago, so it missed what we told. Only who got
-   * the repetition knows of it, so it tells it alone, whoever's turn it is, at most once per
-   * `acknowledgeMs`. The answer has no messages: it can be taken wherever the source stands, and
-   * who repeats things to us makes us send no more than it did.
+   * Returns an acknowledgement for a source that pushed messages again which we imported long ago.
+   * Only the receiver of the repetition knows of it, so it answers out of turn, at most once per
+   * `acknowledgeMs`. The answer has no messages, so it is valid whatever the source has imported,
+   * and is no larger than the repetition.
    */
   onRepeated(source: number, nowMs: number): RelayOrder[] {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
@@ -181,7 +181,7 @@ export class Relay {
     return [this.#orderTo(route, pair.outSequence, 0, this.#parameters.validator)]
   }
 
-  /** Time passed. */
+  /** Advances the clock, and returns the resends and acknowledgements that are due. */
   onTick(nowMs: number): RelayOrder[] {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (this.#paceMs === 0)
@@ -339,7 +339,7 @@ export class Relay {
     route.latestMs = route.deadlineMs - route.timeoutMs + this.#parameters.resendMaxMs
   }
 
-  /** The acknowledgement has to wait for the pace of the other side. */
+  /** When to resend if no acknowledgement comes, allowing for the other shard's pacing. */
   #deadlineOf(route: Route): number {
     return this.#nowMs + route.timeoutMs + 2 * this.#paceMs
   }

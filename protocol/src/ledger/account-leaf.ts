@@ -7,7 +7,7 @@ export interface Account {
   readonly balance: bigint
   /** The lowest nonce not used yet. */
   readonly nonceBase: number
-  /** Bit i: nonceBase + i is used. Bit 0 is never set. */
+  /** The used nonces: bit i is set if nonceBase + i is used. Bit 0 is never set. */
   readonly nonceBitmap: bigint
 }
 
@@ -15,8 +15,8 @@ export interface Account {
 export const ACCOUNT_TAG = asciiBytes('account1')
 
 /**
- * Leaf: SHA-256 of one 64-byte row: address (32), balance (u64), nonce base (u64), nonce bitmap
- * (u64), "account1".
+ * An account's Merkle leaf: the SHA-256 of a 64-byte row of address (32), balance (u64), nonce base
+ * (u64), nonce bitmap (u64) and "account1".
  */
 export function accountLeafOf(address: Uint8Array, account: Account): Uint8Array {
   const row = new ByteWriter(64).raw(address).u64(Number(account.balance)).u64(account.nonceBase)
@@ -24,7 +24,6 @@ export function accountLeafOf(address: Uint8Array, account: Account): Uint8Array
   return sha256(row.raw(ACCOUNT_TAG).finish())
 }
 
-/** 64 bits, big-endian. */
 export function writeBitmap(writer: ByteWriter, bitmap: bigint): void {
   writer.u32(Number(bitmap >> 32n)).u32(Number(bitmap & 0xffff_ffffn))
 }

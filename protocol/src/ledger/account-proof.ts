@@ -18,14 +18,14 @@ import {
 import { SLOT_DEPTH } from './state-tree.ts'
 
 /**
- * Proof of what the state says about one address. Walking from its slot towards its place ends at
- * exactly one account, `found`: the address itself (presence), another one (absence), or none
- * because the slot is empty (absence).
+ * A Merkle proof that an account exists or does not. The trie path for the address ends at `found`:
+ * the account itself (presence), another account (absence), or null because the slot is empty
+ * (absence).
  */
 export interface AccountProof {
   readonly address: Uint8Array
   readonly found: { readonly address: Uint8Array; readonly account: Account } | null
-  /** From the slot's head downwards; bits ascend. */
+  /** The trie branches on the path, from the top down, by ascending bit. */
   readonly branches: readonly KeyBranch[]
   /** 16 siblings from the slot up to the root over all accounts. */
   readonly slotPath: readonly Hash[]
@@ -100,7 +100,7 @@ function foldSlotPath(slotNode: Uint8Array, address: Uint8Array, path: readonly 
   return hashOfBytes(node)
 }
 
-/** Canonical bytes of a proof, for clients. */
+/** Writes the canonical encoding of an account proof, which clients receive. */
 export function writeAccountProof(writer: ByteWriter, proof: AccountProof): void {
   writer.raw(proof.address)
   writer.optional(proof.found, (to, { address, account }) => {
@@ -126,7 +126,6 @@ export function readAccountProof(reader: ByteReader): AccountProof {
   return { address, found, branches, slotPath, cellsRoot: reader.hash() }
 }
 
-/** 64 bits, big-endian. */
 function readBitmap(reader: ByteReader): bigint {
   return (BigInt(reader.u32()) << 32n) | BigInt(reader.u32())
 }

@@ -1,14 +1,11 @@
 import { SHARDS_MAX } from '../wire/committee.ts'
 
-/**
- * The least fee of a transaction that creates a cell, because cells are never removed. Writing to
- * an existing cell has no least fee.
- */
+/** The minimum fee for creating a cell, which is never removed. Overwriting has no minimum. */
 export const CELL_CREATION_FEE = 100
 
 /**
- * Most cells of a shard's clients. With its key, hashes and index entries a cell takes 262 bytes,
- * so all of them take at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
+ * The maximum number of cells that clients can create in a shard. At 262 bytes each, they take at
+ * most 17 MB of a validator's memory, and 11 MB of its checkpoint.
  */
 export const CELLS_MAX = 65_536
 

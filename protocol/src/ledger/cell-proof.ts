@@ -14,14 +14,13 @@ import {
 } from './key-walk.ts'
 
 /**
- * Proof of what the state says about one cell. Walking towards its place ends at exactly one cell,
- * `found`: the asked one (presence), another one (absence), or none because the shard has no cells
- * (absence).
+ * A Merkle proof of a cell's value or absence. The trie path for the key ends at `found`: the cell
+ * itself (presence), another cell (absence), or null because the shard has no cells (absence).
  */
 export interface CellProof {
   readonly key: Uint8Array
   readonly found: { readonly key: Uint8Array; readonly value: Uint8Array } | null
-  /** From the head downwards; bits ascend. */
+  /** The trie branches on the path, from the top down, by ascending bit. */
   readonly branches: readonly KeyBranch[]
   /** Root over the shard's accounts, the other half of the state root. */
   readonly accountsRoot: Hash
@@ -54,7 +53,7 @@ function isValue({ length }: Uint8Array): boolean {
   return length > 0 && length <= CELL_VALUE_BYTES_MAX
 }
 
-/** Canonical bytes of a proof, for clients. */
+/** Writes the canonical encoding of a cell proof, which clients receive. */
 export function writeCellProof(writer: ByteWriter, proof: CellProof): void {
   writer.raw(proof.key)
   writer.optional(proof.found, (to, { key, value }) => to.raw(key).u8(value.length).raw(value))

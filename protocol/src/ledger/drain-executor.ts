@@ -25,8 +25,8 @@ import { SystemCells } from './system-cells.ts'
 const NO_SHARES = { first: { accounts: 0, cells: 0 }, last: { accounts: 0, cells: 0 } } as const
 
 /**
- * What shard 0 answers to the owner's request in this state: OK, STALE or AHEAD. A cancel of the
- * next attempt uses up its number, so that a request which is still under way becomes STALE.
+ * Shard 0's result for a request to begin or cancel a resharding: OK, STALE or AHEAD. Cancelling
+ * the next attempt uses up its number, so that a request still in flight becomes STALE.
  */
 export function checkReshardRequest(drain: Drain | undefined, request: ReshardRequest): ResultCode {
   // mutant: replayed-request

@@ -11,9 +11,9 @@ import {
 } from '../wire/outbox-message.ts'
 import { PAYEE_BYTES, PAYEES_MAX, LOCKS_MAX, type Payee } from '../wire/transaction.ts'
 
-/** Most escrows that a shard holds at a time. */
+/** The maximum number of escrows, one for each undecided deal, that a shard holds at a time. */
 export const ESCROWS_MAX = 16_384
-/** Places are hashed, and travel in a snapshot, in groups of so many. */
+/** The number of escrow places that are hashed, and sent in a snapshot, as one group. */
 export const GROUP_PLACES = 32
 export const GROUPS_MAX = ESCROWS_MAX / GROUP_PLACES
 const ESCROW_BYTES_MAX =

@@ -20,7 +20,7 @@ export interface CommittedBlock {
   readonly view: number
   readonly hash: Hash
   readonly timeMs: number
-  /** Of its header; 0 if absent. */
+  /** The configuration number in the block's header; 0 if absent. */
   readonly configuration?: number
   /** The executed height in its header. A checkpoint keeps the outboxes provable from there on. */
   readonly shownHeight?: number
@@ -31,9 +31,9 @@ export interface CommittedBlock {
   readonly isClosing: boolean
   readonly imports: readonly ImportBundle[]
   readonly batches: readonly CommittedBatch[]
-  /** Its step of a draw, with the seat of its proposer. */
+  /** The block's step in the randomness draw, if any, with the seat of its proposer. */
   readonly draw?: { readonly step: DrawStep; readonly proposer: number }
-  /** The configuration whose proof it carries. */
+  /** The next configuration, if the block carries its proof. */
   readonly next?: Configuration | undefined
 }
 
@@ -42,12 +42,12 @@ export interface ExecutedBlock {
   readonly height: number
   readonly roots: Roots
   readonly event: CommitEvent
-  /** Leaves under `roots.result`, one per batch; keep them to prove receipts. */
+  /** The Merkle leaves under `roots.result`, one per batch, for proving receipts. */
   readonly resultLeaves: readonly Hash[]
   /** Transactions by result code; the index is the code. */
   readonly resultCounts: readonly number[]
   /** Escrows that are open after the block. */
   readonly escrowCount: number
-  /** Null but in shard 0 of a network that reconfigures. */
+  /** The state of the randomness draw; null except in shard 0 of a reconfiguring network. */
   readonly drawProgress: DrawProgress | null
 }

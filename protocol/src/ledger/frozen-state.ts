@@ -22,7 +22,7 @@ export interface FrozenState {
   readonly roots: Roots
   readonly accounts: FrozenTable
   readonly cells: FrozenTable
-  /** By shard; null for the own. */
+  /** The outbox to each other shard, by shard; null for our own. */
   readonly pairs: readonly (FrozenPair | null)[]
   readonly escrows: EscrowPlaces
 }

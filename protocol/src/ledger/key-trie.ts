@@ -29,7 +29,7 @@ export type TrieNode = number
 export class KeyTries {
   readonly #rows: KeyTable
   readonly #hasher: RowHasher
-  /** Of each row that was placed, 32 bytes. */
+  /** The place in the trie of each inserted row, 32 bytes each. */
   #places = new Uint8Array(0)
   #placedCount = 0
   #lefts = new Int32Array(FIRST_CAPACITY)

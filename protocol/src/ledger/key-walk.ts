@@ -54,7 +54,7 @@ export function isPresent({ asked, found }: KeyWalk): boolean {
   return equalBytes(asked, found)
 }
 
-/** The state root over both trees of a shard; zero when there is neither an account nor a cell. */
+/** Combines the roots of a shard's accounts and cells into its state root; zero if both are. */
 export function stateRootOf(accounts: Hash, cells: Hash): Hash {
   if (accounts === ZERO_HASH && cells === ZERO_HASH) return ZERO_HASH
   return hashOfBytes(digest2Bytes32(bytesOfHash(accounts), bytesOfHash(cells)))

@@ -6,8 +6,8 @@ import { ADDRESS_BYTES } from '../wire/transaction.ts'
 import type { HashRows } from './row-hasher.ts'
 
 /**
- * Most accounts of a shard. Anybody creates one by paying to a new address, and each takes 210
- * bytes of every validator's memory for ever: 440 MB in all.
+ * The maximum number of accounts in a shard. Anybody creates one by paying to a new address, and
+ * each takes 210 bytes of every validator's memory for ever: 440 MB in all.
  */
 export const ACCOUNTS_MAX = 2 ** 21
 
@@ -23,23 +23,20 @@ export interface ReconfigurationRules {
   }
 }
 
-/**
- * What the rules of execution depend on beside the blocks: the same for all validators of a
- * network.
- */
+/** The settings that block execution depends on, the same for all validators of a shard. */
 export interface LedgerParameters {
   readonly networkId: Hash
   readonly shard: number
   readonly shards: number
-  /** Most unacknowledged messages from this shard to one other. */
+  /** The most messages to one other shard that may be unacknowledged. */
   readonly outboxWindow: number
-  /** Most accounts of the shard; the last place is the fee account's. */
+  /** The maximum number of accounts, of which one is reserved for the fee account. */
   readonly accountsMax: number
-  /** Absent: committees never change. */
+  /** The rules for changing committees; absent if they never change. */
   readonly reconfiguration?: ReconfigurationRules | undefined
-  /** Places for escrows, `ESCROWS_MAX` by default. For tests, which cannot fill so many. */
+  /** The maximum number of escrows, `ESCROWS_MAX` by default. Only tests lower it. */
   readonly escrowsMax?: number
-  /** No rule, and so each validator's own: it changes how long a block takes, never a byte. */
+  /** An optional faster SHA-256. It affects only speed, so validators may differ in it. */
   readonly hashRows?: HashRows
 }
 

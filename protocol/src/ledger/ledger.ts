@@ -80,9 +80,9 @@ export class Ledger {
   }
 
   /**
-   * The state at height 0: `accounts` are this shard's rows of 64 bytes (key, address), each with
-   * the same balance. Nothing that the ledger says depends on `hash`, which only decides where its
-   * tables keep what.
+   * Creates the ledger at height 0 from this shard's `accounts`, in rows of 64 bytes (key,
+   * address), each with the same balance. `hash` only lays out the hash tables in memory, and
+   * affects no result.
    */
   static genesis(
     parameters: LedgerParameters,
@@ -96,7 +96,7 @@ export class Ledger {
     return ledger
   }
 
-  /** Returns a function that makes what `genesis` would, many times sooner: as a copy. */
+  /** Builds the genesis ledger once, and returns a function that makes cheap copies of it. */
   static genesisCopies(...given: Parameters<typeof Ledger.genesis>): () => Ledger {
     const [parameters, , , hash] = given
     const original = Ledger.genesis(...given)
@@ -109,8 +109,8 @@ export class Ledger {
   }
 
   /**
-   * A ledger from stored entries in any order. It can prove what its last header shows.
-   * @throws StateStoreError when the entries are not what one `takeDirty` after the other left.
+   * Rebuilds a ledger from the entries of its checkpoint, in any order.
+   * @throws StateStoreError when the entries are not what successive calls of `takeDirty` left.
    */
   static restore(
     parameters: LedgerParameters,
@@ -125,8 +125,8 @@ export class Ledger {
   }
 
   /**
-   * A ledger over tables whose rows are all touched; compare its roots. It counts as stored, and
-   * its changes fit only a store with the same order of rows: fill an empty one by `allEntries`.
+   * Builds a ledger from loaded tables; the caller must compare its roots. `takeDirty` assumes a
+   * store with the same order of rows, so fill an empty store from `allEntries` first.
    */
   static ofStored(parameters: LedgerParameters, parts: LedgerParts): Ledger {
     const ledger = new Ledger(parameters, parts)
@@ -138,7 +138,7 @@ export class Ledger {
     return this.#height
   }
 
-  /** Roots after the executed height. */
+  /** The Merkle roots after the last executed block. */
   get roots(): Roots {
     return this.#roots
   }
@@ -192,12 +192,12 @@ export class Ledger {
     }
   }
 
-  /** Accounts that exist; none is ever removed. */
+  /** The number of accounts; none is ever removed. */
   get accountCount(): number {
     return this.#accounts.count
   }
 
-  /** Cells that exist, those of the system among them. */
+  /** The number of cells, including system cells. */
   get cellCount(): number {
     return this.#cells.count
   }
@@ -215,12 +215,12 @@ export class Ledger {
     return this.#executor.drain.waitsFor()
   }
 
-  /** The way to the next configuration; null but in shard 0 of a network that reconfigures. */
+  /** Progress towards the next configuration; null except in shard 0, if it reconfigures. */
   drawProgress(): DrawProgress | null {
     return this.#executor.reconfiguration.progress()
   }
 
-  /** Judges the owner's `register` without executing it. */
+  /** Checks the owner's `register` transaction, which admits new keys, without executing it. */
   get registrations(): Pick<Registrations, 'check'> {
     return this.#executor.reconfiguration.registrations
   }
@@ -239,21 +239,18 @@ export class Ledger {
     return row === NO_ACCOUNT ? null : checkNonce(this.#accounts, row, nonce)
   }
 
-  /** Messages to the shard that it has not acknowledged. */
+  /** The number of our messages that the destination shard has not acknowledged. */
   unacknowledgedOf(destination: number): number {
     const { outSequence, acknowledged } = this.#pairs.outboxOf(destination)
     return outSequence - acknowledged
   }
 
-  /** Messages that the shard is known to have taken from us; the relay restarts from here. */
+  /** The number of our messages that the destination shard has acknowledged. */
   acknowledgedOf(destination: number): number {
     return this.#pairs.outboxOf(destination).acknowledged
   }
 
-  /**
-   * Proof of presence or absence under `roots.state`; null when the address belongs to another
-   * shard.
-   */
+  /** Proves an account's presence or absence under `roots.state`; null in the wrong shard. */
   proveAccount(address: Uint8Array): AccountProof | null {
     return this.#isOwn(address) ? this.#prover.proveAccount(address) : null
   }
@@ -265,28 +262,25 @@ export class Ledger {
     return row === NO_ROW ? new Uint8Array(0) : this.#cells.valueAt(row).slice()
   }
 
-  /**
-   * Proof of a cell's value or absence under `roots.state`; null when the key belongs to another
-   * shard.
-   */
+  /** Proves a cell's value or absence under `roots.state`; null in the wrong shard. */
   proveCell(key: Uint8Array): CellProof | null {
     return this.#isOwn(key) ? this.#prover.proveCell(key) : null
   }
 
   /**
-   * All pairs as of an executed height, by shard; null when it is not executed or more than 128
-   * heights ago.
+   * The state of the message exchange with each other shard after an executed height, by shard;
+   * null if that height is not executed yet or more than 128 heights old.
    */
   pairsAt(height: number): readonly (PairState | null)[] | null {
     return this.#pairs.recordAt(height)?.pairs ?? null
   }
 
-  /** The newest of those heights whose outbox root is this one, which a header shows; or null. */
+  /** The newest recent height after which the outbox root was `root`; null if there is none. */
   heightOfOutbox(root: Hash): number | null {
     return this.#pairs.heightOf(root)
   }
 
-  /** One pair as of an executed height. */
+  /** The state of the message exchange with one other shard after an executed height. */
   pairAt(height: number, destination: number): PairState | null {
     return this.pairsAt(height)?.[destination] ?? null
   }
@@ -305,7 +299,7 @@ export class Ledger {
     return this.#pairs.rangeAt(height, destination, first, countMax)
   }
 
-  /** Balances + escrows + all totalOut - all totalIn = the shard's genesis supply, modulo 2^53. */
+  /** The parts of the shard's supply: balances + escrows + totalOut - totalIn, modulo 2^53. */
   supplyParts(): SupplyParts {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
@@ -340,9 +334,7 @@ export class Ledger {
     }
   }
 
-  /**
-   * A view of the current state that later blocks do not change. Copies 24 bytes of each account.
-   */
+  /** An immutable view of the current state, for a snapshot. Copies 24 bytes per account. */
   freeze(): FrozenState {
     return {
       height: this.#height,
@@ -360,7 +352,7 @@ export class Ledger {
     return { author, sequence, ...this.#executor.executeBatch(body, height) }
   }
 
-  /** In a stopped shard every escrow is overdue. */
+  /** Times out escrows (all of them in a stopped shard); advances drain and reconfiguration. */
   #endBlock(block: CommittedBlock): void {
     const { height } = block
     const { deals, drain, reconfiguration } = this.#executor
@@ -384,7 +376,7 @@ export class Ledger {
     return drain === undefined ? {} : { drain }
   }
 
-  /** Whether the slot in front of a key is this shard's. */
+  /** Whether a key or address belongs to this shard, by the slot that it begins with. */
   #isOwn(key: Uint8Array): boolean {
     return shardOfKey(key, this.parameters.shards) === this.parameters.shard
   }

@@ -33,12 +33,12 @@ export function merkleRootOf(leaves: Uint8Array): Hash {
   return hashOfBytes(must(merkleLevelsOf(leaves).at(-1), 'a tree has a root'))
 }
 
-/** Siblings from leaf `index` up to the root. */
+/** The Merkle path of leaf `index`: its siblings up to the root. */
 export function merklePathOf(leaves: Uint8Array, index: number): Hash[] {
   return pathIn(merkleLevelsOf(leaves), index)
 }
 
-/** The same for every leaf, from one tree. */
+/** The Merkle path of every leaf, from one tree. */
 export function merklePathsOf(leaves: Uint8Array): Hash[][] {
   const levels = merkleLevelsOf(leaves)
   return Array.from({ length: leaves.length / HASH_BYTES }, (_, index) => pathIn(levels, index))
@@ -53,9 +53,7 @@ function pathIn(levels: readonly Uint8Array[], index: number): Hash[] {
   return path
 }
 
-/**
- * The root that a leaf, its index and its path lead to; null when the index does not fit the path.
- */
+/** Computes the Merkle root from a leaf and its path; null if `index` does not fit the path. */
 export function rootOfPath(leaf: Hash, index: number, path: readonly Hash[]): Hash | null {
   if (!Number.isInteger(index) || index < 0 || index >= 2 ** path.length) return null
   let node = bytesOfHash(leaf)

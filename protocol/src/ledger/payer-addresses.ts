@@ -14,13 +14,13 @@ const SLOT_BYTES = 2
 const TAG_WORDS = new Uint32Array(Uint8Array.of(...ADDRESS_TAG, 0, 0).buffer)
 
 /**
- * Finds the transactions of a batch body and computes all their payers' addresses with one hashing
- * call. Valid until the next `read`.
+ * Finds the transactions of a batch body, and computes all their payers' addresses with one hashing
+ * call. The results are valid until the next `read`.
  */
 export class PayerAddresses {
-  /** Byte offset of each transaction, and the end of the last one behind them. */
+  /** The byte offset of each transaction in the body, followed by the end of the last one. */
   offsets = new Int32Array(64)
-  /** Address i at byte 32 i. */
+  /** The payers' addresses: that of transaction i begins at byte 32 × i. */
   view = new DataView(new ArrayBuffer(0))
   #bytes = new Uint8Array(0)
   readonly #hasher: RowHasher
@@ -29,7 +29,7 @@ export class PayerAddresses {
     this.#hasher = new RowHasher(hashRows)
   }
 
-  /** Returns the number of transactions. */
+  /** Parses a batch body, fills `offsets` and `view`, and returns the transaction count. */
   read(arena: Arena): number {
     const count = this.#findOffsets(arena)
     this.#hasher.reserve(count)

@@ -3,9 +3,8 @@ import { bytesOfHash, domainHash, type Hash } from '../primitives/hash.ts'
 import { merklePathOf, merkleRootOf, packHashes, rootOfPath } from './merkle.ts'
 
 /**
- * What a batch's results were, provable under a header's result root: the batch's place in its
- * block, its digest, one result code per transaction, what its gets read, the siblings up to the
- * block's own root, and the links from there to the root that the header shows.
+ * A batch's results with their Merkle proof under a header's result root: the path from the batch
+ * up to the root over its block's batches, and the hash chain from there to the header.
  */
 export interface Receipt extends BatchEffects {
   readonly digest: Hash
@@ -13,7 +12,7 @@ export interface Receipt extends BatchEffects {
   readonly path: readonly Hash[]
   /** Result root before the block that ordered the batch. */
   readonly previous: Hash
-  /** Own roots of the later blocks with batches, up to the height whose roots the header shows. */
+  /** The batch roots of later blocks, up to the executed height that the header shows. */
   readonly later: readonly Hash[]
 }
 
@@ -26,16 +25,13 @@ export interface BatchEffects {
   readonly reads: Uint8Array
 }
 
-/**
- * Leaf of one batch under its block's own root. Both parts have their lengths in front, so that
- * neither runs into the other.
- */
+/** The Merkle leaf of one batch: a hash of its digest, result codes and read values. */
 export function resultLeafOf(digest: Hash, { results, reads }: BatchEffects): Hash {
   const writer = new ByteWriter(8 + results.length + reads.length).sized(results).sized(reads)
   return domainHash('shardnet/result/v1', bytesOfHash(digest), writer.finish())
 }
 
-/** A block's own root: over one leaf per batch in the block's order; null when it ordered none. */
+/** The Merkle root over the result leaves of a block's batches; null if it has no batch. */
 export function batchesRootOf(leaves: readonly Hash[]): Hash | null {
   return leaves.length === 0 ? null : merkleRootOf(packHashes(leaves))
 }
@@ -50,7 +46,7 @@ export function resultRootOf(previous: Hash, batchesRoot: Hash | null): Hash {
   return domainHash('shardnet/results/v1', bytesOfHash(previous), bytesOfHash(batchesRoot))
 }
 
-/** Path of the batch at `batchIndex` among the result leaves of its block. */
+/** The Merkle path of the batch at `batchIndex` among the result leaves of its block. */
 export function proveResult(leaves: readonly Hash[], batchIndex: number): Hash[] {
   return merklePathOf(packHashes(leaves), batchIndex)
 }

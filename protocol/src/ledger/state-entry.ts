@@ -1,7 +1,4 @@
-/**
- * The stored state is not one that this code wrote for this shard, or is damaged; the log can
- * rebuild it.
- */
+/** Thrown when a ledger's checkpoint is damaged or not this shard's. The log can rebuild it. */
 export class StateStoreError extends Error {
   override readonly name = 'StateStoreError'
 }
@@ -15,7 +12,7 @@ export interface StateEntry {
 /** Everything that turns the stored state of an earlier height into that of `height`. */
 export interface StateChanges {
   readonly height: number
-  /** Later blocks do not change them, and they can be read more than once. */
+  /** The entries to write. Later blocks do not change them, and they can be iterated again. */
   readonly puts: Iterable<StateEntry>
   readonly deletes: readonly Uint8Array[]
 }
@@ -32,10 +29,10 @@ export const ENTRY_KIND = {
   escrow: 0x6f,
   pair: 0x70,
 } as const
-/** Of the entries as a whole; the head carries it. */
+/** The version of the checkpoint format, stored in the head entry. */
 export const STATE_FORMAT_VERSION = 7
 
-/** The entries of all parts in order; nothing is copied. */
+/** Concatenates lists of checkpoint entries lazily, without copying them. */
 export function joinEntries(...parts: readonly Iterable<StateEntry>[]): Iterable<StateEntry> {
   return {
     *[Symbol.iterator]() {

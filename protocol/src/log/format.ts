@@ -6,11 +6,11 @@ import { bytesOfHash, hashOfBytes, type Hash } from '../primitives/hash.ts'
 export const LOG_FORMAT_VERSION = 3
 export const SEGMENT_HEADER_BYTES = 64
 export const GROUP_HEADER_BYTES = 24
-/** Length and checksum in front of each record. */
+/** The size of a log record's header, which holds its length and checksum. */
 export const RECORD_HEADER_BYTES = 8
-/** No segment is longer, so that a position is one safe integer. */
+/** The maximum size of a log segment, so that a record's position fits one safe integer. */
 export const SEGMENT_BYTES_MAX = 67_108_864
-/** Largest payload of one group: it has to fit into a segment of its own. */
+/** The most bytes of records in one group (one synced write); it must fit into a segment. */
 export const GROUP_PAYLOAD_BYTES_MAX = SEGMENT_BYTES_MAX - SEGMENT_HEADER_BYTES - GROUP_HEADER_BYTES
 
 /**
@@ -34,7 +34,7 @@ export interface SegmentHeader {
   readonly salt: number
 }
 
-/** File name of a segment. */
+/** The file name of the log segment with this number. */
 export function segmentName(number: number): string {
   return `${String(number).padStart(8, '0')}.log`
 }
@@ -157,7 +157,7 @@ export function writeRecordHeader(bytes: Uint8Array, record: Uint8Array, checksu
   view.setUint32(4, checksum(record))
 }
 
-/** Bytes that a record takes inside of a group. */
+/** The bytes that a record takes in the log, its header included. */
 export function recordBytes(record: Uint8Array): number {
   return RECORD_HEADER_BYTES + record.length
 }

@@ -1,4 +1,4 @@
-/** Why the log stopped. */
+/** The cause of a `LogError`. */
 export type LogErrorCode =
   /** Bytes that were synced are wrong or missing. */
   | 'damaged'
@@ -15,7 +15,7 @@ export type LogErrorCode =
   | 'inputOutput'
   /** The log was closed, or stopped by an error before. */
   | 'closed'
-  /** The record was pruned while somebody waited for it. */
+  /** The record was pruned while a read of it was pending. */
   | 'pruned'
   /** The data folder lies in memory, where nothing is durable. */
   | 'memoryFileSystem'

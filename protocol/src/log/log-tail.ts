@@ -22,37 +22,32 @@ export interface TailOptions {
   readonly checksum: Checksum
 }
 
-/**
- * One group as it has to be written: `parts` one behind the other at `offset` of the segment, then
- * a sync.
- */
+/** One write to the log: the host writes `parts` in order at `offset`, and then syncs. */
 export interface PlannedGroup {
   readonly sequence: number
   readonly segment: number
   /**
-   * Bytes of the header of a segment that has to be made first; it and its name are synced before
-   * the group is written.
+   * The header of a new segment, if the group begins one. The host must create and sync that file
+   * before it writes the group.
    */
   readonly newSegmentHeader: Uint8Array | null
   readonly offset: number
   readonly parts: readonly Uint8Array[]
-  /** Of the records, in order. */
+  /** The log position of each record, in order. */
   readonly positions: readonly number[]
-  /** Of the group, without a new segment's header. */
+  /** The size of the group, without a new segment's header. */
   readonly bytes: number
 }
 
 /**
- * A segment that would grow above this is followed by a new one. A start after a crash writes the
- * last segment again, so that this is also the disk space, and the memory, that it needs.
+ * The size at which the log begins a new segment. A start after a crash rewrites the last segment,
+ * so this is also the disk space and the memory that it needs.
  */
 export const SEGMENT_FULL_BYTES = 16 * 1_048_576
-/**
- * What one group gathers at most; an append is never split, so a larger one is a group of its own.
- */
+/** The most bytes that a group gathers; a larger append is a group of its own. */
 const GROUP_GATHER_BYTES_MAX = 8 * 1_048_576
 
-/** How many of the waiting appends the next group takes; one that begins a segment comes first. */
+/** How many of the waiting appends fit into the next write. A new segment begins a new one. */
 export function gatheredCountOf(
   waiting: readonly { readonly bytes: number; readonly beginsSegment?: boolean }[],
 ): number {
@@ -88,12 +83,12 @@ export class LogTail {
     this.#earlier = [...recovered.earlier]
   }
 
-  /** The segments in front of the one that groups go to, ascending. */
+  /** The segments before the one that is being written, in ascending order. */
   get earlier(): readonly SegmentPlace[] {
     return this.#earlier
   }
 
-  /** The file of the first segment was removed. */
+  /** Records that the host has deleted the oldest segment's file. */
   onPruned(): void {
     this.#bytesUsed -= must(this.#earlier.shift(), 'the last segment is never pruned').bytes
   }
@@ -103,7 +98,7 @@ export class LogTail {
     return this.#bytesUsed
   }
 
-  /** Number of the segment that groups go to; 0 before the first. */
+  /** The number of the segment that is being written; 0 before the first. */
   get segmentNumber(): number {
     return this.#segment?.header.number ?? 0
   }
@@ -122,7 +117,7 @@ export class LogTail {
     return { sequence, segment: header.number, newSegmentHeader, offset, parts, positions, bytes }
   }
 
-  /** The planned group is on disk. */
+  /** Records that the planned group is durable, after which the next one may be planned. */
   synced({ sequence, bytes }: PlannedGroup): void {
     const segment = must(this.#segment, 'a segment is open')
     this.#isPlanned = false
@@ -131,7 +126,7 @@ export class LogTail {
     this.#bytesUsed += bytes
   }
 
-  /** What an orderly end leaves. */
+  /** The shutdown mark to write on a clean exit, which says where the log ends. */
   mark(): ShutdownMark {
     return {
       networkId: this.#options.networkId,
@@ -158,7 +153,7 @@ export class LogTail {
     return encodeSegmentHeader(header, checksum)
   }
 
-  /** All headers lie in one array: a group has many small records. */
+  /** Builds a group's byte parts and record positions. Its headers share one array. */
   #layOut(
     records: readonly Uint8Array[],
     payloadLength: number,

@@ -12,7 +12,7 @@ import { damagedError, LogError, REMEDY } from './log-error.ts'
 import { scanSegment, type Scan, type SegmentEnd } from './scan-segment.ts'
 import { decodeShutdownMark, SHUTDOWN_MARK_NAME } from './shutdown-mark.ts'
 
-/** What the scan of a folder needs to know beside its bytes. */
+/** What a scan of the log needs apart from its bytes: paths, network id and checksum. */
 export interface ScanContext {
   readonly folder: string
   /** Path of a file of the folder, for messages. */
@@ -27,7 +27,7 @@ export interface SegmentPlace {
   readonly bytes: number
 }
 
-/** The bytes of a write that a crash cut off; they were never reported as durable. */
+/** The partial write that a crash left at the end of the log; it was never reported durable. */
 export interface TornTail {
   readonly segment: number
   readonly offset: number
@@ -40,16 +40,16 @@ export interface OpenSegment {
   readonly bytes: number
 }
 
-/** The result of a scan. Before it appends, the host carries out `repairOf` this. */
+/** The result of scanning the log at a start. The host applies `repairOf` before it appends. */
 export interface RecoveredLog {
   readonly lastSequence: number
-  /** Null in a fresh folder. */
+  /** The segment to append to; null in a fresh folder. */
   readonly lastSegment: OpenSegment | null
-  /** The segments in front of it, ascending. */
+  /** The segments before the last one, in ascending order. */
   readonly earlier: readonly SegmentPlace[]
   readonly bytesUsed: number
   readonly tornTail: TornTail | null
-  /** The process before ended in an orderly way: the disk confirmed all that it wrote. */
+  /** Whether the previous process closed the log cleanly, with all its writes synced. */
   readonly isClosed: boolean
 }
 
@@ -63,17 +63,11 @@ export const NOTHING_RECOVERED: RecoveredLog = {
   isClosed: false,
 }
 
-/**
- * What has to be done to the last segment's file, durably, before anything is written or told to
- * anybody.
- */
+/** What the host must do to the log's last segment after a scan, before it writes or sends. */
 export type LogRepair =
-  /** The file goes: nothing but a half-written header was in it. */
+  /** Delete the file, which holds only a half-written header. */
   | { readonly kind: 'remove'; readonly segment: number }
-  /**
-   * The first bytes, as the scan checked them, go into a new file; synced, it takes the old one's
-   * name.
-   */
+  /** Copy the first `length` bytes, as scanned, to a new file; sync it and rename it over. */
   | { readonly kind: 'rewrite'; readonly segment: number; readonly length: number }
   | { readonly kind: 'sync'; readonly segment: number }
 

@@ -12,10 +12,10 @@ import {
 } from './format.ts'
 import { damagedError } from './log-error.ts'
 
-/** One record as it was appended. */
+/** A record that was read back from the log, with its position. */
 export interface LoggedRecord {
   readonly position: number
-  /** A view into a large read buffer: copy what is kept, or the buffer stays with it. */
+  /** A view into a large read buffer. Copy it to keep it, or the whole buffer stays alive. */
   readonly bytes: Uint8Array
 }
 

@@ -6,13 +6,13 @@ import { LOG_FORMAT_VERSION, viewOf, type Checksum } from './format.ts'
 export const SHUTDOWN_MARK_BYTES = 68
 /** File name of the shutdown mark. */
 export const SHUTDOWN_MARK_NAME = 'closed'
-/** The mark is written under this name, and then renamed. */
+/** The temporary file name under which the shutdown mark is written before its rename. */
 export const SHUTDOWN_MARK_TEMPORARY_NAME = 'closed.new'
 const MAGIC = asciiBytes('shardend')
 
 /**
- * Where a log ended when its process ended in an orderly way: without it, a cut tail looks like a
- * torn one.
+ * A record of where the log ended at a clean exit. Without it, a log that was truncated later would
+ * look like one whose last write a crash cut off.
  */
 export interface ShutdownMark {
   readonly networkId: Hash
@@ -21,7 +21,7 @@ export interface ShutdownMark {
   readonly lastSequence: number
 }
 
-/** The content of the mark's file, with a checksum. */
+/** Encodes a shutdown mark as the content of its file, with a checksum. */
 export function encodeShutdownMark(mark: ShutdownMark, checksum: Checksum): Uint8Array {
   const bytes = new Uint8Array(SHUTDOWN_MARK_BYTES)
   const view = viewOf(bytes)

@@ -24,7 +24,7 @@ export interface Capture {
 }
 
 /**
- * For one uniformly random assignment of all validators to seats. Takes O(size) steps.
+ * The probability that a committee gets more than f faulty members when seats are random.
  * @throws {Defect} if a count is no whole number, or more are faulty than there are.
  */
 export function captureOf({ shards, size, faulty }: Population): Capture {

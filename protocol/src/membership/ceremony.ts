@@ -17,7 +17,7 @@ const ROOT_GROUP_MAX = 512
  */
 export const CEREMONY_VALIDATORS_MAX = 2_048
 
-/** The 512 entries with the lowest D("shardnet/root-group/v1", registry ‖ peer key), in order. */
+/** The validators that draw the first seats: the 512 entries with the lowest rank hash. */
 export function rootGroupOf<Entry extends CommitteeMember>(
   registryHash: Hash,
   entries: readonly Entry[],
@@ -32,8 +32,8 @@ export function rootGroupOf<Entry extends CommitteeMember>(
 }
 
 /**
- * Who has each seat under configuration 0, by shard and index. `Draws`, seeded with
- * D("shardnet/first-seats/v1", randomness), takes each committee in turn from all ids in order.
+ * Assigns all validator ids to the seats of configuration 0 from a ceremony's randomness, by shard
+ * and index. `Draws`, seeded with D("shardnet/first-seats/v1", randomness), picks them.
  */
 export function drawFirstSeats(randomness: Hash, shards: number, size: number): ValidatorId[][] {
   const draws = new Draws(domainHash('shardnet/first-seats/v1', bytesOfHash(randomness)))

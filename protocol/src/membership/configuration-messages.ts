@@ -8,10 +8,10 @@ import {
 import { type EpochLink, readEpochLink, writeEpochLink } from '../wire/epoch-link.ts'
 import { CERTIFICATES_PER_REPLY_MAX, PEER_FORMAT_VERSION } from '../wire/peer-message.ts'
 
-/** Proofs in one `configurations` message. */
+/** The maximum number of proofs in one `configurations` message. */
 export const PROOFS_PER_REPLY_MAX = CERTIFICATES_PER_REPLY_MAX
 
-/** What any two validators of a network tell each other, wherever they sit. */
+/** The messages by which validators of any shards request and send new configurations. */
 export type ConfigurationMessage =
   /** Asks for the configurations after `newest`, and the last link of the sender's committee. */
   | {
@@ -33,7 +33,7 @@ export function isConfigurationFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.configurations || frame[1] === TAGS.fetchConfiguration
 }
 
-/** Bytes of a frame: format version, tag, fields. */
+/** Encodes a configuration message as a frame: format version, tag, fields. */
 export function encodeConfigurationMessage(message: ConfigurationMessage): Uint8Array {
   const writer = new ByteWriter().u8(PEER_FORMAT_VERSION).u8(TAGS[message.kind])
   if (message.kind === 'fetchConfiguration')
@@ -42,7 +42,7 @@ export function encodeConfigurationMessage(message: ConfigurationMessage): Uint8
   return writer.finish()
 }
 
-/** Reads such a frame without verifying it; use with `decodeWith`. */
+/** Decodes a configuration message without verifying its proofs; use with `decodeWith`. */
 export function readConfigurationMessage(reader: ByteReader): ConfigurationMessage {
   const [version, tag] = [reader.u8(), reader.u8()]
   if (version !== PEER_FORMAT_VERSION) throw new FormatError(`peer format version ${version}`)

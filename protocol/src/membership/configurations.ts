@@ -11,7 +11,7 @@ import {
 import type { Configuration } from '../wire/configuration.ts'
 import { drawMoves } from './cuckoo.ts'
 
-/** The seats of every so many configurations are kept; those between are drawn again on demand. */
+/** The interval, in configurations, at which seats are kept; the others are recomputed. */
 const KEPT_EVERY = 64
 /** Configurations whose lookups are cached. Three are in use at a time. */
 const CACHED_MAX = 8
@@ -22,7 +22,7 @@ type Occupants = readonly (readonly ValidatorId[])[]
 /** The configurations in which a key is a member: `from` <= number < `until`. */
 export interface Tenure {
   readonly from: number
-  /** Null while no known configuration replaces it. */
+  /** The first configuration without the key; null while no known one replaces it. */
   readonly until: number | null
 }
 
@@ -50,7 +50,7 @@ export class Configurations {
   readonly #keys = new Map<string, readonly Joined[]>()
   readonly #kept = new Map<number, Occupants>()
   readonly #cached = new Map<number, Seating>()
-  /** Of configuration 0 if a ceremony drew it; null where each first seat is its holder's id. */
+  /** The seats of configuration 0 if a ceremony drew them; null if each seat equals its id. */
   readonly #drawn: Seating | null
 
   constructor({ networkId, committees }: Pick<Trust, 'networkId' | 'committees'>) {
@@ -64,13 +64,13 @@ export class Configurations {
     return this.#proofs.length
   }
 
-  /** Null if unknown. */
+  /** The configuration with this number; null if it is not known yet. */
   at(number: number): Configuration | null {
     if (number === 0) return { number, randomness: this.#genesis.networkId }
     return this.proofOf(number)?.header.executed.roots.next ?? null
   }
 
-  /** Null if unknown, and for the genesis. */
+  /** The certified header that proves a configuration; null if unknown, and for the genesis. */
   proofOf(number: number): ConfigurationProof | null {
     return this.#proofs[number - 1] ?? null
   }
@@ -88,7 +88,7 @@ export class Configurations {
     )
   }
 
-  /** Null if this proves the configuration after the newest. Costs at most one pairing. */
+  /** Verifies a proof of the next configuration; returns why it is rejected, or null. */
   check(
     proof: ConfigurationProof,
     verifyAggregate: Trust['verifyAggregate'],
@@ -98,7 +98,7 @@ export class Configurations {
     return checkCommitCertificate(proof.header, proof.certificate, 0, trust)
   }
 
-  /** Appends what `check` has passed. A validator makes it durable first. */
+  /** Appends a proof that has passed `check`. A validator makes it durable first. */
   add({ header, certificate }: ConfigurationProof): void {
     mustHold(this.isNext({ header, certificate }), 'configurations are added in order')
     // Copies, because small arrays keep the buffer that they share with others.
@@ -115,7 +115,7 @@ export class Configurations {
     return must(joined, 'the first keys are those of the genesis').keys
   }
 
-  /** When an existing validator id has this peer key; null if in no known configuration. */
+  /** The configurations in which a validator id has this peer key; null if there are none. */
   tenureOf(id: ValidatorId, peerKey: string): Tenure | null {
     const history = this.#historyOf(id)
     const at = history.findIndex(({ keys }) => keys.peerKey === peerKey)
@@ -123,7 +123,7 @@ export class Configurations {
     return joined === undefined ? null : { from: joined.from, until: history[at + 1]?.from ?? null }
   }
 
-  /** Null for an unknown shard or configuration. Its epoch is that of the genesis. */
+  /** A shard's committee in a configuration, with the genesis epoch; null if unknown. */
   committeeOf(shard: number, number: number): Committee | null {
     const first = this.#genesis.committees[shard]
     if (first === undefined || number > this.newest) return null
@@ -145,7 +145,7 @@ export class Configurations {
       : entryOf(this.#seatingOf(number).seats, id)
   }
 
-  /** Who has an existing seat in a known configuration. */
+  /** The id of the validator that holds a seat in a known configuration. */
   idAt(seat: Seat, number: number): ValidatorId {
     return number === 0 && this.#drawn === null
       ? { shard: seat.shard, validator: seat.validator }

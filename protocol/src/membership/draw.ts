@@ -32,7 +32,7 @@ export interface Draw {
   readonly dealings: readonly Dealing[]
 }
 
-/** Names an attempt (0, 1, …) to draw the configuration after the one with this randomness. */
+/** The hash that identifies an attempt (0, 1, …) to draw the randomness after `previous`. */
 export function drawContextOf(previous: Hash, attempt: number): Hash {
   return domainHash(
     'shardnet/draw-context/v1',

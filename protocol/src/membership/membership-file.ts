@@ -11,15 +11,15 @@ import { type EpochLink, readEpochLink, writeEpochLink } from '../wire/epoch-lin
 
 /** What a validator keeps of its network's membership, outside of the pruned log. */
 export interface MembershipFile {
-  /** In order, from configuration 1 on. */
+  /** The proofs of all known configurations, in order from configuration 1. */
   readonly configurations: readonly ConfigurationProof[]
-  /** The last link of the committee that the validator was in before. */
+  /** The epoch link that ended the validator's previous committee; null if it has none. */
   readonly link: EpochLink | null
 }
 
 const TAGS = { configuration: 1, link: 2 } as const
 
-/** Entries for a new file, or to append to one: each is a sized payload and its checksum. */
+/** Encodes entries to write or append to the membership file, each with a checksum. */
 export function encodeMembershipFile(
   { configurations, link }: MembershipFile,
   checksum: Checksum,
@@ -37,7 +37,7 @@ export function encodeMembershipFile(
   return file.finish()
 }
 
-/** What stands before the first torn or damaged entry. No signature is verified. */
+/** Decodes the membership file up to its first damaged entry. No signature is verified. */
 export function decodeMembershipFile(bytes: Uint8Array, checksum: Checksum): MembershipFile {
   const configurations: ConfigurationProof[] = []
   let link: EpochLink | null = null

@@ -38,10 +38,10 @@ export function isLastLinkOf(
 }
 
 /**
- * The record by which a validator moves now, or null. It needs proof that its committee has done
- * its work: that committee's last link, or a configuration that was drawn after every shard had
- * left the validator's. This holds for an empty disk too, which begins in its seat of the genesis.
- * A key that joins later begins in its first seat instead, and a replaced one moves no more.
+ * Decides whether a validator changes seat now, and returns the log record for that, or null. It
+ * needs proof that its committee has finished: that committee's last link, or a configuration drawn
+ * after every shard had left the validator's. This holds for an empty disk too, which begins in its
+ * seat of the genesis. A key that joins later begins in its first seat; a replaced one stays.
  * @param link a verified one, or null.
  */
 export function planMove(

@@ -12,15 +12,15 @@ const TRAILER_BYTES = 6
 /** What to do with a frame from another validator. */
 export type RoutedFrame =
   | { readonly kind: 'taken'; readonly from: Seat; readonly frame: Uint8Array }
-  /** Its sender claims a later configuration: ask it for that, and route the frame again then. */
+  /** The sender claims a later configuration: fetch that, then route the frame again. */
   | { readonly kind: 'early' }
-  /** It is meant for a seat that one of the two no longer has. */
+  /** The frame is from or for a seat that has changed hands, and is discarded. */
   | { readonly kind: 'dropped' }
 
 /**
- * Connections are between validator ids, and the protocol speaks of seats. In a network that
- * reconfigures, each peer message ends with a trailer by which the receiver finds both seats.
- * Without it, two validators could each take the other for a member of a different shard.
+ * Translates between validator ids, which connections use, and seats, which the protocol uses. In a
+ * network that reconfigures, each peer message ends with a trailer from which the receiver finds
+ * both seats. Without it, two validators could disagree on which shard the other is in.
  */
 export class SeatRouter {
   readonly #configurations: Configurations
@@ -37,7 +37,7 @@ export class SeatRouter {
     return writer.raw(frame).u32(own.configuration).u16(shard).finish()
   }
 
-  /** Who has a seat. For another shard these are two until it has shown that it reconfigured. */
+  /** The ids to send to for a seat: its holder, and its former one until its shard switched. */
   holdersOf(own: Assignment, seat: Seat): readonly ValidatorId[] {
     const configurations = this.#configurations
     if (seat.shard === own.shard) return [configurations.idAt(seat, own.configuration)]
@@ -73,7 +73,7 @@ export class SeatRouter {
     else this.#heard.set(shard, { under, seats: new Set([validator]) })
   }
 
-  /** The configuration that another shard has surely reached. A trailer is only a claim. */
+  /** The configuration that another shard has surely reached, as f + 1 of its seats show. */
   #reachedBy(shard: number): number {
     const { newest } = this.#configurations
     const { members } = must(this.#configurations.committeeOf(shard, 0), 'a seat names a shard')

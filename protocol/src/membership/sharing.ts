@@ -32,12 +32,12 @@ export function thresholdOf(size: number): number {
   return faultyMaxOf(size) + 1
 }
 
-/** The shares of a seed, by seat. Any f of them say nothing about it. */
+/** Splits a seed into one Shamir share per seat. Any f shares reveal nothing about it. */
 export function deal(sharing: Sharing, seed: Hash): RootedShare[] {
   return commitShares(sharing, valuesOf(sharing, seed))
 }
 
-/** Puts one value for each seat under a root, whether or not they are the shares of a seed. */
+/** Commits to one value per seat with a Merkle root, without checking that they are shares. */
 export function commitShares(sharing: Sharing, values: readonly Hash[]): RootedShare[] {
   const leaves = leavesOf(sharing, values)
   const [root, paths] = [merkleRootOf(leaves), merklePathsOf(leaves)]

@@ -1,6 +1,6 @@
 import { mustHold } from '../primitives/errors.ts'
 
-/** More events at one time are a loop, which no limit on simulated time would end. */
+/** The most events at one instant; more indicate a loop that never advances the clock. */
 const SIMULTANEOUS_MAX = 2 ** 22
 
 interface Event {
@@ -15,7 +15,7 @@ interface Event {
  */
 export class EventQueue {
   nowMs = 0
-  /** Events that have run. */
+  /** The number of events that have run. */
   count = 0
   readonly #heap: Event[] = []
   #order = 0

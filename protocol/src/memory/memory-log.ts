@@ -42,7 +42,7 @@ export class MemoryLog {
     }
   }
 
-  /** Nobody will ask any more for the batches and bundles that this block names. */
+  /** Drops the batches and bundles that a block names, once no peer will request them. */
   forgetBodiesOf(hash: Hash): void {
     const message = this.#messages.get(hash)
     if (message?.kind !== 'proposal') return
@@ -50,7 +50,7 @@ export class MemoryLog {
     for (const { digest } of [...batches, ...imports]) this.#messages.delete(digest)
   }
 
-  /** The answer to a peer; null when it is not here. */
+  /** The message that answers a peer's request; null if the log lacks the data. */
   answer(request: ServeRequest): PeerMessage | null {
     if (request.kind === 'link') return this.#links.get(request.epoch) ?? null
     if (request.kind === 'blocks') return this.#range(request.fromHeight)

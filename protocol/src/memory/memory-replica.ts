@@ -25,7 +25,7 @@ const EXECUTE_MS = 0.2
 export abstract class MemoryReplica {
   replica: Replica
   isAlive = false
-  /** What is on its disk, in order; a restart begins with that. */
+  /** The log records that are durable, in order. A restart replays them. */
   readonly disk: LogRecord[]
   /** Roots after each block since the last start, from height 1. */
   executed: ExecutedRoots[] = []
@@ -46,15 +46,13 @@ export abstract class MemoryReplica {
 
   protected abstract send(to: 'all' | readonly number[], message: PeerMessage): void
 
-  /** When a write is on the disk that begins now, after one that is there at `earlierMs`. */
+  /** When a write that starts now will be durable, if the previous one is at `earlierMs`. */
   protected abstract writtenAtMs(earlierMs: number): number
 
-  /**
-   * Hears of each effect before it is carried out, and of those that a restart finds in the log.
-   */
+  /** Called with each effect before it runs, and with those that replaying the log emits. */
   protected abstract onEffect(effect: Effect): void
 
-  /** Records are on the disk; returns them as a restart will read them. */
+  /** Called when records become durable; returns them as a restart will read them. */
   protected abstract onDurable(records: readonly LogRecord[]): readonly LogRecord[]
 
   protected verdictOf(_effect: EffectOf<'checkBatch' | 'checkParcel'>): BatchVerdict {
@@ -67,7 +65,7 @@ export abstract class MemoryReplica {
   }
 
   /**
-   * Starts, or starts again, with what is on its disk.
+   * Starts or restarts the validator from the records on its disk.
    * @param isLogNewest false to have the members confirm the log, as a real validator does.
    */
   boot(isLogNewest = true): void {
@@ -77,7 +75,7 @@ export abstract class MemoryReplica {
     this.feed({ kind: 'start', nonce: this.#incarnation, isLogNewest })
   }
 
-  /** Whatever is not on the disk is gone. */
+  /** Simulates a crash: pending events and writes that are not yet durable are lost. */
   kill(): void {
     this.isAlive = false
     this.#incarnation++
@@ -159,7 +157,7 @@ export abstract class MemoryReplica {
     })
   }
 
-  /** The state is a hash of all blocks before it, which is all that consensus asks of it. */
+  /** Fakes the execution of a block: the state root is a hash chain over the blocks. */
   #execute({ hash, proposal }: EffectOf<'commit'>): ExecutedRoots {
     this.#log.final.push(hash)
     const before = this.executed.at(-1)?.roots ?? this.#options.genesisRoots

@@ -2,7 +2,7 @@ import { hexOfPart } from './bytes.ts'
 import { HASH_BYTES, type Hash } from './hash.ts'
 import { smallCopyOf } from './small-copy.ts'
 
-/** Untrusted bytes do not follow their format. `decodeWith` turns it into a value. */
+/** Thrown when untrusted bytes break their format. `decodeWith` turns it into a value. */
 export class FormatError extends Error {
   override readonly name = 'FormatError'
 }
@@ -40,7 +40,7 @@ export class ByteReader {
     return this.#wordAt(this.#take(4))
   }
 
-  /** 64 bits; anything above 2^53 - 1 is refused, because no honest value is that large. */
+  /** Reads an unsigned 64-bit integer, and refuses one above 2^53 - 1. */
   u64(): number {
     const offset = this.#take(8)
     const value = this.#wordAt(offset) * 0x1_0000_0000 + this.#wordAt(offset + 4)
@@ -59,7 +59,7 @@ export class ByteReader {
     return this.#bytes.subarray(offset, offset + length)
   }
 
-  /** The next bytes as an array that nobody else writes. */
+  /** Reads the next `length` bytes as a copy. */
   copy(length: number): Uint8Array {
     const offset = this.#take(length)
     return smallCopyOf(this.#bytes, offset, offset + length)
@@ -89,7 +89,7 @@ export class ByteReader {
     return this.#bytes[offset] ?? 0
   }
 
-  /** Messages are short: a view of each would cost more than all of its numbers. */
+  /** Reads a big-endian u32 without a `DataView`, which costs too much for short messages. */
   #wordAt(offset: number): number {
     const high = (this.#byteAt(offset) << 8) | this.#byteAt(offset + 1)
     return high * 0x1_0000 + ((this.#byteAt(offset + 2) << 8) | this.#byteAt(offset + 3))

@@ -26,7 +26,7 @@ function createScratch(capacity: number): Scratch {
 
 const EMPTY = createScratch(0)
 
-/** The text is made only here: every number that is written would pay for it. */
+/** Throws for a value that does not fit. Only here is the text built, to keep writes fast. */
 function refuse(type: string, value: unknown): never {
   throw new Defect(`${type} ${String(value)}`)
 }
@@ -40,7 +40,7 @@ export class ByteWriter {
   #bytes: Uint8Array
   #view: DataView
   #length = 0
-  /** To be given back; null for a writer with an array of its own. */
+  /** The pooled buffer to return at the end; null if the writer has its own array. */
   #scratch: Scratch | null = null
 
   constructor(capacity = 256) {
@@ -76,7 +76,7 @@ export class ByteWriter {
     return this
   }
 
-  /** 64 bits; a safe integer, so at most 2^53 - 1. */
+  /** Writes an unsigned 64-bit integer, which must be at most 2^53 - 1. */
   u64(value: number): this {
     if (!Number.isSafeInteger(value) || value < 0) refuse('u64', value)
     const offset = this.#reserve(8)
@@ -92,36 +92,33 @@ export class ByteWriter {
     return this
   }
 
-  /** Bytes whose length the format fixes. */
+  /** Writes bytes without a length prefix. */
   raw(bytes: Uint8Array): this {
     const offset = this.#reserve(bytes.length)
     this.#bytes.set(bytes, offset)
     return this
   }
 
-  /** Bytes behind their length as 32 bits. */
+  /** Writes bytes, preceded by their length as a u32. */
   sized(bytes: Uint8Array): this {
     return this.u32(bytes.length).raw(bytes)
   }
 
-  /** A list behind its length as 16 bits. */
+  /** Writes a list, preceded by its length as a u16. */
   list<T>(items: readonly T[], write: (writer: ByteWriter, item: T) => void): this {
     this.u16(items.length)
     for (const item of items) write(this, item)
     return this
   }
 
-  /** A value that may be absent, behind one byte 0 or 1. */
+  /** Writes the byte 0 for null, or the byte 1 followed by the value. */
   optional<T>(value: T | null, write: (writer: ByteWriter, item: T) => void): this {
     this.u8(value === null ? 0 : 1)
     if (value !== null) write(this, value)
     return this
   }
 
-  /**
-   * What was written, as an array of its own; not copied when it is large and the capacity was
-   * exactly enough. The writer ends here.
-   */
+  /** Returns the bytes that were written. The writer must not be used afterwards. */
   finish(): Uint8Array {
     if (this.#scratch !== null) {
       const bytes = smallCopyOf(this.#bytes, 0, this.#length)
@@ -132,7 +129,7 @@ export class ByteWriter {
     return this.#bytes.slice(0, this.#length)
   }
 
-  /** A writer that ended, or that grew out of its buffer, leaves it to the next one. */
+  /** Returns the scratch buffer to the pool, when the writer finishes or outgrows it. */
   #giveBack(): void {
     if (this.#scratch !== null && free.length < FREE_MAX) free.push(this.#scratch)
     this.#scratch = null
@@ -140,7 +137,7 @@ export class ByteWriter {
     this.#view = EMPTY.view
   }
 
-  /** Grows first when needed: growing replaces the array, so callers take it only afterwards. */
+  /** Reserves `size` bytes and returns their offset. It may replace `#bytes` and `#view`. */
   #reserve(size: number): number {
     const offset = this.#length
     const needed = offset + size

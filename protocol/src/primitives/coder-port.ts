@@ -4,10 +4,10 @@
  */
 export interface CoderPort {
   /**
-   * The wanted chunks, in that order, by the polynomials of least degree through the known ones:
-   * encoding and decoding in one. Indices are 0 to 255 and all differ; chunks have one length.
+   * Computes the `wanted` chunks, in that order, from the `known` ones, which serves both encoding
+   * and decoding. Indices are 0 to 255 and all differ; chunks have one length.
    */
   interpolate(known: ReadonlyMap<number, Uint8Array>, wanted: readonly number[]): Uint8Array[]
-  /** SHA-256: every byte of a coded batch passes it, and a host has a faster one than the core. */
+  /** The SHA-256 of a chunk. The host supplies it, because it has a faster one than the core. */
   hash(chunk: Uint8Array): Uint8Array
 }

@@ -4,10 +4,7 @@
  * committee.
  */
 export interface CryptoPort {
-  /**
-   * BLS12-381 signature (96 bytes, min-pk, proof-of-possession ciphersuite) by this validator's
-   * key.
-   */
+  /** Signs with this validator's BLS12-381 key (96 bytes, min-pk, proof-of-possession suite). */
   signVote(preimage: Uint8Array): Uint8Array
   /**
    * True when `signature` is the aggregate of one signature on `preimage` by each of `blsKeys`;

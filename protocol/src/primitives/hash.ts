@@ -10,7 +10,7 @@ export type Hash = string & { readonly brand: 'Hash' }
 /** Length of a SHA-256 digest. */
 export const HASH_BYTES = 32
 
-/** The value of a SKIP vote and of every absent reference. */
+/** The all-zero hash, which stands for "none" in SKIP votes and absent references. */
 export const ZERO_HASH = '00'.repeat(HASH_BYTES) as Hash
 
 /**

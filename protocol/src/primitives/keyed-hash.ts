@@ -12,7 +12,7 @@ export class KeyedHash {
   readonly #first: number
   readonly #second: number
 
-  /** Two random words of 32 bits. */
+  /** Takes the secret as two random words of 32 bits. */
   constructor(first: number, second: number) {
     this.#first = first | 0
     this.#second = second | 0

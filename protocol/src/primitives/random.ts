@@ -26,7 +26,7 @@ export class Random {
     return sum >>> 0
   }
 
-  /** In [0, 1). */
+  /** A uniform random number in [0, 1). */
   float(): number {
     return this.uint32() / 0x1_0000_0000
   }
@@ -46,7 +46,7 @@ export class Random {
     return this.float() < probability
   }
 
-  /** Waiting times of independent events with this mean. */
+  /** An exponentially distributed random number with this mean. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.float())
   }
@@ -57,7 +57,7 @@ export class Random {
     return item
   }
 
-  /** `count` different items in a drawn order. */
+  /** Picks `count` distinct items, in random order. */
   sample<T>(items: readonly T[], count: number): T[] {
     const left = [...items]
     for (let i = 0; i < count; i++) {

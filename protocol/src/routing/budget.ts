@@ -4,7 +4,7 @@
  */
 export class Budget<Payer> {
   readonly #limits: { perSecond: number; burst: number; payersMax: number }
-  /** When each payer's bucket is full again. */
+  /** The time at which each payer's bucket will be full again. */
   readonly #fullAtMs = new Map<Payer, number>()
 
   /** `perSecond` and `burst` are in the unit of the costs. */
@@ -12,7 +12,7 @@ export class Budget<Payer> {
     this.#limits = { perSecond, burst, payersMax }
   }
 
-  /** True when the payer can afford the cost; then it is spent. */
+  /** Charges the cost to the payer if its bucket covers it, and returns whether it did. */
   take(payer: Payer, cost: number, nowMs: number): boolean {
     const { perSecond, burst, payersMax } = this.#limits
     const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(payer) ?? nowMs)

@@ -33,11 +33,11 @@ export type Forwarded =
       readonly code: 'overBudget' | 'malformed' | 'offRoute' | 'badSignature'
     }
 
-/** Of all senders together: about a seventh of a slow core in signatures and hashes. */
+/** The envelope bytes a second that all senders share: about a seventh of a slow core. */
 const BYTES_PER_SECOND = 4 * 1_048_576
-/** A relay repeats a whole window at once. */
+/** The burst allowance, in seconds of that rate; a relay resends a whole window at once. */
 const BURST_SECONDS = 3
-/** A small envelope costs a signature too. */
+/** The minimum size that an envelope is charged as, since a small one has a signature too. */
 const COUNTED_BYTES_MIN = 8_192
 /** What an envelope counts as before it is known to end here, where its signature is checked. */
 const READ_BYTES_MIN = 2_048
@@ -100,7 +100,7 @@ export class Forwarder {
     })
   }
 
-  /** An envelope from a seat of the genesis; the channel proved which. `nowMs` is monotonic. */
+  /** Decides what to do with an envelope from an authenticated seat. `nowMs` is monotonic. */
   onFrame(from: Seat, frame: Uint8Array, nowMs: number): Forwarded {
     const cost = Math.max(frame.length, COUNTED_BYTES_MIN)
     const readCost = Math.max(frame.length, READ_BYTES_MIN)
@@ -128,7 +128,7 @@ export class Forwarder {
     return before !== undefined && isSameSeat(before, from) ? route.slice(at + 1) : null
   }
 
-  /** The replica charges a bundle to its sender, so no forwarder may impersonate it. */
+  /** Unwraps an envelope that ends here, after verifying its origin's signature. */
   #open({ origin, receiver, signature, frame }: Envelope): Forwarded {
     const { networkId, crypto } = this.#options
     const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')

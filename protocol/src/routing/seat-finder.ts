@@ -22,7 +22,7 @@ import {
   seatsOf,
 } from './table.ts'
 
-/** What the host has to do. `address`: a checked record says that the seat listens there. */
+/** An action that `SeatFinder` asks of the host. `address` gives a seat's verified address. */
 export type FinderEffect =
   | Send
   | { readonly kind: 'address'; readonly seat: Seat; readonly address: string }
@@ -33,16 +33,16 @@ export interface FinderOptions extends RoutingOptions {
   readonly timeoutMs: number
 }
 
-/** Of each asker, in questions. */
+/** The rate limit on the address queries of each asker. */
 const QUESTIONS_PER_SECOND = 16
 const QUESTIONS_BURST = 128
 /** All askers together get the rate of this many. */
 const ASKERS_MAX = 64
-/** A question whose record needs a signature check counts as so many. */
+/** The cost, in queries, of a query whose record needs a signature check. */
 const CHECK_COST = 16
 /** Pauses double from `timeoutMs` to this many times that. */
 const PAUSE_FACTOR_MAX = 64
-/** A seat is searched for this long after a frame for it. */
+/** How long a seat's address is searched for after we had a frame to send to it. */
 const NEEDED_MS = 60_000
 /** Seats of each kind that a lookup begins with, beside the table's. */
 const EXTRA_SEATS = 3
@@ -81,12 +81,12 @@ export class SeatFinder {
     this.#random = new Random(seatKeyOf(options.self), `lookups ${options.networkId}`)
   }
 
-  /** Only this key signs that seat's address from now on. The tables stay those of the genesis. */
+  /** Replaces the peer key that must sign a seat's address. The XOR tables do not change. */
   replaceKey(seat: Seat, peerKey: string): void {
     this.#directory.replaceKey(seat, peerKey)
   }
 
-  /** Our own line is the address that we sign; the wall clock gives its version. */
+  /** Sets the address book. Our own entry is signed, with the wall clock as its version. */
   setBook(book: readonly BookLine[], wallMs: number): void {
     const wasComplete = this.#directory.isComplete
     const isMoved = this.#directory.setBook(book, wallMs)
@@ -99,12 +99,12 @@ export class SeatFinder {
     } else if (this.#neighbours.size > 0 ? isMoved : !isComplete) this.#greetAll()
   }
 
-  /** The validator has a frame of its own for this seat. */
+  /** Notes that we have a frame to send to this seat, so that its address is worth a lookup. */
   onNeeded(seat: Seat, nowMs: number): void {
     if (!this.#directory.isComplete) this.#neededUntilMs.set(seatKeyOf(seat), nowMs + NEEDED_MS)
   }
 
-  /** A seat has no address, or did not answer at it. */
+  /** Handles a seat without an address, or that does not answer: may start a lookup for it. */
   onUnreachable(seat: Seat, nowMs: number): FinderEffect[] {
     const key = seatKeyOf(seat)
     for (const lookup of this.#lookups.values())
@@ -114,12 +114,12 @@ export class SeatFinder {
     return this.#flush()
   }
 
-  /** Whether `onTick` has anything to wait for. */
+  /** Whether lookups or retries are pending, so that `onTick` has to be called. */
   get isBusy(): boolean {
     return this.#lookups.size + this.#waiting.size + this.#greetings.size > 0
   }
 
-  /** To be called a few times a second while it is busy. */
+  /** Runs the timeouts and retries that are due. Call it a few times a second while `isBusy`. */
   onTick(nowMs: number): FinderEffect[] {
     for (const lookup of this.#lookups.values())
       if (nowMs >= (lookup.latest?.deadlineMs ?? 0)) this.#askNext(lookup, nowMs)
@@ -134,7 +134,7 @@ export class SeatFinder {
     return this.#flush()
   }
 
-  /** A `findSeat` or `seats` frame; the channel proved its sender. */
+  /** Handles a `findSeat` or `seats` frame from an authenticated sender. */
   onFrame(from: Seat, frame: Uint8Array, nowMs: number): FinderEffect[] {
     const decoded = decodeWith(frame, readFinderMessage)
     if (decoded.kind === 'malformed') return [{ kind: 'malformed' }]
@@ -180,7 +180,7 @@ export class SeatFinder {
     if (lookup.latest?.key === seatKeyOf(from)) this.#askNext(lookup, nowMs)
   }
 
-  /** False for a forged record. A new one ends the search for its seat. */
+  /** Stores an address record, and ends the search for its seat. False if it is forged. */
   #take(record: AddressRecord): boolean {
     const verdict = this.#directory.take(record)
     if (verdict === 'forged') this.#effects.push({ kind: 'malformed' })
@@ -216,8 +216,8 @@ export class SeatFinder {
   }
 
   /**
-   * Known members of that shard save all steps but one. Our own members have other tables, and the
-   * book may have seats that are no contacts: both help where our table is dead or not found yet.
+   * The seats that a lookup asks first: known members of the wanted shard, our contacts towards it,
+   * and, in case those are dead, members of our own shard and other seats of the address book.
    */
   #firstSeats(shard: number): Seat[] {
     const options = this.#options

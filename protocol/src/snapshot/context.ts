@@ -8,8 +8,8 @@ export interface SnapshotContext {
   readonly trust: Trust
   readonly checksum: Checksum
   /**
-   * Most bytes of a piece of several rows, 128 KiB by default. For tests: it is part of the format,
-   * so all who share files or pieces need the same.
+   * The maximum size of a snapshot piece of several rows, 128 KiB by default. Only tests set it: it
+   * is part of the format, so all who share files or pieces need the same.
    */
   readonly pieceBytes?: number
 }
@@ -21,7 +21,7 @@ export function pieceBytesOf(context: SnapshotContext): number {
 /** A snapshot file is damaged, unproved, or not of this shard and format; see `code`. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError'
-  /** The last two are about several valid files that a network is to begin with. */
+  /** What is wrong. `inconsistent` and `overfull` concern a set of files that are each valid. */
   readonly code:
     | 'damaged'
     | 'otherNetwork'

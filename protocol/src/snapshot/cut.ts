@@ -29,15 +29,15 @@ export interface Cut {
   /** By shard, the hash of the block after which its snapshot was taken. */
   readonly blocks: readonly Hash[]
   readonly sources: readonly Source[]
-  /** Credits and returns that were on their way, for those whom they name. */
+  /** The credits and refunds that were in flight between shards, with their recipients. */
   readonly delivered: readonly Payee[]
-  /** Deposits of undecided deals, in an escrow or on their way to one, for their payers. */
+  /** The deposits of undecided deals, which go back to their payers. */
   readonly refunded: readonly Payee[]
 }
 
 /**
- * Checks the snapshot files of all shards of `context.predecessor`, in order, and says whose the
- * money is that no account holds. A deal that was settled is completed, and every other one undone.
+ * Verifies the snapshot files of all shards of `context.predecessor`, in order, and assigns the
+ * money in flight or in escrow to accounts: settled deals are completed, and all others undone.
  * @throws SnapshotError, with the code `inconsistent` when the files are valid but no cut.
  */
 export function readCut(snapshots: readonly Uint8Array[], context: InheritanceContext): Cut {
@@ -61,8 +61,8 @@ export function readCut(snapshots: readonly Uint8Array[], context: InheritanceCo
 }
 
 /**
- * The state at height 0 of a shard of a network that begins with a cut: as `inheritLedger` gives
- * it, and with the money that was in no account paid out.
+ * Builds a shard's ledger at height 0 from a cut of another network, as `inheritLedger` does, and
+ * pays out the money that was in flight or in escrow.
  * @throws SnapshotError when the shard cannot hold its accounts or cells.
  */
 export function ledgerOfCut(cut: Cut, context: InheritanceContext, hash: KeyedHash): Ledger {

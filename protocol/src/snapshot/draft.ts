@@ -70,8 +70,8 @@ export function draftSnapshot(
 }
 
 /**
- * About the `bytesMax` of a snapshot of this ledger now, without copying anything. It leaves out
- * the file's link and the nodes of the outboxes' pieces, which are a few kilobytes.
+ * Estimates the size of a snapshot file of this ledger, to within a few kilobytes of its
+ * `bytesMax`, without copying any state.
  */
 export function estimateSnapshotBytes(ledger: Ledger, context: SnapshotContext): number {
   const counts = { accounts: ledger.accountCount, cells: ledger.cellCount }

@@ -19,9 +19,9 @@ const TAIL_BYTES_MAX = 16 * 2 ** 20
 /** A snapshot file that is yet to be written. */
 export interface SnapshotDraft {
   readonly epoch: number
-  /** The file is no longer than this. */
+  /** An upper bound on the file's size. */
   readonly bytesMax: number
-  /** The file from front to end. Each chunk takes a few ms, owns its memory and may be empty. */
+  /** The file's bytes in order. Each chunk takes a few ms, owns its memory and may be empty. */
   readonly chunks: Iterable<Uint8Array>
 }
 
@@ -105,7 +105,7 @@ function* chunksOf(
 }
 
 /**
- * What a file claims to be, from its first `SNAPSHOT_HEAD_BYTES` or more.
+ * Parses a snapshot file's header from its first `SNAPSHOT_HEAD_BYTES`, without verifying it.
  * @throws SnapshotError `damaged` or `newerFormat`.
  */
 export function readSnapshotHead(front: Uint8Array, checksum: Checksum): SnapshotHead {

@@ -23,11 +23,11 @@ import type { TreeKind } from './subtree-hash.ts'
 
 /** A shard of a successor network, and the network whose ledger it takes over. */
 export interface InheritanceContext extends Omit<SnapshotContext, 'trust'> {
-  /** From the predecessor's genesis, whose hash the own genesis names, and its configurations. */
+  /** The predecessor's network id, committees and configurations, for verifying its headers. */
   readonly predecessor: Trust
 }
 
-/** All that a shard of a successor starts from. Every byte of it is checked. */
+/** The predecessor's data that a shard of a successor network builds its first state from. */
 export interface InheritedFiles {
   /** An epoch link of the predecessor's shard 0 that shows its decision. */
   readonly decision: EpochLink

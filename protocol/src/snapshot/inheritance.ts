@@ -36,9 +36,9 @@ interface Asked {
 }
 
 /**
- * What a validator of a successor network fetches from the predecessor: the decision of shard 0,
- * and a snapshot of that same attempt from each shard that holds some of its slots. Nobody is
- * trusted, and one honest validator of each of these shards is enough.
+ * Downloads what a validator of a successor network needs from the predecessor: the decision of
+ * shard 0, and a snapshot of that same attempt from each shard that holds some of its slots. Nobody
+ * is trusted, and one honest validator of each of these shards is enough.
  */
 export class Inheritance {
   readonly #options: InheritanceOptions
@@ -60,7 +60,7 @@ export class Inheritance {
     }
   }
 
-  /** Whether shard 0 is proved to have decided for this network. */
+  /** Whether there is proof that the predecessor decided to hand its ledger to this network. */
   get isDecided(): boolean {
     return this.#decision !== null
   }
@@ -85,7 +85,7 @@ export class Inheritance {
     return { decision: this.#decision, snapshots }
   }
 
-  /** Payloads of `fetchState` to send now. To be called after answers and on a tick. */
+  /** The `fetchState` payloads to send now. Call it after each answer and on each tick. */
   requests(nowMs: number): { readonly to: Seat; readonly bytes: Uint8Array }[] {
     return [...this.#asked].flatMap(([shard, { join }]) =>
       join.requests(nowMs).map(({ to, bytes }) => ({ to: { shard, validator: to }, bytes })),
@@ -114,7 +114,7 @@ export class Inheritance {
     if (this.#asked.has(from.shard)) asked.join.onAnswer(from.validator, bytes, nowMs)
   }
 
-  /** A request got no answer. After two in a row the validator counts as silent. */
+  /** Records a failed request. After two in a row the validator counts as silent. */
   onFailure({ shard, validator }: Seat, nowMs: number): void {
     const asked = this.#asked.get(shard)
     if (asked === undefined) return

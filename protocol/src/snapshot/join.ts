@@ -61,10 +61,10 @@ interface Peer {
 export class Join {
   readonly #options: JoinOptions
   readonly #peers: readonly Peer[]
-  /** Rows from before a restart, until an honest peer must have made an offer. */
+  /** Pieces that were fetched before a restart, kept until f + 1 peers have made an offer. */
   readonly #restored = new Map<string, Uint8Array>()
   #restoredBytes = 0
-  /** Keys in the scratch file: a peer that changes its offer back and forth must not fill it. */
+  /** The keys of the pieces in the scratch file, so that none is saved twice. */
   readonly #saved = new Set<string>()
   readonly #patienceMs: number
   readonly #queue: DownloadQueue
@@ -72,7 +72,7 @@ export class Join {
   readonly #heard = new Set<number>()
   #startedAtMs: number | null = null
   #newestEpoch = 0
-  /** When that epoch was first offered, or a new piece of it or of the one before came. */
+  /** When the newest epoch was first offered, or a new piece of it or the one before came. */
   #newestGrewAtMs = -Infinity
   #draft: SnapshotDraft | null = null
 
@@ -91,22 +91,22 @@ export class Join {
     })).filter(({ seat }) => seat !== options.self)
   }
 
-  /** The share of the state that is here, 0 to 1. It may fall when an epoch goes. */
+  /** The downloaded fraction of the snapshot, 0 to 1. It may fall when a download is dropped. */
   get progress(): number {
     return Math.max(0, ...this.#queue.active.map(({ progress }) => progress))
   }
 
-  /** Of the rows in memory; a piece counts for each offer that has it. */
+  /** The bytes of downloaded rows in memory; a piece counts once for each offer that has it. */
   get heldBytes(): number {
     return this.#queue.offered.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
   }
 
-  /** The file, once all of it is here and proved. */
+  /** The snapshot file to write; null until it is completely downloaded and verified. */
   get draft(): SnapshotDraft | null {
     return this.#draft
   }
 
-  /** Takes what `onAnswer` returned before a restart, before the first request; ignores garbage. */
+  /** Reloads a piece that `onAnswer` returned before a restart; ignores invalid bytes. */
   restore(bytes: Uint8Array): void {
     const decoded = decodeWith(bytes, (from) => ({
       piece: readPiece(from),
@@ -126,7 +126,7 @@ export class Join {
     }
   }
 
-  /** Payloads of `fetchState` to send now, by seat. To be called after answers and on a tick. */
+  /** The `fetchState` payloads to send now. Call it after each answer and on each tick. */
   requests(nowMs: number): { readonly to: number; readonly bytes: Uint8Array }[] {
     this.#startedAtMs ??= nowMs
     if (this.#draft === null) this.#arrange(nowMs)
@@ -157,7 +157,7 @@ export class Join {
     return piece
   }
 
-  /** A request to a peer is known to be lost: it is asked for an offer again at `againMs`. */
+  /** Records that a request to a peer failed; it is asked for an offer again at `againMs`. */
   onFailure(from: number, againMs: number): void {
     const peer = this.#peers.find(({ seat }) => seat === from)
     if (peer !== undefined) rest(peer, againMs)
@@ -265,7 +265,7 @@ export class Join {
     return epoch >= this.#newestEpoch - 1
   }
 
-  /** Null for an offer that is too old or not proved. */
+  /** The download for an offered snapshot; null if the offer is too old or not proved. */
   #downloadOf(link: EpochLink, bytes: Uint8Array): Download | null {
     const { parameters, trust, epochMin } = this.#options
     const epoch = link.header.epoch + 1
@@ -278,7 +278,7 @@ export class Join {
     return manifest.kind === 'malformed' ? null : new Download(link, manifest.value)
   }
 
-  /** Late pieces count too: on a slow link all of them are late. */
+  /** Verifies and stores a received piece, even a late one. Returns it if it has to be saved. */
   #onPiece(peer: Peer, index: number, rows: Uint8Array, nowMs: number): Uint8Array | null {
     const { download } = peer
     const wanted = download?.wanted[index]

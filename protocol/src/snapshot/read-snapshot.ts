@@ -22,9 +22,9 @@ import type { Manifest } from './manifest.ts'
 import { isPiece, lengthOf, ROW_BYTES } from './piece.ts'
 
 /**
- * The ledger at the height of a snapshot's link, and what consensus begins that epoch with. Every
- * byte is checked, so the file is fit to be served. The ledger counts as stored (see `allEntries`),
- * and nothing refers to `bytes` afterwards.
+ * Verifies every byte of a snapshot file, and returns its ledger and the state that consensus
+ * begins the next epoch with. The ledger counts as stored (see `allEntries`), and nothing refers to
+ * `bytes` afterwards.
  * @throws SnapshotError
  */
 export function readSnapshot(

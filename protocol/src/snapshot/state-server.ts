@@ -10,7 +10,7 @@ import { encodeStateAnswer, readStateRequest } from './state-message.ts'
  */
 export class StateServer {
   readonly #context: SnapshotContext
-  /** By epoch. A file that is made anew has the same pieces at the same offsets. */
+  /** The cached index of each snapshot file, by epoch. A rewritten file has the same index. */
   readonly #indexes = new Map<number, FileIndex>()
 
   constructor(context: SnapshotContext) {
@@ -18,8 +18,8 @@ export class StateServer {
   }
 
   /**
-   * The payload of the `state` message, or null for a malformed request. Reads one file at most.
-   * @throws SnapshotError when that file is damaged; no request can make a whole one seem so.
+   * Answers one `fetchState` with a `state` payload, or null if it is malformed. Yields reads.
+   * @throws SnapshotError when the file is damaged; no request can make a whole one seem so.
    */
   *answer(bytes: Uint8Array, files: readonly SnapshotFile[]): FileReads<Uint8Array | null> {
     const decoded = decodeWith(bytes, readStateRequest)

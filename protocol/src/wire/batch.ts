@@ -16,7 +16,7 @@ export interface BatchHeader {
   readonly shard: number
   readonly epoch: number
   readonly author: number
-  /** 1, 2, 3, …; blocks name an author's batches only in this order, without a gap. */
+  /** The batch's number among its author's, from 1. Blocks order them without a gap. */
   readonly sequence: number
   /** Transactions in the body. */
   readonly count: number

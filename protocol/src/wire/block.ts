@@ -11,7 +11,7 @@ import { readDrawStep, writeDrawStep, type DrawStep } from './draw-step.ts'
 export const BATCHES_PER_BLOCK_MAX = 256
 /** Most bundles that one block may name. */
 export const IMPORTS_PER_BLOCK_MAX = 32
-/** A block this many heights above what it has executed orders nothing (back-pressure). */
+/** How many heights a block may be above its executed height and still order anything. */
 export const EXECUTION_LAG_MAX = 8
 
 /** The authenticated results of executing a shard's chain up to one height. */
@@ -20,8 +20,8 @@ export interface Roots {
   readonly outbox: Hash
   readonly result: Hash
   /**
-   * Absent until the first attempt of a resharding. The state root covers it too; it stands here in
-   * the clear because consensus, successors and light clients act on it from a header alone.
+   * The shard's progress in a resharding; absent before the first attempt. The state root covers it
+   * too, but consensus, successors and light clients need it from a header alone.
    */
   readonly drain?: Drain
   /**
@@ -67,7 +67,7 @@ export interface BlockHeader {
   readonly parentHash: Hash
   readonly parentView: number
   readonly proposer: number
-  /** Milliseconds since 1970; greater than the parent's. */
+  /** The block's time in milliseconds since 1970; greater than its parent's. */
   readonly timeMs: number
   readonly executed: { readonly height: number; readonly roots: Roots }
   /**
@@ -144,11 +144,11 @@ interface ClosingMark {
 export interface BlockBody {
   readonly imports: readonly ImportReference[]
   readonly batches: readonly BatchReference[]
-  /** Only on blocks that order nothing. */
+  /** Marks one of the empty blocks that end an epoch; absent on all others. */
   readonly mark?: ClosingMark | EpochEndMark | FillerMark
-  /** Only in shard 0, and never beside a mark. */
+  /** The block's step in the randomness draw. Only in shard 0, and never with a `mark`. */
   readonly draw?: DrawStep
-  /** The next configuration, which closes the epoch. Never in shard 0, nor beside a mark. */
+  /** Proof of the next configuration; it closes the epoch. Never in shard 0 or with a `mark`. */
   readonly proof?: ConfigurationProof
 }
 
@@ -194,7 +194,7 @@ export function writeCertifiedHeader(writer: ByteWriter, proof: CertifiedHeader)
   writeCertificate(writer, proof.certificate)
 }
 
-/** Reads both without verifying them; use with `decodeWith`. */
+/** Reads a header and its certificate without verifying them; use with `decodeWith`. */
 export function readCertifiedHeader(reader: ByteReader): CertifiedHeader {
   return { header: readBlockHeader(reader), certificate: readCertificate(reader) }
 }
@@ -268,10 +268,7 @@ export const bodyRootOf = memoize((body: BlockBody): Hash => {
   return domainHash('shardnet/body/v1', writer.finish())
 })
 
-/**
- * The block at height 0, which every validator knows from the genesis: certified by definition, in
- * view 0.
- */
+/** The hash of a shard's block at height 0, which counts as certified in view 0. */
 export function genesisBlockHashOf(context: Hash, roots: Roots): Hash {
   const writer = new ByteWriter(128)
   writer.hash(context).hash(roots.state).hash(roots.outbox).hash(roots.result)

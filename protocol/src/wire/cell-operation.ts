@@ -24,7 +24,7 @@ export type CellOperation =
       readonly expected: Uint8Array
       readonly value: Uint8Array
     }
-  /** A read in the order of all writes: its value is part of the result. */
+  /** Reads a cell as a transaction, ordered with all writes; the result carries the value. */
   | { readonly kind: 'get'; readonly cell: Uint8Array }
 
 /** The fields of an unsigned transaction on a cell. */
@@ -64,10 +64,7 @@ export function encodeCellTransaction(fields: CellTransactionFields): Uint8Array
   return bytes
 }
 
-/**
- * The key of a named cell in a slot: slot, then 30 bytes of a digest, so that names of any length
- * lie evenly in the tree.
- */
+/** Derives a cell's key from a name: the slot, then 30 bytes of the name's hash. */
 export function cellKeyOf(slot: number, name: Uint8Array): Uint8Array {
   const key = new Uint8Array(CELL_KEY_BYTES)
   key[0] = slot >> 8

@@ -13,8 +13,8 @@ export interface CellRead {
 }
 
 /**
- * The reads of a batch, packed in order of position: u32 position, u8 length, value. Values are
- * views.
+ * Iterates over the values that a batch's `get` transactions read, as views. They are packed by
+ * position: u32 position, u8 length, value.
  */
 export function* readsIn(reads: Uint8Array): Generator<CellRead> {
   const { view } = arenaOf(reads)
@@ -33,8 +33,8 @@ export function readAt(reads: Uint8Array, position: number): Uint8Array | null {
 }
 
 /**
- * True when the bytes are whole reads with ascending positions, each of a transaction that ended
- * OK: one value, one encoding.
+ * Whether `reads` is a canonical list of reads: whole entries with ascending positions, each of a
+ * transaction whose result is OK.
  */
 export function areReadsOf(results: Uint8Array, reads: Uint8Array): boolean {
   const { view } = arenaOf(reads)

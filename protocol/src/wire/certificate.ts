@@ -80,7 +80,7 @@ export interface Certificate {
   readonly view: number
   /** Block hash; ZERO_HASH for a skip certificate. */
   readonly value: Hash
-  /** Bit i (byte i >> 3, bit i & 7) is validator i. Length ceil(n / 8), no bit at or beyond n. */
+  /** The bitmap of signers, ceil(n / 8) bytes: validator i is bit i & 7 of byte i >> 3. */
   readonly signers: Uint8Array
   readonly signature: Uint8Array
 }

@@ -7,7 +7,7 @@ import { committeeAt, committeeHashOf, quorumOf, type Committee } from './commit
 /** What a verifier knows of a network to check commit certificates, and its BLS check. */
 export interface Trust {
   readonly networkId: Hash
-  /** Those of the genesis, by shard. */
+  /** The committees of the genesis, by shard. */
   readonly committees: readonly Committee[]
   /** The verified configurations. Without them only the committees of the genesis are known. */
   readonly configurations?:

@@ -16,12 +16,12 @@ const PATH_MAX = Math.log2(CHUNKS_MAX)
 /** A quarter of the largest body: no code has fewer than five data chunks. */
 const CHUNK_BYTES_MAX = 262_144
 
-/** A part of a coded batch. Its index follows from the seats of author and carrier. */
+/** One erasure-coded fragment of a batch. The seats of author and carrier imply its index. */
 export interface Chunk {
   readonly signed: SignedBatchHeader
-  /** The author's, over `chunkRootPreimage`. */
+  /** The author's signature on the Merkle root of all chunks; see `chunkRootPreimage`. */
   readonly rootSignature: Uint8Array
-  /** From the SHA-256 of the bytes to the root of all chunks. */
+  /** The Merkle path from the SHA-256 of `bytes` to the root of all chunks. */
   readonly path: readonly Hash[]
   readonly bytes: Uint8Array
 }

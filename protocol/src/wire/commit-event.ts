@@ -23,11 +23,11 @@ export interface CommitEvent {
   readonly configuration: number
   readonly batches: readonly BatchOutcome[]
   readonly credits: readonly CreditOutcome[]
-  /** Tags of the payments that went to the fee account, once for each new payee of a full shard. */
+  /** The tags of payments that went to the fee account, once per payee a full shard refused. */
   readonly forfeits: Uint8Array
-  /** In the order in which they were made. */
+  /** The deals that were decided in this block, in order. */
   readonly decisions: readonly Decision[]
-  /** After this block; absent until the first attempt of a resharding. */
+  /** The shard's progress in a resharding after this block; absent before the first attempt. */
   readonly drain?: Drain
 }
 
@@ -41,7 +41,7 @@ export interface BatchOutcome {
   readonly count: number
   readonly tags: Uint8Array
   readonly results: Uint8Array
-  /** Packed: `readsIn` and `readAt` of `cell-reads.ts` take it apart. */
+  /** The values that the batch's `get` transactions read; unpack with `readsIn` or `readAt`. */
   readonly reads: Uint8Array
 }
 

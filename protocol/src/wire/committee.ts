@@ -12,8 +12,8 @@ export interface Seat {
 }
 
 /**
- * A validator's place in the genesis's list of keys, and with a dealer its first seat. It names its
- * pod, folder and address wherever it sits.
+ * A validator's permanent identity: its shard and index in the genesis, which with a dealer is also
+ * its first seat. It names its pod, folder and address wherever it sits.
  */
 export type ValidatorId = Seat
 
@@ -35,7 +35,7 @@ export interface Committee {
   readonly shard: number
   readonly epoch: number
   readonly members: readonly CommitteeMember[]
-  /** Of a first committee that a ceremony drew: who has each seat. It is not hashed. */
+  /** The id of each seat's holder, if a ceremony drew this first committee. It is not hashed. */
   readonly ids?: readonly ValidatorId[]
 }
 
@@ -45,8 +45,8 @@ const withEpoch = memoize(
 )
 
 /**
- * A shard's committee in an epoch, from its committee in any other of that configuration.
- * Repeated calls return the same object, so that it is hashed once.
+ * Returns the same committee with another epoch number. Repeated calls return the same object, so
+ * that it is hashed once.
  */
 export function committeeAt(known: Committee, epoch: number): Committee {
   return known.epoch === epoch ? known : withEpoch(known, epoch)
@@ -96,8 +96,8 @@ const SLOTS = 65_536
 export const SHARDS_MAX = 1_024
 
 /**
- * The first and the last of `others` shards that own slots of `shard` in a layout of `shards`: whom
- * a shard leaves its accounts to in a resharding, or whom it gets them from.
+ * The range of shards in a network of `others` shards whose slots overlap those of `shard` in one
+ * of `shards`: whom it leaves its accounts to in a resharding, or gets them from.
  */
 export function overlapOf(
   shard: number,

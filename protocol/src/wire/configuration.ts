@@ -4,7 +4,7 @@ import { bytesOfHex, hexOf } from '../primitives/bytes.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import type { CommitteeMember, ValidatorId } from './committee.ts'
 
-/** The former keys of a validator id leave the network, and these join. */
+/** A change of keys: validator `id` gets these keys, and its former ones become invalid. */
 export interface Replacement {
   readonly id: ValidatorId
   readonly keys: CommitteeMember
@@ -21,7 +21,7 @@ export const REPLACEMENTS_MAX = 16
 export interface Configuration {
   readonly number: number
   readonly randomness: Hash
-  /** Never empty. Only shard 0 shows them, and only until it runs under this configuration. */
+  /** The keys that change, if any. Only shard 0 shows them, until it runs this configuration. */
   readonly replacements?: readonly Replacement[]
 }
 

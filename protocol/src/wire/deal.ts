@@ -15,7 +15,7 @@ import {
 } from './transaction.ts'
 import { transactionKind } from './transaction-kind.ts'
 
-/** A deadline may lie this many heights above the block in which a deposit arrives. */
+/** The most heights by which a deal's deadline may exceed the block that takes a deposit. */
 export const DEADLINE_HEIGHTS_MAX = 4_000
 /** The least fee of a lock transaction, which may occupy an escrow until the deadline. */
 export const LOCK_FEE = 100
@@ -25,9 +25,9 @@ export const LOCK_FEE = 100
  * payers and payees have the same sum.
  */
 export interface DealTerms {
-  /** 2 to 16 different accounts. The shard of the first one is the coordinator shard. */
+  /** The 2 to 16 distinct accounts that pay. The first one's shard coordinates the deal. */
   readonly payers: readonly Payee[]
-  /** 1 to 16. */
+  /** The 1 to 16 accounts that are paid, with their amounts. */
   readonly payees: readonly Payee[]
   /** Last height of the coordinator shard at which the deal may settle. */
   readonly deadline: number
@@ -65,11 +65,11 @@ export function decisionNameOf(code: DecisionCode): DecisionName {
   return name
 }
 
-/** The end of a deal. A deal has exactly one once the first payer's lock has used its nonce. */
+/** How a deal ended. A deal gets exactly one decision once its first lock has used its nonce. */
 export interface Decision {
-  /** 32 bytes. */
+  /** The deal's id, 32 bytes. */
   readonly deal: Uint8Array
-  /** Of the first payer's lock; the credits of a settled deal carry it. */
+  /** The tag of the first payer's lock transaction; the credits of a settled deal carry it. */
   readonly tag: Uint8Array
   readonly code: DecisionCode
 }

@@ -6,13 +6,13 @@ import type { Hash } from '../primitives/hash.ts'
 export const drainRound = {
   /** The shard executes transactions: the attempt was cancelled, or the successor is too small. */
   open: 0,
-  /** It executes no transaction, and times out its escrows. */
+  /** The shard executes no transaction, and times out its escrows. */
   stopped: 1,
-  /** All shards have stopped and it has no escrow, so it sends no more money. */
+  /** All shards have stopped and this one has no escrow left, so it sends no more money. */
   flushed: 2,
-  /** All shards have flushed, so its accounts and cells are final. */
+  /** All shards have flushed, so this shard's accounts and cells are final. */
   drained: 3,
-  /** Shard 0 alone: all have drained, and the ledger belongs to the successor. This is for good. */
+  /** Only in shard 0: all shards have drained, and the ledger irrevocably is the successor's. */
   decided: 4,
 } as const
 
@@ -22,18 +22,18 @@ export type DrainRound = (typeof drainRound)[keyof typeof drainRound]
 /** The keys of {@link drainRound}, by value. */
 export const DRAIN_ROUND_NAMES = ['open', 'stopped', 'flushed', 'drained', 'decided'] as const
 
-/** Where a shard stands in the latest attempt to hand the ledger to a successor network. */
+/** A shard's progress in the latest attempt to hand the ledger to a successor network. */
 export interface Drain {
-  /** 1, 2, 3, …: the nonce of the owner's request. */
+  /** The number of the resharding attempt, from 1; also the nonce of the owner's request. */
   readonly attempt: number
   readonly round: DrainRound
   /** The successor's network id; zero if the attempt was cancelled before it began. */
   readonly successor: Hash
-  /** Of the successor; 0 if there is none. */
+  /** The successor's number of shards; 0 if there is no successor. */
   readonly shards: number
   /** Escrows that a stopped shard has yet to time out. */
   readonly escrows: number
-  /** Shard 0 alone: the attempt ended because this shard of the successor would be too full. */
+  /** Only in shard 0: the successor's shard whose overflow made the attempt fail, or null. */
   readonly overfullShard: number | null
 }
 
@@ -73,7 +73,7 @@ export function isSameDrain(a: Drain | undefined, b: Drain | undefined): boolean
   return isSameAttempt && isSameEnd && a.round === b.round && a.escrows === b.escrows
 }
 
-/** Whether the shard gives its clients' transactions the result STOPPED. */
+/** Whether a resharding has stopped the shard, so that transactions get the result STOPPED. */
 export function isStopped(drain: Drain | undefined): boolean {
   return drain !== undefined && drain.round !== drainRound.open
 }

@@ -32,11 +32,11 @@ export interface RevealedSeed {
 }
 
 /**
- * What a block of shard 0 adds to the draw that `context` names
- * (docs/explanation/reconfiguration.md). A step that does not fit the ledger's state has no effect.
+ * A step that a block of shard 0 adds to the randomness draw that `context` names. One that does
+ * not fit the ledger's state has no effect. See docs/explanation/reconfiguration.md.
  */
 export type DrawStep = { readonly context: Hash } & (
-  | /** The proposer deals. A member votes for the block only with its share on disk. */
+  | /** The proposer commits to a secret. A member votes only with its share on disk. */
     { readonly kind: 'dealing'; readonly root: Hash }
   | { readonly kind: 'seeds'; readonly seeds: readonly RevealedSeed[] }
   /** f + 1 shares, by ascending seat, which prove that no seed gives the root of a dealing. */

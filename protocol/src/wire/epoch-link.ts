@@ -22,18 +22,18 @@ import { checkCommitCertificate, type CommitRejection, type Trust } from './chec
 export interface EpochLink {
   readonly header: BlockHeader
   readonly mark: EpochEndMark
-  /** A filler that names the epoch end, which may never get a commit certificate of its own. */
+  /** A later empty block that proves the epoch end if that has no commit certificate itself. */
   readonly filler: BlockHeader | null
-  /** Of the filler if there is one, else of the epoch end. */
+  /** The commit certificate of the filler if there is one, else of the epoch end. */
   readonly certificate: Certificate
 }
 
 /** The state that consensus carries from one epoch into the next. */
 export interface EpochStart {
   readonly link: EpochLink
-  /** By shard: the next message to take from it. */
+  /** By source shard, the sequence number of the next message to import. */
   readonly inNext: readonly number[]
-  /** By shard: our messages that it is known to have taken. */
+  /** By destination shard, how many of our messages it has acknowledged. */
   readonly acknowledged: readonly number[]
 }
 
@@ -63,8 +63,8 @@ export function proofOfLink({ header, filler, certificate }: EpochLink): Certifi
 export type LinkRejection = CommitRejection | 'noEpochEnd' | 'wrongFiller'
 
 /**
- * Null when the link proves an epoch end of `shard`. It needs its configuration, and no link
- * before it. Costs one pairing, after the cheap checks.
+ * Verifies that a link proves an epoch end of `shard`; returns why not, or null. It needs the
+ * link's configuration, but no earlier link. Costs one pairing, after the cheap checks.
  */
 export function checkEpochLink(link: EpochLink, shard: number, trust: Trust): LinkRejection | null {
   const { header, mark, filler, certificate } = link

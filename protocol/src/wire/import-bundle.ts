@@ -11,25 +11,25 @@ export const MESSAGES_PER_BUNDLE_MAX = 4096
 const PROOF_HASHES_MAX = 64
 const PAIR_PATH_MAX = 16
 
-/** The leaf of one pair (source -> destination) under the source's outbox root. */
+/** The state of a shard's message exchange with one other shard: a leaf of its outbox root. */
 export interface PairState {
   /** Root of the append-only accumulator over all messages source -> destination. */
   readonly accumulator: Hash
   /** Messages ever sent: the next sequence number of source -> destination. */
   readonly outSequence: number
-  /** Messages ever taken from the destination: acknowledges the other direction up to here. */
+  /** The number of messages imported from the destination, which acknowledges them. */
   readonly inNext: number
-  /** Amounts ever sent and taken, modulo 2^53. */
+  /** The sums of the amounts sent to and received from the destination, modulo 2^53. */
   readonly totalOut: number
   readonly totalIn: number
-  /** Messages that the destination is known to have taken. Decides BUSY, so a root covers it. */
+  /** The number of our messages that the destination has acknowledged. */
   readonly acknowledged: number
 }
 
 /**
- * Messages first .. first + count - 1 of source -> destination, proved to anybody who knows the
- * source's committee: commit certificate -> header -> outbox root -> pair leaf -> accumulator ->
- * messages. Count 0 only acknowledges.
+ * A range of messages from one shard to another, with a proof for anybody who knows the source's
+ * committee: commit certificate -> header -> outbox root -> pair leaf -> accumulator -> messages. A
+ * bundle with count 0 only acknowledges.
  */
 export interface ImportBundle {
   readonly header: BlockHeader
@@ -40,7 +40,7 @@ export interface ImportBundle {
   readonly pairPath: readonly Hash[]
   readonly first: number
   readonly count: number
-  /** count x 96 bytes. */
+  /** The `count` messages, packed, 96 bytes each. */
   readonly messages: Uint8Array
   /** Range proof under the accumulator, in the order in which the checker consumes it. */
   readonly proof: readonly Hash[]

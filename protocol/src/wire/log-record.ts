@@ -20,15 +20,15 @@ import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink, type EpochStart } from './epoch-link.ts'
 
 /**
- * The validator has this seat under this configuration, and no state. It begins a segment, nothing
- * in front of it counts any more, and an epoch start of that configuration follows it.
+ * The log record of a move to another seat, where the validator has no state yet. It begins a
+ * segment, makes all earlier records obsolete, and is followed by an epoch start.
  */
 export interface Moved {
   readonly kind: 'moved'
   readonly configuration: number
   readonly shard: number
   readonly validator: number
-  /** Whether its log proved that it has signed nothing there; else it has to ask a quorum. */
+  /** Whether it provably signed nothing in the new seat; if not, it must ask a quorum first. */
   readonly mayVote: boolean
 }
 
@@ -37,11 +37,11 @@ export interface Moved {
  * of events.
  */
 export type LogRecord =
-  /** First record of every part of the log but that of the first epoch. */
+  /** Begins an epoch: the first record of each epoch's part of the log, except the first. */
   | ({ readonly kind: 'epochStart' } & EpochStart)
   /** Proves the end of this part's epoch; blocks and bodies below that end may follow it. */
   | { readonly kind: 'link'; readonly link: EpochLink }
-  /** Whose part of the log this is. Without it a validator does not vote in that epoch. */
+  /** Permits this validator to vote in the epoch. Without the record it only observes. */
   | {
       readonly kind: 'activation'
       readonly networkId: Hash
@@ -56,11 +56,11 @@ export type LogRecord =
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
-  /** Our share of the dealing in a block of that height, in front of our vote for it. */
+  /** Our secret share of the dealing in the block at `height`, logged before we vote for it. */
   | { readonly kind: 'share'; readonly height: number; readonly share: RootedShare }
   /** A vote of our own. */
   | { readonly kind: 'vote'; readonly vote: Vote }
-  /** Two signatures by one validator that no honest one makes. */
+  /** Proof of equivocation: two conflicting signatures by one validator. */
   | {
       readonly kind: 'evidence'
       readonly validator: number
@@ -74,10 +74,7 @@ export interface VoteEvidence {
   readonly kind: VoteKind | 'proposal' | 'batch'
   readonly value: Hash
   readonly signature: Uint8Array
-  /**
-   * What `value` is the hash of, so that anybody can see view, place and signer: header of the
-   * proposal or batch; empty for a vote.
-   */
+  /** The encoded header of the proposal or batch, which hashes to `value`; empty for a vote. */
   readonly header: Uint8Array
 }
 

@@ -17,17 +17,17 @@ export const OUTBOX_MESSAGE_BYTES = 96
 
 /** The kinds of cross-shard messages, by their first byte. */
 export const outboxMessageKind = {
-  /** From a payer to the payee of that index, for a transfer or a settled deal. */
+  /** Money for a payee, from a transfer or a settled deal; `index` is the payee's. */
   credit: 1,
-  /** From the payer of that lock to a deal's id, with the deal's deadline. */
+  /** A payer's money for a deal's escrow, with the deal's deadline; `index` is the payer's. */
   deposit: 2,
-  /** Like a deposit without an amount: the payer does not have the money. */
+  /** Tells a deal's coordinator shard that a payer lacks the money. It has no amount. */
   refusal: 3,
-  /** From a deal's id back to the payer of that lock. */
+  /** Refunds a deposit from a deal to its payer. */
   return: 4,
-  /** A round of a drain; `marker.ts` has its fields. */
+  /** Announces that the source has entered a round of a drain; `marker.ts` has its fields. */
   marker: 5,
-  /** To shard 0: the source runs under the configuration whose number stands as `deadline`. */
+  /** Tells shard 0 that the source runs under the configuration numbered in `deadline`. */
   report: 6,
 } as const
 

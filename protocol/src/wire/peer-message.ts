@@ -36,7 +36,7 @@ export const FRAME_BYTES_MAX = 2_097_152
 const STATE_REQUEST_BYTES_MAX = 256
 /** Most blocks in one answer to `fetchBlocks`. */
 export const BLOCKS_PER_REPLY_MAX = 64
-/** Who asked checks them all at once, and votes wait meanwhile. */
+/** The most certificates in one answer. The asker checks them all at once, delaying votes. */
 export const CERTIFICATES_PER_REPLY_MAX = 12
 
 /** Batches, and as many bundles, that one message may acknowledge. */
@@ -70,7 +70,7 @@ export interface Vote {
 
 /** A message between validators. It names no sender: the authenticated connection does. */
 export type PeerMessage = MessageBody & {
-  /** For the kinds that name no epoch by themselves (`epochOf`); absent for 0. */
+  /** The sender's epoch, for kinds that have none of their own (`epochOf`); absent for 0. */
   readonly epoch?: number
 }
 

@@ -17,10 +17,7 @@ import { readCertificate, writeCertificate, type Certificate } from './certifica
  */
 export const SKIPS_PER_PROPOSAL_MAX = 12
 
-/**
- * A block with what justifies it. The proposer's ed25519 signature (peer key) is over the block
- * hash.
- */
+/** A proposed block with the certificates that justify it, signed by the proposer's peer key. */
 export interface Proposal {
   readonly header: BlockHeader
   readonly body: BlockBody
@@ -31,9 +28,7 @@ export interface Proposal {
   readonly parentCertificate: Certificate | null
   /** The newest skip certificates of the views between the parent's and this one, ascending. */
   readonly skipCertificates: readonly Certificate[]
-  /**
-   * The commit certificate of header.lastCommitted; null exactly when the epoch begins with that.
-   */
+  /** The commit certificate of `header.lastCommitted`; null if that began the epoch. */
   readonly commitCertificate: Certificate | null
   readonly signature: Uint8Array
 }

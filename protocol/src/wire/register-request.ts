@@ -18,23 +18,23 @@ import { transactionKind } from './transaction-kind.ts'
 const CLAIM_DOMAIN = asciiBytes('shardnet/claim/v1')
 
 /**
- * New keys for a validator id, all fields as lower-case hexadecimal text. Both keys sign the
- * network, the id and each other, so nobody can use up the keys of another's claim.
+ * New public keys for a validator id with proof that it holds them, as lower-case hexadecimal text.
+ * Both keys sign the network, the id and each other, so nobody can claim another's keys.
  */
 export interface KeyClaim extends CommitteeMember {
-  /** By `blsKey`, 96 bytes. Without it, a chosen key could forge aggregate signatures. */
+  /** The signature by `blsKey`, 96 bytes. Without it, a chosen key could forge aggregates. */
   readonly proofOfPossession: string
-  /** By `peerKey`, 64 bytes. */
+  /** The signature by `peerKey` on the claim, 64 bytes. */
   readonly peerSignature: string
 }
 
-/** What checks a claim. It has to take keys that no genesis has. */
+/** The signature checks for a key claim. They must accept keys that are in no genesis. */
 export type ClaimVerifier = Pick<CryptoPort, 'verifyAggregate' | 'verifyPeer'>
 
 /** The owner's order to shard 0: give this validator id other keys. */
 export interface RegisterRequest {
   readonly id: ValidatorId
-  /** The id's last registered peer key. No key returns, so no request counts twice. */
+  /** The id's current peer key. No key is used twice, so a request cannot be replayed. */
   readonly replaces: string
   readonly claim: KeyClaim
 }
@@ -51,7 +51,7 @@ export function signClaim(
   return { blsKey, peerKey, proofOfPossession, peerSignature: hexOf(crypto.signPeer(preimage)) }
 }
 
-/** Whether both signatures hold, of a claim whose fields have their lengths. Costs one pairing. */
+/** Verifies both signatures of a well-formed key claim. Costs one pairing. */
 export function isClaimProven(
   networkId: Hash,
   id: ValidatorId,
@@ -89,7 +89,7 @@ export function encodeRegisterRequest(
   return bytes
 }
 
-/** The request at `offset`, which has passed `checkForm`. */
+/** Decodes the `register` transaction at `offset`, which has passed `checkForm`. */
 export function registerRequestAt({ bytes }: Arena, offset: number): RegisterRequest {
   const reader = new ByteReader(bytes.subarray(offset + offsetOf.items))
   const { id, keys } = readReplacement(reader)

@@ -10,7 +10,7 @@ import { transactionKind } from './transaction-kind.ts'
 
 /** The owner's order to shard 0: begin this attempt of a resharding, or cancel it. */
 export interface ReshardRequest {
-  /** One above the latest attempt; a cancel has the number of the attempt that it ends. */
+  /** The attempt to begin, one above the latest; or the attempt to cancel. */
   readonly attempt: number
   /** The network that is to get the ledger; null cancels. */
   readonly successor: { readonly networkId: Hash; readonly shards: number } | null
@@ -32,7 +32,7 @@ export function encodeReshardRequest(
   return bytes
 }
 
-/** The request at `offset`, which has passed `checkForm`. */
+/** Decodes the `reshard` transaction at `offset`, which has passed `checkForm`. */
 export function reshardRequestAt(arena: Arena, offset: number): ReshardRequest {
   const data = offset + offsetOf.items
   const shards = arena.view.getUint16(data + HASH_BYTES)

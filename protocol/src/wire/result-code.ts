@@ -6,22 +6,19 @@
  */
 export const resultCode = {
   ok: 0,
-  /** The block is above validUntil. */
+  /** The block's height is above the transaction's `validUntil`. */
   expired: 1,
-  /** The nonce was already used. Of `register`: its keys were, or it replaces former ones. */
+  /** The nonce was already used. For `register`: the keys were, or `replaces` is outdated. */
   stale: 2,
   /** The nonce lies beyond the window of 64. */
   ahead: 3,
-  /** No account at the payer's address. Of `register`: no validator that can get new keys. */
+  /** The payer has no account. For `register`: there is no validator that can get new keys. */
   unknown: 4,
   insufficient: 5,
   casMismatch: 6,
-  /** An outbox that it needs is full, or a resharding request met a reconfiguration; both pass. */
+  /** A temporary refusal: an outbox is full, or a resharding request met a reconfiguration. */
   busy: 7,
-  /**
-   * The shard has no capacity for an account or a cell that the transaction would create, and
-   * never has again.
-   */
+  /** The transaction would create an account or a cell, and the shard is permanently full. */
   full: 8,
   /** The money of a lock is in its deal's escrow, or on the way there. */
   locked: 9,
@@ -77,7 +74,7 @@ export function resultNameOf(code: number): ResultName {
   return name
 }
 
-/** Nonces that an account may use in any order above its base. */
+/** The size of an account's nonce window, within which nonces may be used in any order. */
 export const NONCE_WINDOW = 64
 /** A transaction may name a validUntil at most this far above the current height. */
 export const VALIDITY_HEIGHTS_MAX = 40_000

@@ -24,7 +24,7 @@ import { transactionKind } from './transaction-kind.ts'
 const TRANSACTION_VERSION = 1
 /** Length of the header that all kinds of transactions share. */
 export const TRANSACTION_HEADER_BYTES = 64
-/** Length of a payee or a payer: address and amount (u64). */
+/** The encoded size of one payee or payer: address (32) and amount (u64). */
 export const PAYEE_BYTES = 40
 /** Length of the payer's ed25519 signature, which ends a transaction. */
 export const SIGNATURE_BYTES = 64
@@ -36,7 +36,7 @@ export const PAYEES_MAX = 16
 export const PAYLOAD_BYTES_MAX = 65_536
 /** Most payers of a deal, each with one lock transaction. */
 export const LOCKS_MAX = 16
-/** A lock's data in front of the payers: deadline (u32) and the first payer's nonce (u64). */
+/** The size of a lock's fields before its payers: deadline (u32) and first nonce (u64). */
 export const DEAL_HEAD_BYTES = 12
 /** The data of a resharding request: the successor's network id and number of shards (u16). */
 export const RESHARD_DATA_BYTES = 34
@@ -313,9 +313,9 @@ export function networkTagOf(networkId: Hash): number {
 }
 
 /**
- * Address = slot (u16, chosen by the owner) || first 30 bytes of SHA-256 over one 64-byte block: 30
- * bytes tag "shardnet/address/v1" zero-padded, slot, key. One block, so that a batch of them hashes
- * level by level.
+ * Derives an account's address: its slot (u16, chosen by the owner), then the first 30 bytes of the
+ * SHA-256 of one 64-byte block: "shardnet/address/v1" zero-padded to 30 bytes, slot, key. A single
+ * block lets many addresses be hashed in one call.
  */
 export function addressOf(slot: number, key: Uint8Array): Uint8Array {
   const block = new Uint8Array(64)
@@ -349,8 +349,8 @@ export function transactionIdOf(networkId: Uint8Array, transaction: Uint8Array):
 }
 
 /**
- * The tag by which commit events name a transaction: the first 8 bytes of its signature, as 16
- * hexadecimal characters elsewhere. Nobody but the payer can make a second transaction with the
- * same tag, and doing so only confuses the payer's own client.
+ * The length of the tag by which commit events name a transaction: the first 8 bytes of its
+ * signature. Nobody but the payer can make a second transaction with the same tag, and doing so
+ * only confuses the payer's own client.
  */
 export const TAG_BYTES = 8

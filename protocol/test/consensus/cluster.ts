@@ -20,11 +20,11 @@ import {
 } from '../../src/wire/peer-message.ts'
 import type { Committee } from '../../src/wire/committee.ts'
 
-/** A validator of a cluster, and what tests look at in it. */
+/** One validator of a test `Cluster`, with what tests observe of it. */
 export class Machine extends MemoryReplica {
   halt: string | null = null
   readonly notes: string[] = []
-  /** What became of its parcels, by their numbers. */
+  /** Whether each of its parcels was ordered or returned, by parcel id. */
   readonly parcels = new Map<number, 'parcelOrdered' | 'parcelReturned'>()
   /** The most aggregate signatures that one step checked. */
   mostChecks = 0

@@ -27,9 +27,7 @@ import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import type { Proposal } from '../../src/wire/proposal.ts'
 import type { Cluster } from './cluster.ts'
 
-/**
- * What an adversary can make who knows the keys of all members: tests say which of them it uses.
- */
+/** Builds signed votes, certificates, proposals and batches with any member's keys, for tests. */
 export class Forge {
   readonly #cluster: Cluster
   readonly #members = new Map<number, ReplicaParameters>()

@@ -18,17 +18,17 @@ import { pairLeafOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
 import { writeOutboxMessage, type OutboxMessage } from '../../src/wire/outbox-message.ts'
 import { NETWORK, seeded, testAccount } from '../ledger/support/world.ts'
 
-/** Shards of the network in which test bundles travel. */
+/** The number of shards in the network of the test bundles. */
 export const SHARDS = 3
 /** The shard that sends test bundles. */
 export const SOURCE = 1
-/** The shard that receives them. */
+/** The shard that receives test bundles. */
 export const OURS = 2
 
 /** Signs for a whole committee at once. */
 export type Signer = (blsKeys: readonly string[], preimage: Uint8Array) => Uint8Array
 
-/** A stand-in for BLS: 96 bytes that nobody finds without naming exactly these keys and bytes. */
+/** A fake BLS aggregate for tests: 96 bytes hashed from the signers' keys and the message. */
 export function fakeSignature(blsKeys: readonly string[], preimage: Uint8Array): Uint8Array {
   const hash = createHash('sha512').update(blsKeys.join()).update(preimage).digest()
   return joinBytes([new Uint8Array(hash), new Uint8Array(hash.subarray(0, 32))])

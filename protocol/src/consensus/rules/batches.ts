@@ -30,8 +30,8 @@ import { findParcels } from './send-parcel.ts'
 import { stopSigning } from './sign.ts'
 
 /**
- * How many more batches the host may pack: without capacity the admission queue packs no body.
- * While parcels are about, one place stays free for the batch that any step may make of them.
+ * How many more batches the host may pack now. While parcels are pending, one place is reserved for
+ * the batch that a step may make of them.
  */
 export function ownBatchCapacity(replica: Replica): number {
   return Math.max(0, ownBatchSpace(replica) - (replica.direct.isEmpty ? 0 : 1))
@@ -164,7 +164,7 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
   wantOvertaken(replica, entry)
 }
 
-/** Our vote says more than an acknowledgement. Should the view fail, the tick announces it. */
+/** Whether the batch's author has proposed it; our vote then replaces the acknowledgement. */
 function isProposedByAuthor({ tree, blocks }: Replica, { author, digest }: BatchEntry): boolean {
   return tree.ofView.values().some((hash) => {
     const proposal = blocks.get(hash)?.proposal

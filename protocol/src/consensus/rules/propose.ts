@@ -239,7 +239,7 @@ function chooseBody(
   return replica.diskShares.fitting(replica.parameters.self, { imports, batches })
 }
 
-/** True when an honest proposer could add no batch to this body, or no import. */
+/** Whether a block body has reached an honest proposer's limit on batches or on imports. */
 export function isBodyFull({ batches, imports }: BlockBody): boolean {
   const importBytes = imports.reduce((sum, range) => sum + bundleBytesOf(range), 0)
   const bytes = batches.reduce((sum, { length }) => sum + length, importBytes)

@@ -28,7 +28,7 @@ export function answerWhetherOpen(replica: Replica, to: number, nonce: number): 
   if (isWhole && isOpen) replica.send([to], 'sync', { kind: 'epochOpen', nonce })
 }
 
-/** Only the nonce shows that an answer was given after this process had started. */
+/** Counts an answer that the epoch is open, if its nonce shows that it is for this process. */
 export function onEpochOpen(replica: Replica, from: number, nonce: number): void {
   if (nonce === replica.nonce) replica.handover.onOpen(from)
 }

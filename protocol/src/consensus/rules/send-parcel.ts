@@ -17,7 +17,7 @@ import { OwnParcel } from '../state/direct-path.ts'
 import { ownBatchSpace } from './batch-quota.ts'
 import { isShardLive } from './enter-view.ts'
 
-/** Above so many members, one proposer's copies of a batch take longer than acknowledgements. */
+/** The largest committee that uses the direct path; in larger ones it would be slower. */
 const DIRECT_SIZE_MAX = 128
 /** Proposers that get a parcel before it is returned. */
 const ATTEMPTS_MAX = 3
@@ -36,7 +36,7 @@ const NAMED_TIMEOUTS = 1.25
  * slower still.
  */
 const FIXED_WAITS_SIZE_MAX = 16
-/** All our parcels together have at most so many times a member's share of one view. */
+/** The limit on the bytes of all our parcels, in multiples of one member's share of a view. */
 const SHARES_MAX = 4
 
 /**

@@ -66,12 +66,12 @@ export function onAwaited(replica: Replica): void {
   replica.sleep.awaitThrough(nextViewOf(replica))
 }
 
-/** True when the input `awaited` would change nothing. */
+/** Whether the shard already stays awake for the next block, so `awaited` is not needed. */
 export function isNextBlockAwaited(replica: Replica): boolean {
   return replica.sleep.isAwaited(nextViewOf(replica))
 }
 
-/** What all members see alike: no proposal yet, and two blocks in a row that leave no work. */
+/** Whether others may be asleep: no proposal yet, and the last two blocks leave no work. */
 function mayOthersSleep({ view, tree, certificates, blocks }: Replica): boolean {
   if (tree.ofView.has(view)) return false
   const certificate = certificates.forParent(view - 1)
@@ -80,13 +80,13 @@ function mayOthersSleep({ view, tree, certificates, blocks }: Replica): boolean 
   return header !== undefined && isQuiet(last) && isQuiet(blocks.get(header.parentHash))
 }
 
-/** Its header shows the results of all that was ordered. */
+/** Whether a block's header shows the results of everything that was ordered up to it. */
 function isQuiet(block: BlockEntry | undefined): boolean {
   if (block?.ordering?.epoch.kind !== 'open') return false
   return block.ordering.contentHeight <= block.executed.height
 }
 
-/** What only we may know. An observer and a full disk wait for the end of the epoch. */
+/** Whether this replica has a reason of its own to need the next block soon. */
 function isBlockAwaited(replica: Replica): boolean {
   const { view, votes, execution, batches, imports, fetches, hints } = replica
   const roots = execution.roots.get(execution.height)

@@ -7,16 +7,16 @@ import { loggedBytesOf } from './epoch-progress.ts'
 const BLOCK_OVERHEAD_BYTES = 131_072
 
 /**
- * Bytes of an author's batches that a validator logs unasked in one epoch, and that no final block
- * has ordered: one quota of full batches.
+ * An author's disk allowance: the most bytes of its unordered batches that a validator logs unasked
+ * in one epoch. It equals `UNORDERED_BATCHES_MAX` full batches.
  */
 export function authorAllowanceOf(batchBytesMax: number): number {
   return UNORDERED_BATCHES_MAX * loggedBytesOf({ length: batchBytesMax })
 }
 
 /**
- * Bytes of batches and bundles that a proposer's logged blocks name in one epoch, and that no final
- * block has ordered: the longest block of an honest proposer.
+ * A proposer's disk allowance: the most bytes of unordered batches and bundles that its logged
+ * blocks may name in one epoch. It equals the longest block of an honest proposer.
  */
 export function proposerAllowanceOf(batchBytesMax: number): number {
   return BLOCK_BYTES_TARGET + batchBytesMax + BLOCK_OVERHEAD_BYTES

@@ -8,15 +8,15 @@ import type { EpochProgress } from './epoch-progress.ts'
  * block. It follows from the blocks' references alone, so it never waits for execution.
  */
 export interface Ordering {
-  /** Last sequence named of each author; 0 before the first. */
+  /** By author, the sequence number of its last ordered batch; 0 before the first. */
   readonly lastSequence: readonly number[]
-  /** Next message to take from each source shard. */
+  /** By source shard, the sequence number of the next message to import. */
   readonly inNext: readonly number[]
-  /** Our messages that each other shard is known to have taken. */
+  /** By destination shard, how many of our messages it has acknowledged. */
   readonly acknowledged: readonly number[]
   /** Height of the newest block, this one included, that named a batch or a message. */
   readonly contentHeight: number
-  /** `applyProgress` moves it on. */
+  /** How close the epoch is to its end; `applyProgress` updates it. */
   readonly epoch: EpochProgress
 }
 
@@ -73,15 +73,15 @@ class Counters {
 }
 
 /**
- * The imports of one block, taken one by one. A bundle may begin with messages that were taken
- * before, so that one which was ordered first never makes a longer one useless; what it repeats
- * lies on every disk again and is bounded for that reason.
+ * Checks and applies the imports of one block in order. A bundle may begin with messages that were
+ * imported before, so a shorter bundle never makes a longer one useless. Such repetition is
+ * bounded, because every validator stores it again.
  */
 export class ImportOrder {
   readonly #inNext: Counters
   readonly #acknowledged: Counters
   #source = 0
-  /** Messages of the current source: repeated so far, less those added. */
+  /** The current source's repeated messages in this block, minus its new ones. */
   #surplus = 0
 
   constructor(parent: Ordering) {
@@ -89,12 +89,12 @@ export class ImportOrder {
     this.#acknowledged = new Counters(parent.acknowledged)
   }
 
-  /** What follows for the next block. */
+  /** The import counters after the bundles that were taken so far. */
   get state(): Pick<Ordering, 'inNext' | 'acknowledged'> {
     return { inNext: this.#inNext.values, acknowledged: this.#acknowledged.values }
   }
 
-  /** The rule that a bundle breaks here; null when it may be next. */
+  /** The rule that a bundle would break as the next import; null if it breaks none. */
   check(range: ImportRange): OrderingViolation | null {
     const { source, first, count, acknowledged } = range
     const next = this.#inNext.values[source]
@@ -109,7 +109,7 @@ export class ImportOrder {
     return this.#surplusWith(range, next) > REPEATED_MESSAGES_MAX ? 'importRepeats' : null
   }
 
-  /** Takes a bundle that may be next. */
+  /** Applies a bundle that has passed `check` as the next import. */
   take(range: ImportRange): void {
     mustHold(this.check(range) === null, 'only an import that may be next is taken')
     const { source, first, count, acknowledged } = range
@@ -142,7 +142,7 @@ export class BatchOrder {
     this.#lastSequence = new Counters(parent.lastSequence)
   }
 
-  /** What follows for the next block. */
+  /** Each author's last sequence number after the batches that were taken so far. */
   get state(): Pick<Ordering, 'lastSequence'> {
     return { lastSequence: this.#lastSequence.values }
   }
@@ -165,8 +165,8 @@ export class BatchOrder {
 }
 
 /**
- * The ordering state after a body, or the rule that the body breaks: every author and every source
- * gapless, each once.
+ * Applies a block body to its parent's ordering state, or returns the rule that it breaks: each
+ * author's batches and each source's messages must follow without a gap or a duplicate.
  */
 export function applyOrdering(
   parent: Ordering,
@@ -236,7 +236,7 @@ export function isObsolete(
   return hasTaken(ordering, range) || repeatsTooMuch(range, ordering.inNext[range.source] ?? 0)
 }
 
-/** Whether a bundle has messages, and is obsolete for a chain that took those below `inNext`. */
+/** Whether a bundle repeats too many messages below `inNext`, or adds none, to be imported. */
 export function repeatsTooMuch(
   { first, count }: Pick<ImportRange, 'first' | 'count'>,
   inNext: number,

@@ -10,7 +10,7 @@ import { KeyedHash } from '../../../src/primitives/keyed-hash.ts'
 import { shardOfKey } from '../../../src/wire/committee.ts'
 import { arenaOf } from '../../../src/wire/transaction.ts'
 
-/** A successor's shard with the balances and nonces of drained ledgers: no proofs, and no cells. */
+/** Builds a successor's ledger for tests from the accounts of drained ones, without their cells. */
 export function ledgerAfter(drained: readonly Ledger[], parameters: LedgerParameters): Ledger {
   const hash = new KeyedHash(1, 2)
   const accounts = new AccountTable(hash, parameters.accountsMax)

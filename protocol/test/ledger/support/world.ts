@@ -132,7 +132,7 @@ export function batchOf(
   }
 }
 
-/** The next block of a ledger. */
+/** Builds the next block for a ledger to execute: an empty one, overridden by `parts`. */
 export function blockOf(ledger: Ledger, parts: Partial<CommittedBlock>): CommittedBlock {
   const height = ledger.height + 1
   const hash = hashOfBytes(seeded(`block ${ledger.parameters.shard} ${height}`))
@@ -162,7 +162,7 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
   return executed.event.batches.flatMap((batch) => Array.from(batch.results, resultNameOf))
 }
 
-/** Balances, escrows and messages under way. */
+/** The total money in these ledgers: balances, escrows and amounts in flight between shards. */
 export function supplyOf(ledgers: readonly Ledger[]): bigint {
   let supply = 0n
   for (const ledger of ledgers) {

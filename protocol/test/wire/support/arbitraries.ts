@@ -345,8 +345,8 @@ const transaction: Arbitrary<SignedTransfer> = fc.record({
 })
 
 /**
- * Any value of each format; a new kind of message or record does not compile until it is
- * here.
+ * A fast-check generator for each wire format. A new kind of message or record does not compile
+ * until it is here.
  */
 export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K]> } = {
   transaction,

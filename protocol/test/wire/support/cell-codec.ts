@@ -8,7 +8,7 @@ import {
 } from '../../../src/wire/index.ts'
 import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
-/** A cell transaction with its signature, as its bytes stand for it. */
+/** A decoded cell transaction with its signature. */
 export interface SignedCellTransaction extends Omit<CellTransactionFields, 'networkId'> {
   readonly signature: Uint8Array
 }

@@ -73,7 +73,7 @@ import {
 } from './reshard-codec.ts'
 import { decodeTransfer, encodeSignedTransfer, type SignedTransfer } from './transfer-codec.ts'
 
-/** Both directions of one format. */
+/** The encoder and decoder of one wire format. */
 export interface Codec<T> {
   readonly decode: (bytes: Uint8Array) => Decoded<T>
   readonly encode: (value: T) => Uint8Array

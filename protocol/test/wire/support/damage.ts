@@ -10,7 +10,7 @@ export type Damage =
   | { readonly kind: 'replaced'; readonly at: number; readonly by: Uint8Array }
 
 const fraction = fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true })
-/** Each kind of it. */
+/** A fast-check generator of corruptions: truncation, extension, bit flips or overwriting. */
 export const damage: Arbitrary<Damage> = fc.oneof(
   fc.record({ kind: fc.constant('cut' as const), at: fraction }),
   fc.record({
@@ -33,7 +33,7 @@ export const damage: Arbitrary<Damage> = fc.oneof(
   }),
 )
 
-/** The bytes after it; those that were given stay as they are. */
+/** Returns a copy of the bytes with the given corruption applied. */
 export function damaged(bytes: Uint8Array, how: Damage): Uint8Array {
   // The `slice` of a Buffer is no copy.
   const copy = new Uint8Array(bytes)

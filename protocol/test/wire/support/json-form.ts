@@ -1,6 +1,6 @@
 import { hexOf } from '../../../src/primitives/index.ts'
 
-/** What a vector file can say. */
+/** A JSON value, as the files of test vectors hold them. */
 export type Json =
   | null
   | boolean

@@ -13,7 +13,7 @@ import {
 import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 import { bytesOf, u32 } from './field-arbitraries.ts'
 
-/** A lock with its signature, as its bytes stand for it. */
+/** A decoded lock transaction with its signature. */
 export interface SignedLock extends Omit<HeaderFields, 'networkId'> {
   readonly terms: DealTerms
   readonly index: number

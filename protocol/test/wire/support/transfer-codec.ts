@@ -2,7 +2,7 @@ import type { Decoded } from '../../../src/primitives/index.ts'
 import { arenaOf, checkForm, encodeTransfer, type TransferFields } from '../../../src/wire/index.ts'
 import { type CodecNetwork, shardZeroRules } from './codec-network.ts'
 
-/** A transfer with its signature, as its bytes stand for it. */
+/** A decoded transfer with its signature. */
 export interface SignedTransfer extends Omit<TransferFields, 'networkId'> {
   readonly signature: Uint8Array
 }
