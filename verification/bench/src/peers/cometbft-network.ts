@@ -39,11 +39,14 @@ export interface CometbftNetwork {
   readonly firstBlockSeconds: number
   readonly pids: readonly number[]
   readonly rpcAddresses: readonly string[]
-  /** Ends a node on purpose. */
+  /** Kills the node with this index. */
   readonly kill: (index: number) => void
 }
 
-/** The path of the pinned program. @throws as {@link toolFolder}. */
+/**
+ * Builds the pinned CometBFT if needed, and returns its path.
+ * @throws as {@link toolFolder}.
+ */
 export async function buildCometbft(signal: AbortSignal): Promise<string> {
   return join(await toolFolder('CometBFT', signal), 'cometbft')
 }
@@ -55,9 +58,9 @@ async function pinnedVersion(): Promise<string> {
 }
 
 /**
- * Brings a network up on the disk of the testnets, hands it to `work`, and ends it; nothing is left
- * of it, also when this process exits meanwhile.
- * @throws {BenchError} when it makes no block within a minute, or a node ends.
+ * Starts a local CometBFT network, runs `work` on it, and then kills its nodes and deletes their
+ * files, also when this process exits meanwhile.
+ * @throws {BenchError} when it makes no block within a minute, or a node exits.
  */
 export async function withCometbft<Result>(
   plan: CometbftPlan,

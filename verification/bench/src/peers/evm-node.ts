@@ -23,11 +23,11 @@ export async function evmProgram(name: 'anvil' | 'geth', signal: AbortSignal): P
   return join(await toolFolder(name, signal), inside, name)
 }
 
-/** anvil, or geth as a development chain, on a free port of loopback. It ends with its scope. */
+/** A running anvil or geth development node on a free loopback port. Disposing kills it. */
 export class EvmNode implements Disposable {
   url = ''
   readonly child: ChildProcess
-  /** anvil writes old states below its home. */
+  /** A temporary home folder for the node, because anvil writes old states below its home. */
   readonly #home = mkdtempSync(join(tmpdir(), 'shardnet-evm-'))
 
   private constructor(program: string, flags: string) {
@@ -36,7 +36,10 @@ export class EvmNode implements Disposable {
     process.once('exit', this[Symbol.dispose])
   }
 
-  /** @throws {BenchError} when it ends before it listens. */
+  /**
+   * Starts a node and waits until it listens.
+   * @throws {BenchError} when it exits before that.
+   */
   static async start(name: 'anvil' | 'geth', flags: string, signal: AbortSignal): Promise<EvmNode> {
     const node = new EvmNode(await evmProgram(name, signal), `${FLAGS[name]} ${flags}`)
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -62,7 +65,7 @@ export class EvmNode implements Disposable {
     return result
   }
 
-  /** A new key, to which the node's own account has paid so many wei. */
+  /** Creates an account, funds it with `wei` from the node's own, and returns its key. */
   async newFunder(wei = 5_000n * 10n ** 18n): Promise<{ key: string; address: string }> {
     const key = randomBytes(32).toString('hex')
     const [[from], address] = [await this.call<string[]>('eth_accounts'), await evmAddressOf(key)]

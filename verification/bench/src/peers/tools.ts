@@ -9,7 +9,7 @@ import { BenchError } from '../bench-error.ts'
 export const PINS_FOLDER = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster')
 
 /**
- * The folder of a pinned program, which the builder of the suites makes if this user has none yet.
+ * Returns the folder of a pinned program, and builds or installs it first if it is missing.
  * @throws {InputError} without Go; {BenchError} when the build fails.
  */
 export async function toolFolder(

@@ -76,7 +76,7 @@ export class LoneVoter {
     return this
   }
 
-  /** Mostly a block that deserves a vote; each flaw comes by itself now and then. */
+  /** Sends the voter a proposal, usually valid and sometimes with a flaw. */
   #propose(): void {
     const random = this.#random
     const { view } = this.#replica
@@ -153,7 +153,7 @@ export class LoneVoter {
     this.#feed({ kind: 'message', from: this.#random.pick(OTHERS), message })
   }
 
-  /** After a power cut: what was not synced is gone. */
+  /** Simulates a power cut: drops unsynced records, and rebuilds the replica from its log. */
   #recover(): Replica {
     this.#unsynced = []
     const recovery = new Recovery(this.#options, [])

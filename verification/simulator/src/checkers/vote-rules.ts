@@ -24,14 +24,14 @@ interface EpochLog {
  * audit's `VoteRuleChecker`. It keeps the records that it read, by validator and epoch, in `logs`.
  */
 export class ShardVoteRules {
-  /** `npm run prove` damages the records, and hands them to the proved reader. */
+  /** The records read so far, which `npm run prove` mutates and gives to the proved checker. */
   readonly logs: EpochLog[] = []
-  /** Votes that were checked. */
+  /** The number of votes that were checked. */
   count = 0
   readonly #verdict: Verdict
   readonly #genesis: EpochBase
   readonly #headers: Map<Hash, Lineage>[] = []
-  /** By validator. */
+  /** The log of each validator's current epoch, by its name. */
   readonly #current = new Map<string, EpochLog>()
 
   constructor(verdict: Verdict, genesisHash: Hash) {
@@ -47,7 +47,7 @@ export class ShardVoteRules {
     this.#current.delete(name)
   }
 
-  /** The next records in the log of the validator with this name. */
+  /** Checks the records that have just become durable in the named validator's log. */
   onDurable(name: string, records: readonly LogRecord[]): void {
     let log = this.#current.get(name) ?? this.#begin(name, 0, this.#genesis)
     for (const record of records) {

@@ -23,7 +23,7 @@ const FIGURES = {
   'CPU seconds of the run': ({ effort }) => effort.processorSeconds,
 } satisfies Record<string, (result: LargeScaleResult) => number | undefined>
 
-/** The figures that both runs have. */
+/** Compares the figures of a run that simulates a sample of the shards with one of all shards. */
 export function compareSample(ofSample: LargeScaleResult, ofAll: LargeScaleResult): Difference[] {
   return Object.entries(FIGURES).flatMap(([name, read]) => {
     const [sample, whole] = [read(ofSample), read(ofAll)]

@@ -7,29 +7,29 @@ export interface LargeScaleChoices {
   readonly shards: number
   /** Validators of each shard. */
   readonly size: number
-  /** Shards that are simulated whole, from shard 0 on; the others are stand-ins. */
+  /** How many shards are simulated with all their validators; stand-ins model the others. */
   readonly wholeShards?: number | undefined
   readonly seed?: number | undefined
   /** Transfers a second, of all shards together. */
   readonly rate?: number | undefined
-  /** From 0 to 1. */
+  /** The fraction of transfers whose payee is in another shard, from 0 to 1. */
   readonly crossShare?: number | undefined
   readonly loadMs?: number | undefined
   readonly warmUpMs?: number | undefined
   /** Longest wait after the load for the transfers that are under way. */
   readonly drainMs?: number | undefined
-  /** Validators of each shard that clients send to. */
+  /** How many validators of each shard receive transactions from clients. */
   readonly entries?: number | undefined
   readonly blockIntervalMs?: number | undefined
   readonly batchAgeMs?: number | undefined
-  /** Mean of one way. */
+  /** The mean one-way network delay. */
   readonly delayMs?: number | undefined
   /** How bundles reach another shard, as in a genesis. */
   readonly routing?: 'direct' | 'xor' | undefined
   readonly machine?: keyof typeof MACHINE_TYPES | undefined
   readonly cores?: number | undefined
   readonly uplinkMbit?: number | undefined
-  /** All validators run on one machine with so many cores. */
+  /** If set, all validators share one machine with this number of cores. */
   readonly sharedCores?: number | undefined
 }
 
@@ -60,7 +60,7 @@ export const DELAY_SPREAD = 0.2
 /** Running apart pays from this delay on; frames between shards take at least so long. */
 export const APART_MS_MIN = 5
 
-/** Fills in what was not chosen. */
+/** Turns a user's choices into a complete simulation plan by filling in defaults. */
 export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
   const { shards, size, sharedCores = null, loadMs = 60_000 } = choices
   const isSmall = size <= SMALL_SIZE_MAX
@@ -104,7 +104,7 @@ function timingOf(blockIntervalMs: number, delayMs: number): Timing {
   return { blockIntervalMs, idleBlockIntervalMs, networkDelayMs, viewTimeoutMs }
 }
 
-/** What the sums of the whole shards are multiplied by for those of the network; 1 or more. */
+/** The factor that extrapolates totals from the fully simulated shards to the whole network. */
 export function scaleOf({ shards, wholeShards }: LargeScalePlan): number {
   return shards / wholeShards
 }
@@ -126,7 +126,7 @@ export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other:
   return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
 }
 
-/** No link is faster. */
+/** The minimum one-way delay of any link. */
 export function delayMinMsOf({ delayMs }: LargeScalePlan): number {
   return Math.floor(delayMs * (1 - DELAY_SPREAD))
 }

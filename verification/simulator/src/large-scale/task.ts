@@ -20,16 +20,16 @@ const PROGRESS_MS = 10_000
 
 /** A large-scale simulation as the command line asks for it. */
 export interface LargeScaleTask {
-  /** One run, a search for the highest rate, or a sample against all shards whole. */
+  /** A single run, a search for the highest rate, or a comparison of a sample with a full run. */
   readonly mode: 'run' | 'search' | 'compare'
   readonly plan: LargeScalePlan
-  /** Threads; null for one a core. */
+  /** The number of worker threads; null for one per core. */
   readonly workers: number | null
   /** File of the Layout on whose machines the cost is estimated. */
   readonly layout: string | null
   /** The command that repeats the run. */
   readonly command: string
-  /** Ends the task with its reason. */
+  /** Aborts the task, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal
 }
 

@@ -27,7 +27,7 @@ export interface Calibration extends Omit<Replayed, 'threads'> {
   readonly groups: Record<Group, Compared & { readonly factor: number | null }>
 }
 
-/** The groups of costs, for people. */
+/** The display name of each group of CPU costs that a calibration measures. */
 export const GROUP_NAMES: Record<Group, string> = {
   events: 'steps, frames and log writes',
   wakeUps: 'wake-ups and all else',
