@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Credit, TransactionState } from '@shardnet/client'
+import { isComplete } from '../../src/run/outcome.ts'
+import { transactionLines } from '../../src/view/outcome-text.ts'
+
+function paymentWith(status: Credit['status'], height: number | null): TransactionState {
+  return {
+    ...{ id: 'id', networkId: 'network', shard: 0, nonce: 0, tag: 'tag', signedAtHeight: 1 },
+    ...{ status: 'executed', result: 'OK', height: 2, blockHash: 'hash', read: null },
+    credits: [{ shard: 1, payees: 1, status, height }],
+    earlierIds: [],
+  }
+}
+
+test('send fails for a payment whose credit is forfeited, and says who got the money', () => {
+  const forfeited = paymentWith('forfeited', 3)
+  assert.match(transactionLines(forfeited).join(), /FORFEITED at height 3 .* fee account/)
+  assert.deepEqual([forfeited, paymentWith('credited', 3)].map(isComplete), [false, true])
+})
+
+test('send does not call money credited that only a resharding shows to have arrived', () => {
+  const delivered = paymentWith('delivered', null)
+  assert.match(transactionLines(delivered).join(), /shard 0, delivered to shard 1 before a resh/)
+  assert.ok(isComplete(delivered))
+})
