@@ -79,7 +79,9 @@ export class Network {
     return members
   }
 
-  /** The greatest age of a recent header. A healthy shard, idle or not, always has a younger one. */
+  /**
+   * The greatest age of a recent header. A healthy shard, idle or not, always has a younger one.
+   */
   get headerAgeMsMax(): number {
     const { protocol, validatorsPerShard } = this.genesis
     return stallAfterMsOf(protocol, validatorsPerShard) + CLOCK_SKEW_MS_MAX

@@ -79,7 +79,8 @@ export function agreeing<Answer>(
 /**
  * Asks each validator again and again, each at its own pace, until the question is decided.
  * @returns null if the network has a successor by then, which may be asked instead.
- * @throws ClientError when too few can answer, or they may be a former committee; the reason of the signal.
+ * @throws ClientError when too few can answer, or they may be a former committee; the reason of the
+ * signal.
  */
 export async function poll<Answer, Result>(
   context: Context,

@@ -26,7 +26,8 @@ export interface Credit {
    * - `pending`: the money is not known to have arrived.
    * - `credited`: every one of these payees has it.
    * - `forfeited`: the shard is full, and its fee account got the money of a payee without account.
-   * - `delivered`: one of the last two. A resharding delivers all money first, but does not show which.
+   * - `delivered`: one of the last two. A resharding delivers all money first, but does not show
+   *   which.
    */
   readonly status: 'pending' | 'credited' | 'forfeited' | 'delivered'
   /** Null while `pending`, and if `delivered`. */

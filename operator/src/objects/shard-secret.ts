@@ -32,9 +32,9 @@ export interface ShardKeys {
 }
 
 /**
- * The Secret of one shard, of which its pods mount a part. Whether an empty disk may still be activated is in
- * it too: the hub makes it `open` together with the Shard, and the member's controller closes it,
- * under a manager of its own.
+ * The Secret of one shard, of which its pods mount a part. Whether an empty disk may still be
+ * activated is in it too: the hub makes it `open` together with the Shard, and the member's
+ * controller closes it, under a manager of its own.
  */
 export function shardSecret(
   shard: ShardPlan,
