@@ -6,16 +6,13 @@ import type { HashRows } from '@shardnet/protocol/ledger'
 
 /** A way to hash the ledger's rows of 64 bytes; all ways give the same digests. */
 export interface RowHashing {
-  /** For the log. */
+  /** The implementation's name, for the log. */
   readonly name: 'hashtree' | 'wasm'
   readonly hashRows: HashRows
 }
 
 const EVERYWHERE: RowHashing = { name: 'wasm', hashRows: hashInto }
-/**
- * Builds of hashtree have crashed on processors without AVX, instead of throwing
- * (https://github.com/ChainSafe/lodestar/pull/7887). The other two flags are a margin.
- */
+/** The processor flags that the add-on hashtree is limited to. WebAssembly is used without them. */
 const FLAGS_NEEDED = ['avx', 'avx2', 'bmi2']
 
 /**

@@ -145,7 +145,7 @@ test('a reader refuses length 0 and lengths above the maximum, and holds little 
   assert.equal(reader.heldBytes, 262_144)
 })
 
-test('the muxer watch follows headers however they are cut and stops at a frame too large or in too many pieces', () => {
+test('the length and the pieces of a data frame are bounded, however its bytes are cut', () => {
   const header = (type: number, length: number): Buffer => {
     const bytes = Buffer.alloc(12)
     bytes.writeUInt8(type, 1)

@@ -12,7 +12,7 @@ function connectionFrom(host: string): MultiaddrConnection {
   return { remoteAddr, status: 'open' } as MultiaddrConnection
 }
 
-test('five hundred handshakes of one host do not stand in front of the first one of another', async () => {
+test('handshakes are limited for each host, so that those of another one start promptly', async () => {
   const begun: unknown[] = []
   const encrypter = {
     protocol: '/test',

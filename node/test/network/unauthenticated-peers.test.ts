@@ -124,7 +124,7 @@ test('unauthenticated peers who connect and say nothing keep no validator out', 
   for (const socket of idlers) socket.destroy()
 })
 
-test('a committee member who sends a length that no frame has loses its stream, not our node', async () => {
+test('a committee member who sends a frame length out of bounds loses its stream', async () => {
   const [a, b] = await startPair()
   const byzantine = await startRawPeer(peerSeedOf(C))
   const connection = await dial(byzantine, a.address)
@@ -144,7 +144,7 @@ test('a committee member who sends a length that no frame has loses its stream, 
   await assertAlive(a, b)
 })
 
-test('a committee member whose muxer announces 4 GiB is cut off before they are gathered', async () => {
+test('a committee member whose data frame exceeds the length bound loses its connection', async () => {
   const [a, b] = await startPair()
   const byzantine = await startRawPeer(peerSeedOf(C))
   const connection = await dial(byzantine, a.address)
@@ -169,7 +169,7 @@ test('a connection that holds more unsent bytes than its streams can cause is cl
   await assertAlive(a, b)
 })
 
-test('a committee member whose encrypted bytes are false loses its connection, not our node', async () => {
+test('a committee member whose encrypted message is invalid loses its connection', async () => {
   const [a, b] = await startPair()
   const byzantine = await startRawPeer(peerSeedOf(C))
   // Without a tag, and with a false one for each of the two ciphers.

@@ -96,7 +96,7 @@ async function sendAll(path: string, messages: readonly (string | Uint8Array)[])
   socket?.terminate()
 }
 
-test('HTTP: JSON without an end, and bytes that are no HTTP', async () => {
+test('HTTP: requests that are damaged or out of bounds, and bytes that are no HTTP', async () => {
   const headers = { 'content-type': 'application/json' }
   const [host, port] = seat.http.split(':')
   const line = Buffer.from('GET /livez HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n\r\n')

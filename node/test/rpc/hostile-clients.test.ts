@@ -251,7 +251,7 @@ test('what is not the stream protocol ends that connection only', async () => {
   await answered
 })
 
-test('JSON that is nested a thousand times deeper than any request is refused, whoever sends it and how', async () => {
+test('a request beyond the depth bound is refused, over HTTP and over WebSocket', async () => {
   const running = await startServer()
   const bystander = await open(`ws://${running.address}/`)
   const deep = `${'['.repeat(5_000)}${']'.repeat(5_000)}`

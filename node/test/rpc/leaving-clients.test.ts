@@ -11,7 +11,7 @@ async function untilConnections({ metrics }: Running, kind: string, count: numbe
     await new Promise(setImmediate)
 }
 
-test('a connection that is reset while its upgrade waits for a turn ends nothing else', async () => {
+test('a socket error during an upgrade closes that connection alone', async () => {
   const running = await startServer()
   const status = running.api.status()
   // Each probe takes a whole turn of the event loop, so that the upgrade waits behind them.

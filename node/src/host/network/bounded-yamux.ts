@@ -15,17 +15,14 @@ export const STREAM_WINDOW_BYTES_MAX = 2_097_152
 const STREAM_WINDOW_BYTES_MIN = 262_144
 const STREAMS_MAX = 16
 const PING_INTERVAL_MS = 10_000
-/** A ping may take so many intervals, also where it waits behind a backlog. */
+/** Maximum wait for the answer to a ping, in ping intervals, including any time in a queue. */
 const PING_INTERVALS_MAX = 1.5
-/** A frame of the largest window fits into 33 encrypted messages. */
+/** Maximum number of pieces of one data frame. The largest frame needs 33 encrypted messages. */
 export const FRAME_PIECES_MAX = 1_024
-/**
- * Bytes behind a full socket. Each stream adds one chunk and then waits; the muxer's answers to a
- * peer's frames do not wait.
- */
+/** Maximum unsent bytes of one connection. It leaves room for one chunk of each stream. */
 export const UNSENT_BYTES_MAX = 524_288
 
-/** Parts of the muxer that are not in the contract. */
+/** The members of the muxer that we use and that are not in its public interface. */
 interface MuxerInside {
   readonly streams: readonly { readonly streamId: number }[]
   onData(bytes: Uint8Array | Iterable<Uint8Array>): void
@@ -34,10 +31,9 @@ interface MuxerInside {
 }
 
 /**
- * Yamux that refuses a data frame longer than any window before it is buffered: the muxer itself
- * gathers a whole frame first and checks the window afterwards, so that one header could make it
- * hold 4 GiB. It bounds the pieces of a frame and the unsent bytes too, and sends fewer window
- * updates. A connection whose peer does not answer a ping is aborted.
+ * Creates a yamux muxer with bounds on each connection: the length of a data frame, the number of
+ * its pieces, the number of streams, the unsent bytes, and the wait for the answer to a ping. It
+ * also combines small window updates.
  */
 export function boundedYamux(pingIntervalMs = PING_INTERVAL_MS): () => StreamMuxerFactory {
   const inner = yamux({
@@ -55,13 +51,13 @@ export function boundedYamux(pingIntervalMs = PING_INTERVAL_MS): () => StreamMux
     return {
       protocol: factory.protocol,
       createStreamMuxer(connection: MessageStream): StreamMuxer {
-        // A muxer that missed the `close` would stay open for ever, and throw when it is aborted.
+        // Only an open connection gets a muxer.
         if (connection.status !== 'open') throw new Error('the connection closed in its handshake')
         connection.maxWriteBufferLength = UNSENT_BYTES_MAX
         const muxer = factory.createStreamMuxer(connection)
         const inside = insideOf(muxer)
-        guard(inside)
-        spare(inside)
+        limitFrames(inside)
+        combineWindowUpdates(inside)
         limitPings(inside, connection, PING_INTERVALS_MAX * pingIntervalMs)
         return muxer
       },
@@ -76,8 +72,8 @@ function insideOf(muxer: StreamMuxer): MuxerInside {
   return inside
 }
 
-/** Keeps small window updates back; streams take the muxer's method when they begin. */
-function spare(muxer: MuxerInside): void {
+/** Makes the muxer combine small window updates. Call it before the first stream opens. */
+function combineWindowUpdates(muxer: MuxerInside): void {
   const updates = new WindowUpdates(STREAM_WINDOW_BYTES_MIN / 2)
   const send = muxer.sendFrame.bind(muxer)
   muxer.sendFrame = (header, data) => {
@@ -88,8 +84,9 @@ function spare(muxer: MuxerInside): void {
 }
 
 /**
- * The muxer pings, and would wait for ever. libp2p's own monitor opens a stream for each ping,
- * which costs an idle validator half as much as its blocks.
+ * Aborts the connection if a ping is not answered within `limitMs`. This replaces libp2p's
+ * connection monitor, whose stream for each ping costs an idle validator half as much as its
+ * blocks.
  */
 function limitPings(muxer: MuxerInside, connection: MessageStream, limitMs: number): void {
   const ping = muxer.ping.bind(muxer)
@@ -100,7 +97,7 @@ function limitPings(muxer: MuxerInside, connection: MessageStream, limitMs: numb
   }
 }
 
-function guard(muxer: MuxerInside): void {
+function limitFrames(muxer: MuxerInside): void {
   const take = muxer.onData.bind(muxer)
   const watch = new FrameHeaderWatch()
   muxer.onData = (bytes) => {
@@ -109,7 +106,7 @@ function guard(muxer: MuxerInside): void {
   }
 }
 
-/** Follows the headers of a yamux byte stream. */
+/** Bounds the length of each data frame in a yamux byte stream, and the number of its pieces. */
 export class FrameHeaderWatch {
   readonly #header = Buffer.alloc(HEADER_BYTES)
   #headerFilled = 0
@@ -117,8 +114,9 @@ export class FrameHeaderWatch {
   #pieces = 0
 
   /**
-   * @throws Error when a data frame is longer than any window, or comes in too many pieces, each of
-   * which the muxer would hold as an object; it aborts the connection on that.
+   * Checks the next bytes of the stream.
+   * @throws Error if a data frame exceeds `STREAM_WINDOW_BYTES_MAX` or `FRAME_PIECES_MAX`. The
+   * connection is then aborted.
    */
   see(bytes: Uint8Array | Iterable<Uint8Array>): void {
     if (bytes instanceof Uint8Array) this.#seePart(bytes)

@@ -3,10 +3,10 @@ import { ownerOf } from '../shares/connection-limit.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { CommitteeDirectory } from './committee-directory.ts'
 
-/** Inbound connections whose other end has not authenticated yet. */
+/** Maximum number of inbound connections whose other end has not authenticated yet. */
 export const HANDSHAKES_MAX = 512
 
-/** What {@link createConnectionGater} makes. */
+/** A connection gater that admits only validators, and holds inbound connections until `open`. */
 export interface SeatGater extends ConnectionGater {
   /** Until this is called, inbound connections wait before their handshake. */
   readonly open: () => void
@@ -15,8 +15,9 @@ export interface SeatGater extends ConnectionGater {
 }
 
 /**
- * A libp2p connection gater that admits only the newest keys of validators. Unauthenticated peers
- * cannot keep a validator out: a new connection evicts one of the host that has most.
+ * Creates a libp2p connection gater that admits only the newest keys of validators, and at most
+ * `HANDSHAKES_MAX` unauthenticated connections. At that bound, a new connection evicts one of the
+ * host that has the most.
  * @param onUnknownKey is called for each peer whose key has no seat.
  */
 export function createConnectionGater(

@@ -3,18 +3,14 @@ import { FairScheduler } from '../shares/fair-scheduler.ts'
 import { ownerOf } from '../shares/connection-limit.ts'
 import { hostOf } from './connection-gater.ts'
 
-/**
- * Processor time of one handshake on a slow core. Before its end nobody knows whether the other
- * side is a validator.
- */
+/** CPU time that is charged for one handshake, as measured on a slow core. */
 const HANDSHAKE_MS = 8
 const SHARE = 0.25
 const HOSTS_MAX = 1_024
 
 /**
- * Rate-limits inbound handshakes: a hundred unauthenticated peers a second would take all of the
- * consensus thread. Hosts that had few come first, and the burst allows one for each of
- * `validators`.
+ * Bounds inbound handshakes to a quarter of the thread's time. Hosts that had few handshakes come
+ * first, and the burst allows one for each of `validators`.
  */
 export function withHandshakeLimit<Components>(
   create: (components: Components) => ConnectionEncrypter,

@@ -3,7 +3,7 @@ import { mustHold } from '@shardnet/protocol/primitives'
 import { releaseBytes } from '../../runtime/release-bytes.ts'
 import type { StreamBytes } from './frame-reader.ts'
 
-/** A message of Noise is its length in 16 bits and so many sealed bytes, the last 16 their tag. */
+/** A Noise message is a 16-bit length and that many encrypted bytes, the last 16 being the tag. */
 const LENGTH_BYTES = 2
 const TAG_BYTES = 16
 const PLAIN_BYTES_MAX = 0xffff - TAG_BYTES
@@ -14,7 +14,7 @@ interface Pieces {
   subarray(from?: number, to?: number): Uint8Array
 }
 
-/** Parts of the library's encrypted connection that are not in the contract. */
+/** The members of the encrypted connection that we use and that are not in its public interface. */
 interface NoiseInside {
   readonly handshake: { encrypt(plain: Pieces): Pieces }
   readonly decoder: { readonly buffer: Pieces; decode(bytes: StreamBytes): Iterable<Uint8Array> }
@@ -22,9 +22,8 @@ interface NoiseInside {
 }
 
 /**
- * The same handshake, cipher and bytes on the wire with less work for each message. The library
- * hands a message to the socket in two pieces, each of which wakes the receiver, and ends every
- * read with a thrown error.
+ * Wraps a Noise encrypter so that each message costs less: it is sent in one write, and read by
+ * {@link MessageCutter}. The handshake, the cipher and the bytes on the wire stay the same.
  */
 export function lean<Components>(
   create: (components: Components) => ConnectionEncrypter,
@@ -34,14 +33,14 @@ export function lean<Components>(
     const secureInbound = encrypter.secureInbound.bind(encrypter)
     const secureOutbound = encrypter.secureOutbound.bind(encrypter)
     encrypter.secureInbound = async (plain, options) =>
-      shortened(await secureInbound(plain, options))
+      withLeanFraming(await secureInbound(plain, options))
     encrypter.secureOutbound = async (plain, options) =>
-      shortened(await secureOutbound(plain, options))
+      withLeanFraming(await secureOutbound(plain, options))
     return encrypter
   }
 }
 
-function shortened<Secured extends SecuredConnection>(secured: Secured): Secured {
+function withLeanFraming<Secured extends SecuredConnection>(secured: Secured): Secured {
   const inside = secured.connection as unknown as NoiseInside
   const { handshake, decoder } = inside
   for (const method of [typeof inside.encrypt, typeof decoder.decode])
@@ -54,7 +53,7 @@ function shortened<Secured extends SecuredConnection>(secured: Secured): Secured
   return secured
 }
 
-/** The messages of so many bytes with their lengths, as one array for one write. */
+/** Encrypts `plain` into length-prefixed Noise messages, in one array for one write. */
 function sealedOf(plain: Pieces, cipher: NoiseInside['handshake']): Uint8Array {
   const messages = Math.ceil(plain.length / PLAIN_BYTES_MAX)
   const bytes = Buffer.allocUnsafe(plain.length + messages * (LENGTH_BYTES + TAG_BYTES))
@@ -78,8 +77,8 @@ export class MessageCutter {
   #filled = 0
 
   /**
-   * The messages that these bytes complete; one that lies within a piece is not copied.
-   * @throws Error for a message that is shorter than a tag; the library aborts the connection.
+   * Returns the messages that these bytes complete. One that lies within a piece is not copied.
+   * @throws Error if a message is shorter than a tag. The connection is then aborted.
    */
   cut(bytes: StreamBytes): Uint8Array[] {
     const messages: Uint8Array[] = []

@@ -2,12 +2,12 @@
 export type RequestJson =
   | { readonly kind: 'value'; readonly value: unknown }
   | { readonly kind: 'malformed' }
-  /** Nested deeper, or of more values, than any request. */
+  /** The request exceeds `REQUEST_DEPTH_MAX` or `REQUEST_VALUES_MAX`. */
   | { readonly kind: 'excessive' }
 
-/** A batch, a call, its parameters as an object in a list, and one level more. */
+/** Maximum nesting of a request: a batch, a call, its parameters in a list, and one level more. */
 export const REQUEST_DEPTH_MAX = 5
-/** Three times what the largest batch has. */
+/** Maximum number of JSON values in a request: three times what the largest batch has. */
 export const REQUEST_VALUES_MAX = 256
 
 const QUOTE = 0x22
@@ -17,10 +17,7 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/**
- * Reads the JSON of a request. Its shape is measured on the bytes first: whatever looks at the
- * value afterwards, a schema or the text of an error, has little to walk through.
- */
+/** Parses the JSON of a request. Its depth and its number of values are bounded before parsing. */
 export function parseRequest(bytes: Uint8Array): RequestJson {
   if (!isWithinBounds(bytes)) return { kind: 'excessive' }
   try {
@@ -32,7 +29,7 @@ export function parseRequest(bytes: Uint8Array): RequestJson {
   }
 }
 
-/** Counts what opens and separates values; right for all JSON, and of no matter for the rest. */
+/** Whether JSON text is within both bounds. It counts brackets and commas outside of strings. */
 function isWithinBounds(bytes: Uint8Array): boolean {
   let depth = 0
   let values = 1

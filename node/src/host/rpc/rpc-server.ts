@@ -19,7 +19,7 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 import type { ValidatorApi } from './validator-api.ts'
 import { WebSockets } from './web-sockets.ts'
 
-/** What a server is made of. */
+/** The API, address and limits of an {@link RpcServer}. */
 export interface RpcServerOptions {
   readonly api: ValidatorApi
   readonly metrics: Metrics<NodeCatalogue>
@@ -87,7 +87,7 @@ export class RpcServer {
     options.metrics.onScrape(() => this.#countConnections())
   }
 
-  /** Where the port is bound; only while started. */
+  /** The host and port on which the server listens. It must have been started. */
   get address(): { readonly host: string; readonly port: number } {
     // Only a server on a pipe has another kind of address, and this one listens on TCP.
     const { address, port } = this.#http.address() as AddressInfo
@@ -160,8 +160,7 @@ export class RpcServer {
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request
     const client = this.#connections.onRequest(socket, response)
-    // No client sends the next request before it has the answer, and each one that waits takes
-    // memory.
+    // A connection may have one request at a time, which bounds its memory.
     if (client === null) {
       this.#meter.disconnected('protocol')
       socket.destroy()
@@ -185,7 +184,7 @@ export class RpcServer {
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // Node has removed its own listener, and ws adds one only when it is the client's turn.
+    // An error of the socket closes this connection alone, also while it waits for its turn.
     socket.on('error', () => socket.destroy())
     const client = this.#connections.onUpgrade(request.socket)
     this.#own(client, socket, () => this.#webSockets.open(request, socket, head, client))
@@ -226,7 +225,7 @@ export class RpcServer {
         return { kind: 'error', code: rpcErrorCode.internal, message: 'internal error' }
       })
       const seconds = (performance.now() - startedMs) / 1000
-      this.#meter.called(outcomeOf(result), method === 'shardnet_fetchState' ? null : seconds)
+      this.#meter.called(outcomeLabelOf(result), method === 'shardnet_fetchState' ? null : seconds)
       return result
     }
   }
@@ -240,7 +239,7 @@ export class RpcServer {
   }
 }
 
-function outcomeOf(result: RpcResult): 'ok' | 'error' | 'refused' | 'full' {
+function outcomeLabelOf(result: RpcResult): 'ok' | 'error' | 'refused' | 'full' {
   if (result.kind === 'ok') return 'ok'
   if (result.code === rpcErrorCode.refused) return 'refused'
   return result.code === rpcErrorCode.busy ? 'full' : 'error'
