@@ -31,23 +31,23 @@ export class AdminClient {
   readonly #base: string
   readonly #token: string
 
-  /** `address` is `host:port`. */
+  /** Creates a client for the admin port at `host:port`, with that validator's admin token. */
   constructor(address: string, token: string) {
     this.#base = `http://${address}`
     this.#token = token
   }
 
-  /** The rules in force. */
+  /** Fetches the link rules (injected network faults) that are in force. */
   links(): Promise<readonly LinkRule[]> {
     return this.#call('GET', '/v1/links', undefined)
   }
 
-  /** Adds rules, or replaces those of the same id. */
+  /** Adds link rules, or replaces those of the same id. Returns the rules now in force. */
   putLinks(rules: readonly LinkRuleOrder[]): Promise<readonly LinkRule[]> {
     return this.#call('PUT', '/v1/links', { rules })
   }
 
-  /** Ends one rule, or all. */
+  /** Removes the link rule with this id, or all without an id. Returns the rules still in force. */
   clearLinks(id?: string): Promise<readonly LinkRule[]> {
     return this.#call('DELETE', id === undefined ? '/v1/links' : `/v1/links/${id}`, undefined)
   }
@@ -58,8 +58,9 @@ export class AdminClient {
   }
 
   /**
-   * Keeps the validator's next process from starting it for `forMs`, at most a day. The process
-   * that answers goes on; it tells whether it runs the validator or is held already.
+   * Places a hold: if the validator's process is restarted within `forMs`, at most a day, it waits
+   * instead of running the validator. The present process is not affected. `isRunning` is false if
+   * that one is already waiting.
    */
   async hold(id: string, forMs: number): Promise<{ readonly isRunning: boolean }> {
     const answer = HoldAnswer.safeParse(await this.#ask('PUT', `/v1/holds/${id}`, { forMs }))
@@ -67,7 +68,7 @@ export class AdminClient {
     throw new AdminCallError(200, 'an answer that is not about holds')
   }
 
-  /** Ends a hold before its time. An unknown id ends nothing. */
+  /** Removes a hold early, so that the validator may start. An unknown id is ignored. */
   async release(id: string): Promise<void> {
     await this.#ask('DELETE', `/v1/holds/${id}`, undefined)
   }

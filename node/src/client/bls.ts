@@ -2,7 +2,10 @@ import type { Genesis } from '@shardnet/client/genesis'
 import { createTrust, type GenesisTrust } from '@shardnet/client/proofs'
 import { BlsVerifier } from '../config/bls.ts'
 
-/** The trust anchor of a genesis over blst, which is many times as fast as the client's BLS. */
+/**
+ * Creates what verifies the commit certificates of a genesis' network, with the native library
+ * blst. It is many times as fast as the client's `trustOf`.
+ */
 export function nativeTrustOf(genesis: Genesis): GenesisTrust {
   return createTrust(genesis, new BlsVerifier())
 }

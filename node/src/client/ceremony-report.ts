@@ -3,14 +3,14 @@ import { CeremonyProof, GenesisCommittee, hexText } from '@shardnet/client/genes
 import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { fetchDocument } from './fetch-document.ts'
 
-/** Where a validator's HTTP port has its report, until it has the genesis. */
+/** The HTTP path at which a validator serves its ceremony report, until it has the genesis. */
 export const CEREMONY_PATH = '/ceremony'
 
 const RegistryRefusal = z.enum(['secondRegistry', 'entryReplaced', 'possessionUnproven'])
 /** Why a validator takes no part with the registry that it is shown. */
 export type RegistryRefusal = z.infer<typeof RegistryRefusal>
 
-/** Each refusal as a clause about the validator. */
+/** The text for each reason why a validator refuses a ceremony's registry, as a clause about it. */
 export const REGISTRY_REFUSALS: Readonly<Record<RegistryRefusal, string>> = {
   secondRegistry: 'it has accepted another one, and accepts no second',
   entryReplaced: 'its id has other keys there, so its entry was replaced or its disk is new',
@@ -19,21 +19,24 @@ export const REGISTRY_REFUSALS: Readonly<Record<RegistryRefusal, string>> = {
 
 /** Schema of what a validator says of itself during a genesis ceremony. */
 export const CeremonyReport = z.object({
-  /** Of the parameters that it was shown. */
+  /** The hash of the ceremony's parameters, as the validator was shown them. */
   ceremonyId: hexText(32),
   entry: GenesisCommittee.shape.members.element,
-  /** Of `entryPreimage`, by the entry's peer key. */
+  /** The signature of `entryPreimage` by the entry's peer key. */
   peerSignature: hexText(PEER_SIGNATURE_BYTES),
   /** Hash of the one registry that it has accepted. */
   registry: hexText(32).nullable(),
   refusal: RegistryRefusal.nullable(),
-  /** Of the root group's draw, once it has one. */
+  /** The proof of the root group's draw; null until the validator has one. */
   proof: CeremonyProof.nullable(),
 })
-/** A value that passed the schema {@link CeremonyReport}. Nothing in it is verified. */
+/** What a validator says of itself during a genesis ceremony. Only its shape has been checked. */
 export type CeremonyReport = z.infer<typeof CeremonyReport>
 
-/** Asks the HTTP port at `host:port`. Null unless a report comes within 2 s and 16 KiB. */
+/**
+ * Fetches a validator's ceremony report from its HTTP port at `host:port`. Returns null unless a
+ * well-formed one of at most 16 KiB arrives within 2 s.
+ */
 export function fetchCeremonyReport(address: string): Promise<CeremonyReport | null> {
   return fetchDocument(address, CEREMONY_PATH, CeremonyReport)
 }

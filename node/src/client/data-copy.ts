@@ -2,7 +2,9 @@ import { mkdir, open } from 'node:fs/promises'
 import { type IncomingMessage, request } from 'node:http'
 import { dirname, join } from 'node:path'
 
-/** Where a validator's HTTP port serves its log and snapshots (docs/reference/log-format.md). */
+/**
+ * The HTTP path at which a validator serves its log and snapshots (docs/reference/log-format.md).
+ */
 export const DATA_PATH = '/v1/data'
 /** The headers of that answer. */
 export const DATA_HEADERS = {
@@ -11,25 +13,27 @@ export const DATA_HEADERS = {
   files: 'shardnet-files',
 } as const
 
-/** Names of thousands of segments. */
+/** Maximum size of the response headers, which may name thousands of segments. */
 const HEADER_BYTES_MAX = 131_072
 const FILE = /^(log\/\d{8}\.log|snapshot\/\d{8}\.state|inherited\.json|configurations)=(\d{1,12})$/
 
-/** A validator's answer, of which only the headers are read yet. Nothing in it is proved. */
+/**
+ * A validator's unverified response to a request for its files. Only its headers have been read.
+ */
 export interface DataOffer {
-  /** Where it sits. */
+  /** The shard in which the validator has its seat. */
   readonly shard: number
-  /** What it has executed there. */
+  /** The height that the validator has executed in that shard. */
   readonly height: number
-  /** Of all files; `saveTo` writes no more. */
+  /** The total size of the files. `saveTo` writes no more than this. */
   readonly bytes: number
-  /** Writes the files below a folder. @throws when the answer ends early, or is closed. */
+  /** Downloads the files into a folder. @throws Error if the response is cut short or closed. */
   saveTo(folder: string): Promise<void>
-  /** Hangs up. */
+  /** Closes the connection. */
   close(): void
 }
 
-/** Whom to ask for data, and how. */
+/** The address, token and options of a request for a validator's log and snapshots. */
 export interface DataRequest {
   /** `host:port` of the HTTP port. */
   readonly address: string
@@ -37,13 +41,13 @@ export interface DataRequest {
   readonly token: string
   /** `HEAD` asks for the headers alone. */
   readonly method: 'GET' | 'HEAD'
-  /** Until the headers are there. */
+  /** Maximum wait for the response headers, in milliseconds. */
   readonly answerMs: number
 }
 
 /**
- * Asks a running validator for its files as they are now: what a crash at this moment would leave.
- * @throws Error with a few words that quote nothing of the answer but its status.
+ * Asks a running validator for its log and snapshots, as a crash at this moment would leave them.
+ * @throws Error with a short message that quotes nothing of the response but its status.
  */
 export async function requestData(asked: DataRequest): Promise<DataOffer> {
   const response = await answerTo(asked)
@@ -52,7 +56,7 @@ export async function requestData(asked: DataRequest): Promise<DataOffer> {
     const height = String(response.headers[DATA_HEADERS.height])
     if (!/^\d{1,15}$/.test(height)) throw new Error('an answer without a height')
     const shard = String(response.headers[DATA_HEADERS.shard])
-    const files = filesOf(String(response.headers[DATA_HEADERS.files]))
+    const files = parseFileList(String(response.headers[DATA_HEADERS.files]))
     if (!/^\d{1,4}$/.test(shard)) throw new Error('an answer without a shard')
     return {
       shard: Number(shard),
@@ -93,7 +97,7 @@ interface ListedFile {
   readonly bytes: number
 }
 
-function filesOf(header: string): readonly ListedFile[] {
+function parseFileList(header: string): readonly ListedFile[] {
   return (header === '' ? [] : header.split(',')).map((entry) => {
     const [, name, bytes] = FILE.exec(entry) ?? []
     if (name === undefined) throw new Error('an answer without a list of files')

@@ -6,7 +6,7 @@ const LINK_RULE_MS_MAX = 86_400_000
 export const LINK_RULES_MAX = 64
 const PEERS_MAX = 4_096
 const LATENCY_MS_MAX = 60_000
-/** Above it no loopback or cloud link is slowed. */
+/** Maximum bandwidth of a rule. A higher one would slow no loopback or cloud link. */
 const BYTES_PER_SECOND_MAX = 10_000_000_000
 
 /** Name of a rule; one that is put again replaces the one before. */

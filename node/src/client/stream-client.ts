@@ -25,14 +25,11 @@ export interface StreamListener {
   onEventDigest(digest: DigestFrame): void
   /** The event is pruned if `height` is below `lowestHeight`, else still to come. */
   onEventMissing(height: number, lowestHeight: number): void
-  /**
-   * Once, after a successful connect: nothing more comes. Whether and when to connect again is the
-   * owner's choice.
-   */
+  /** Is called once when an established stream closes. The stream does not reconnect by itself. */
   onClose(reason: string): void
 }
 
-/** Bounds the opening of a stream; `timeoutMs` is 10 s unless given. */
+/** The abort signal and timeout for opening a stream; `timeoutMs` is 10 s by default. */
 export interface StreamOptions {
   readonly signal?: AbortSignal
   readonly timeoutMs?: number
@@ -53,7 +50,7 @@ const FRAME_BYTES_MAX = 67_108_864
  * does not reconnect.
  */
 export class StreamClient {
-  /** Who answered. */
+  /** The validator's first frame, with its identity and its executed height. */
   readonly welcome: StreamWelcome
   readonly #socket: WebSocket
 
@@ -102,7 +99,7 @@ export class StreamClient {
           client = new StreamClient(socket, frame)
           resolve(client)
         } else {
-          deliver(frame, listener)
+          notifyListener(frame, listener)
         }
       })
       signal.addEventListener('abort', onAbort)
@@ -114,14 +111,15 @@ export class StreamClient {
     return this.#socket.readyState === this.#socket.OPEN
   }
 
-  /** Bytes that the validator has not taken yet; a sender that watches this stays fair. */
+  /** Bytes that were queued on the socket and have not been sent yet. */
   get bufferedBytes(): number {
     return this.#socket.bufferedAmount
   }
 
   /**
-   * From `fromHeight` on, or after `onEventMissing` from the lowest; 0 means from now on. Replaces
-   * an earlier subscription.
+   * Subscribes to commit events from `fromHeight` on; 0 means from now on. If that height is
+   * pruned, `onEventMissing` is called and the events start at the lowest one kept. Replaces an
+   * earlier subscription.
    */
   subscribe(detail: EventDetail, fromHeight = 0): void {
     this.#send({ kind: 'subscribe', detail, fromHeight })
@@ -140,7 +138,7 @@ export class StreamClient {
     this.#send({ kind: 'eventRequest', height })
   }
 
-  /** Closes politely; onClose follows. */
+  /** Closes the WebSocket normally; `onClose` follows. */
   close(): void {
     this.#socket.close(1000)
   }
@@ -156,7 +154,7 @@ function frameOf(data: RawData): ServerFrame | null {
   return decoded.kind === 'value' ? decoded.value : null
 }
 
-function deliver(frame: ServerFrame, listener: StreamListener): void {
+function notifyListener(frame: ServerFrame, listener: StreamListener): void {
   switch (frame.kind) {
     case 'refused':
       return listener.onRefused(frame.refusals)

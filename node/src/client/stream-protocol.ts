@@ -23,8 +23,8 @@ const DETAILS: readonly EventDetail[] = ['none', 'digests', 'full']
 /** A frame of the binary stream from client to validator. */
 export type ClientFrame =
   /**
-   * From `fromHeight` on; 0 means from now on. If that is pruned, `eventMissing` comes first and
-   * says where the events begin. Replaces an earlier subscription.
+   * Subscribes to commit events from `fromHeight` on; 0 means from now on. If that is pruned,
+   * `eventMissing` comes first and says where the events begin. Replaces an earlier subscription.
    */
   | { readonly kind: 'subscribe'; readonly detail: EventDetail; readonly fromHeight: number }
   /**
@@ -47,7 +47,7 @@ export interface ReferenceRange {
 
 /** A frame of the binary stream from validator to client. */
 export type ServerFrame =
-  /** The first frame: who answers. */
+  /** The first frame, which identifies the validator. */
   | {
       readonly kind: 'welcome'
       readonly networkId: Hash
@@ -59,7 +59,7 @@ export type ServerFrame =
       readonly height: number
     }
   | { readonly kind: 'refused'; readonly refusals: readonly Refusal[] }
-  /** Durable in this validator's log; not always ordered yet. */
+  /** These transactions are durable in this validator's log, but may not be ordered yet. */
   | { readonly kind: 'acknowledged'; readonly ranges: readonly ReferenceRange[] }
   /** Canonical bytes of one block's CommitEvent. */
   | { readonly kind: 'event'; readonly event: Uint8Array }
@@ -69,7 +69,7 @@ export type ServerFrame =
       readonly blockHash: Hash
       readonly digest: Hash
     }
-  /** Not taken, the queue is full: nothing of this range will be answered again. */
+  /** The queue is full, so these transactions were not accepted. They get no further answer. */
   | ({ readonly kind: 'busy'; readonly retryAfterMs: number } & ReferenceRange)
   /** The requested event is pruned if `height` is below `lowestHeight`, else still to come. */
   | { readonly kind: 'eventMissing'; readonly height: number; readonly lowestHeight: number }

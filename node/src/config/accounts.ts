@@ -20,7 +20,7 @@ const KEY_BYTES = 32
 /** Bytes of one account in the table: ed25519 key, address. */
 export const ACCOUNT_ROW_BYTES = KEY_BYTES + ADDRESS_BYTES
 
-/** Makes ed25519 public keys (32 bytes each) of seeds (32 bytes each) laid end to end. */
+/** Derives Ed25519 public keys from seeds. Both are concatenated, 32 bytes each. */
 export type KeyDeriver = (seeds: Uint8Array) => Uint8Array
 
 /** What the genesis accounts derive from: the public seed, and their number. */
@@ -32,7 +32,7 @@ export interface AccountPlan {
 
 const KEYS_PER_CALL = 4_096
 
-/** All accounts of a genesis: rows (key, address), shard after shard, in order of their index. */
+/** Derives the table of a genesis' funded accounts: rows of key and address, by shard and index. */
 export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): Uint8Array {
   const { shards, perShard } = plan
   const table = new Uint8Array(shards * perShard * ACCOUNT_ROW_BYTES)
@@ -60,7 +60,7 @@ export function accountTableHashOf(table: Uint8Array): Hash {
   return createDomainHasher(TABLE_DOMAIN).update(table).digest('hex') as Hash
 }
 
-/** One shard's rows of the table, as the ledger takes them: a view, not a copy. */
+/** One shard's rows of the account table, as a view and not a copy. */
 export function accountsOfShard(table: Uint8Array, perShard: number, shard: number): Uint8Array {
   const length = perShard * ACCOUNT_ROW_BYTES
   mustHold((shard + 1) * length <= table.length, 'the table has rows for the shard')
@@ -75,9 +75,8 @@ export interface CachedAccountTable {
 }
 
 /**
- * The table of a plan from the cache folder; derived and put there when it is missing or damaged.
- * Two launchers may do so at once: both write the same bytes, and a file appears whole or not at
- * all.
+ * Loads an account table from the cache folder, or derives and stores it if it is missing or
+ * damaged. Two launchers may do so at once: both write the same bytes atomically.
  */
 export async function ensureAccountTable(
   folder: string,

@@ -3,16 +3,16 @@ import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 
 /**
- * Most decoded keys that a verifier holds. Each takes about 330 bytes, half of them native memory:
- * 14 MB for the 41,440 seats of 112 x 370, 22 MB at this bound. A full cache keeps what it has,
- * the own committee among it: shards take turns, so each key that left would be needed again first.
+ * Maximum number of decoded keys that a verifier caches. Each takes about 330 bytes, half of them
+ * native memory: 14 MB for the 41,440 seats of 112 x 370, 22 MB at this bound. A full cache evicts
+ * nothing: shards take turns, so an evicted key would be the next one needed.
  */
 const KEYS_CACHED_MAX = 65_536
 
 /**
- * BLS12-381 with public keys in G1 (min-pk) over blst, ciphersuite
- * BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_: plain sums of keys are safe because a key
- * counts only with its proof of possession (`parseGenesis`, `ProvenKeys`).
+ * Verifies aggregate BLS12-381 signatures with blst: public keys in G1 (min-pk), ciphersuite
+ * BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_. Plain sums of keys are safe because a key counts
+ * only with its proof of possession (`parseGenesis`, `ProvenKeys`).
  */
 export class BlsVerifier {
   /**
@@ -60,7 +60,7 @@ export function aggregateSignatures(signatures: readonly Uint8Array[]): Uint8Arr
   }
 }
 
-/** The binding would also take the uncompressed form: a second encoding of one value. */
+/** Whether a signature has the compressed length. Only that form counts, so it has one encoding. */
 function isCompressed(signature: Uint8Array): boolean {
   return signature.length === BLS_SIGNATURE_BYTES
 }

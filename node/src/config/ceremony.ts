@@ -22,19 +22,25 @@ import {
 } from '@shardnet/protocol/wire'
 import { BlsVerifier } from './bls.ts'
 import { areAllPossessionsProven, isPossessionProven, provePossession } from './possession.ts'
-import { type Problem, textOf } from './problems.ts'
+import { type Problem, describeValue } from './problems.ts'
 import type { ValidatorKeys } from './validator-keys.ts'
 
 /** A validator's public keys, with its proof of possession over the ceremony id. */
 export type RegistryEntry = Genesis['committees'][number]['members'][number]
 
-/** The hash of the parameters of a draft or of its genesis. Proofs of possession sign it. */
+/**
+ * Computes a ceremony's id: the hash of its parameters, without any keys. Proofs of possession sign
+ * it.
+ */
 export function ceremonyIdOf(draft: Genesis): Hash {
   const parameters = { ...draft, committees: [], ceremony: undefined }
   return domainHash('shardnet/ceremony/v1', bytesOfHash(networkIdOf(parameters)))
 }
 
-/** The hash of the parameters and all keys. It is the network id of the root group. */
+/**
+ * Hashes a ceremony's registry: its parameters and all public keys. The hash is the network id of
+ * the root group.
+ */
 export function registryHashOf(draft: Genesis): Hash {
   const registry = { ...draft, ceremony: undefined }
   return domainHash('shardnet/registry/v1', bytesOfHash(networkIdOf(registry)))
@@ -45,15 +51,17 @@ export function possessionContextOf(genesis: Genesis, networkId: Hash): Hash {
   return genesis.ceremony === undefined ? networkId : ceremonyIdOf(genesis)
 }
 
-/** The entry of a validator with these keys in the ceremony of a draft. */
+/**
+ * Creates a validator's entry for a ceremony's registry: its public keys and proof of possession.
+ */
 export function createEntry(draft: Genesis, keys: ValidatorKeys): RegistryEntry {
   const proof = provePossession(ceremonyIdOf(draft), keys, keys.blsSecret)
   return { blsKey: keys.blsKey, peerKey: keys.peerKey, proofOfPossession: hexOf(proof) }
 }
 
 /**
- * What a validator's peer key signs for the coordinator. Anybody can read an entry, and only this
- * tells its maker from a validator that shows a copy.
+ * The bytes that a validator signs with its peer key to show the coordinator that a registry entry
+ * is its own. Anybody can read an entry and show a copy.
  */
 export function entryPreimage(
   ceremonyId: Hash,
@@ -69,7 +77,10 @@ export function entryPreimage(
     .finish()
 }
 
-/** All entries of a registry, in the order of their ids. */
+/**
+ * Lists the public keys of all validators in a ceremony's registry, with their ids and in that
+ * order.
+ */
 export function entriesOf({ committees }: Genesis): (RegistryEntry & { id: ValidatorId })[] {
   return committees.flatMap(({ shard, members }) =>
     members.map((entry, validator) => ({ ...entry, id: { shard, validator } })),
@@ -89,8 +100,9 @@ export function unprovenIdsOf(registry: Genesis): ValidatorId[] {
 }
 
 /**
- * Makes the check of proofs for a registry whose proofs of possession hold. It takes untrusted
- * hexadecimal text, and returns the randomness that the root group drew, or null. One pairing each.
+ * Creates a function that verifies an untrusted proof of a ceremony's draw, as hexadecimal text, at
+ * the cost of one pairing. It returns the randomness that the root group drew, or null. The
+ * registry's proofs of possession must have been checked.
  */
 export function createDrawCheck(registry: Genesis): (proof: string) => Hash | null {
   const networkId = registryHashOf(registry)
@@ -106,7 +118,10 @@ export function createDrawCheck(registry: Genesis): (proof: string) => Hash | nu
   }
 }
 
-/** Empty if the genesis has a dealer, or its randomness is what its root group drew. */
+/**
+ * Verifies the draw of a genesis. Returns no problem if the genesis has a dealer, or its randomness
+ * is what its root group drew.
+ */
 export function drawProblems(genesis: Genesis): Problem[] {
   if (genesis.ceremony === undefined) return []
   const { randomness, proof } = genesis.ceremony
@@ -117,5 +132,5 @@ export function drawProblems(genesis: Genesis): Problem[] {
   }
   if (drawn === randomness) return []
   const expected = `${drawn}, which the root group drew`
-  return [{ path: 'ceremony.randomness', expected, got: textOf(randomness) }]
+  return [{ path: 'ceremony.randomness', expected, got: describeValue(randomness) }]
 }

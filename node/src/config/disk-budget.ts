@@ -6,26 +6,33 @@ import type { ProtocolParameters } from '@shardnet/client/genesis'
 export interface DiskFactors {
   readonly shards: number
   readonly validatorsPerShard: number
-  /** `shards` is of the first generation, which funded them; that of the network by default. */
+  /**
+   * The funded accounts: `perShard` in each of the first generation's `shards`, which defaults to
+   * the shards of this network.
+   */
   readonly accounts: { readonly shards?: number | undefined; readonly perShard: number }
   readonly protocol: ProtocolParameters
 }
 
-/** The least `diskBytesMax` of any network. */
+/** The smallest disk budget (`diskBytesMax`) that a validator of any network may have, in bytes. */
 export const DISK_BYTES_MIN = 64 * 2 ** 20
 
 /** A block's proposal, votes and certificates in the log. */
 const BLOCK_BYTES = 2_048
 /** An account in a snapshot, with its share of the hashes there. */
 const ACCOUNT_BYTES = 64
-/** Two snapshots stay with their parts of the log, while a third is written and a third begins. */
+/**
+ * Epochs that the disk must hold: two snapshots with their parts of the log, while a third is
+ * written.
+ */
 const KEPT = 3
 /** The blocks that close an epoch, or a range of blocks from a peer. */
 const MARGIN_BYTES = 128 * BLOCK_BYTES
 
 /**
- * The least `diskBytesMax` with which a validator runs for ever (docs/how-to/disks.md), in bytes; 0
- * without epochs, where none is enough. Accounts, cells and escrows that clients add come on top.
+ * The smallest disk budget, in bytes, with which a validator can run indefinitely
+ * (docs/how-to/disks.md). It is 0 without epochs, where no budget is enough. Accounts, cells and
+ * escrows that clients add come on top.
  */
 export function diskBytesNeeded({
   shards,
@@ -51,25 +58,35 @@ export function epochBytesFitting(factors: DiskFactors, diskBytesMax: number): n
 }
 
 /**
- * The bytes of free space below which a validator takes each step (docs/how-to/disks.md). The space
- * for its next snapshot does not count as free.
+ * The thresholds of free disk space, in bytes, below which a validator takes each step to save
+ * space (docs/how-to/disks.md). The space for its next snapshot does not count as free.
  */
 export interface DiskReserve {
-  /** It keeps only its newest snapshot, and the log since. */
+  /** Below this, the validator keeps only its newest snapshot and the log since. */
   readonly prune: number
-  /** What is left above `full` takes the data that others had logged and then order. */
+  /**
+   * Below this, the validator refuses transactions. The space down to `full` is for data that
+   * others have logged and then order.
+   */
   readonly low: number
-  /** What is left above `exhausted` takes an epoch of empty blocks, with votes and certificates. */
+  /**
+   * Below this, the disk counts as full. The space down to `exhausted` is for one epoch of empty
+   * blocks, with votes and certificates.
+   */
   readonly full: number
-  /** What is left takes the batches that a handover signs again. */
+  /**
+   * Below this, the disk counts as exhausted. The rest is for the batches that a handover signs
+   * again.
+   */
   readonly exhausted: number
-  /** Allowed in each of them for what is logged before a step has its effect. */
+  /** The bytes allowed at each threshold for what is logged before its step takes effect. */
   readonly margin: number
 }
 
 /**
- * What a validator of this network keeps back of its disk.
- * @param dataBytes the distance between the first three steps; by default the data of one block.
+ * Computes the thresholds of free disk space for a validator of this network.
+ * @param dataBytes the distance between the first three thresholds; by default the data of one
+ * block.
  */
 export function diskReserveOf(
   { epochBlocks, batchBytesMax }: Pick<ProtocolParameters, 'epochBlocks' | 'batchBytesMax'>,

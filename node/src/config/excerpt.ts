@@ -12,8 +12,8 @@ export function excerptOf(value: unknown, lengthMax: number): string {
 }
 
 /**
- * Every level says at least one character before the next one begins, so nobody who stops in time
- * gets deep.
+ * Yields a value's JSON piece by piece. Each level yields a character before the next begins, so
+ * the length of the excerpt bounds the depth.
  */
 function* piecesOf(value: unknown, lengthMax: number): Generator<string> {
   if (typeof value === 'string') yield JSON.stringify(value.slice(0, lengthMax))

@@ -10,7 +10,10 @@ export const DISK_FAULTS = [
   'failSync',
 ] as const
 
-/** Any fault. Only the simulator injects those that are listed here by name. */
+/**
+ * The name of any fault: an action of a `Fault`, a disk fault, or one of three that only the
+ * simulator injects.
+ */
 export type FaultName =
   | (typeof FAULT_ACTIONS)[number]
   | (typeof DISK_FAULTS)[number]

@@ -3,7 +3,7 @@ import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
 import { CEREMONY_VALIDATORS_MAX } from '@shardnet/protocol/ceremony'
 import { type Genesis, GenesisCommittee, GenesisDocument } from '@shardnet/client/genesis'
 import { areAllPossessionsProven, isPossessionProven } from './possession.ts'
-import { textOf, type Problem } from './problems.ts'
+import { describeValue, type Problem } from './problems.ts'
 import { contradictionsOf } from './protocol-checks.ts'
 
 const Committees = z.array(GenesisCommittee)
@@ -11,9 +11,9 @@ type Committees = z.infer<typeof Committees>
 const KEY_FIELDS = ['blsKey', 'peerKey'] as const
 
 /**
- * What the fields of a genesis say against each other. Each rule runs as soon as the fields that it
- * reads have their shape, so that one wrong field does not hide the others.
- * @param shaped the document's committees, where the caller has found their shape in order.
+ * Finds the fields of a genesis that contradict each other. Each rule runs if the fields that it
+ * reads are well-formed, so that one wrong field does not hide the others.
+ * @param shaped the document's committees, if the caller has already validated their shape.
  */
 export function genesisProblems(document: unknown, shaped?: Committees): Problem[] {
   if (typeof document !== 'object' || document === null) return []
@@ -29,7 +29,7 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
     problems.push(...supplyProblems(funded, perShard, balance))
     if (fields['predecessor'] === undefined && shards.success && funded !== shards.data) {
       const expected = `${shards.data} (shards of a network without a predecessor)`
-      problems.push({ path: 'accounts.shards', expected, got: textOf(funded) })
+      problems.push({ path: 'accounts.shards', expected, got: describeValue(funded) })
     }
   }
   const hasEpochs = Reflect.get(Object(fields['protocol']), 'epochBlocks') !== 0
@@ -42,12 +42,12 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
   if (committees !== undefined) {
     problems.push(...repeatedKeys(committees))
     if (shards.success) problems.push(...shardProblems(committees, shards.data))
-    if (seats.success) problems.push(...seatProblems(committees, seats.data))
+    if (seats.success) problems.push(...committeeSizeProblems(committees, seats.data))
   }
   return problems
 }
 
-/** What a network without a dealer cannot have. */
+/** Checks the limit on the number of validators in a network without a dealer. */
 export function ceremonyProblems({ shards, validatorsPerShard }: Genesis): Problem[] {
   const problems: Problem[] = []
   if (shards * validatorsPerShard > CEREMONY_VALIDATORS_MAX) {
@@ -65,7 +65,7 @@ function supplyProblems(shards: number, perShard: number, balance: string): Prob
     {
       path: 'accounts.balance',
       expected: `at most ${most}, so that all ${shards} x ${perShard} accounts together hold at most 2^53 - 1`,
-      got: textOf(balance),
+      got: describeValue(balance),
     },
   ]
 }
@@ -90,7 +90,7 @@ function shardProblems(committees: Committees, shards: number): Problem[] {
   return problems
 }
 
-function seatProblems(committees: Committees, validatorsPerShard: number): Problem[] {
+function committeeSizeProblems(committees: Committees, validatorsPerShard: number): Problem[] {
   return committees.flatMap(({ members }, index) => {
     if (members.length === validatorsPerShard) return []
     const expected = `validatorsPerShard (${validatorsPerShard}) members`
@@ -99,7 +99,7 @@ function seatProblems(committees: Committees, validatorsPerShard: number): Probl
 }
 
 /**
- * One key in two seats would count twice in a quorum, so keys are unique over the whole network.
+ * Finds keys that occur twice in the network. One key in two seats would count twice in a quorum.
  */
 function repeatedKeys(committees: Committees): Problem[] {
   const problems: Problem[] = []
@@ -145,6 +145,6 @@ export function possessionProblems(committees: Committees, networkId: Hash): Pro
     .map(({ path, proof }) => ({
       path,
       expected: 'a signature by blsKey over this network, blsKey and peerKey',
-      got: `${textOf(Buffer.from(proof.subarray(0, 8)).toString('hex'))}… that is none`,
+      got: `${describeValue(Buffer.from(proof.subarray(0, 8)).toString('hex'))}… that is none`,
     }))
 }

@@ -21,7 +21,9 @@ import {
   type ValidatorKeys,
 } from './validator-keys.ts'
 
-/** What each earlier format lacks. Programs that execute blocks differently must not meet. */
+/**
+ * The error text for each earlier format. Programs that execute blocks differently must not meet.
+ */
 const EARLIER_FORMATS = new Map<unknown, string>([
   [1, '1, from before epochs'],
   [2, '2, from before deals'],
@@ -100,18 +102,24 @@ export function supplyOf(genesis: Genesis): number {
  * The input of {@link createGenesis}. The keys of owner and validators derive from `rootSecret`.
  */
 export interface GenesisOptions {
-  /** 32 hexadecimal characters; random when absent. */
+  /** Tells two runs of one seed apart: 32 hexadecimal characters, random by default. */
   readonly instance?: string
   readonly seed: string
   readonly shards: number
   readonly validatorsPerShard: number
   readonly protocol?: Partial<ProtocolParameters>
-  /** Makes it a successor of that network, whose `seed` and `accounts` it has to repeat. */
+  /**
+   * The id of the network whose ledger the new one inherits. `seed` and `accounts` must be the same
+   * as there.
+   */
   readonly predecessor?: string
-  /** Makes it begin with these snapshots of the predecessor, instead of at a resharding. */
+  /**
+   * The block hashes of the predecessor's snapshots from which the network starts, instead of
+   * inheriting at a resharding.
+   */
   readonly snapshots?: readonly string[]
   readonly accounts: {
-    /** Of the first generation; `shards` by default. */
+    /** The number of shards of the first generation; `shards` by default. */
     readonly shards?: number
     readonly perShard: number
     readonly balance: string

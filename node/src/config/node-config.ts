@@ -10,7 +10,9 @@ import { TokenHashes } from './tokens.ts'
 const MEBIBYTE = 1_048_576
 const path = () => z.string().min(1)
 
-/** An origin of web pages as browsers send it, or `*` for all. */
+/**
+ * The pattern of an allowed CORS origin, or `*` for all, with the text for a value that fails it.
+ */
 export const ORIGIN = {
   pattern: /^([*]|https?:[/][/]([a-z0-9.-]+|\[[0-9a-f:]+\])(:[0-9]{1,5})?)$/,
   expected: 'an origin in small letters without a path, such as "https://app.example.com", or "*"',
@@ -96,7 +98,7 @@ export const NodeConfig = z
 /** A parsed `node.json`, with defaults filled in. */
 export type NodeConfig = z.infer<typeof NodeConfig>
 
-/** A configuration as a person writes it: fields with defaults may be left out. */
+/** A validator's `node.json` as a person writes it: fields with defaults may be left out. */
 export type NodeConfigInput = z.input<typeof NodeConfig>
 
 /**
@@ -129,9 +131,11 @@ export function originFileOf(directory: string, shard: number): string {
 export interface PeerAddress {
   readonly shard: number
   readonly validator: number
-  /** `host:port` */
+  /** The address of its p2p port, as `host:port`. */
   readonly address: string
-  /** Where it takes clients, on the same host. Without it no client is led there. */
+  /**
+   * The validator's RPC port, on the same host. Without it, clients are not told of this validator.
+   */
   readonly rpcPort?: number | undefined
 }
 

@@ -19,12 +19,15 @@ export const validatorEnvironment: Readonly<Record<string, string>> = {
 }
 
 /**
- * Node's flags for a process with many validators. A frame lives until all of them have had their
- * turn, which a young generation of 2 MiB does not outlast.
+ * Node's flags for a dense process, which runs many validators. Its young generation is larger,
+ * because a frame lives until all validators have had their turn.
  */
 export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
 
-/** Each validator syncs its own log: with Node's four threads they would wait for each other. */
+/**
+ * The environment of a dense process, which runs many validators. Its thread pool is larger, so
+ * that their log syncs do not wait for each other.
+ */
 export const denseEnvironment: Readonly<Record<string, string>> = {
   ...validatorEnvironment,
   UV_THREADPOOL_SIZE: '16',

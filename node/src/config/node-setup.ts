@@ -9,7 +9,7 @@ import {
   type NodeConfig,
   type AddressBook,
 } from './node-config.ts'
-import { ConfigError, textOf, type Problem } from './problems.ts'
+import { ConfigError, describeValue, type Problem } from './problems.ts'
 import { ProvenKeys } from './proven-keys.ts'
 import { loadValidatorKeys, type ValidatorKeys } from './validator-keys.ts'
 import { diskBytesNeeded } from './disk-budget.ts'
@@ -18,14 +18,14 @@ import { networkTagOf, slotRangeOf, type FormRules } from '@shardnet/protocol/wi
 /** A validator's configuration with its genesis, keys and address book, checked for consistency. */
 export interface NodeSetup extends AddressBook {
   readonly config: NodeConfig
-  /** Its proofs of possession count as far as `provenKeys` has checked them. */
+  /** The genesis. Its proofs of possession are verified only as far as `provenKeys` has done so. */
   readonly genesis: Genesis
   readonly provenKeys: ProvenKeys
   readonly networkId: Hash
   readonly keys: ValidatorKeys
   /**
-   * Reads the rows (key, address) of its first shard, 64 bytes each; nobody keeps them.
-   * Not for a successor, which inherits its accounts.
+   * Reads the funded accounts of the validator's first shard, as rows of key and address of 64
+   * bytes. A successor must not call it, since it inherits its accounts.
    * @throws ConfigError when the table is missing, or not that of the genesis.
    */
   readonly loadAccounts: () => Promise<Uint8Array>
@@ -45,7 +45,7 @@ export async function loadNodeSetup(
   const genesis = parseUnprovenGenesis(await readText(config.genesisFile), config.genesisFile)
   const keys = newKeys ?? (await loadValidatorKeys(config.keyFile))
   const problems = [
-    ...seatProblems(config, genesis),
+    ...validatorIdProblems(config, genesis),
     ...keyProblems(config, genesis, keys),
     ...originProblems(config, genesis),
     ...budgetProblems(config, genesis),
@@ -68,7 +68,9 @@ export async function loadNodeSetup(
   }
 }
 
-/** Of the latest genesis file: a process that loads many validators checks its proofs once. */
+/**
+ * Caches the latest genesis file, so that a process with many validators checks its proofs once.
+ */
 let latest: { genesis: Genesis; file: string; keys: ProvenKeys } | null = null
 
 function provenKeysOf(genesis: Genesis, networkId: Hash, file: string): ProvenKeys {
@@ -77,18 +79,18 @@ function provenKeysOf(genesis: Genesis, networkId: Hash, file: string): ProvenKe
   return latest.keys
 }
 
-function seatProblems({ shard, validator }: NodeConfig, genesis: Genesis): Problem[] {
+function validatorIdProblems({ shard, validator }: NodeConfig, genesis: Genesis): Problem[] {
   const problems: Problem[] = []
   if (shard >= genesis.shards) {
     problems.push({
       path: 'shard',
       expected: `below ${genesis.shards} (shards of the genesis)`,
-      got: textOf(shard),
+      got: describeValue(shard),
     })
   }
   if (validator >= genesis.validatorsPerShard) {
     const expected = `below ${genesis.validatorsPerShard} (validatorsPerShard of the genesis)`
-    problems.push({ path: 'validator', expected, got: textOf(validator) })
+    problems.push({ path: 'validator', expected, got: describeValue(validator) })
   }
   return problems
 }
@@ -129,7 +131,7 @@ function originProblems(config: NodeConfig, { predecessor, snapshots }: Genesis)
   }
   if (predecessorFile !== undefined) {
     const expected = 'nothing (the genesis names no predecessor)'
-    problems.push({ path: 'predecessorFile', expected, got: textOf(predecessorFile) })
+    problems.push({ path: 'predecessorFile', expected, got: describeValue(predecessorFile) })
   }
   return problems
 }
@@ -138,10 +140,10 @@ function budgetProblems({ diskBytesMax }: NodeConfig, genesis: Genesis): Problem
   const needed = diskBytesNeeded(genesis)
   if (diskBytesMax >= needed) return []
   const expected = `at least ${needed} (three epochs of this genesis and their snapshots)`
-  return [{ path: 'diskBytesMax', expected, got: textOf(diskBytesMax) }]
+  return [{ path: 'diskBytesMax', expected, got: describeValue(diskBytesMax) }]
 }
 
-/** The static rules of this shard, from the genesis. */
+/** The rules for the form of a transaction in this validator's shard, derived from the genesis. */
 export function formRulesOf({
   config,
   genesis,

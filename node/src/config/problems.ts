@@ -36,12 +36,12 @@ function lineOf(problem: Problem): string {
   return `${problem.path === '' ? '' : `${problem.path}: `}${refusalText(problem)}`
 }
 
-/** The `expected` of a field that the schema does not have. */
+/** The value of `Problem.expected` that marks a field which the schema does not have. */
 export const NO_SUCH_FIELD = 'no such field'
 
 /**
- * A problem without its place: `expected …, got …`. A reason or advice that follows a colon in
- * `expected` ends the sentence, as in `expected 2, got 3: it cannot change`.
+ * Formats a problem without its path, as `expected …, got …`. A reason or advice that follows a
+ * colon in `expected` ends the sentence, as in `expected 2, got 3: it cannot change`.
  */
 export function refusalText({ expected, got }: Pick<Problem, 'expected' | 'got'>): string {
   if (expected === NO_SUCH_FIELD) return 'there is no such field'
@@ -60,15 +60,15 @@ export function parseJson(source: string, text: string): unknown {
     // What comes out is checked by a schema before anything uses it.
     return JSON.parse(text) as unknown
   } catch (error) {
-    const at = error instanceof SyntaxError ? placeOf(text, error.message) : ''
+    const at = error instanceof SyntaxError ? lineAndColumnOf(text, error.message) : ''
     throw new ConfigError(source, [
       { path: '', expected: 'JSON', got: `text that is not JSON${at}` },
     ])
   }
 }
 
-/** The parser's message may quote the text, which may be a key: only the place is kept. */
-function placeOf(text: string, message: string): string {
+/** The line and column of a JSON error. The rest of the parser's message may quote a key. */
+function lineAndColumnOf(text: string, message: string): string {
   const match = /position (\d+)/.exec(message)
   if (match === null) return ''
   const before = text.slice(0, Number(match[1])).split('\n')
@@ -101,11 +101,15 @@ function problemsOfIssue(issue: z.core.$ZodIssue, value: unknown, values: Values
     return issue.keys.map((key) => ({
       path: pathText([...at, key]),
       expected: NO_SUCH_FIELD,
-      got: textOf(valueAt(value, [...at, key]), values),
+      got: describeValue(valueAt(value, [...at, key]), values),
     }))
   }
   return [
-    { path: pathText(at), expected: expectedBy(issue), got: textOf(valueAt(value, at), values) },
+    {
+      path: pathText(at),
+      expected: expectedBy(issue),
+      got: describeValue(valueAt(value, at), values),
+    },
   ]
 }
 
@@ -144,7 +148,7 @@ function pathText(path: readonly PropertyKey[]): string {
   let text = ''
   for (const key of path) {
     if (typeof key === 'number') text += `[${key}]`
-    else text += `${text === '' ? '' : '.'}${shortened(String(key))}`
+    else text += `${text === '' ? '' : '.'}${truncated(String(key))}`
   }
   return text
 }
@@ -160,13 +164,13 @@ function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
 
 const SHOWN_CHARACTERS_MAX = 60
 
-/** What is there, short enough for one line. */
-export function textOf(value: unknown, values: Values = 'shown'): string {
+/** Describes a value for an error message, in at most 60 characters; a hidden one by its type. */
+export function describeValue(value: unknown, values: Values = 'shown'): string {
   if (value === undefined) return 'nothing'
   if (values === 'hidden') return withArticle(Array.isArray(value) ? 'array' : typeof value)
   return excerptOf(value, SHOWN_CHARACTERS_MAX)
 }
 
-function shortened(text: string): string {
+function truncated(text: string): string {
   return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX - 1)}…`
 }

@@ -1,35 +1,37 @@
 import { z } from 'zod'
 
 /**
- * Set in the environment of a validator's process by a supervisor that answers `prepared` with
- * `begin`. Without it the validator waits for nobody.
+ * The environment variable that makes a starting validator wait for its supervisor's `begin` after
+ * it has reported `prepared`. Without it the validator starts at once.
  */
 export const START_GATE_VARIABLE = 'SHARDNET_START_GATE'
 
-/** What a validator tells its supervisor, over Node's IPC channel. */
+/** Schema of the messages that a validator sends to its supervisor over Node's IPC channel. */
 export const ValidatorReport = z.discriminatedUnion('kind', [
   /** Its ledger is loaded, and it waits for `begin` before it joins the network. */
   z.looseObject({ kind: z.literal('prepared') }),
-  /** No configuration has its keys, and it shows their claim. `prepared` ends that. */
+  /** The validator's keys are not registered yet, and it serves their claim until `prepared`. */
   z.looseObject({ kind: z.literal('unregistered') }),
-  /** It takes clients and peers. */
+  /** The validator accepts clients and peers. */
   z.looseObject({ kind: z.literal('ready') }),
-  /** Why it is about to end: one sentence for people. */
+  /** The validator is about to exit; `message` says why in one sentence. */
   z.looseObject({ kind: z.literal('failed'), message: z.string() }),
 ])
-/** A value that passed the schema {@link ValidatorReport}. */
+/** A validator's message to its supervisor about its start or its failure. */
 export type ValidatorReport = z.infer<typeof ValidatorReport>
 
-/** What a dense process tells its supervisor about the validator that was started with `id`. */
+/** Schema of a dense process's message to its supervisor about the validator started with `id`. */
 export const DenseReport = z.looseObject({
   id: z.int(),
   report: z.union([
     ValidatorReport,
-    /** Its ports and files are free again. */
+    /** The validator has stopped, and its ports and files are free again. */
     z.looseObject({ kind: z.literal('ended') }),
   ]),
 })
-/** A value that passed the schema {@link DenseReport}. */
+/**
+ * A dense process's message to its supervisor about the start, failure or stop of one validator.
+ */
 export type DenseReport = z.infer<typeof DenseReport>
 
 /**

@@ -3,8 +3,8 @@ import { z } from 'zod'
 import { hexText } from '@shardnet/client/genesis'
 
 /**
- * All that a validator knows of its two bearer tokens. A hash opens nothing, so it may lie where
- * other validators read it.
+ * Schema of the hashes of a validator's two bearer tokens. A hash grants no access, so other
+ * validators may read it.
  */
 export const TokenHashes = z.strictObject({
   admin: hexText(32).describe('SHA-256 of the token that may inject faults.'),
@@ -16,7 +16,7 @@ export type TokenHashes = z.infer<typeof TokenHashes>
 /** The secrets from which tokens derive, as text. No validator is given either. */
 export type TokenSecrets = Readonly<Record<keyof TokenHashes, string>>
 
-/** A validator id in one generation of a testnet. */
+/** The validator that a token is for: its id, in one generation of a testnet. */
 export interface TokenHolder {
   readonly generation: number
   readonly shard: number
@@ -24,20 +24,23 @@ export interface TokenHolder {
 }
 
 /**
- * The bearer token of one validator under an admin secret or a data secret. A validator sees its
- * tokens when they are used, so they must open no other validator, not even one of the same id in
- * another generation.
+ * Derives one validator's bearer token from an admin secret or a data secret. A validator sees its
+ * tokens when they are used, so they are valid for no other validator, not even one of the same id
+ * in another generation.
  */
 export function tokenOf(secret: string, { generation, shard, validator }: TokenHolder): string {
   return createHmac('sha256', secret).update(`${generation}/${shard}/${validator}`).digest('hex')
 }
 
-/** The secret of all data tokens. It does not reveal `parent`, so its holder injects no faults. */
+/**
+ * Derives the secret of all data tokens, which allow copying a validator's files. It does not
+ * reveal `parent`, so its holder cannot inject faults.
+ */
 export function dataSecretOf(parent: string | Uint8Array): string {
   return createHmac('sha256', parent).update('shardnet/data').digest('hex')
 }
 
-/** What a validator is told, so that it recognizes its own tokens. */
+/** Computes the hashes of a validator's admin token and data token, by which it recognizes them. */
 export function tokenHashesOf({ admin, data }: TokenSecrets, holder: TokenHolder): TokenHashes {
   return { admin: hashOf(tokenOf(admin, holder)), data: hashOf(tokenOf(data, holder)) }
 }

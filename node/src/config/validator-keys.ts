@@ -66,7 +66,7 @@ export function validatorKeysOf(
   })
 }
 
-/** Keys from this machine's randomness, which no other secret yields. */
+/** Generates random keys for a validator, which derive from no shared secret. */
 export function createValidatorKeys({ shard, validator }: ValidatorId): ValidatorKeys {
   return validatorKeysOf(createRootSecret(), shard, validator)
 }

@@ -1,9 +1,12 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-/** A batch is copied several times in a validator, so these bytes leave megabytes of garbage. */
+/**
+ * Bytes of batches between two collections. Each batch is copied several times, so they leave
+ * megabytes of garbage.
+ */
 const BATCH_BYTES_PER_COLLECTION = 524_288
-/** Of the live heap: what batches that waited for their block may leave until a full collection. */
+/** By how much the live heap may grow before V8 runs a full collection. */
 const HEAP_GROWING_PERCENT = 55
 
 type Collect = (options: { readonly type: 'minor' }) => void
@@ -26,7 +29,10 @@ export class BufferCollector {
   }
 }
 
-/** Not at the start of the process: V8 refuses code that was cached under other flags. */
+/**
+ * Sets V8's flags and returns its `gc`. This is not done at the start of the process, because V8
+ * refuses code that was cached under other flags.
+ */
 function startV8(): Collect {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`)
   // Objects that outlive two of these collections do not live long for that; V8 would conclude so,

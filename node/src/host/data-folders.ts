@@ -13,7 +13,7 @@ export function dataFoldersOf(dataDirectory: string): {
   readonly join: string
   /** What a successor's validator fetched from the predecessor, until it has its own snapshot. */
   readonly inheritance: string
-  /** What it made of that. */
+  /** The summary of the inherited state, `inherited.json`. */
   readonly inherited: string
   /** Link rules in force, so that a restart does not end a fault. */
   readonly linkRules: string

@@ -1,7 +1,7 @@
 import { seatName, type Seat } from '@shardnet/protocol/wire'
 import type { Purpose } from './network/purpose.ts'
 
-/** Of the own committee together, and of all other shards together. */
+/** Maximum bytes held for the own committee, and again for all other shards together. */
 const BYTES_MAX = 4 * 1_048_576
 /** What a frame takes beside its bytes. */
 const FRAME_BYTES = 256
@@ -41,12 +41,12 @@ export class HeldFrames {
       held.bytes -= (held.frames.shift()?.frame.length ?? 0) + FRAME_BYTES
   }
 
-  /** What a replaced key has sent must not count as the new one's. */
+  /** Drops a peer's frames, so that what a replaced key sent does not count as the new key's. */
   drop(from: Seat): void {
     this.#held.delete(seatName(from))
   }
 
-  /** Those of one peer in the order in which they came. */
+  /** Removes and returns all frames, those of each peer in the order of their arrival. */
   takeAll(): HeldFrame[] {
     const all = [...this.#held.values()].flatMap(({ frames }) => frames)
     this.#held.clear()

@@ -29,7 +29,7 @@ export async function initialise(configFiles: readonly string[]): Promise<void> 
 
 /**
  * {@link initialise} for one validator, whose key file need not exist yet.
- * @returns whether the log has nothing but this activation.
+ * @returns whether the log holds nothing but this activation record.
  */
 export async function activate({
   config,

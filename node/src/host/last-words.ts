@@ -8,9 +8,9 @@ import { StateFolderError } from './state-store/state-folder-error.ts'
 
 export const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3, halted: 4 } as const
 
-/** Why a validator ends. */
+/** Why a validator exits, with its exit code. */
 export interface LastWords {
-  /** One clear sentence for what the world did; a defect of ours keeps its stack. */
+  /** One sentence for an expected failure, or the stack trace of a bug. */
   readonly text: string
   /** The first line of `text`. */
   readonly message: string

@@ -46,7 +46,7 @@ const NOT_ACTIVATED = 'it could not vote, because its log has no activation reco
 export class LocalApi implements ValidatorApi {
   readonly lookups: Lookups
   readonly #parts: LocalApiParts
-  /** There may be thousands, and anybody may ask. */
+  /** The cached list of peers. There may be thousands, and anybody may ask for it. */
   readonly #peers: CachedValue<readonly PeerAnswer[]>
   readonly #preparedListeners = new Set<(notice: PreparedNotice) => void>()
 
@@ -177,7 +177,10 @@ export class LocalApi implements ValidatorApi {
     return { attempt, round, successor, escrows, overfullShard, waitsFor: ledger.drainWaitsFor() }
   }
 
-  /** The decision is for good, so `standingBy` says that this validator could start and vote. */
+  /**
+   * The status of a standby. The predecessor's decision is final, so this reports `standingBy` only
+   * if the validator could start and vote.
+   */
   #standby(): ValidatorStatus['standby'] {
     const { snapshots, replica } = this.#parts
     const { standby } = snapshots
@@ -187,8 +190,8 @@ export class LocalApi implements ValidatorApi {
   }
 
   /**
-   * An observer is not ready: it makes no batches for clients, and whoever counts ready validators
-   * before taking one down has to count those that vote.
+   * Why the validator only observes, or null. An observer is not ready: it makes no batches for
+   * clients, and whoever counts ready validators before taking one down has to count voters.
    */
   #observing(): string | null {
     const { replica } = this.#parts

@@ -8,12 +8,12 @@ const USAGE = `usage: main.ts run CONFIG        run one validator until it is as
        main.ts prepare           load everything and end: fills Node's compile cache
 `
 
-/** How long the last words may take to leave. */
+/** Maximum wait for the failure report to reach the supervisor before the process exits. */
 const LAST_WORDS_MS = 500
 
 let isDying = false
 
-/** Reports why the process ends, to people and to the process that started it, and ends it. */
+/** Reports an error on stderr and to the supervisor, and exits with its code. */
 function die(error: unknown): void {
   if (isDying) return
   isDying = true
@@ -36,7 +36,7 @@ function stopRequest(): Promise<string> {
 }
 
 const [command, ...files] = process.argv.slice(2)
-// Heard from the first moment: who started us may be gone before we are ready.
+// This listens from the first moment, because the parent may exit before we are ready.
 const stopped = stopRequest()
 process.on('uncaughtException', die)
 process.on('unhandledRejection', die)

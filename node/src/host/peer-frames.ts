@@ -21,15 +21,18 @@ import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */
 export interface FramePorts {
-  /** Ours. */
+  /** The shard of this validator's seat. */
   readonly shard: number
-  /** In a standby and after a move, other frames than those of state sync are held. */
+  /**
+   * Whether it awaits its first state, in a standby or after a move. All frames but those of state
+   * sync are held meanwhile.
+   */
   isArriving(): boolean
-  /** False when this frame is not even read. */
+  /** Whether to read this frame at all. */
   isHeard(from: Seat, frame: Uint8Array): boolean
-  /** From our shard. */
+  /** Handles a message from a member of our shard. */
   message(from: number, message: PeerMessage): void
-  /** From the bundle's source shard. */
+  /** Handles a bundle from a validator of its source shard. */
   bundle(from: number, bundle: ImportBundle): void
   /** A bundle on its way by the XOR tables. */
   envelope(from: Seat, frame: Uint8Array): Forwarded
@@ -123,7 +126,10 @@ export function routeFrames(
   }
 }
 
-/** By its kind, because the sender chooses the stream, and no budget pays for decoding it yet. */
+/**
+ * Whether a frame is of state sync. This goes by its kind, because the sender chooses the stream,
+ * and no budget pays for decoding it yet.
+ */
 function isOfStateSync(frame: Uint8Array): boolean {
   const kind = kindOfFrame(frame)
   return kind === 'state' || kind === 'fetchState'

@@ -8,7 +8,7 @@ import type { SignatureChecks, SignaturePoolOptions } from './signatures/signatu
 
 /** Work that has the same result for all validators of a process, and so can be done once. */
 export interface SharedWork {
-  /** Returns a port with the same answers. */
+  /** Wraps a crypto port so that verdicts are shared. The answers stay the same. */
   readonly shareChecks?: (crypto: CryptoPort) => CryptoPort
   /** The ledger at height 0 of a first generation; it is the caller's own. */
   readonly loadFirstLedger?: (setup: NodeSetup) => Promise<Ledger>
@@ -17,11 +17,11 @@ export interface SharedWork {
 /** What a validator takes from its process. It has all of it alone, except in the dense mode. */
 export interface ProcessResources extends SharedWork {
   readonly createTransport: (options: PeerNetworkOptions) => Transport
-  /** The validator closes them when it stops. */
+  /** Opens the signature checks, which the validator closes when it stops. */
   openSignatures(
     listeners: Pick<SignaturePoolOptions, 'onAnswered' | 'onLanesOff'>,
   ): SignatureChecks
   readonly use: ProcessUse
-  /** Makes the validator stand still for so long, where it may not block the thread. */
+  /** Freezes the validator for `forMs` without blocking the thread, which others may share. */
   readonly pause?: (forMs: number) => void
 }

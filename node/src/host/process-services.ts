@@ -9,7 +9,7 @@ import type { ValidatorMetrics } from './validator-metrics.ts'
 
 /** What the process lends to a shard host, which neither starts nor stops any of it. */
 export interface ProcessServices extends Peers {
-  /** Without the seat, which the log gives. */
+  /** The validator's identity without its seat, which the log gives. */
   readonly identity: Omit<ValidatorIdentity, 'shard' | 'validator'>
   /** Null in a network without reconfiguration, where each seat is its validator's id. */
   readonly membership: Membership | null

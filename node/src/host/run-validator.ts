@@ -19,14 +19,14 @@ export interface ValidatorProgram {
   readonly resources: ProcessResources
   /** Resolves with a reason when the validator is to stop. */
   readonly stopped: Promise<string>
-  /** Ends the validator at once. It may be called several times; the first call counts. */
+  /** Stops the validator at once with an error. Only the first call counts. */
   die(error: unknown): void
   createLogger(config: NodeConfig): Logger
   /** Resolves when the validators that were started with this one can take its frames. */
   awaitPeers(): Promise<unknown>
-  /** It takes clients and peers for the first time. */
+  /** Is called when the validator first accepts clients and peers. */
   onReady(addresses: Validator['addresses']): void
-  /** Hears of each validator before it joins the network; a join makes a new one. */
+  /** Is called with each validator before it joins the network; a state sync makes a new one. */
   onCreated?(validator: Validator): void
 }
 
@@ -39,7 +39,7 @@ export function loggerOptionsOf({ shard, validator }: NodeConfig): LoggerOptions
 export async function runValidator(configFile: string, program: ValidatorProgram): Promise<void> {
   const setup = await loadNodeSetup(configFile)
   const logger = program.createLogger(setup.config)
-  const context = contextOf(setup, logger, program)
+  const context = validatorContextOf(setup, logger, program)
   const { name: kernel, passedOver } = liveKernel()
   logger.info({ kernel, passedOver }, 'signature kernel chosen')
   let book: AddressBook = { peers: setup.peers, entryPoints: setup.entryPoints }
@@ -77,7 +77,11 @@ export async function runValidator(configFile: string, program: ValidatorProgram
 }
 
 /** @throws HaltError if an earlier run has halted. */
-function contextOf(setup: NodeSetup, logger: Logger, program: ValidatorProgram): ValidatorContext {
+function validatorContextOf(
+  setup: NodeSetup,
+  logger: Logger,
+  program: ValidatorProgram,
+): ValidatorContext {
   const { halted } = dataFoldersOf(setup.config.dataDirectory)
   refuseIfHalted(halted)
   const onFatal = (error: unknown): void => {

@@ -28,7 +28,7 @@ import type { FramePorts } from './peer-frames.ts'
 import { DiskHost } from './snapshot/disk-host.ts'
 import { SnapshotHost } from './snapshot/snapshot-host.ts'
 
-/** Twice what one block may name: what is executed later than that comes from the log. */
+/** Size of the cache of bodies: twice what one block may name. Others are read from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
 
 /**
@@ -212,7 +212,7 @@ export class ShardHost {
     this.#disk.stop()
   }
 
-  /** Nothing more is logged, and so no checkpoint is saved either. */
+  /** Stops writing the log as a crash would, so that no checkpoint is saved either. */
   abandonFiles(): void {
     this.#chain.log.abandon()
   }

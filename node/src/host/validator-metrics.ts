@@ -51,9 +51,8 @@ export interface WatchedShard {
 }
 
 /**
- * Every so many heights the validators of a shard show what their state is: seldom enough that a
- * scrape of all of them finds the same one. So that a young testnet shows it soon, they do at
- * earlier powers of two as well.
+ * Heights between the states that the validators of a shard report for comparison: far enough apart
+ * that a scrape of all finds the same one. A young testnet also reports earlier powers of two.
  */
 const COMPARE_EVERY_HEIGHTS = 256
 const COMPARE_FIRST_HEIGHT = 16

@@ -20,7 +20,7 @@ import { ValidatorMetrics } from './validator-metrics.ts'
 export interface ValidatorContext {
   readonly logger: Logger
   readonly resources: ProcessResources
-  /** The validator cannot go on. It may be called several times; the first call counts. */
+  /** Is called when the validator cannot go on. Only the first call counts. */
   readonly onFatal: (error: unknown) => void
 }
 
@@ -91,7 +91,7 @@ export class Validator {
       ...context,
       ...peers,
       membership,
-      identity: identityOf(setup),
+      identity: validatorIdentityOf(setup),
       shaper: faults.shaper,
       metrics,
       signatures: resources.openSignatures({
@@ -205,7 +205,11 @@ export class Validator {
   }
 }
 
-function identityOf({ config, genesis, networkId }: NodeSetup): ProcessServices['identity'] {
+function validatorIdentityOf({
+  config,
+  genesis,
+  networkId,
+}: NodeSetup): ProcessServices['identity'] {
   const { shards, validatorsPerShard } = genesis
   const id = { shard: config.shard, validator: config.validator }
   return { networkId, id, shards, validatorsPerShard, softwareVersion: manifest.version }

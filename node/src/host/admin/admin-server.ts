@@ -10,7 +10,7 @@ import { AdminError } from './admin-error.ts'
 import type { HoldStore } from './hold-store.ts'
 import type { LinkRuleStore } from './link-rule-store.ts'
 
-/** What an admin server is made of. */
+/** The address, token and stores of an admin server. */
 export interface AdminServerOptions {
   readonly listen: HostPort
   /** SHA-256 of the token whose holder may do everything here. */
@@ -29,7 +29,7 @@ function blockThread(forMs: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs)
 }
 
-/** A rule with thousands of peers is still below this. */
+/** Maximum size of a request's body. It leaves room for rules with thousands of peers. */
 const BODY_BYTES_MAX = 4_096 * LINK_RULES_MAX
 const CONNECTIONS_MAX = 16
 const REQUEST_MS_MAX = 5_000
@@ -70,10 +70,10 @@ export class AdminServer {
       },
       (request, response) => {
         this.#answer(request).then(
-          ({ status, body }) => send(response, status, body),
+          ({ status, body }) => sendJson(response, status, body),
           (error: unknown) => {
             options.logger.error({ err: error }, 'an admin request failed')
-            send(response, 500, { message: 'internal error' })
+            sendJson(response, 500, { message: 'internal error' })
           },
         )
       },
@@ -82,7 +82,7 @@ export class AdminServer {
     limitConnections(this.#http, CONNECTIONS_MAX)
   }
 
-  /** Where the port is bound; only while started. */
+  /** The host and port on which the server listens. It must have been started. */
   get address(): HostPort {
     const { address, port } = this.#http.address() as AddressInfo
     return { host: address, port }
@@ -163,7 +163,7 @@ export class AdminServer {
     return { status: 200, body: { isRunning } }
   }
 
-  /** Makes the validator stand still, as on a machine that hangs. */
+  /** Freezes the validator, as on a machine that hangs. */
   async #pause(request: IncomingMessage): Promise<Reply> {
     const body = await readJson(request)
     if (body.kind === 'bad') return body.reply
@@ -171,7 +171,7 @@ export class AdminServer {
     if (!order.success) return badRequest(problemsOf(order.error, body.value))
     const { forMs } = order.data
     this.#options.logger.warn({ forMs }, 'paused')
-    // After the answer has left; the end needs nobody's help.
+    // The pause begins after the response has been sent, and ends by itself.
     setTimeout(this.#options.pause ?? blockThread, 20, forMs)
     return { status: 202, body: { forMs } }
   }
@@ -206,7 +206,7 @@ async function readJson(request: IncomingMessage): Promise<JsonBody> {
   }
 }
 
-function send(response: ServerResponse, status: number, body: unknown): void {
+function sendJson(response: ServerResponse, status: number, body: unknown): void {
   const text = `${JSON.stringify(body)}\n`
   response.writeHead(status, {
     'content-type': 'application/json',

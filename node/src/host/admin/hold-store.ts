@@ -33,7 +33,7 @@ export class HoldStore {
     }
   }
 
-  /** Until the last hold ends; 0 without one. */
+  /** Milliseconds until the last hold expires; 0 without one. */
   get restMs(): number {
     return Math.max(0, ...[...this.#untilMs.values()].map((untilMs) => untilMs - Date.now()))
   }

@@ -94,13 +94,13 @@ export class LinkRuleStore {
 async function loadRules(file: string, logger: Logger): Promise<readonly LinkRule[]> {
   const text = await readFile(file, 'utf8').catch(nullIfMissing)
   if (text === null) return []
-  const parsed = LinkRules.safeParse(jsonOf(text))
+  const parsed = LinkRules.safeParse(parseRulesJson(text))
   if (parsed.success) return parsed.data.rules
   logger.warn({ file }, 'link rules cannot be read: they end here')
   return []
 }
 
-function jsonOf(text: string): unknown {
+function parseRulesJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

@@ -35,7 +35,7 @@ export async function holdCeremony(
 
 async function takePart(config: NodeConfig, draftFile: string, program: ValidatorProgram) {
   let participant: Participant | null = null
-  // Before any file: a second process of this validator ends here.
+  // The port is bound before any file is written, so a second process of this validator exits here.
   await using _server = await serveWhileWaiting(config.listen.http, 'it waits for the genesis', {
     path: CEREMONY_PATH,
     read: () => participant?.report ?? null,

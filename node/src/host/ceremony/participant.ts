@@ -58,7 +58,7 @@ export class Participant {
     return participant
   }
 
-  /** Null until it was shown a draft. */
+  /** What the validator tells the coordinator; null until it was shown a draft. */
   get report(): CeremonyReport | null {
     return this.#shown && { ...this.#shown, registry: this.#accepted, proof: this.#proof }
   }
@@ -118,7 +118,10 @@ export class Participant {
     return unprovenIdsOf(registry).length > 0 ? 'possessionUnproven' : null
   }
 
-  /** A coordinator that got a draw for each of two registries could choose between them. */
+  /**
+   * Whether it has accepted another registry. With a draw for each of two, the coordinator could
+   * choose between them.
+   */
   #isSecond(registry: Genesis): boolean {
     return this.#accepted !== null && this.#accepted !== registryHashOf(registry)
   }

@@ -9,7 +9,10 @@ import type { ValidatorKeys } from '../../config/validator-keys.ts'
 import { ConfigurationFile } from '../membership/configuration-file.ts'
 import { canonicalText } from '../rpc/proof-lookups.ts'
 
-/** The draw begins with the second block, and ends the first epoch: no member needs a snapshot. */
+/**
+ * Protocol parameters of the root group. Its draw begins with the second block and ends the first
+ * epoch, so no member needs a snapshot.
+ */
 const ROOT_PROTOCOL = {
   reconfigureEveryMs: 1,
   idleBlockIntervalMs: 10,

@@ -1,7 +1,7 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { CertifiedHeader } from '@shardnet/protocol/wire'
 
-/** A light client asks for the roots that it has seen in the last seconds. */
+/** Maximum number of state roots kept. A light client asks for those of the last seconds. */
 const STATES_MAX = 256
 
 /** The latest headers with a commit certificate of their own, by the state that they show. */
@@ -22,7 +22,7 @@ export class CertifiedHeaders {
     return [...this.#byState.values()].at(-1) ?? null
   }
 
-  /** In order of height. */
+  /** Adds a header. Call it in order of height. */
   add({ header, certificate }: CertifiedHeader): void {
     // Small arrays share 8 KiB with their neighbours, and would keep these for as long.
     const [signers, signature] = [certificate.signers.slice(), certificate.signature.slice()]
@@ -33,7 +33,9 @@ export class CertifiedHeaders {
     if (this.#byState.size > this.#countMax) this.#byState.delete(oldest)
   }
 
-  /** The newest for the last of these state roots that any shows. */
+  /**
+   * The newest header that shows one of these state roots, preferring the last; null if none does.
+   */
   showingState(roots: readonly Hash[]): CertifiedHeader | null {
     return roots.flatMap((root) => this.#byState.get(root) ?? []).at(-1) ?? null
   }

@@ -6,7 +6,7 @@ import type { OpenedChain } from './opened-chain.ts'
 
 const PAUSE_MS = 5_000
 const BLOCKS_MAX = 512
-/** The blocks of a sleeping shard are further apart than the pause, and not worth a save each. */
+/** Minimum blocks between two checkpoints, so that a sleeping shard does not save after each. */
 const BLOCKS_MIN = 4
 
 /**
@@ -49,7 +49,7 @@ export class Checkpointer {
       this.#saving = this.#save()
   }
 
-  /** The last save of an orderly end, unless a restart has to execute an epoch end again. */
+  /** Saves a last checkpoint at shutdown, unless a restart has to execute an epoch end again. */
   async finish(isHeld = false): Promise<void> {
     await this.#saving
     if (!isHeld && this.#ledger.height > this.#savedHeight) await this.#save()

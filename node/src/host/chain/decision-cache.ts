@@ -6,7 +6,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { BlockResults } from './result-history.ts'
 
-/** Each of the two kinds keeps two generations of so many decisions, in about 5 MB. */
+/** Decisions in one generation of the cache. Each of the two kinds keeps two, in about 5 MB. */
 const GENERATION_DECISIONS = 32_768
 /** An entry is one number, height x CODES + code: no object for each deal. */
 const CODES = 4
@@ -53,7 +53,7 @@ class Generations {
  */
 export class DecisionCache {
   readonly #paid: Generations
-  /** An account without money makes these for nothing, so they displace no others. */
+  /** Refusals are cached apart, because they cost nothing and must not displace other decisions. */
   readonly #refused: Generations
 
   constructor(generationSize = GENERATION_DECISIONS) {
@@ -69,13 +69,13 @@ export class DecisionCache {
   add({ height, decisions }: Pick<BlockResults, 'height' | 'decisions'>): void {
     for (const { deal, code } of decisions) {
       const kept = code === decisionCode.refused ? this.#refused : this.#paid
-      kept.set(keyOf(deal), height * CODES + code)
+      kept.set(dealKeyOf(deal), height * CODES + code)
     }
   }
 
   /** Null when the deal is open, unknown or forgotten. */
   find(deal: Uint8Array): KnownDecision | null {
-    const key = keyOf(deal)
+    const key = dealKeyOf(deal)
     const entry = this.#paid.get(key) ?? this.#refused.get(key)
     if (entry === undefined) return null
     // Codes come from our own ledger.
@@ -84,6 +84,6 @@ export class DecisionCache {
   }
 }
 
-function keyOf(deal: Uint8Array): string {
+function dealKeyOf(deal: Uint8Array): string {
   return Buffer.from(deal).toString('latin1')
 }

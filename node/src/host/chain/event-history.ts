@@ -31,12 +31,15 @@ export class EventHistory {
 
   /** What the next checkpoint has to write and to remove. */
   takeChanges(): { readonly puts: StateEntry[]; readonly deletes: Uint8Array[] } {
-    const puts = this.#unsaved.map(({ height, event }) => ({ key: keyOf(height), value: event }))
+    const puts = this.#unsaved.map(({ height, event }) => ({
+      key: eventKeyOf(height),
+      value: event,
+    }))
     const heights = [...this.#savedHeights, ...this.#unsaved.map(({ height }) => height)]
     const surplus = Math.max(0, heights.length - HEIGHTS_MAX)
     this.#savedHeights = heights.slice(surplus)
     this.#unsaved.length = 0
-    return { puts, deletes: heights.slice(0, surplus).map(keyOf) }
+    return { puts, deletes: heights.slice(0, surplus).map(eventKeyOf) }
   }
 
   /** Takes the events out of stored entries, in order of height; what remains is the ledger's. */
@@ -53,7 +56,7 @@ export class EventHistory {
   }
 }
 
-function keyOf(height: number): Uint8Array {
+function eventKeyOf(height: number): Uint8Array {
   return new ByteWriter(9).u8(EVENT_KEY).u64(height).finish()
 }
 

@@ -10,7 +10,7 @@ import { ledgerParametersOf } from './ledger-parameters.ts'
 
 /** The state at height 0: from the table of accounts, or from the predecessor. */
 export interface FirstState {
-  /** The genesis block covers them, so the log of epoch 0 is read with them. */
+  /** The roots of this state. The genesis block covers them, so reading epoch 0 needs them. */
   readonly roots: Roots
   readonly inherited: Inherited | null
   /** The ledger, read again if it was dropped; null when a successor's validator has none. */
@@ -19,13 +19,16 @@ export interface FirstState {
   drop(): void
 }
 
-/** Of a validator that has not inherited, and so has no block of epoch 0 in its log. */
+/** Placeholder roots for a validator that has not inherited, and so has no block of epoch 0. */
 const UNKNOWN_ROOTS: Roots = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
 
-/** Of a validator that has moved: it never returns to height 0. */
+/** The first state of a validator that has moved: none, since it never returns to height 0. */
 export const NO_FIRST_STATE: FirstState = firstStateOf(null, null, async () => null)
 
-/** Of a first generation. @throws ConfigError when the table of accounts is missing or wrong. */
+/**
+ * Builds a first generation's state from the table of accounts.
+ * @throws ConfigError when the table is missing or wrong.
+ */
 export async function loadFundedState(
   setup: NodeSetup,
   loadLedger = (own: NodeSetup) => withGenesisAccounts(own, (...parts) => Ledger.genesis(...parts)),
@@ -45,7 +48,10 @@ export async function withGenesisAccounts<Made>(
   return made
 }
 
-/** Of a successor; it may write `inherited.json`. @throws LogError or ConfigError. */
+/**
+ * Loads the state that a successor inherited, and may write `inherited.json`.
+ * @throws LogError or ConfigError.
+ */
 export async function loadInheritedState(
   setup: NodeSetup,
   warn: (sentence: string) => void,

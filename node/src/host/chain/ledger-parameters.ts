@@ -4,7 +4,7 @@ import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCryptoVerifier } from '../crypto/crypto.ts'
 import { rowHashing } from '../row-hashing.ts'
 
-/** Of this validator's shard. */
+/** The ledger's parameters for this validator's shard. */
 export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): LedgerParameters {
   return {
     networkId,

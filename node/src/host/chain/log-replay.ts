@@ -15,12 +15,12 @@ export class LogReplay {
     this.#recovery = recovery
   }
 
-  /** Without those that an interrupted pruning left in front of the first whole part. */
+  /** The number of records restored, without leftovers of an interrupted pruning. */
   get records(): number {
     return this.#records
   }
 
-  /** Takes the next record; returns what is wrong with it, or null. */
+  /** Restores the next record of the log. Returns what is wrong with it, or null. */
   take(position: number, bytes: Uint8Array): string | null {
     const decoded = decodeWith(bytes, readLogRecord)
     if (decoded.kind === 'malformed') return `record ${this.#records}: ${decoded.reason}`
@@ -37,7 +37,10 @@ export class LogReplay {
     return null
   }
 
-  /** What is wrong with a log that ends here, in this segment, or null. */
+  /**
+   * Checks the log after its last record. Returns a problem if its first segments are missing, or
+   * null.
+   */
   finish(lastSegment: number): string | null {
     const isHeadless = this.#records === 0 && lastSegment > 1
     return isHeadless ? 'the first segments of the current epoch are missing' : null

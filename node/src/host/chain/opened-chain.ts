@@ -104,7 +104,7 @@ export async function openChain(
   const sources = { index, store, folder, context, genesis, isSuccessor, configuration }
   const state = await openState({ ...sources, join, warn })
   onFailure.defer(() => state.store.close())
-  // The functions made here live on.
+  // The closures below outlive this call, and must not keep the first ledger alive.
   first.drop()
   const { log } = opened
   const freeBytes = () => freeBytesOf(folders.log)

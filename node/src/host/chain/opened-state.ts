@@ -37,7 +37,7 @@ export interface StateOptions {
   genesis(): Promise<Ledger | null>
   /** An inherited ledger counts as stored, like that of a snapshot. */
   readonly isSuccessor?: boolean
-  /** The one that the log ends in; a snapshot ahead of it must be of the same. */
+  /** The configuration in which the log ends. A snapshot ahead of the log must be of the same. */
   readonly configuration?: number
   /** Continues the log in the epoch of a snapshot that is ahead of it. */
   join(start: EpochStart): Promise<void>
@@ -102,7 +102,7 @@ async function restoreState(
       files.find(({ epoch }) => epoch === source.epoch),
       'a source has a file',
     )
-    const restored = await loadSnapshot(file, options)
+    const restored = await restoreSnapshot(file, options)
     if (restored === null) continue
     // In another configuration this validator may have voted from a log that it no longer has.
     const isOther = configurationAfter(restored.start.link.header) !== (options.configuration ?? 0)
@@ -140,7 +140,7 @@ async function loadCheckpoint(
   return { store, hasState: true, ledger, roots, events, results, notices }
 }
 
-async function loadSnapshot({ epoch, bytes }: SnapshotFile, options: StateOptions) {
+async function restoreSnapshot({ epoch, bytes }: SnapshotFile, options: StateOptions) {
   const { folder, context } = options
   const content = await folder
     .read(epoch, 0, bytes)

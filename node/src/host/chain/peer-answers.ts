@@ -9,10 +9,7 @@ import type { ChainReader } from './chain-reader.ts'
  * repeats them later.
  */
 const AT_ONCE_MAX = 32
-/**
- * Part of the thread's time for answers: a request has a few bytes, what it asks for a quarter of a
- * million.
- */
+/** The thread's time that answers may take. A request of a few bytes may ask for 250 KB. */
 const ANSWERS = { share: { least: 0.25, most: 0.25 }, burstMs: 50 }
 /** Milliseconds that an answer takes after its first read, on a slow core. */
 const READ_MS = { batch: 0.5, import: 0.5, proposal: 0.5, link: 0.5, blocks: 3, state: 3 } as const
@@ -28,7 +25,7 @@ export interface AnswerPorts {
 }
 
 interface Peer {
-  /** Its requests without an answer. */
+  /** The number of its requests that have not been answered yet. */
   underWay: number
 }
 
@@ -52,7 +49,7 @@ export class PeerAnswers {
     return this.answerWith(to, request.kind, () => this.#reader.answer(request))
   }
 
-  /** The same for an answer from elsewhere; `read` may throw a LogError. */
+  /** As `answer`, with a message that `read` supplies. It may throw a LogError. */
   async answerWith(
     to: number,
     kind: keyof typeof READ_MS,

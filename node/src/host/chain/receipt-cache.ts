@@ -23,7 +23,7 @@ import { TransactionIndex, type TransactionPlace } from './transaction-index.ts'
 
 /** Twice as many slots as results, in 6 MiB, so that those of the history all find one. */
 const INDEX_POWER = Math.log2(TRANSACTIONS_MAX) + 1
-/** How far above a result its header is looked for; a proof has at most so many later roots. */
+/** Maximum heights above a result that are searched for the header which shows it. */
 const LATER_HEIGHTS_MAX = 64
 
 /** The final status of an executed transaction. */
@@ -102,7 +102,7 @@ export class ReceiptCache {
     const indexing = this.#indexing.then(() => this.#catchUp())
     this.#indexing = indexing
     const unread = await indexing
-    const [high, low] = wordsOf(id)
+    const [high, low] = idPrefixOf(id)
     const place = this.#index.get(high, low)
     const block = place && this.#history.at(place.height)
     if (place === null || block === null) {
@@ -220,7 +220,7 @@ export class ReceiptCache {
 
   /** The first result with an effect stands: a replayed copy ends STALE and changes nothing. */
   #put(id: Hash, place: TransactionPlace): void {
-    const [high, low] = wordsOf(id)
+    const [high, low] = idPrefixOf(id)
     const known = this.#index.get(high, low)
     if (known === null || isWithoutTrace(known.result)) this.#index.put(high, low, place)
   }
@@ -230,7 +230,7 @@ function leavesOf(block: BlockResults | null): Hash[] {
   return block?.batches.map((batch) => resultLeafOf(batch.digest, batch)) ?? []
 }
 
-function wordsOf(id: Hash): readonly [high: number, low: number] {
+function idPrefixOf(id: Hash): readonly [high: number, low: number] {
   return [Number.parseInt(id.slice(0, 8), 16), Number.parseInt(id.slice(8, 16), 16)]
 }
 

@@ -12,7 +12,10 @@ import {
 import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 
-/** An acknowledgement takes a block there, its own timer, and a block here. */
+/**
+ * The wait before a bundle is first sent again. An acknowledgement takes a block in the other
+ * shard, its own timer, and a block here.
+ */
 const RESEND_FIRST_MS = 3_000
 const RESEND_MAX_MS = 12_000
 const ACKNOWLEDGE_MS = 1_000
@@ -21,20 +24,20 @@ const ACKNOWLEDGE_MS = 1_000
 export interface RelayPorts {
   /** Monotonic milliseconds. */
   nowMs(): number
-  /** To a validator of another shard; the last hop of an envelope may be inside ours. */
+  /** Sends a frame to a validator of another shard, or of ours for the last hop of an envelope. */
   push(shard: number, validator: number, frame: Uint8Array): void
 }
 
-/** The index of this relay, and the number of relays. */
+/** This validator's index in its committee, and the sizes of all committees. */
 export interface RelaySeat {
   readonly validator: number
-  /** By shard. */
+  /** The size of each shard's committee. */
   readonly committeeSizes: readonly number[]
 }
 
 /**
- * Carries out what the relay decides: makes bundles from the ledger and pushes them to other
- * shards.
+ * Sends a shard's outgoing messages to other shards: it builds the bundles that the relay asks for
+ * from the ledger, and pushes them.
  */
 export class RelayPusher {
   readonly #ledger: Ledger
@@ -42,7 +45,10 @@ export class RelayPusher {
   readonly #relay: Relay
   readonly #forwarder: Forwarder | null
 
-  /** @param xor makes bundles travel by the XOR tables; null pushes them directly. */
+  /**
+   * Creates the pusher of one seat.
+   * @param xor makes bundles travel by the XOR tables; null pushes them directly.
+   */
   constructor(ledger: Ledger, seat: RelaySeat, ports: RelayPorts, xor: RoutingOptions | null) {
     this.#forwarder = xor === null ? null : new Forwarder(xor)
     this.#ledger = ledger
@@ -57,7 +63,7 @@ export class RelayPusher {
     })
   }
 
-  /** The header with which messages are proved now; null before the first one. */
+  /** The certified header that proves outgoing messages at present; null before the first one. */
   get proof(): CertifiedHeader | null {
     return this.#relay.proof
   }
@@ -76,14 +82,14 @@ export class RelayPusher {
     if (newest !== undefined) this.#onCertified(newest)
   }
 
-  /** To be called a few times a second. */
+  /** Sends the resends and acknowledgements that are due. Call it a few times a second. */
   tick(): void {
     this.#push(this.#relay.onTick(this.#ports.nowMs()))
   }
 
   /**
-   * A block was executed: what it acknowledges is over, and what its header shows can be proved to
-   * others.
+   * Handles an executed block: records the acknowledgements that it imported, and pushes the
+   * messages that its header proves.
    */
   onExecuted({
     proposal,
@@ -100,8 +106,8 @@ export class RelayPusher {
   }
 
   /**
-   * A bundle came from another shard. If no block can name it, its sender missed our
-   * acknowledgement, and without another would send the same for ever.
+   * Handles a bundle from another shard. If it repeats messages that were taken, its sender missed
+   * our acknowledgement, so this sends another.
    */
   onBundle({ header, first, count }: ImportBundle): void {
     const inNext = this.#ledger.pairAt(this.#ledger.height, header.shard)?.inNext ?? 0
@@ -110,7 +116,10 @@ export class RelayPusher {
       this.#push(this.#relay.onRepeated(header.shard, this.#ports.nowMs()))
   }
 
-  /** Passes an envelope on, or opens it where its route ends here; returns what became of it. */
+  /**
+   * Forwards an envelope (a bundle routed through contacts), or opens it if its route ends here.
+   * Returns what became of it.
+   */
   onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
     if (this.#forwarder === null) return { kind: 'refused', code: 'malformed' }
     const forwarded = this.#forwarder.onFrame(from, frame, this.#ports.nowMs())
@@ -119,7 +128,10 @@ export class RelayPusher {
     return forwarded
   }
 
-  /** Null when the ledger cannot prove these messages with this header. */
+  /**
+   * Builds the bundle that the relay asks for; null if the ledger cannot prove its messages with
+   * that header.
+   */
   bundleOf(order: Omit<RelayOrder, 'validators'>): ImportBundle | null {
     const { destination, first, countMax, header, certificate } = order
     const height = this.#heightOf(order)
@@ -128,7 +140,10 @@ export class RelayPusher {
     return range && { ...range, header, certificate, destination }
   }
 
-  /** By the root, since a ledger from a snapshot has only the last height of the closing blocks. */
+  /**
+   * Finds a header's executed height by its outbox root, since a ledger from a snapshot has only
+   * the last height of the closing blocks.
+   */
   #heightOf({ header }: CertifiedHeader): number | null {
     return this.#ledger.heightOfOutbox(header.executed.roots.outbox)
   }

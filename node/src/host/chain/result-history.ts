@@ -8,12 +8,16 @@ import { entriesWithout } from '../state-store/packed-entries.ts'
  * bytes. Alone, it is the key of the lowest height.
  */
 const RESULTS_KEY = 0x74
-/** Only blocks that have results count, so an idle shard forgets nothing. */
+/**
+ * Maximum number of blocks kept. Only those with results count, so an idle shard forgets nothing.
+ */
 const BLOCKS_MAX = 4_096
-/** A receipt needs the later header that shows its result, and a client needs time to ask. */
+/**
+ * Minimum number of blocks kept. A receipt needs a later header, and a client needs time to ask.
+ */
 const BLOCKS_MIN = 2 * EXECUTION_LAG_MAX
 export const TRANSACTIONS_MAX = 2 ** 17
-/** Of the batches, which the first lookup after a start reads from the log to learn their ids. */
+/** Maximum bytes of the kept blocks' batches, which the first lookup after a start has to read. */
 const BATCH_BYTES_MAX = 64 * 2 ** 20
 
 /** What executing a block came to, as far as the log does not have it. */
@@ -36,7 +40,7 @@ interface Kept {
  * checkpoint, because a restart does not execute these blocks again.
  */
 export class ResultHistory {
-  /** Ascending. */
+  /** The kept blocks by height, ascending. */
   readonly #blocks = new Map<number, Kept>()
   /** Heights that are forgotten and still in the checkpoint. */
   readonly #stale: number[] = []
@@ -55,7 +59,7 @@ export class ResultHistory {
     return this.#lowestHeight
   }
 
-  /** In order of height. */
+  /** Adds a block's results. Call it in order of height. */
   add(block: BlockResults): void {
     if (block.batches.length + block.decisions.length > 0) this.#keep(block, encodeResults(block))
   }
@@ -66,12 +70,12 @@ export class ResultHistory {
     return kept === undefined ? null : decodeResults(kept.encoded)
   }
 
-  /** Ascending. */
+  /** The results of all kept blocks, ascending by height. */
   all(): Iterable<BlockResults> {
     return this.#blocks.values().map(({ encoded }) => decodeResults(encoded))
   }
 
-  /** Of the blocks with results, ascending. */
+  /** The heights above this one that have results, ascending. */
   heightsAbove(height: number): number[] {
     return height >= this.#newestHeight ? [] : [...this.#blocks.keys().filter((at) => at > height)]
   }
@@ -81,9 +85,9 @@ export class ResultHistory {
     const lowest = new ByteWriter(8).u64(this.#lowestHeight).finish()
     const puts: StateEntry[] = [{ key: Uint8Array.of(RESULTS_KEY), value: lowest }]
     for (const [height, { encoded }] of this.#blocks)
-      if (height > this.#savedHeight) puts.push({ key: keyOf(height), value: encoded })
+      if (height > this.#savedHeight) puts.push({ key: resultsKeyOf(height), value: encoded })
     this.#savedHeight = this.#newestHeight
-    return { puts, deletes: this.#stale.splice(0).map(keyOf) }
+    return { puts, deletes: this.#stale.splice(0).map(resultsKeyOf) }
   }
 
   /** Takes the results out of stored entries, which ascend by key; the rest is the ledger's. */
@@ -123,7 +127,7 @@ export class ResultHistory {
   }
 }
 
-function keyOf(height: number): Uint8Array {
+function resultsKeyOf(height: number): Uint8Array {
   return new ByteWriter(9).u8(RESULTS_KEY).u64(height).finish()
 }
 

@@ -10,8 +10,8 @@ import { entriesWithout } from '../state-store/packed-entries.ts'
  */
 const HISTORY_KEY = 0x72
 /**
- * A header names an executed height at most a few heights below its own; this covers every one that
- * a voter may meet.
+ * Number of heights kept. A header lags execution by only a few, so this covers all that a voter
+ * may meet.
  */
 const HEIGHTS_MAX = 64
 
@@ -31,14 +31,14 @@ export class RootsHistory {
     if (this.#entries.length > HEIGHTS_MAX) this.#entries.shift()
   }
 
-  /** The entry to store. */
+  /** Encodes the history as one entry of the checkpoint. */
   stored(): StateEntry {
     const writer = new ByteWriter(16 + this.#entries.length * 105)
     writer.list(this.#entries, (to, { height, roots }) => writeRoots(to.u64(height), roots))
     return { key: Uint8Array.of(HISTORY_KEY), value: writer.finish() }
   }
 
-  /** Takes the history out of stored entries; what remains is the ledger's. */
+  /** Restores the history from a checkpoint's entries, and returns the other entries. */
   load(entries: Iterable<StateEntry>): Iterable<StateEntry> {
     const isHistory = ({ key }: StateEntry): boolean => key.length === 1 && key[0] === HISTORY_KEY
     for (const entry of entries) {

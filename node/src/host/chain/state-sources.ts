@@ -8,10 +8,10 @@ export type StateSource =
   | { readonly kind: 'genesis' }
 
 /**
- * The sources that fit a log, best first. If none can be read, the state has to come from peers,
- * and the log with its votes stays. A checkpoint does not fit in front of the log's first part, nor
- * behind its end, which a log may have lost.
- * @param snapshots ascending.
+ * Lists where a starting validator can get its ledger (checkpoint, snapshots, genesis), best first.
+ * Only sources that fit its log are listed: a checkpoint must lie between the log's first part and
+ * its end. If none can be read, the state has to come from peers, and the log with its votes stays.
+ * @param snapshots the snapshots on disk, ascending by epoch.
  */
 export function stateSourcesOf(
   index: ChainIndex,

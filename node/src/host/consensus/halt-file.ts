@@ -20,7 +20,10 @@ export function saveHalt(file: string, halt: HaltError): void {
   }
 }
 
-/** @throws HaltError if an earlier run has halted, and nobody has removed its file. */
+/**
+ * Refuses to start a validator that has halted.
+ * @throws HaltError if an earlier run has halted, and nobody has removed its file.
+ */
 export function refuseIfHalted(file: string): void {
   if (!existsSync(file)) return
   const [reason = ''] = readFileSync(file, 'utf8').split('\n')

@@ -5,13 +5,12 @@ import type { CryptoPort } from '@shardnet/protocol/primitives'
 import { aggregateSignatures, BlsVerifier } from '../../config/bls.ts'
 import { createPeerSigner, PeerVerifier } from './peer-signatures.ts'
 
-/**
- * The half of the port that needs no key of our own: for observers, tools and the checks of foreign
- * certificates.
- */
+/** The part of `CryptoPort` that needs no secret key: it verifies and aggregates signatures. */
 export type CryptoVerifier = Pick<CryptoPort, 'verifyAggregate' | 'aggregate' | 'verifyPeer'>
 
-/** Verification over blst and node:crypto, with its own cache of decoded keys. */
+/**
+ * Creates a verifier of BLS (blst) and Ed25519 (node:crypto) signatures, with its own key cache.
+ */
 export function createCryptoVerifier(): CryptoVerifier {
   const votes = new BlsVerifier()
   const peers = new PeerVerifier()
@@ -24,8 +23,8 @@ export function createCryptoVerifier(): CryptoVerifier {
 }
 
 /**
- * The same port, which adds up only keys whose proofs of possession hold.
- * @throws ConfigError from `verifyAggregate` where one is wrong; that stops the validator.
+ * Wraps a crypto port so that it aggregates only keys whose proofs of possession hold.
+ * @throws ConfigError from `verifyAggregate` if a proof is wrong, which stops the validator.
  */
 export function withProvenKeys(crypto: CryptoPort, provenKeys: ProvenKeys): CryptoPort {
   return {

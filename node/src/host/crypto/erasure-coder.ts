@@ -11,7 +11,7 @@ interface CoderFunctions {
   readonly interpolate_chunks: (known: number, wanted: number, stride: number) => number
 }
 
-/** Started by the first chunk: most validators never see one. It keeps nothing between calls. */
+/** The kernel's functions, loaded for the first chunk, since most validators never see one. */
 let functions: CoderFunctions | null = null
 
 /** The Reed-Solomon code of native/src/erasure.rs. Invalid indices or lengths throw a `Defect`. */

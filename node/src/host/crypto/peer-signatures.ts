@@ -6,7 +6,7 @@ import { privateKeyOfSeed } from '../../config/validator-keys.ts'
 /** DER in front of a raw ed25519 key (RFC 8410), which is how node:crypto takes one. */
 const KEY_PREFIX = bytesOfHex('302a300506032b6570032100')
 const KEY_HEX = /^[0-9a-f]{64}$/
-/** The own committee has at most 512 members; keys of other shards are seldom needed. */
+/** Maximum number of cached keys. A committee has at most 512; others are seldom needed. */
 const KEYS_CACHED_MAX = 4_096
 
 /** Signs with the peer key of the given 32-byte seed. */

@@ -18,7 +18,7 @@ export interface SharedParts {
   readonly ledgers: FirstLedgers
   readonly pool: Pick<SignaturePool, 'warmUp'>
   readonly shares: ProcessShares
-  /** Ends the process, and all validators in it. */
+  /** Exits the process, with all validators in it. */
   readonly die: (error: unknown) => void
 }
 
@@ -116,7 +116,10 @@ export class DenseSeat {
     if (this.#state === 'running') this.#enforce()
   }
 
-  /** An order may have come before there was a validator to obey it. */
+  /**
+   * Applies the pause or kill that is in force. It may have been ordered before the validator
+   * existed.
+   */
   #enforce(): void {
     const isKilled = this.#state !== 'running'
     const isSilent = isKilled || this.#pauses.size > 0

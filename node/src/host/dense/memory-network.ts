@@ -12,7 +12,7 @@ import { type Purpose, purposeRules } from '../network/purpose.ts'
 import { createTraffic } from '../network/traffic.ts'
 import type { Transport } from '../network/transport.ts'
 
-/** Of one channel in one turn of the event loop: a backlog must not hold up all validators. */
+/** Maximum frames of one channel in one turn of the event loop, so a backlog holds up no others. */
 const FRAMES_PER_TURN = 64
 
 /** The frames of one purpose from one validator to another, within the bounds of that purpose. */
@@ -22,7 +22,7 @@ interface Channel {
   readonly purpose: Purpose
   readonly frames: Uint8Array[]
   bytes: number
-  /** Of frames whose handler has not finished. */
+  /** Bytes of the frames whose handler has not finished. */
   handlingBytes: number
 }
 
@@ -64,7 +64,7 @@ export class MemoryNetwork implements Transport {
     this.addresses = new KnownAddresses(options.addressBook)
   }
 
-  /** As configured; the port is not bound. */
+  /** The configured address. No port is bound. */
   get listenAddress(): HostPort {
     return this.#options.listen
   }
@@ -81,7 +81,7 @@ export class MemoryNetwork implements Transport {
     this.#collect()
   }
 
-  /** What was not delivered is lost. */
+  /** Stops the network, and drops the frames that were not delivered. */
   async stop(): Promise<void> {
     if (this.#isRunning) this.#switchboard.delete(this.#name)
     this.#isRunning = false
@@ -119,7 +119,7 @@ export class MemoryNetwork implements Transport {
     this.committee.replace(ids)
   }
 
-  /** Nobody shows a key here, and a validator whose keys are replaced ends by itself. */
+  /** Does nothing: links in memory use no keys, and a replaced validator stops by itself. */
   replaceKey(): void {}
 
   learnAddress(seat: Seat, address: string): void {

@@ -24,7 +24,7 @@ export class ProcessShares {
   readonly #whole: ProcessUse
   readonly #signatures: Pick<SignatureChecks, 'cpuSeconds'>
   #validators = 0
-  /** Of the process, when they were last divided. */
+  /** The process's times when they were last divided. */
   #divided: Times = { user: 0, system: 0, signatures: 0 }
   /** What a validator that ran all the time has had until then. */
   #each: Times = this.#divided

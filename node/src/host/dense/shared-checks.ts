@@ -5,7 +5,7 @@ import type { CryptoVerifier } from '../crypto/crypto.ts'
 import type { SignatureJob } from '../../runtime/signature-job.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 
-/** Validators ask the same within a few blocks. An answer that was forgotten is computed again. */
+/** Maximum answers cached of each kind. Validators ask the same within a few blocks. */
 const ANSWERS_MAX = 4_096
 
 type Verdicts = Awaited<ReturnType<SignaturePool['verify']>>
@@ -57,7 +57,7 @@ export class SharedChecks {
     const startMs = performance.now()
     const question = [job.prefix, job.bytes, job.rows]
     const ask = () => this.#pool.verify(job)
-    const key = job.verdict === 'all' ? keyOf(question) : null
+    const key = job.verdict === 'all' ? questionHashOf(question) : null
     const verdicts = await (key === null ? ask() : this.#batches.under(key, ask))
     if (verdicts !== 'full') {
       onAnswered?.((performance.now() - startMs) / 1000)
@@ -77,7 +77,7 @@ class Answers<Answer> {
   readonly #known = new Map<string, Answer>()
 
   to(question: Question, compute: () => Answer): Answer {
-    return this.under(keyOf(question), compute)
+    return this.under(questionHashOf(question), compute)
   }
 
   under(key: string, compute: () => Answer): Answer {
@@ -94,8 +94,10 @@ class Answers<Answer> {
   }
 }
 
-/** The lengths come first, so that no byte can pass for one of the next part. */
-function keyOf(question: Question): string {
+/**
+ * Hashes a question into a cache key. The lengths come first, so that parts cannot run together.
+ */
+function questionHashOf(question: Question): string {
   const lengths = question.map((part) => Buffer.byteLength(part))
   const hash = createHash('sha256').update(JSON.stringify(lengths))
   for (const part of question) hash.update(part)

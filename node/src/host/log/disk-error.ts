@@ -4,10 +4,7 @@ import { systemCodeOf } from '../../config/files.ts'
 
 const DISK_FULL = new Set(['ENOSPC', 'EDQUOT', 'EFBIG'])
 
-/**
- * Turns errors of the file system into the one class of this folder; our own defects pass through
- * unchanged.
- */
+/** Converts an error of the file system into a LogError. A `Defect` is thrown unchanged. */
 export function asLogError(error: unknown, folder: string): LogError {
   if (error instanceof LogError) return error
   if (error instanceof Defect) throw error

@@ -96,13 +96,13 @@ async function isAlive(holder: Holder): Promise<boolean> {
     // EPERM: somebody else's process, but alive.
     if (systemCodeOf(error) !== 'EPERM') return false
   }
-  return (await startOf(String(holder.processId))) === holder.startedAt
+  return (await processStartTimeOf(String(holder.processId))) === holder.startedAt
 }
 
 async function ourselves(): Promise<Holder> {
   return {
     processId: process.pid,
-    startedAt: await startOf('self'),
+    startedAt: await processStartTimeOf('self'),
     bootId: ((await textIfThere('/proc/sys/kernel/random/boot_id')) ?? '').trim(),
     processNamespace: await readlink('/proc/self/ns/pid').catch(() => ''),
   }
@@ -112,7 +112,7 @@ async function ourselves(): Promise<Holder> {
  * Field 22 of /proc/<id>/stat, counted behind the command's closing bracket; empty where there is
  * no /proc. A process that was killed and not yet collected by its parent (state Z) has ended.
  */
-async function startOf(processId: string): Promise<string> {
+async function processStartTimeOf(processId: string): Promise<string> {
   const text = (await textIfThere(`/proc/${processId}/stat`)) ?? ''
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
   return fields[0] === 'Z' ? 'ended' : (fields[19] ?? '')

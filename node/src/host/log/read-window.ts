@@ -1,6 +1,6 @@
 import type { OpenFile } from './file-port.ts'
 
-/** Read at once of a file that need not stay in memory. */
+/** Bytes per read of a file that need not stay in memory. */
 export const WINDOW_BYTES = 4 * 1_048_576
 
 /** Large reads of one file; a fresh buffer each time, so that views handed out stay as they are. */

@@ -8,12 +8,12 @@ import { lockFolder } from './folder-lock.ts'
 /** The operating system's limit on parts of one vectored write (IOV_MAX). */
 const PARTS_MAX = 1_024
 
-/** Up to here a write is a copy into the page cache, quicker than a trip to the thread pool. */
+/** Up to this size a write is synchronous: copying to the page cache beats the thread pool. */
 const SMALL_WRITE_BYTES = 16_384
 
 const FLAGS = { read: 'r', write: 'r+', create: 'wx+' } as const
 
-/** The disk. */
+/** The real file system. */
 export const realFiles: FilePort = {
   async createFolder(folder) {
     const first = await mkdir(folder, { recursive: true })

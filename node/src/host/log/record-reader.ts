@@ -37,7 +37,7 @@ export class RecordReader {
     }
   }
 
-  /** A removed file keeps its space while it is open. */
+  /** Closes a segment's file, since a removed file keeps its space while it is open. */
   async forget(segment: number): Promise<void> {
     const open = this.#files.get(segment)
     this.#files.delete(segment)

@@ -74,7 +74,7 @@ export async function* recoverLog(
   }
 }
 
-/** A file that was opened here and cannot be measured is nobody else's to close. */
+/** Returns a file's size, and closes the file if that fails. */
 async function sizeOrClose(file: OpenFile): Promise<number> {
   try {
     return await file.size()

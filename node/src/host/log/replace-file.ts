@@ -30,7 +30,7 @@ export async function replaceFile(
   await files.syncFolder(folder)
 }
 
-/** False when there was no such file. */
+/** Removes a file; returns false if there was none. */
 export async function removeIfThere(
   files: FilePort,
   folder: string,

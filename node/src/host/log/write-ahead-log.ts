@@ -28,19 +28,19 @@ import { asLogError } from './disk-error.ts'
 export interface GroupSynced {
   readonly records: number
   readonly bytes: number
-  /** Of the fdatasync alone. */
+  /** Duration of the fdatasync alone. */
   readonly syncMs: number
 }
 
-/** How to open a log. */
+/** The folder, network and options of a write-ahead log. */
 export interface LogOptions {
   /** The log's own folder; made when it is missing. */
   readonly directory: string
   readonly networkId: Hash
   readonly onSync?: (group: GroupSynced) => void
-  /** The disk, unless a test puts a worse one in. */
+  /** The file system; by default the real one. Tests pass one that fails. */
   readonly files?: FilePort
-  /** In place of `SEGMENT_FULL_BYTES`. */
+  /** The size at which a segment is full; `SEGMENT_FULL_BYTES` by default. */
   readonly segmentBytesMax?: number
 }
 
@@ -93,7 +93,7 @@ export class WriteAheadLog {
   }
 
   /**
-   * Takes the folder for this process.
+   * Opens the log and locks its folder for this process.
    * @throws LogError `locked`, `inputOutput`.
    */
   static async open(options: LogOptions): Promise<OpenedLog> {
@@ -108,17 +108,17 @@ export class WriteAheadLog {
     }
   }
 
-  /** Bytes of all segments. */
+  /** Total size of the log's segment files, in bytes. */
   get bytesUsed(): number {
     return this.#tail.bytesUsed
   }
 
-  /** Number of the segment that groups go to; 0 before the first. */
+  /** The number of the segment that is being appended to; 0 before the first. */
   get segmentNumber(): number {
     return this.#tail.segmentNumber
   }
 
-  /** The segments in front of it, ascending. */
+  /** The segments before the one that is being appended to, oldest first. */
   get earlier(): LogTail['earlier'] {
     return this.#tail.earlier
   }
@@ -134,9 +134,9 @@ export class WriteAheadLog {
   }
 
   /**
-   * Appends records, all in one group and in this order; resolves with their positions once they
-   * are on disk. The bytes must not change until then.
-   * @throws LogError what stopped the log; nothing can be appended after one.
+   * Appends records, all in one group and in this order, and resolves with their positions once
+   * they are on disk. The bytes must not change until then.
+   * @throws LogError if the log has failed or is closed. Nothing can be appended afterwards.
    */
   append(records: readonly Uint8Array[], beginsSegment = false): Promise<readonly number[]> {
     mustHold(
@@ -160,7 +160,7 @@ export class WriteAheadLog {
 
   /**
    * Resolves when everything that was appended so far is durable.
-   * @throws LogError what stopped the log.
+   * @throws LogError if the log has failed.
    */
   async synced(): Promise<void> {
     // Groups are written in order: with the last of them all are.
@@ -182,7 +182,7 @@ export class WriteAheadLog {
     }
   }
 
-  /** Removes the first segment, durably. @throws LogError `inputOutput`, `sync`. */
+  /** Deletes the log's oldest segment, durably. @throws LogError `inputOutput`, `sync`. */
   async prune(): Promise<void> {
     const { files, folder } = this.#folder
     const { number } = must(this.earlier[0], 'the last segment is never pruned')
@@ -197,8 +197,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Finishes what was appended, marks the orderly end and gives the folder free. A log that failed
-   * gets no mark.
+   * Writes what was appended, records a clean shutdown, and unlocks the folder. After a failure no
+   * clean shutdown is recorded.
    */
   async close(): Promise<void> {
     if (this.#state === 'closed') return
@@ -217,8 +217,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Ends writing as the death of the process would: a group that is being written may reach the
-   * disk, those that wait do not, and `close` leaves no mark. `append` and `synced` reject.
+   * Stops writing as a crash would: a group that is being written may reach the disk, those that
+   * wait do not, and `close` records no clean shutdown. `append` and `synced` reject.
    */
   abandon(): void {
     const error = new LogError('closed', 'The log was abandoned.')

@@ -56,7 +56,7 @@ export async function awaitRegistration(
   let claim: KeyClaim | null = null
   let metrics = await metricsOf(config, configurations)
   const document = { path: CLAIM_PATH, read: () => claim }
-  // Before any write: a second process of this validator ends here.
+  // The port is bound before any write, so a second process of this validator exits here.
   await using _server = await serveWhileWaiting(
     config.listen.http,
     WAITING,
@@ -69,7 +69,7 @@ export async function awaitRegistration(
   const logger = program.createLogger(config)
   logger.warn({ peerKey: keys.peerKey }, WAITING)
   onWaiting()
-  for await (const proofs of follow(setup, trust, program.stopped)) {
+  for await (const proofs of followProofs(setup, trust, program.stopped)) {
     await file.append({ configurations: proofs, link: null })
     metrics = await metricsOf(config, configurations)
     if (tenure() === null) continue
@@ -79,7 +79,10 @@ export async function awaitRegistration(
   return false
 }
 
-/** The log comes first, and a key file never gets another: so no key forgets what it has signed. */
+/**
+ * Saves new keys after activating their log. A key file never gets another log, so no key forgets
+ * what it has signed.
+ */
 async function saveWithLog(setup: NodeSetup): Promise<void> {
   const { config, keys } = setup
   if (await activate(setup)) return saveValidatorKeys(config.keyFile, keys)
@@ -89,7 +92,7 @@ async function saveWithLog(setup: NodeSetup): Promise<void> {
 }
 
 /** Adds what other validators prove to `trust`, and yields it page by page. */
-async function* follow(
+async function* followProofs(
   { config, peers }: NodeSetup,
   { configurations, verifyAggregate }: GenesisTrust,
   stopped: Promise<unknown>,
@@ -112,7 +115,7 @@ async function* follow(
   }
 }
 
-/** The seat of its id has no voter. It has no chain, so no other metric has a value. */
+/** Renders the metrics of a validator that waits for its registration: no vote, and no chain. */
 function metricsOf(id: ValidatorId, configurations: Configurations): Promise<string> {
   const { shard, validator } = configurations.seatOf(id, configurations.newest)
   const constantLabels = { shard: String(shard), validator: String(validator), id: seatName(id) }

@@ -43,7 +43,10 @@ export class ConfigurationFile {
     if (link !== null && checkEpochLink(link, link.header.shard, trust) !== null) throw foreign()
   }
 
-  /** Under the log's lock and before the first `append`: what was read may be torn or unsynced. */
+  /**
+   * Rewrites the file durably, since what was read may be torn or unsynced. Call it under the log's
+   * lock and before the first `append`.
+   */
   replace(content: MembershipFile): Promise<void> {
     return saveDataFile(this.#path, encodeMembershipFile(content, crc32))
   }

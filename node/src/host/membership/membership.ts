@@ -19,7 +19,7 @@ import { ConfigurationFile } from './configuration-file.ts'
 import { assignmentOf, Mover, MOVER_TICK_MS, type SeatedShard } from './mover.ts'
 import { ProofFetcher } from './proof-fetcher.ts'
 
-/** Between two questions by RPC, while a member of the own committee is not connected. */
+/** Pause between two RPC polls for configurations, while a committee member is not connected. */
 const FETCH_PAUSE_MS = 1_000
 
 interface Services {
@@ -42,9 +42,9 @@ export function createOwnTrust({ genesis, networkId, keys, provenKeys }: NodeSet
 export class Membership {
   readonly configurations: Configurations
   readonly mover: Mover
-  /** Hears when frames that were early can be routed again. */
+  /** Is called when frames that came early can be routed again. */
   onChanged = (): void => {}
-  /** Hears before that when a validator has other keys. */
+  /** Is called, before `onChanged`, for each validator whose keys were replaced. */
   onReplaced = (_id: ValidatorId): void => {}
   readonly fetcher: ProofFetcher
   readonly #setup: NodeSetup
@@ -95,7 +95,7 @@ export class Membership {
   }
 
   /**
-   * Null in a network whose committees never change. It only reads.
+   * Loads the membership without writing anything; null if committees never change.
    * @throws LogError; ConfigError when the validator's keys are replaced.
    */
   static async load(setup: NodeSetup, services: Services): Promise<Membership | null> {
@@ -132,7 +132,10 @@ export class Membership {
     return this.configurations.keysOf(config, configuration).peerKey !== keys.peerKey
   }
 
-  /** Until the next `seat` it only answers. Resolves when it writes no more. */
+  /**
+   * Leaves the seat, and only answers requests until the next `seat`. Resolves when writes are
+   * done.
+   */
   leave(): Promise<void> {
     clearInterval(this.#timer)
     this.#shard = null

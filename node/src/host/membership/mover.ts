@@ -22,24 +22,24 @@ import {
 } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 
-/** How often a host calls {@link Mover.tick}. */
+/** Interval in milliseconds at which a host calls {@link Mover.tick}. */
 export const MOVER_TICK_MS = 500
 /** Ticks between two requests to shard 0 while the own shard commits or sleeps. */
 const POLL_TICKS = 4
-/** Frames of one validator that are read, each second and at once. */
+/** Maximum frames per second that are read from one validator, which is also the burst. */
 const FRAMES_PER_SECOND = 20
-/** Questions each second to a validator that claims to be ahead. */
+/** Maximum requests per second to a validator that claims to be ahead. */
 const QUESTIONS_PER_SECOND = 4
-/** All validators together get these rates of this many. */
+/** All validators together get at most this many times the rates of one. */
 const SENDERS_MAX = 32
-/** Who sent a wrong proof is not heard for so long: each costs a pairing. */
+/** How long the sender of a wrong proof is ignored, since each proof costs a pairing. */
 const SILENCE_MS = 10_000
 
-/** A validator's part in the shard where it sits. */
+/** The replica and log index of a validator in its present shard, and the calls that steer them. */
 export interface SeatedShard {
   readonly replica: Replica
   readonly index: ChainIndex
-  /** Whether the replica rests while a state is fetched. */
+  /** Whether the replica is stopped while a state is fetched. */
   isJoining(): boolean
   feed(input: Input): void
   /** Stops the replica at once, logs the record in a new segment, and starts again from the log. */
@@ -50,11 +50,14 @@ export interface SeatedShard {
 export interface MoverPorts {
   /** The monotonic milliseconds of the replica's clock. */
   nowMs(): number
-  /** Without the trailer of `SeatRouter`. */
+  /** Sends a frame to a validator, without the trailer of `SeatRouter`. */
   send(to: ValidatorId, frame: Uint8Array): void
   /** Appends to the membership file, and calls back later, when that is durable. */
   save(entries: MembershipFile, done: () => void): void
-  /** A configuration was added, or the own one changed: early frames can be routed again. */
+  /**
+   * Is called when a configuration was added or the own one changed, so that early frames can be
+   * routed again.
+   */
   changed(): void
 }
 
@@ -68,7 +71,7 @@ export interface MoverOptions {
 
 type Reply = Extract<ConfigurationMessage, { kind: 'configurations' }>
 
-/** The seat and the configuration that a log gives its validator. */
+/** The shard, seat and configuration that a validator has according to its log. */
 export function assignmentOf({
   replica,
   index,
@@ -78,8 +81,9 @@ export function assignmentOf({
 }
 
 /**
- * Fetches, stores and serves configurations and last links, and carries out `planMove`. Each is
- * durable before its first use. It has no timer and no file, so the simulator runs it too.
+ * Moves a validator to its seat in each new configuration, as `planMove` decides. It fetches,
+ * stores and serves the configurations and last links for that, each durable before its first use.
+ * It has no timer and no file, so the simulator runs it too.
  */
 export class Mover {
   readonly #options: MoverOptions
@@ -91,7 +95,7 @@ export class Mover {
   /** The latest reply of each validator, until what is being saved is durable. */
   readonly #replies = new Map<string, { readonly from: ValidatorId; readonly reply: Reply }>()
   #shard: SeatedShard | null = null
-  /** Outlives the log that had it: a leaver may be the only one with the certificate. */
+  /** The newest last link. It is kept beyond the log, since a leaver may be its only holder. */
   #link: EpochLink | null
   #isSaving = false
   /** While further proofs are expected, a move would only be followed by another. */
@@ -107,7 +111,10 @@ export class Mover {
     this.#link = options.link
   }
 
-  /** After the start of a replica or of its join; null while the validator has neither. */
+  /**
+   * Sets the shard in which the validator runs, after its replica or its join has started. Null
+   * means that it has neither.
+   */
   seat(shard: SeatedShard | null): void {
     this.#shard = shard
     this.#askInTurn()
@@ -115,8 +122,9 @@ export class Mover {
   }
 
   /**
-   * A validator whose shard seems to stand may have been left behind, and nobody hears it then.
-   * Any other one may have missed the proof that shard 0 sends only once.
+   * Polls other validators for new configurations. It asks at each tick while the own shard seems
+   * stalled, since the validator may have been left behind. Otherwise it asks shard 0 now and then,
+   * which sends each proof only once.
    */
   tick(): void {
     this.advance()
@@ -131,7 +139,7 @@ export class Mover {
     if (parameters.shard !== 0 && ++this.#ticks % POLL_TICKS === 0) this.#askReference(++this.#turn)
   }
 
-  /** Takes a frame for which `isConfigurationFrame` holds, and drops a malformed one. */
+  /** Handles a peer's request or reply about configurations, and drops a malformed one. */
   onFrame(from: ValidatorId, frame: Uint8Array): void {
     const [name, nowMs] = [seatName(from), this.#ports.nowMs()]
     if (nowMs < (this.#silentUntilMs.get(name) ?? nowMs)) return
@@ -148,14 +156,16 @@ export class Mover {
     }
   }
 
-  /** Takes proofs that a validator has served as to a client. */
+  /** Handles proofs of configurations that were fetched from a validator by RPC. */
   onProofs(from: ValidatorId, proofs: Reply['proofs']): void {
     // Under a name of their own: nothing proves the sender, whom a wrong one must not silence.
     this.#replies.set('rpc', { from, reply: { kind: 'configurations', proofs, link: null } })
     this.advance()
   }
 
-  /** A validator claims a later configuration than ours. */
+  /**
+   * Asks a validator that claims a later configuration than ours for its proofs, at a bounded rate.
+   */
   onAhead(from: ValidatorId): void {
     if (this.#questions.take(seatName(from), 1, this.#ports.nowMs())) this.#ask(from)
   }
@@ -170,14 +180,20 @@ export class Mover {
     this.advance()
   }
 
-  /** An epoch start is durable, and in the index. */
+  /**
+   * Handles an epoch start that is durable and in the index. It acts only if the link ends a
+   * configuration.
+   */
   onEpochStart(link: EpochLink): void {
     if (!isLastLinkOf(link, link.header)) return
     this.#ports.changed()
     this.advance()
   }
 
-  /** Does what is due. Call it also when a join begins. */
+  /**
+   * Takes the next step that is due: saves a new proof or link, or starts a move. Call it also when
+   * a join begins.
+   */
   advance(): void {
     const shard = this.#shard
     if (shard === null || this.#isSaving) return
@@ -209,7 +225,10 @@ export class Mover {
     return true
   }
 
-  /** The saved one may be of any committee, if the file was copied from another validator. */
+  /**
+   * Whether a link should replace the saved one, which may be of any committee if the file was
+   * copied from another validator.
+   */
   #isNew(link: EpochLink, own: Assignment): boolean {
     const saved = this.#link
     if (saved === null || link.header.configuration > saved.header.configuration) return true
@@ -263,7 +282,9 @@ export class Mover {
     })
   }
 
-  /** The new committee no longer speaks to them, and another shard waits for them. */
+  /**
+   * Sends the last link to the members that leave, since the new committee no longer talks to them.
+   */
   #tellLeavers(): void {
     const configurations = this.#configurations
     if (this.#link?.header.configuration !== configurations.newest - 1) return
@@ -299,7 +320,9 @@ export class Mover {
     if (proofs.length > 0 || link !== null) this.#send(to, { kind: 'configurations', proofs, link })
   }
 
-  /** Two members of the own committee, which has the link, and one of the reference committee. */
+  /**
+   * Asks two members of the own committee, which has the link, and one of the reference committee.
+   */
   #askInTurn(): void {
     if (this.#shard === null) return
     const { shard, validator, configuration } = assignmentOf(this.#shard)
@@ -311,7 +334,7 @@ export class Mover {
     this.#askReference(turn)
   }
 
-  /** The committee that certifies the next configuration serves it, wherever its members sit. */
+  /** Asks a member of the reference committee, which certifies the next configuration. */
   #askReference(turn: number): void {
     if (this.#shard === null) return
     const { self, size } = this.#shard.replica.parameters

@@ -22,7 +22,7 @@ interface FetchedProofs {
  * both ends to know each other's newest key, so it cannot bring the news of that key.
  */
 export class ProofFetcher {
-  /** Replaced when the address book changes. */
+  /** The validators to ask. It is replaced when the address book changes. */
   peers: readonly PeerAddress[]
   readonly #self: ValidatorId
   #turn = randomInt(2 ** 16)
@@ -32,7 +32,7 @@ export class ProofFetcher {
     this.peers = peers
   }
 
-  /** Null when the next validator shows none after configuration `newest`. */
+  /** Asks the next validator for the configurations after `newest`; null if it shows none. */
   async fetch(newest: number): Promise<FetchedProofs | null> {
     const others = this.peers.filter((peer) => !isSameSeat(peer, this.#self))
     const peer = others[this.#turn++ % others.length]

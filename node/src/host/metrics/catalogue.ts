@@ -251,8 +251,8 @@ const processMetrics = {
 } as const satisfies MetricCatalogue
 
 /**
- * Every metric of a validator. Dashboards, rules and tests read this; renaming one here stops them
- * from compiling.
+ * The definitions of all Prometheus metrics of a validator. Dashboards, rules and tests read them,
+ * so renaming one here stops those from compiling.
  */
 export const catalogue = {
   ...chainCatalogue,

@@ -13,14 +13,14 @@ type LabelsOf<D extends MetricDefinition> = D extends { readonly labels: infer L
   : readonly []
 
 /**
- * Counts up. `total` sets it to a running total that is kept elsewhere; a smaller value than before
- * is ignored.
+ * A Prometheus counter. `total` sets it to a running total that is kept elsewhere, and ignores a
+ * smaller value than before.
  */
 export interface CounterHandle<L extends readonly unknown[]> {
   inc(...labels: L): void
   add(amount: number, ...labels: L): void
   total(value: number, ...labels: L): void
-  /** Back to zero, as at a restart. */
+  /** Sets the counter back to zero, as at a restart. */
   reset(): void
 }
 
@@ -29,7 +29,7 @@ export interface GaugeHandle<L extends readonly unknown[]> {
   set(value: number, ...labels: L): void
 }
 
-/** A gauge with open labels; a series exists once it is set. */
+/** A gauge whose label values are not known in advance. A series exists once it is set. */
 export interface OpenGaugeHandle<L extends readonly unknown[], Open extends string> {
   set(
     value: number,
@@ -63,22 +63,24 @@ export type MetricHandles<C extends MetricCatalogue> = { readonly [K in keyof C]
 /** Live metrics: handles to write to, and the text that a scrape gets. */
 export interface Metrics<C extends MetricCatalogue> {
   readonly handles: MetricHandles<C>
-  /** Runs before every scrape: for values that are read instead of counted. */
+  /**
+   * Registers a callback that runs before every scrape, for values that are read and not counted.
+   */
   readonly onScrape: (collect: () => void) => void
   /** Replaces the constant labels. */
   readonly relabel: (labels: Labels) => void
-  /** Text exposition format 0.0.4. */
+  /** Renders all metrics in the Prometheus text exposition format 0.0.4. */
   readonly render: () => Promise<string>
 }
 
 type Labels = Readonly<Record<string, string>>
 
-/** Constant labels of every series, for instance the shard. */
+/** The labels that every series gets, such as the shard, and the profile of a metrics registry. */
 export interface MetricsOptions {
   readonly constantLabels?: Labels
   /**
-   * `lean` exports only what the catalogue marks so; the other handles take writes and keep
-   * nothing.
+   * Which metrics are exported. Under `lean` only those marked `isLean` are, and the other handles
+   * discard what is written.
    */
   readonly profile?: MetricsProfile
 }
@@ -119,7 +121,7 @@ export function createMetrics<C extends MetricCatalogue>(
   }
 }
 
-/** For what the profile leaves out. */
+/** The handle of a metric that the profile leaves out. It discards what is written. */
 const silentHandle = {
   inc: () => undefined,
   add: () => undefined,

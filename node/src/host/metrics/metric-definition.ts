@@ -6,20 +6,22 @@ interface Common {
   readonly help: string
   readonly labels?: LabelSets
   /**
-   * Also exported under the lean profile, which large networks use: 51 series per validator at
-   * most.
+   * Marks a metric that is also exported under the lean profile, which large networks use: at most
+   * 51 series per validator.
    */
   readonly isLean?: true
 }
 
-/** One metric as data. Names end in their unit, or in `total` for counters. */
+/**
+ * The definition of one Prometheus metric. Its name ends in its unit, or in `total` for a counter.
+ */
 export type MetricDefinition =
   | (Common & { readonly kind: 'counter' | 'gauge' })
   | (Common & {
       readonly kind: 'gauge'
       /**
-       * Labels whose values come and go, such as names of clusters: their series are set anew at
-       * each scrape.
+       * Labels whose values are not known in advance, such as names of clusters. Their series are
+       * set again at each scrape.
        */
       readonly openLabels: readonly string[]
     })
@@ -32,5 +34,5 @@ export type MetricDefinition =
 /** How much a validator exports: everything, or what a network of thousands can afford. */
 export type MetricsProfile = 'full' | 'lean'
 
-/** Metrics by the name that code uses for them. */
+/** Definitions of metrics, keyed by the name that code uses for them. */
 export type MetricCatalogue = Readonly<Record<string, MetricDefinition>>

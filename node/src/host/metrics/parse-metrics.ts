@@ -15,7 +15,7 @@ export interface Scrape {
 }
 
 const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)$/
-// With `\b`, a long run of letters in an untrusted line is scanned once, not once per letter.
+// `\b` bounds the work on an untrusted line: a run of letters is scanned once.
 const LABEL = /\b(\w+)="([^"\\]*(?:\\.[^"\\]*)*)"/g
 
 /**

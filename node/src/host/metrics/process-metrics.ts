@@ -6,10 +6,10 @@ const EVENT_LOOP_RESOLUTION_MS = 20
 
 /** What one validator uses of its process: all of it, or in the dense mode an equal part. */
 export interface ProcessUse {
-  /** That run in the process. */
+  /** The number of validators that run in the process. */
   validators(): number
   cpuSeconds(): { readonly user: number; readonly system: number }
-  /** In bytes. */
+  /** The memory in use, in bytes. */
   memory(): Pick<NodeJS.MemoryUsage, 'rss' | 'heapUsed' | 'external'>
 }
 

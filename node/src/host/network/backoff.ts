@@ -9,7 +9,7 @@ export interface BackoffRules {
   readonly settledMs: number
 }
 
-/** Pause before the next attempt: doubles up to a maximum, with jitter, for ever. */
+/** The pause before the next attempt. It doubles up to a maximum and has jitter. */
 export class Backoff {
   readonly #rules: BackoffRules
   #attempts = 0

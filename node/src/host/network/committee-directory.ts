@@ -12,7 +12,7 @@ export interface Member {
 
 /**
  * Maps the newest peer keys to validator ids. Only members may connect to the p2p port. Seats and
- * peer ids are made when they are asked for: a large network has 41,440, and few of them call.
+ * peer ids are computed on demand: a large network has 41,440, and few of them connect.
  */
 export class CommitteeDirectory {
   readonly #committees: readonly Committee[]
@@ -31,7 +31,7 @@ export class CommitteeDirectory {
     return this.#byPeerKey.size + this.#newIds.size
   }
 
-  /** The validator's former key is unknown from now on. */
+  /** Replaces a validator's peer key. Its former key is unknown from now on. */
   replaceKey(id: Seat, peerKey: string): void {
     const former = must(this.#keyOf(id), 'a key is replaced for an existing id')
     this.#byPeerKey.delete(former)

@@ -5,9 +5,7 @@ interface Waiting {
   readonly deliver: () => void
 }
 
-/**
- * Frames of one link that are held back, in the order of their release. One timer, whatever waits.
- */
+/** Holds the delayed frames of one link in the order of their release, with a single timer. */
 export class DelayLine {
   readonly #nowMs: () => number
   #waiting: Waiting[] = []
@@ -18,7 +16,7 @@ export class DelayLine {
     this.#nowMs = nowMs
   }
 
-  /** Of two with the same release the one that was put first goes first. */
+  /** Schedules a delivery. Deliveries with the same release time keep their order. */
   put(releaseMs: number, deliver: () => void): void {
     let at = this.#waiting.length
     while (at > 0 && (this.#waiting[at - 1]?.releaseMs ?? 0) > releaseMs) at--

@@ -25,7 +25,7 @@ export class FinderHost {
       this.#run(this.#finder.onUnreachable(seat, performance.now()))
   }
 
-  /** After the network has started, with the book that it has. */
+  /** Starts the discovery. Call it after the network has started, with the same address book. */
   start(book: readonly PeerAddress[]): void {
     this.#finder.setBook(book, Date.now())
     this.#isRunning = true
@@ -37,14 +37,14 @@ export class FinderHost {
     if (this.#timer !== null) clearTimeout(this.#timer)
   }
 
-  /** Replaces the book, of the network too. */
+  /** Replaces the address book of both the discovery and the network. */
   updateAddressBook(book: readonly PeerAddress[]): void {
     this.#network.updateAddressBook(book)
     this.#finder.setBook(book, Date.now())
     this.#planTick()
   }
 
-  /** A validator has another peer key, for connections and for its address record. */
+  /** Replaces a validator's peer key, for connections and for its address record. */
   replaceKey(id: Seat, peerKey: string): void {
     this.#network.replaceKey(id, peerKey)
     this.#finder.replaceKey(id, peerKey)

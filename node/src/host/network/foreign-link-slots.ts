@@ -2,13 +2,16 @@ import { clearTimeout, setTimeout as planTimeout } from 'node:timers'
 
 /** Bounds of the links to validators of other shards. */
 export interface ForeignLimits {
-  /** Peers, whichever side dialled. A peer has one connection, and two after crossed dials. */
+  /**
+   * Maximum number of linked peers, whichever side dialled. A peer has one connection, or two after
+   * crossed dials.
+   */
   readonly linksMax: number
   /** A link without a frame in either direction for this long is closed. */
   readonly idleMs: number
 }
 
-/** The limits of a validator's links to other shards. */
+/** The default limits on the number and the idle time of a validator's links to other shards. */
 export const FOREIGN_LIMITS: ForeignLimits = { linksMax: 256, idleMs: 60_000 }
 
 interface Place {
@@ -28,7 +31,7 @@ export class ForeignLinkSlots {
   readonly #places = new Map<string, Place>()
   #uses = 0
 
-  /** @param close hears who lost its place, after it did. */
+  /** @param close is called with the name of each peer after its eviction. */
   constructor(limits: ForeignLimits, close: (name: string) => void) {
     this.#limits = limits
     this.#close = close
@@ -41,7 +44,7 @@ export class ForeignLinkSlots {
     this.#places.set(name, { timer, lastUse: ++this.#uses })
   }
 
-  /** A frame went to this peer or came from it. */
+  /** Records that a frame was sent to this peer or received from it. */
   touch(name: string): void {
     const place = this.#places.get(name)
     if (place === undefined) return
@@ -55,7 +58,7 @@ export class ForeignLinkSlots {
     this.#places.delete(name)
   }
 
-  /** Forgets all places; `close` hears nothing. */
+  /** Forgets all places without calling `close`. */
   clear(): void {
     for (const { timer } of this.#places.values()) clearTimeout(timer)
     this.#places.clear()

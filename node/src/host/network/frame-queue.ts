@@ -71,7 +71,9 @@ export class FrameQueue {
     return chunk
   }
 
-  /** The stream broke: the frame that was sent in part is sent again as a whole on the next one. */
+  /**
+   * Makes the next stream send the partly sent frame again from its start, after a stream broke.
+   */
   rewind(): void {
     this.#bytes += this.#headTaken
     this.#headTaken = 0
@@ -118,7 +120,9 @@ export class FrameQueue {
     }
   }
 
-  /** A frame that is half sent stays, or the receiver would lose its place in the stream. */
+  /**
+   * Drops the oldest unsent frame. A partly sent one stays, or the receiver would lose its place.
+   */
   #dropOldest(): boolean {
     const index = this.#headTaken > 0 ? this.#head + 1 : this.#head
     const oldest = this.#frames[index]

@@ -3,7 +3,7 @@ import { FRAME_PREFIX_BYTES } from './frame-queue.ts'
 /** Bytes of a stream as they arrive: one array or the parts of one. */
 export type StreamBytes = Uint8Array | Iterable<Uint8Array>
 
-/** What a frame's prefix is trusted for before its bytes arrive. */
+/** The most bytes that are allocated for a frame on the strength of its length prefix alone. */
 const FIRST_CAPACITY_BYTES = 262_144
 const EMPTY = new Uint8Array(0)
 

@@ -6,15 +6,14 @@ import { RECEIVER_STATE, writeTo } from './stream-writes.ts'
 import type { PurposeTraffic } from './traffic.ts'
 
 /**
- * Takes one frame. A returned promise means "still working on it": too many such bytes pause the
- * peer's stream.
+ * Handles one frame. The frame counts as in progress until a returned promise resolves, and too
+ * many bytes in progress pause the peer's stream.
  */
 export type FrameSink = (frame: Uint8Array) => void | Promise<void>
 
 /**
- * Frames of one purpose from one peer. The peer cannot make us hold more than `handlingBytesMax`
- * plus one frame plus two of the muxer's windows: above the first its stream is paused, and the
- * window closes.
+ * Receives the frames of one purpose from one peer. It holds at most `handlingBytesMax`, plus one
+ * frame, plus two of the muxer's windows. Above `handlingBytesMax` it pauses the stream.
  */
 export class InboundChannel {
   readonly #rules: PurposeRules

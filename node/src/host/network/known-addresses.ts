@@ -2,22 +2,26 @@ import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { addressIn, addressTableOf, type AddressTable, type PeerAddress } from './peer-address.ts'
 
 /**
- * Where to dial each seat: at its line of the address book, or at the address that it signed. The
- * book comes first, because it may have a nearer way; after a failure the other one is tried.
+ * Chooses where to dial each seat: at its entry in the address book, or at the address that it
+ * signed. The book comes first, because it may have a shorter route; after a failure the other
+ * address is tried.
  */
 export class KnownAddresses {
-  /** Hears of each dial that failed or had no address. */
+  /** Is called for each dial that failed or had no address. */
   onUnreachable: (seat: Seat) => void = () => {}
   #book: AddressTable
   readonly #signed = new Map<string, string>()
   readonly #lastFailed = new Map<string, string>()
 
-  /** @throws NetworkError `badAddress`, as `setBook` does. */
+  /**
+   * Starts with this address book.
+   * @throws NetworkError `badAddress` if an entry is no `host:port`.
+   */
   constructor(book: readonly PeerAddress[]) {
     this.#book = addressTableOf(book)
   }
 
-  /** Replaces the book; the result says whether a seat's line has changed. */
+  /** Replaces the address book. The returned function says whether a seat's address has changed. */
   setBook(book: readonly PeerAddress[]): (seat: Seat) => boolean {
     const before = this.#book
     this.#book = addressTableOf(book)
@@ -28,7 +32,7 @@ export class KnownAddresses {
     this.#signed.set(seatName(seat), address)
   }
 
-  /** The address of the next dial, or of the last one if that did not fail. */
+  /** The address at which the seat is dialled next; null if none is known. */
   of(seat: Seat): string | null {
     const name = seatName(seat)
     const listed = addressIn(this.#book, seat)
@@ -44,7 +48,7 @@ export class KnownAddresses {
   ): Promise<Result> | null {
     const address = this.of(seat)
     if (address === null) {
-      // Later: the listener sends frames, and may so close the link that is calling us.
+      // Deferred, because the listener sends frames and may thereby close the link that calls us.
       queueMicrotask(() => this.onUnreachable(seat))
       return null
     }

@@ -8,20 +8,20 @@ import type { LinkDirection, LinkVerdict } from './link-shaper.ts'
  */
 export const BURST_MS = 50
 
-/** All rules of one link and direction in one: they add up as links in a row would. */
+/** The combined effect of all rules on one link and direction, as of links in series. */
 export interface LinkCondition {
   readonly isPartitioned: boolean
   readonly latencyMs: number
   readonly jitterMs: number
   readonly reorders: boolean
-  /** 0 to 1. */
+  /** Probability that a frame is lost, from 0 to 1. */
   readonly loss: number
   readonly bytesPerSecond: number | null
 }
 
 /** What a link remembers from frame to frame, in milliseconds on the caller's clock. */
 export interface LinkMemory {
-  /** Until then the bytes sent so far use the link up; may lie in the past. */
+  /** The time until which the bytes sent so far occupy the link; may lie in the past. */
   readonly busyUntilMs: number
   /** Latest release so far of each channel: what comes after it must not overtake. */
   readonly lastReleaseMs: Readonly<Record<Purpose, number>>

@@ -29,5 +29,5 @@ export interface LinkShaper {
   shape(frame: ShapedFrame): LinkVerdict
 }
 
-/** Links as they are. */
+/** A shaper that lets every frame pass. */
 export const nullLinkShaper: LinkShaper = { shape: () => 'pass' }

@@ -27,9 +27,8 @@ const NATIVE_FROM_BYTES = 768
 type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0]
 
 /**
- * Node throws and catches an error for each key that comes as bytes, which costs more than the
- * cipher: 68 us against 7 for `createCipheriv`. findings/node-key-objects-throw.sh shows the same
- * for private keys. Noise never changes the bytes of a key.
+ * Caches a key object for each cipher key: `createCipheriv` takes 7 us with one, and 68 us with
+ * bytes (findings/node-key-objects-throw.sh). Noise never changes the bytes of a key.
  */
 const keyObjects = new WeakMap<Uint8Array, KeyObject>()
 
@@ -39,7 +38,7 @@ function keyObjectOf(key: Uint8Array): KeyObject {
   return known
 }
 
-/** The library reads both keys of each exchange from DER, which takes longer than the exchange. */
+/** Fields of an X25519 key as a JWK, which is faster to import than the library's DER. */
 const X25519 = { kty: 'OKP', crv: 'X25519' } as const
 const exchangeKeys = new WeakMap<object, KeyObject>()
 /** What precedes an X25519 secret in PKCS #8 (RFC 8410, section 7). */

@@ -6,10 +6,7 @@ import { RECEIVER_STATE, writeTo } from './stream-writes.ts'
 import type { PurposeTraffic } from './traffic.ts'
 import type { Writer, WriteTurns } from './write-turns.ts'
 
-/**
- * One write: with the 12-byte muxer header it is exactly one encrypted message of the secure
- * channel.
- */
+/** Maximum bytes of one write. With the 12-byte muxer header they fill one encrypted message. */
 const WRITE_BYTES_MAX = 65_507
 
 /** What a channel needs around it. */
@@ -20,9 +17,9 @@ export interface OutboundChannelContext {
   readonly stallMs: number
   /** Shared by the channels to one peer. */
   readonly turns: WriteTurns
-  /** Frames wait and there is no stream. */
+  /** Is called when frames wait and there is no stream. */
   readonly onStreamWanted: () => void
-  /** The stream broke, whoever did it. */
+  /** Is called when the stream has closed, whichever side closed it. */
   readonly onStreamClosed: () => void
 }
 
@@ -80,7 +77,7 @@ export class OutboundChannel implements Writer {
     this.#stream = stream
     this.#stalls = stalls
     stream.addEventListener('drain', () => this.#wake())
-    // After `drain` the library may still hold a remainder, and no second `drain` follows it.
+    // `idle` follows the last buffered byte, so it is the signal to write the next chunk.
     stream.addEventListener('idle', () => {
       stalls.onMoved()
       if (this.#queue.bytes > 0) this.#wake()

@@ -12,10 +12,7 @@ export interface PeerAddress extends Seat {
   readonly address: string
 }
 
-/**
- * Splits `host:port`.
- * @throws NetworkError `badAddress` when it is anything else.
- */
+/** Parses `host:port` into its parts. @throws NetworkError `badAddress` for any other text. */
 export function parseHostPort(address: string): HostPort {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(address)
   const host = match?.[1] ?? match?.[2]
@@ -40,7 +37,7 @@ export function addressTableOf(addressBook: readonly PeerAddress[]): AddressTabl
   return table
 }
 
-/** Null where the book has no entry. */
+/** A seat's address in the table; null if it has none. */
 export function addressIn(table: AddressTable, { shard, validator }: Seat): string | null {
   return table[shard]?.[validator] ?? null
 }

@@ -15,8 +15,8 @@ const BACKOFF = { firstMs: 50, maxMs: 3000, settledMs: 2000 }
  */
 const YIELD_MS = 500
 /**
- * How often it waits that long again at its start, while inbound handshakes are under way. Anybody
- * can begin one, so this has a bound.
+ * Maximum number of further waits of `YIELD_MS` at the start, while inbound handshakes are under
+ * way. Anybody can begin one, so this has a bound.
  */
 const YIELDS_AT_START_MAX = 8
 const STREAM_OPEN_MS = 10_000
@@ -30,13 +30,13 @@ const CROSSED_DIALS_MS = 5000
 export interface PeerLinkContext {
   readonly member: Member
   readonly traffic: Traffic
-  /** Connect without being asked, and keep the stream of votes open. */
+  /** Whether to connect without a frame to send, and keep the stream of votes open. */
   readonly isEager: () => boolean
-  /** This side dials first. */
+  /** Whether this side dials first. */
   readonly dialsFirst: () => boolean
   /** Whether somebody who has not authenticated yet is connecting to us. */
   readonly isCalled: () => boolean
-  /** Null while no address is known. */
+  /** Dials the peer; returns null while no address is known. */
   readonly dial: (signal: AbortSignal) => Promise<Connection> | null
   readonly stallMs: number
 }
@@ -113,7 +113,7 @@ export class PeerLink {
     return this.#channels.get(purpose)?.send(frame) ?? false
   }
 
-  /** The address book changed: a pause for the old address is pointless. */
+  /** Cancels the backoff and tries at once, for example because the peer's address has changed. */
   retryNow(): void {
     this.#cancelTimer()
     this.#advance()

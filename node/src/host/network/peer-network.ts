@@ -39,26 +39,26 @@ export interface PeerNetworkOptions {
   readonly addressBook: readonly PeerAddress[]
   readonly shaper?: LinkShaper
   readonly foreignLimits?: ForeignLimits
-  /** How long a queue may stand before its connection is probed. */
+  /** Milliseconds that a queue may make no progress before its connection is probed. */
   readonly stallMs?: number
-  /** Between two pings of a connection. */
+  /** Milliseconds between two pings of a connection. */
   readonly pingIntervalMs?: number
 }
 
 /**
- * Takes one frame from a validator; the channel proved who it is. The array is the handler's own. A
- * returned promise counts the frame as in work, which bounds what one peer can have in work per
+ * Handles one frame from an authenticated validator, and may keep the array. The frame counts as in
+ * progress until a returned promise resolves; the bytes in progress are bounded for each peer and
  * purpose.
  */
 export type FrameHandler = (from: Seat, purpose: Purpose, frame: Uint8Array) => void | Promise<void>
 
-/** One line of `peers()`. */
+/** A peer's id and address, and the state of the link to it. */
 export interface PeerStatus extends Seat, LinkStatus {
   readonly address: string | null
 }
 
 const STALL_MS = 2_000
-/** What libp2p allows by default. */
+/** The lowest bound that we set on the queue of dials, which is libp2p's default. */
 const DIALS_WAITING_MIN = 500
 const NO_RECORD = { addresses: [], protocols: [], metadata: new Map(), tags: new Map() }
 
@@ -77,7 +77,7 @@ export class PeerNetwork {
   readonly #traffic = createTraffic()
   readonly #links = new Map<string, PeerLink>()
   readonly #inbound = new Map<string, InboundChannel>()
-  /** Null where all validators of other shards fit: their links stay. */
+  /** Decides which links to other shards stay. Null if all fit, so that none is evicted. */
   readonly #places: ForeignLinkSlots | null
   /** Validators that may be connected at once, ourselves included. */
   readonly #peersMax: number
@@ -106,12 +106,12 @@ export class PeerNetwork {
     return this.#traffic
   }
 
-  /** Inbound connections turned away because their key has no seat. */
+  /** The number of connections that were refused because their key has no seat. */
   get refusedConnections(): number {
     return this.#refusedConnections
   }
 
-  /** Where the port is bound; only while started. */
+  /** The host and port on which the network listens. It must have been started. */
   get listenAddress(): HostPort {
     const address = must(this.#libp2p?.getMultiaddrs()[0], 'the network is started')
     const port = Number(address.getComponents().find(({ name }) => name === 'tcp')?.value)
@@ -124,15 +124,14 @@ export class PeerNetwork {
   }
 
   /**
-   * Binds the port. Dials, and the handshakes of those who call, wait for `awaitPeers`.
+   * Binds the port. Dials and inbound handshakes wait until `awaitPeers` has resolved.
    * @throws NetworkError when our key has no seat or the port cannot be bound.
    */
   async start(awaitPeers?: () => Promise<unknown>): Promise<void> {
     mustHold(this.#libp2p === null && this.#handler !== null, 'set onFrame, then start once')
     const libp2p = await this.#createNode()
     this.#libp2p = libp2p
-    // libp2p would decode and encode its record of a peer for every dial and stream, and keep it
-    // for ever. Nothing reads it: the addresses are ours.
+    // We keep the addresses ourselves, so libp2p's peer store stays empty.
     libp2p.peerStore.merge = async (id) => ({ ...NO_RECORD, id })
     for (const purpose of PURPOSES) {
       const accept = (stream: Stream, connection: Connection): void =>
@@ -202,7 +201,7 @@ export class PeerNetwork {
     for (const link of this.#links.values()) if (isMoved(link.member.seat)) link.retryNow()
   }
 
-  /** The links to these validators are kept open from now on; only while started. */
+  /** Sets the own committee, whose links are kept open. The network must have been started. */
   setCommittee(ids: readonly Seat[]): void {
     const before = this.peers().filter((peer) => this.committee.has(peer))
     const arrivals = ids.filter((id) => !this.committee.has(id))
@@ -223,13 +222,15 @@ export class PeerNetwork {
     this.#addLink(id)
   }
 
-  /** A seat has signed this `host:port`: frames that wait for it are sent there. */
+  /** Records the `host:port` that a seat has signed, and retries the link to that seat at once. */
   learnAddress(seat: Seat, address: string): void {
     this.addresses.setSigned(seat, address)
     this.#links.get(seatName(seat))?.retryNow()
   }
 
-  /** Every other validator that has a link, by seat: in a small network all. */
+  /**
+   * The status of each validator that has a link, sorted by id. In a small network all have one.
+   */
   peers(): PeerStatus[] {
     return [...this.#links.values()]
       .map(({ member: { seat }, status }) => {
@@ -321,7 +322,7 @@ export class PeerNetwork {
     return link
   }
 
-  /** Nothing of the peer stays, here or in libp2p: in time every validator of the network calls. */
+  /** Closes a link and forgets all state of its peer, so that the links bound the memory. */
   #removeLink(name: string): void {
     const link = must(this.#links.get(name), 'a place has a link')
     this.#links.delete(name)
@@ -346,7 +347,7 @@ export class PeerNetwork {
     channel.attach(stream)
   }
 
-  /** Each stream may hold a frame in part, and other shards only send bundles and lookups. */
+  /** Whether to accept a stream. A peer with an on-demand link may open only `crossshard`. */
   #takesStream(seat: Seat, purpose: Purpose): boolean {
     if (!this.#isOnDemand(seat)) return true
     return purpose === 'crossshard' && this.#links.has(seatName(seat))

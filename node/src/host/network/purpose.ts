@@ -1,6 +1,6 @@
 /**
- * What a stream between two validators carries. Each has its own stream and queue, so that a flood
- * of one never starves another.
+ * The kind of traffic on a stream between two validators. Each kind has its own stream and queue,
+ * so that a flood of one never starves another.
  */
 export type Purpose = 'consensus' | 'data' | 'sync' | 'crossshard'
 
@@ -18,15 +18,12 @@ export interface PurposeRules {
   readonly handlingBytesMax: number
 }
 
-/**
- * In the order in which streams are opened, which is the order in which a drained connection serves
- * them.
- */
+/** All purposes, in the order in which their streams are opened. */
 export const PURPOSES: readonly Purpose[] = ['consensus', 'data', 'sync', 'crossshard']
 
 /**
- * An old vote is worth less than a new one, so consensus drops the oldest; a body that was taken
- * must arrive, so the rest refuse.
+ * The queue bounds of each purpose. Consensus drops its oldest frame, since a new vote is worth
+ * more; the others refuse the new frame, since a body that was accepted must arrive.
  */
 export const purposeRules: Readonly<Record<Purpose, PurposeRules>> = {
   consensus: {

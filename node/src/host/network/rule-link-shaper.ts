@@ -13,7 +13,7 @@ import {
 import type { LinkDirection, LinkShaper, LinkVerdict, ShapedFrame } from './link-shaper.ts'
 import { purposeRules, type Purpose } from './purpose.ts'
 
-/** All links together hold back no more than this. */
+/** Maximum bytes of delayed frames on all links together. */
 const WAITING_BYTES_MAX = 134_217_728
 
 /** Frames since the start, for metrics. */
@@ -28,7 +28,7 @@ export interface ShaperPorts {
   readonly nowMs: () => number
   /** Milliseconds since 1970: rules end on this one, because they outlive the process. */
   readonly wallMs: () => number
-  /** From [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly draw: () => number
 }
 
@@ -176,7 +176,7 @@ export class RuleLinkShaper implements LinkShaper {
     for (const { rule } of over) this.#onExpired(rule)
   }
 
-  /** So that a rule ends also on a link that nobody uses, and what waits there goes on. */
+  /** Sets a timer for the next expiry, so that a rule also expires on a link that nobody uses. */
   #planExpiry(): void {
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timer = null

@@ -1,7 +1,7 @@
 import { setTimeout as planTimeout } from 'node:timers'
 import type { Connection } from '@libp2p/interface'
 
-/** Nobody serves it: the peer's refusal is the answer. */
+/** The protocol of a probe. Nobody serves it, so the peer's refusal is the answer. */
 const PROBE_PROTOCOL = '/shardnet/probe/1'
 const PROBE_MS_MAX = 60_000
 
@@ -15,10 +15,10 @@ export interface Watched {
 }
 
 /**
- * Tells a stream that stands from one that is slow, whatever the link's rate. A probe travels
- * behind all that was written, so its answer proves that the peer has read that and has returned
- * the window. After a second one the socket has had room too. A connection that does not answer is
- * left to its ping.
+ * Tells a stalled stream from a slow one, whatever the link's rate. A probe travels behind all that
+ * was written, so its answer proves that the peer has read that and has returned the window. After
+ * a second probe the socket has had room too. A connection that does not answer is left to the
+ * ping's timeout.
  */
 export class StallWatch {
   readonly #watched: Watched

@@ -15,7 +15,7 @@ export interface PurposeTraffic {
   framesShaped: number
   /** Inbound streams cut because of a length of 0 or above the maximum. */
   streamsRefused: number
-  /** Outbound streams aborted because their queue stood still on a working connection. */
+  /** Outbound streams that were aborted because their queue stalled on a working connection. */
   streamsStalled: number
 }
 

@@ -1,12 +1,15 @@
 import type { Uplink } from '@shardnet/protocol/consensus'
 
-/** A shorter wait may be the receivers' or our own thread's, and is not worth a second hop. */
+/**
+ * Minimum wait of the queues that counts as a busy uplink. A shorter one may be caused by the
+ * receivers or by our own thread.
+ */
 const BUSY_MS_MIN = 200
 /** Samples are due every 50 ms. What is later than this shows a busy thread, not a busy uplink. */
 const GAP_MS_MAX = 70
-/** Less than any body that has a code: a few votes that wait for a stream begin no wait. */
+/** Minimum backlog that starts a measurement: more than a few votes, less than any coded body. */
 const WAITING_BYTES_MIN = 4_096
-/** Chunks may never make a queue wait: after so long a whole batch measures the uplink anew. */
+/** How long a measurement stays valid. After that, a whole batch measures the uplink again. */
 const VALID_MS = 30_000
 
 /** The outbound queues at one moment. */

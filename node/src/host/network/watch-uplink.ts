@@ -6,7 +6,7 @@ import type { RuleLinkShaper } from './rule-link-shaper.ts'
 import { UplinkMeter } from './uplink-meter.ts'
 
 const SAMPLE_MS = 50
-/** A packed batch leaves when it is on disk: sampling waits so long for that. */
+/** Number of samples after each own batch, which is sent only once it is on disk. */
 const SAMPLES_AFTER_BATCH = 20
 
 /**

@@ -9,10 +9,9 @@ export interface FrameHeader {
 const TYPE_WINDOW_UPDATE = 1
 
 /**
- * Keeps back what a stream's sender may send again until it is worth a frame, as yamux in Go does.
- * The muxer gives it back after each frame that it takes, so that every vote was answered by a
- * frame of its own. Who has used up its whole window has sent more than is ever kept back: nobody
- * waits for it.
+ * Combines the small window updates of a stream into one frame, as yamux in Go does, so that not
+ * every vote is answered by a frame. No sender waits for a withheld update: one that has used its
+ * whole window has sent more than is ever withheld.
  */
 export class WindowUpdates {
   readonly #bytesMin: number
@@ -24,9 +23,9 @@ export class WindowUpdates {
   }
 
   /**
-   * The header of what is to be sent for it; null for nothing yet. Frames with a flag open or end a
-   * stream and always go.
-   * @param stream the header's stream; what is kept for it goes with this object.
+   * Returns the header to send in place of `header`, or null to send nothing yet. Frames with a
+   * flag open or close a stream, and are always sent.
+   * @param stream the header's stream, under which the withheld bytes are counted.
    */
   next(header: FrameHeader, stream: object): FrameHeader | null {
     const { type, flag, length } = header

@@ -1,4 +1,4 @@
-/** One who has bytes for a connection. */
+/** A source of chunks for a connection. */
 export interface Writer {
   /** Writes one chunk; false when it has none, or may not write now. */
   writeChunk(): boolean
@@ -29,7 +29,7 @@ export class WriteTurns {
 
   #run(): void {
     this.#isPlanned = false
-    // One who is added again comes again in this loop, behind the others.
+    // A writer that is added again is visited again in this loop, after the others.
     for (const writer of this.#order) {
       if (!writer.writeChunk()) continue
       this.#order.delete(writer)

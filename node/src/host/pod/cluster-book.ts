@@ -22,7 +22,8 @@ export const ClusterAddressBook = z.strictObject({
 export type ClusterAddressBook = z.infer<typeof ClusterAddressBook>
 
 /**
- * Merges the JSON files of a folder, as a large network has several; null if there is none.
+ * Reads the address book that is mounted in a pod, merging the folder's JSON files; null if there
+ * is none.
  * @throws ConfigError if one of them is invalid.
  */
 export async function mountedBook(folder: string): Promise<ClusterAddressBook | null> {
@@ -42,7 +43,7 @@ export async function mountedBook(folder: string): Promise<ClusterAddressBook | 
  * The addresses of all validators as a pod dials them: DNS names in its own cluster, and gateways
  * for other clusters. With a null `book`, all are local.
  * @param byName `host:port` with `{shard}` and `{validator}` in it.
- * @param own what those of its own cluster have beside that.
+ * @param own further fields for the entries of its own cluster.
  */
 export function addressesIn(
   { shards, validatorsPerShard }: Pick<Genesis, 'shards' | 'validatorsPerShard'>,
@@ -79,7 +80,7 @@ export function mountedGenesis(folder: string, parts: number): Promise<string> {
 }
 
 /**
- * The text of the draft that is mounted in its place during a ceremony; null if there is none.
+ * Reads the ceremony's draft that a pod has mounted instead of a genesis; null if there is none.
  * @throws ConfigError if it is damaged.
  */
 export async function mountedDraft(folder: string): Promise<string | null> {

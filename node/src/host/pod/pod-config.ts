@@ -12,7 +12,7 @@ const HostPattern = z
     error: 'a host name with {shard} and {validator} in it',
   })
 
-/** The configuration that all pods of one shard share, in the variable `SHARDNET_POD`. */
+/** Schema of the configuration that all pods of one shard share, in the variable `SHARDNET_POD`. */
 export const PodConfig = z
   .strictObject({
     format: z.literal(1).describe('Version of this document.'),
@@ -33,7 +33,7 @@ export const PodConfig = z
       .describe('Of a successor: the network whose ledger it inherits.'),
   })
   .readonly()
-/** A parsed `SHARDNET_POD`. */
+/** The configuration that all pods of one shard share, parsed from the variable `SHARDNET_POD`. */
 export type PodConfig = z.infer<typeof PodConfig>
 
 /** Parses the value of `SHARDNET_POD`. @throws ConfigError with all problems at once. */
@@ -45,7 +45,10 @@ export function parsePodConfig(text: string | undefined): PodConfig {
   return parseWith('SHARDNET_POD', PodConfig, parseJson('SHARDNET_POD', text))
 }
 
-/** The index in the committee that a pod's name ends in. @throws ConfigError */
+/**
+ * Reads a validator's index from the end of its pod's name.
+ * @throws ConfigError if there is none.
+ */
 export function ordinalOf(podName: string): number {
   const parsed = SeatNumber.safeParse(Number(/-([0-9]{1,4})$/.exec(podName)?.[1] ?? Number.NaN))
   if (parsed.success) return parsed.data

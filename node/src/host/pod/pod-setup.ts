@@ -30,7 +30,7 @@ export interface PodPaths {
   readonly keys: string
   /** Mounted, and empty while the network lies in one cluster. */
   readonly peers: string
-  /** The same for a successor, with the HTTP addresses of its predecessor. */
+  /** Mounted for a successor: the HTTP addresses of its predecessor in other clusters. */
   readonly predecessor: string
 }
 

@@ -8,7 +8,7 @@ import { run } from '../run.ts'
 import { ordinalOf, parsePodConfig } from './pod-config.ts'
 import { copyGenesis, POD_PATHS, setUpPod } from './pod-setup.ts'
 
-/** Changes of a mounted folder come as several events at once. */
+/** Wait after a change of a mounted folder, which comes as several events at once. */
 const SETTLE_MS = 200
 
 /**

@@ -24,7 +24,13 @@ import { hash, whole } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
 import { originFileOf } from '../../config/node-config.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import { ConfigError, parseJson, parseWith, type Problem, textOf } from '../../config/problems.ts'
+import {
+  ConfigError,
+  parseJson,
+  parseWith,
+  type Problem,
+  describeValue,
+} from '../../config/problems.ts'
 import { ledgerParametersOf } from '../chain/ledger-parameters.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { loadDataFile, saveDataFile } from '../log/data-file.ts'
@@ -67,7 +73,7 @@ interface Loaded {
   readonly inherited: Inherited
 }
 
-/** The supply and the names of the accounts stay those of the first generation. */
+/** Checks that a predecessor has epochs, and the same seed and funded accounts as this genesis. */
 export function checkPredecessor(predecessor: Genesis, { config, genesis }: NodeSetup): void {
   const problems: Problem[] = (['seed', 'accounts'] as const)
     .filter((field) => !isDeepStrictEqual(genesis[field], predecessor[field]))
@@ -78,7 +84,7 @@ export function checkPredecessor(predecessor: Genesis, { config, genesis }: Node
     }))
   if (predecessor.protocol.epochBlocks === 0) {
     const expected = 'a network with epochs, because a successor begins with its snapshots'
-    problems.push({ path: 'predecessor', expected, got: textOf(genesis.predecessor) })
+    problems.push({ path: 'predecessor', expected, got: describeValue(genesis.predecessor) })
   }
   if (problems.length > 0) throw new ConfigError(config.genesisFile, problems)
 }
@@ -101,7 +107,7 @@ export class InheritanceFiles {
     this.#summary = folders.inherited
   }
 
-  /** After it resolves, no start needs the predecessor. */
+  /** Saves what was fetched from the predecessor. Afterwards no start needs the predecessor. */
   saveFetched(
     predecessor: Genesis,
     { decision, snapshots }: InheritedFiles,

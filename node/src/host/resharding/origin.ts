@@ -22,8 +22,10 @@ export interface Origin {
 }
 
 /**
- * Checks the exported files of all shards of a network, in order of shard.
- * @throws SnapshotError, with the code `inconsistent` when each is valid and they are no cut.
+ * Verifies the exported snapshots that a new testnet starts from: one of each shard of a network,
+ * in order of shard.
+ * @throws SnapshotError, with the code `inconsistent` if each is valid but they do not fit
+ * together.
  */
 export function readOrigin(files: readonly Uint8Array[], networkId: Hash): Origin {
   const parts = files.map((bytes) => parseExport(bytes, networkId))
@@ -32,13 +34,17 @@ export function readOrigin(files: readonly Uint8Array[], networkId: Hash): Origi
   const [longest = []] = parts
     .map((part) => part.configurations)
     .sort((a, b) => b.length - a.length)
-  const context = { ...contextOf(genesis, 0, 1), predecessor: provedTrustOf(genesis, longest) }
+  const context = {
+    ...originContextOf(genesis, 0, 1),
+    predecessor: provedTrustOf(genesis, longest),
+  }
   return { genesis, cut: readCut(snapshots, context) }
 }
 
 /**
- * Builds the first state of each shard of a network of so many shards, as its validators will.
- * @throws SnapshotError unless each has room, and together they have exactly the supply.
+ * Checks that snapshots can start a network of `shards` shards, by building each shard's first
+ * state as its validators will. Returns the total numbers of accounts and cells.
+ * @throws SnapshotError unless each shard has room, and together they have exactly the supply.
  */
 export function checkOrigin(
   { genesis, cut }: Origin,
@@ -46,7 +52,7 @@ export function checkOrigin(
 ): { readonly accounts: number; readonly cells: number } {
   const sums = { accounts: 0, cells: 0, balances: 0n }
   for (let shard = 0; shard < shards; shard++) {
-    const ledger = ledgerOfCut(cut, contextOf(genesis, shard, shards), tableHash)
+    const ledger = ledgerOfCut(cut, originContextOf(genesis, shard, shards), tableHash)
     sums.accounts += ledger.accountCount
     sums.cells += ledger.cellCount
     sums.balances += ledger.supplyParts().balances
@@ -57,8 +63,11 @@ export function checkOrigin(
   throw new SnapshotError('unproved', reason)
 }
 
-/** No root of a first state depends on the id of the network, which is not made yet. */
-function contextOf(genesis: Genesis, shard: number, shards: number): InheritanceContext {
+/**
+ * The context for building a first state. It uses the predecessor's network id, since no root
+ * depends on the id and the new one does not exist yet.
+ */
+function originContextOf(genesis: Genesis, shard: number, shards: number): InheritanceContext {
   const predecessor = nativeTrustOf(genesis)
   const parameters = {
     ...{ networkId: predecessor.networkId, shard, shards, hashRows: rowHashing.hashRows },

@@ -44,7 +44,7 @@ export class PredecessorAddressBook {
     return address === undefined ? null : new RpcClient(address)
   }
 
-  /** At most so many validators, drawn anew by each call. */
+  /** Clients for at most `count` validators, chosen at random by each call. */
   draw(count: number): RpcClient[] {
     const all = [...this.#addresses.values()]
     const drawn = () => all.splice(Math.floor(Math.random() * all.length), 1)

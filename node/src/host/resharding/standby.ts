@@ -15,9 +15,9 @@ import type { ValidatorStatus } from '../rpc/validator-api.ts'
 import { checkPredecessor, inheritanceContextOf, InheritanceFiles } from './inheritance-files.ts'
 import { PredecessorAddressBook } from './predecessor-address-book.ts'
 
-/** A validator of the predecessor holds a request so long, unless it gets a snapshot to offer. */
+/** How long a predecessor's validator holds a request while it has no snapshot to offer. */
 const WAIT_MS = 4_000
-/** An answer may take this many network delays beyond that, and at least this time. */
+/** An answer's timeout beyond `WAIT_MS`, in network delays; at least `PATIENCE_MIN_MS`. */
 const PATIENCE_DELAYS = 20
 const PATIENCE_MIN_MS = 4_000
 /** The pause after an answer without the decision, which bounds what a Byzantine one costs. */
@@ -25,7 +25,7 @@ const POLL_MS = 100
 const GENESIS_ASKED_AT_ONCE = 3
 const GENESIS_PAUSE_MS = 500
 const GENESIS_TIMEOUT_MS = 10_000
-/** Between two questions to a predecessor that reconfigures, and the time for an answer. */
+/** Pause between two polls for the configurations of a predecessor that reconfigures. */
 const CONFIGURATIONS_PAUSE_MS = 500
 const CONFIGURATIONS_TIMEOUT_MS = 4_000
 const SHARDS_NAMED_MAX = 8
@@ -54,7 +54,7 @@ export class Standby {
     this.#patienceMs = Math.max(PATIENCE_MIN_MS, PATIENCE_DELAYS * genesis.protocol.networkDelayMs)
   }
 
-  /** As far as the predecessor is concerned. */
+  /** The standby's phase and what it waits for, as far as it depends on the predecessor. */
   get status(): StandbyStatus {
     const inheritance = this.#inheritance
     if (inheritance === null) {

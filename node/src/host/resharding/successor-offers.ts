@@ -3,7 +3,7 @@ import { isLastRound } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import type { Retention, SnapshotFile } from '../snapshot/retention.ts'
 
-/** Requests that wait; further ones are answered at once. Each has a timer. */
+/** Maximum number of waiting requests, each with a timer. Further ones are answered at once. */
 const WAITING_MAX = 4_096
 
 interface Sources {
@@ -27,7 +27,10 @@ export class SuccessorOffers {
     this.#sources = sources
   }
 
-  /** Those of the present attempt: one that was cancelled may have left some too. */
+  /**
+   * The snapshots to offer a successor: those that show the last round of the present resharding
+   * attempt. A cancelled attempt may have left others.
+   */
   filesFor(successor: string): SnapshotFile[] {
     const { ledger, index, retention } = this.#sources
     const { drain } = ledger.roots
@@ -54,7 +57,10 @@ export class SuccessorOffers {
     })
   }
 
-  /** A snapshot may have become durable. Returns how many requests have waited for it. */
+  /**
+   * Wakes the waiting requests that have a snapshot now, and returns their number. Call it after a
+   * snapshot may have become durable.
+   */
   onWritten(): number {
     const due = [...this.#waiting].filter(([, successor]) => this.filesFor(successor).length > 0)
     for (const [end] of due) end()

@@ -13,10 +13,7 @@ const CLOSE_CODES = {
   stopping: 1001,
 } as const satisfies Record<DisconnectReason, number>
 
-/**
- * Reads of one client that may wait for their turn: each takes memory, and a request for one is a
- * few bytes.
- */
+/** Maximum number of one client's reads that wait for their turn, since each takes memory. */
 const READS_WAITING_MAX = 1_024
 /** How long a client may take to agree that the connection is closed. */
 const CLOSE_MS = 1_000
@@ -32,7 +29,7 @@ export type MessageHandler = (data: Uint8Array, isBinary: boolean) => void | Pro
  */
 export type Outgoing = string | Uint8Array | readonly (string | Uint8Array)[]
 
-/** What a guard needs to know. */
+/** The limits and callbacks of a {@link ClientGuard}. */
 export interface ClientGuardOptions {
   readonly owner: string
   readonly bufferBytesMax: number
@@ -57,7 +54,7 @@ export class ClientGuard {
   readonly #pings: NodeJS.Timeout
   /** Messages and pings that came and did not have their turn. */
   #waiting = 0
-  /** Things to send to it that did not have theirs. */
+  /** The number of sends to this client that wait for their turn. */
   #readsWaiting = 0
   #isAlive = true
   #isOver = false
@@ -141,8 +138,8 @@ export class ClientGuard {
   }
 
   /**
-   * A polite close frame, and then no waiting: a client that is in the wrong does not get our
-   * memory meanwhile.
+   * Closes the connection with a close frame, and terminates it after `CLOSE_MS`. A slow reader is
+   * terminated at once.
    */
   disconnect(reason: DisconnectReason): void {
     if (this.#isOver) return
@@ -153,7 +150,7 @@ export class ClientGuard {
     setTimeout(() => this.socket.terminate(), CLOSE_MS).unref()
   }
 
-  /** Nothing more is read from a client that waits for its turn. */
+  /** Queues work for the client's turn, and pauses its socket while any is waiting. */
   #takeTurn(work: () => void | Promise<void>): void {
     this.#waiting++
     this.#inTurn(this.#options.messages, () => {

@@ -6,12 +6,15 @@ import type { Unsubscribe } from './validator-api.ts'
 export interface CommitRingRules {
   readonly noticesMax: number
   readonly bytesMax: number
-  /** So many may take `newestBytesMax`, so that large events do not cut readers off at once. */
+  /**
+   * The number of newest events that may take `newestBytesMax`, so that large events do not cut
+   * readers off at once.
+   */
   readonly newest: number
   readonly newestBytesMax: number
 }
 
-/** Those of a validator. */
+/** The bounds of a validator's ring of commit events. */
 export const RING_RULES: CommitRingRules = {
   noticesMax: 4_096,
   bytesMax: 4 * 1_048_576,
@@ -46,7 +49,7 @@ export class CommitRing {
     for (const listener of this.#listeners) listener(notice)
   }
 
-  /** The first one that is left from a height on. */
+  /** The first event at or above a height that is still in the ring. */
   from(height: number): CommitNotice | null {
     const oldest = this.#notices[0]
     return oldest === undefined ? null : this.at(Math.max(height, oldest.height))

@@ -96,7 +96,10 @@ export class CommitteeCalls {
     this.#forwarder.stop()
   }
 
-  /** Once at most, so that a wrong book makes no loop. */
+  /**
+   * Forwards a signed call to its validator. A call is forwarded at most once, so that a wrong
+   * address book makes no loop.
+   */
   async #forward(
     params: ReadParams<'shardnet_callSigned'>,
     { client, turns }: CommitteeCall,
@@ -133,8 +136,8 @@ function notForwarded({ shard, validator }: Seat): RpcResult {
 }
 
 /**
- * The result in a validator's answer; null for any other text. It is cut out and parsed as one
- * string, so a Byzantine validator can neither make us build a large value nor break a batch.
+ * Extracts the result from a validator's answer; null for any other text. The response is parsed as
+ * one string, which bounds what is built and keeps a batch well-formed.
  */
 function signedAnswerIn(text: string): string | null {
   const start = SIGNED_ANSWER.exec(text.slice(0, 64))?.[0].length

@@ -9,9 +9,9 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 export class HttpClient implements ClientConnection {
   readonly socket: Socket
   readonly owner: string
-  /** To its latest request. */
+  /** The response to its latest request. */
   response: ServerResponse | null = null
-  /** Bytes of it that are dealt with. */
+  /** The number of its received bytes that have been handled. */
   #doneBytes = 0
 
   constructor(socket: Socket) {
@@ -28,7 +28,7 @@ export class HttpClient implements ClientConnection {
     return this.socket.bytesRead - this.#doneBytes + this.socket.writableLength
   }
 
-  /** Nothing that it sent is here any more. */
+  /** Records that all bytes received so far have been handled. */
   onDone(): void {
     this.#doneBytes = this.socket.bytesRead
   }
@@ -94,8 +94,8 @@ export class Connections {
   }
 
   /**
-   * Answers that nobody reads are our memory, and so are messages that nobody ends: whoever has
-   * most of them loses the longest first.
+   * Bounds the bytes held for all clients, unread answers and unfinished requests alike. The
+   * address that holds the most loses its largest connection first.
    */
   #boundBuffers(): void {
     const clients = [...this.#clients.values()].map((client) => ({

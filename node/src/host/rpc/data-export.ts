@@ -7,7 +7,7 @@ import { nullIfMissing } from '../../config/files.ts'
 import { hasToken } from '../../config/tokens.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 
-/** An open file keeps its space on the disk after it is pruned. */
+/** Maximum duration of one download, since an open file keeps its disk space after it is pruned. */
 const STREAM_MS_MAX = 3_600_000
 
 interface OpenedFile {

@@ -3,7 +3,7 @@ import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { Unsubscribe, ValidatorApi } from './validator-api.ts'
 
-/** Bytes in flight to one subscriber before the feed waits for it. */
+/** Maximum bytes in flight to one subscriber before the feed waits for it. */
 const FEED_BUFFER_BYTES = 1_048_576
 
 /** What a feed is made of. */

@@ -1,10 +1,10 @@
 import { request as httpRequest } from 'node:http'
 import { FairSlots } from '../../runtime/fair-slots.ts'
 
-/** Calls under way, and the most that each may bring: 40 MB together. */
+/** Maximum forwarded calls in flight, and the maximum size of each answer: 40 MB together. */
 const SMALL = { countMax: 128, bytesMax: 65_536 }
 const LARGE = { countMax: 4, bytesMax: 8 * 1_048_576 }
-/** A little more than the other validator waits for its disk. */
+/** Timeout of a forwarded call: a little more than the other validator waits for its disk. */
 const TIMEOUT_MS = 12_000
 
 /**

@@ -69,7 +69,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
     shardnet_fetchState: async ({ successor, request }) => {
       const bytes = await sources.snapshots.answerSuccessor(successor, request)
       const { shard, validator } = identity
-      return () => ({ networkId, shard, validator, state: bytes && textOf(bytes, 'base64') })
+      return () => ({ networkId, shard, validator, state: bytes && encodeBytes(bytes, 'base64') })
     },
   }
 }
@@ -109,7 +109,7 @@ export function lowestResultHeightOf({ receipts, decisions }: ResultSources): nu
   return Math.max(receipts.lowestHeight, decisions.lowestHeight)
 }
 
-/** An id does not show its height, so null is true only if no height in question is pruned. */
+/** Answers a lookup that found nothing: null if no height in question is pruned, else an error. */
 function notFound(what: string, fromHeight: number, lowestHeight: number): null {
   if (Math.max(1, fromHeight) >= lowestHeight) return null
   const message = `no such ${what} from height ${lowestHeight} on; the results below are pruned here`
@@ -131,7 +131,7 @@ function transactionLookups(sources: ResultSources) {
         result: resultNameOf(result),
         read: read && hexOf(read),
         deal: deal && { id: hexOf(deal), decision: decisions.find(deal)?.decision ?? null },
-        receipt: receipt && textOf(encodeTransactionProof(receipt), 'hex'),
+        receipt: receipt && encodeBytes(encodeTransactionProof(receipt), 'hex'),
       })
     },
   } satisfies Partial<Lookups>
@@ -154,7 +154,10 @@ export function dealLookups(
   } satisfies Partial<Lookups>
 }
 
-/** A block is final before its record is durable, and may be pruned during a read. */
+/**
+ * The lookups of blocks and certificates. A block is final before its record is durable, and may be
+ * pruned during a read.
+ */
 export function blockLookups(reader: ChainReader) {
   const certificateOf = (hash: Hash) => reader.commitCertificate(hash).catch(nullIfPruned)
   const absent = (height: number) => () => {
@@ -216,7 +219,7 @@ function certificateView(
   }
 }
 
-/** `hexOf` is made for short texts; a receipt holds a whole batch. */
-function textOf(bytes: Uint8Array, encoding: 'hex' | 'base64'): string {
+/** Encodes many bytes as text. `hexOf` is made for few, and a receipt holds a whole batch. */
+function encodeBytes(bytes: Uint8Array, encoding: 'hex' | 'base64'): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding)
 }

@@ -37,7 +37,7 @@ export interface MethodContext {
   readonly acknowledgeTimeoutMs: number
 }
 
-/** The same, and the client that asks. */
+/** The context of the methods, with the client that calls. */
 interface CallContext extends MethodContext {
   readonly client: ClientConnection
 }

@@ -5,9 +5,9 @@ export interface RpcLimits {
    * (`FairSlots`).
    */
   readonly connectionsMax: number
-  /** Of these, WebSockets with subscriptions; at most an eighth. */
+  /** Maximum WebSockets with subscriptions; at most an eighth of `connectionsMax`. */
   readonly subscribersMax: number
-  /** Of these, binary streams; at most half. */
+  /** Maximum binary streams; at most half of `connectionsMax`. */
   readonly streamsMax: number
   readonly bodyBytesMax: number
   readonly batchCallsMax: number
@@ -20,7 +20,9 @@ export interface RpcLimits {
   readonly pingIntervalMs: number
   /** Bytes that wait for a client to read them; above it the client is disconnected. */
   readonly clientBufferBytesMax: number
-  /** The same of all clients together; above it the one with most is disconnected. */
+  /**
+   * Maximum bytes held for all clients together; above it the one with the most is disconnected.
+   */
   readonly bufferBytesMax: number
   readonly subscriptionsPerClientMax: number
   readonly callsInFlightPerClientMax: number

@@ -11,7 +11,7 @@ import { decodeStoredEvent } from '../chain/event-history.ts'
 import type { CommitRing } from './commit-ring.ts'
 import type { Lookups } from './validator-api.ts'
 
-/** A real tag is in a few events. Eight bytes that are in all of them end the search early. */
+/** Maximum events decoded in one search. A real tag is in only a few. */
 const DECODED_MAX = 64
 
 type Found = WrittenResult<'shardnet_findTag'>
@@ -43,8 +43,8 @@ export function tagLookups(
         decoded++
         const event = decodeStoredEvent(notice.event)
         found.executed ??= executionIn(event, tag)
-        found.forfeited += placesOf(tag, event.forfeits).length
-        const count = event.credits.flatMap(({ tags }) => placesOf(tag, tags)).length
+        found.forfeited += tagPositionsOf(tag, event.forfeits).length
+        const count = event.credits.flatMap(({ tags }) => tagPositionsOf(tag, tags)).length
         if (count > 0)
           found.credits = { count: count + (found.credits?.count ?? 0), height: event.height }
       }
@@ -55,7 +55,7 @@ export function tagLookups(
 
 function executionIn({ batches, height, blockHash }: CommitEvent, tag: Buffer): Found['executed'] {
   for (const { tags, results, reads } of batches) {
-    for (const place of placesOf(tag, tags)) {
+    for (const place of tagPositionsOf(tag, tags)) {
       const result = results[place]
       if (result === undefined || isWithoutTrace(result)) continue
       const read = readAt(reads, place)
@@ -65,7 +65,7 @@ function executionIn({ batches, height, blockHash }: CommitEvent, tag: Buffer): 
   return null
 }
 
-function placesOf(tag: Buffer, tags: Uint8Array): number[] {
+function tagPositionsOf(tag: Buffer, tags: Uint8Array): number[] {
   const places: number[] = []
   const all = bufferOf(tags)
   // On from the next whole tag: a match across two of them is none.

@@ -52,7 +52,7 @@ export type Unsubscribe = () => void
 export interface ValidatorApi {
   readonly identity: ValidatorIdentity
   status(): ValidatorStatus
-  /** A client asks about the chain and may ask again: no sleep comes before the next block. */
+  /** Keeps the shard from sleeping before its next block, because a client may ask again. */
   keepAwake(): void
   /** How far a join or a standby is, as a sentence; null without one. */
   joining(): string | null
@@ -84,7 +84,7 @@ export interface LiveReading {
   readonly status: ValidatorStatus
   /** Wall clock, for people. */
   readonly timeMs: number
-  /** After so long without a block, its shard stands still. */
+  /** Milliseconds without a block after which the shard counts as stalled. */
   readonly stallAfterMs: number
   readonly record: LiveRecord
   readonly peers: readonly PeerAnswer[]

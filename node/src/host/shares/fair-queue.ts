@@ -21,13 +21,13 @@ export type NextTurn<Work> =
   | { readonly kind: 'wait'; readonly forMs: number }
 
 /**
- * How much less than the others a client may have had at most: a newcomer is served first until it
- * caught up with that.
+ * Maximum lead of a client that has used less time than the others. A newcomer is served first
+ * until it has used that much.
  */
 const AHEAD_MS = 20
 /**
- * After so many newcomers the client that waited longest has a turn: a new connection for each
- * request would otherwise always come first.
+ * Maximum newcomers in a row, after which the client that has waited longest gets a turn. Otherwise
+ * a new connection for each request would always come first.
  */
 const NEWCOMERS_MAX = 8
 

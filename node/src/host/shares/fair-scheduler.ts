@@ -15,9 +15,9 @@ export interface TurnBounds {
  * no longer for them.
  */
 const STRETCH_MS = 5
-/** What Node does around a piece of work, and no clock of ours sees. */
+/** Estimated milliseconds that Node spends around a piece of work, which our clocks miss. */
 const UNSEEN_MS = 0.1
-/** After so many new pieces, those of closed connections leave the queue. */
+/** Number of new pieces of work after which those of closed connections are removed. */
 const SWEEP_EVERY = 32
 
 /** Whether a piece of some client's work runs on this thread. */

@@ -33,7 +33,7 @@ export class SpareTime {
     this.#share = bounds.most
   }
 
-  /** Clients had so much of the thread. */
+  /** Records milliseconds that clients have used of the thread. */
   spend(ms: number): void {
     this.#clientsMs += ms
   }

@@ -2,10 +2,12 @@ import { ConfigError } from '../../config/problems.ts'
 import { KERNEL_NAMES, type KernelName } from './kernel-instance.ts'
 import { passesSelfTest, type TestedKernel } from './self-test.ts'
 
-/** Names the one build to use. */
+/** The environment variable that selects the build of the signature kernel. */
 export const KERNEL_VARIABLE = 'SHARDNET_SIGNATURE_KERNEL'
 
-/** The build that a process uses, and why it uses none of the faster ones. */
+/**
+ * The build of the signature kernel that a process uses, and why it uses none of the faster ones.
+ */
 export interface KernelChoice {
   readonly name: KernelName
   readonly passedOver: Readonly<Partial<Record<KernelName, string>>>
@@ -21,7 +23,7 @@ export function chooseKernel(wanted: string | undefined, load: Load): KernelChoi
   const names = KERNEL_NAMES.filter((name) => !wanted || name === wanted)
   const passedOver: Partial<Record<KernelName, string>> = {}
   for (const name of names) {
-    const problem = problemOf(name, load)
+    const problem = kernelProblemOf(name, load)
     if (problem === null) return { name, passedOver }
     passedOver[name] = problem
   }
@@ -32,7 +34,7 @@ export function chooseKernel(wanted: string | undefined, load: Load): KernelChoi
 }
 
 /** Why a build cannot be used here; null when it can. */
-export function problemOf(name: KernelName, load: Load): string | null {
+export function kernelProblemOf(name: KernelName, load: Load): string | null {
   // The same bytes on every machine, and the tests have run them.
   if (name === 'webassembly') return null
   try {

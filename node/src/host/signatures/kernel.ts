@@ -1,7 +1,12 @@
 import { randomFillSync, randomInt } from 'node:crypto'
 import { must, mustHold, equalBytes } from '@shardnet/protocol/primitives'
 import { createAddonInstance } from './addon-instance.ts'
-import { chooseKernel, KERNEL_VARIABLE, problemOf, type KernelChoice } from './kernel-choice.ts'
+import {
+  chooseKernel,
+  KERNEL_VARIABLE,
+  kernelProblemOf,
+  type KernelChoice,
+} from './kernel-choice.ts'
 import { KERNEL_NAMES, type KernelInstance, type KernelName } from './kernel-instance.ts'
 import { type LanesSwitch, processLanes } from './lanes-switch.ts'
 import { ROW_WORDS, rowCount } from '../../runtime/signature-job.ts'
@@ -26,7 +31,9 @@ const REFUSALS: readonly string[] = [
 ]
 const BROKEN_ARITHMETIC = 3
 
-/** The addon without arithmetic of our own. */
+/**
+ * The native build of the signature kernel that uses only dalek, and none of our vector arithmetic.
+ */
 export const DALEK_KERNEL = 'native-portable'
 
 /** The builds with vector arithmetic, and the rows below which it saves little time or none. */
@@ -36,7 +43,7 @@ const LANES_ROWS_MIN: Readonly<Partial<Record<KernelName, number>>> = {
   'native-avx2': 64,
 }
 
-/** Dalek repeats one in so many calls of the vector arithmetic. */
+/** Dalek repeats one in this many calls of the vector arithmetic, to check it. */
 const REPEAT_ONE_IN = 100
 
 /** Vector arithmetic that does the work of dalek until it is found wrong. */
@@ -59,8 +66,8 @@ type Verdicts = Uint8Array<ArrayBuffer>
 let live: KernelChoice | undefined
 
 /**
- * The build that this thread uses: the one that `SHARDNET_SIGNATURE_KERNEL` names, or the fastest
- * that works here.
+ * The build of the signature kernel that this thread uses: the one that `SHARDNET_SIGNATURE_KERNEL`
+ * names, or the fastest that works here.
  * @throws ConfigError when the variable names none that works.
  */
 export function liveKernel(): KernelChoice {
@@ -68,7 +75,7 @@ export function liveKernel(): KernelChoice {
   return live
 }
 
-/** Whether a build has vector arithmetic of our own. */
+/** Whether a build of the signature kernel uses our own vector (SIMD) arithmetic. */
 export function hasLanes(name: KernelName): boolean {
   return name in LANES_ROWS_MIN
 }
@@ -76,7 +83,7 @@ export function hasLanes(name: KernelName): boolean {
 /** The builds that work here, the fastest first. */
 export function usableKernels(): readonly KernelName[] {
   return KERNEL_NAMES.filter(
-    (name) => problemOf(name, () => SignatureKernel.loadUnguarded(name)) === null,
+    (name) => kernelProblemOf(name, () => SignatureKernel.loadUnguarded(name)) === null,
   )
 }
 
@@ -89,15 +96,18 @@ export class SignatureKernel {
   readonly #instance: KernelInstance
   readonly #lanes: Lanes | null
 
-  /** @param instance decides whenever it is asked. */
+  /**
+   * Wraps a build whose verdicts are final, and optionally faster vector arithmetic that it checks.
+   */
   constructor(instance: KernelInstance, lanes: Lanes | null = null) {
     this.#instance = instance
     this.#lanes = lanes
   }
 
   /**
-   * Starts a build, with dalek as the guard of its vector arithmetic.
-   * @throws when that build cannot be loaded here.
+   * Loads a build of the kernel. If it has vector arithmetic, dalek rechecks a sample of its
+   * verdicts.
+   * @throws Error if that build cannot be loaded here.
    */
   static load(name: KernelName = liveKernel().name): SignatureKernel {
     const rowsMin = LANES_ROWS_MIN[name]
@@ -106,25 +116,27 @@ export class SignatureKernel {
     return new SignatureKernel(createInstance(DALEK_KERNEL), lanes)
   }
 
-  /** A build alone, for tests of its arithmetic: dalek would hide what they look for. */
+  /**
+   * Loads a build without dalek's rechecks, which would hide from tests the errors they look for.
+   */
   static loadUnguarded(name: KernelName): SignatureKernel {
     return new SignatureKernel(createInstance(name))
   }
 
   /**
-   * One byte per row: 1 when the signature holds by ZIP-215, 0 when not. The bytes must not change
-   * during the call.
-   * Defect: rows that point outside of the bytes.
+   * Verifies a job's signatures by ZIP-215, and returns one byte per row: 1 if valid, else 0. The
+   * bytes must not change during the call.
+   * @throws Defect if a row points outside of the bytes.
    */
   verifyRows(job: SignatureJob): Verdicts {
     return this.#verify(callOf(job), { repeatsRefusal: false })
   }
 
   /**
-   * The same verdicts as `verifyRows` for each job, from one call of the kernel when every row of
-   * every job holds: large batches are cheaper per signature. A wrong row costs the jobs beside it
-   * a second check, so only jobs whose author is known, and is penalised for a wrong one, go
-   * together. A refusal stops an author's sequence, so dalek repeats one of our own arithmetic.
+   * Verifies several jobs with the same verdicts as `verifyRows`, in one call of the kernel if all
+   * signatures are valid, which is cheaper. An invalid one costs all jobs a second check, so pass
+   * only jobs whose author is known and is penalised for it. A refusal stops an author's sequence,
+   * so dalek repeats each refusal of our own arithmetic.
    */
   verifyTogether(jobs: readonly SignatureJob[]): readonly Verdicts[] {
     const alone = () => jobs.map((job) => this.#verify(callOf(job), { repeatsRefusal: true }))
@@ -144,9 +156,9 @@ export class SignatureKernel {
 
   #verify(call: Call, { repeatsRefusal }: { readonly repeatsRefusal: boolean }): Verdicts {
     const lanes = this.#lanes
-    if (lanes === null || lanes.switch.defect !== null || rowsOf(call) < lanes.rowsMin)
+    if (lanes === null || lanes.switch.defect !== null || totalRowsOf(call) < lanes.rowsMin)
       return this.#decide(call)
-    const found = verdictsOf(lanes.instance, call)
+    const found = runKernel(lanes.instance, call)
     if (found === null) {
       lanes.switch.switchOff('noPoint')
       return this.#decide(call)
@@ -161,15 +173,21 @@ export class SignatureKernel {
   }
 
   #decide(call: Call): Verdicts {
-    return must(verdictsOf(this.#instance, call), 'the arithmetic of the signature kernel works')
+    return must(runKernel(this.#instance, call), 'the arithmetic of the signature kernel works')
   }
 
-  /** Rows that dalek or an unguarded build checked alone, modulo 2^32: what forgeries cost. */
+  /**
+   * The number of signatures that dalek or an unguarded build has checked one by one, modulo 2^32.
+   * It measures what forgeries cost.
+   */
   get singleChecks(): number {
     return this.#instance.singleChecks()
   }
 
-  /** Public keys of 32-byte seeds laid end to end (RFC 8032, section 5.1.5), in the same order. */
+  /**
+   * Derives the Ed25519 public keys of concatenated 32-byte seeds (RFC 8032, section 5.1.5), in the
+   * same order.
+   */
   derivePublicKeys(seeds: Uint8Array): Uint8Array<ArrayBuffer> {
     mustHold(seeds.length % KEY_BYTES === 0, 'seeds have 32 bytes each')
     reserve(this.#instance, seeds.length).set(seeds)
@@ -190,14 +208,14 @@ function refusesAny(verdicts: Verdicts): boolean {
   return verdicts.includes(0)
 }
 
-function rowsOf({ jobs }: Call): number {
+function totalRowsOf({ jobs }: Call): number {
   return jobs.reduce((sum, job) => sum + rowCount(job), 0)
 }
 
 /** Verdicts of all rows, job after job; null when the instance finds its arithmetic broken. */
-function verdictsOf(instance: KernelInstance, call: Call): Verdicts | null {
+function runKernel(instance: KernelInstance, call: Call): Verdicts | null {
   const { prefix, jobs, allOrNone } = call
-  const count = rowsOf(call)
+  const count = totalRowsOf(call)
   const arenaBytes = jobs.reduce((sum, { bytes }) => sum + bytes.length, 0)
   const verdictsAt = SEED_BYTES + count * ROW_BYTES
   const prefixAt = verdictsAt + count

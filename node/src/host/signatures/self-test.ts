@@ -7,7 +7,7 @@ export interface TestedKernel {
   derivePublicKeys(seeds: Uint8Array): Uint8Array
 }
 
-/** Of the first row. */
+/** The secret seed of the first row's key. */
 const SEED = '9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60'
 
 /**

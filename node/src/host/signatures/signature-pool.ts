@@ -43,7 +43,7 @@ export const SIGNATURE_JOBS_MAX = 1_024
 /** A {@link SignaturePool} as one validator uses it; in the dense mode others use it too. */
 export type SignatureChecks = Pick<SignaturePool, 'verify' | 'warmUp' | 'cpuSeconds' | 'close'>
 
-/** What waits in a worker's port is checked together with what is there when its turn comes. */
+/** Maximum jobs sent to one worker at a time. Those that wait in its port are checked together. */
 const JOBS_PER_WORKER = 32
 
 /** A job up to this size may be checked on the calling thread. */
@@ -52,7 +52,7 @@ const SMALL_JOB = { rows: 64, bytes: 32_768 }
 const HERE_SHARE = 0.15
 const HERE_BURST_MS = 20
 
-/** Of the calling thread; pools of one thread share it. */
+/** The kernel of the calling thread, which all pools of that thread share. */
 let ownKernel: SignatureKernel | undefined
 
 type Verdicts = Uint8Array<ArrayBuffer>
@@ -102,10 +102,7 @@ export class SignaturePool {
     this.#onLanesOff = options.onLanesOff
   }
 
-  /**
-   * A pool whose workers start with the first job: a process that is not needed yet has better
-   * things to do.
-   */
+  /** Creates a pool. Its workers start with the first job, or with `warmUp`. */
   static start(options: SignaturePoolOptions): SignaturePool {
     return new SignaturePool(options)
   }
@@ -238,10 +235,7 @@ export class SignaturePool {
     if (this.jobs === 0) this.#drained?.()
   }
 
-  /**
-   * One crash ends the pool: the kernel is one artefact, and what broke it once may be in the next
-   * job again.
-   */
+  /** Fails the whole pool when one worker crashes, since all run the same kernel. */
   #crash(cause: unknown): void {
     if (this.#ended?.code === 'crashed' || (this.#ended !== undefined && this.jobs === 0)) return
     const reason = cause instanceof Error ? cause.message : String(cause)

@@ -35,7 +35,7 @@ pool.on('message', (first: SignatureJob) => {
     rows += rowCount(job)
     bytes += job.bytes.length
   }
-  for (const verdicts of verdictsOf(jobs)) pool.postMessage(verdicts, [verdicts.buffer])
+  for (const verdicts of verifyJobs(jobs)) pool.postMessage(verdicts, [verdicts.buffer])
   for (const job of jobs) for (const part of [job.bytes, job.rows]) releaseBytes(part)
   const { user, system } = process.threadCpuUsage()
   cpuSeconds[0] = (user + system) / 1e6
@@ -45,7 +45,7 @@ pool.on('message', (first: SignatureJob) => {
  * Verdicts in the order of the jobs. Jobs that need a verdict for each row are never combined with
  * others.
  */
-function verdictsOf(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
+function verifyJobs(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
   const together = jobs.filter(({ verdict }) => verdict === 'all')
   const found = new Map(kernel.verifyTogether(together).map((each, at) => [together[at], each]))
   return jobs.map((job) => found.get(job) ?? kernel.verifyRows(job))

@@ -12,7 +12,7 @@ export type DiskState = DiskLevel | 'exhausted'
 /** From the best to the worst. The index is the value of the metric. */
 export const DISK_STATES: readonly DiskState[] = ['ample', 'low', 'full', 'exhausted']
 
-/** The host calls `tick` so often. */
+/** Interval in milliseconds at which a host calls {@link DiskGuard.tick}. */
 export const DISK_TICK_MS = 1_000
 
 /** What a {@link DiskGuard} reads, and what it has the host do. */
@@ -22,7 +22,7 @@ export interface DiskGuardParts {
   readonly replica: Replica
   /** Bytes that were appended to the log and are not on disk yet. */
   waitingBytes(): number
-  /** Tells the replica `level`, and the operator `state`. */
+  /** Is called when the state changes, with the `level` for the replica and the `state` to log. */
   changed(level: DiskLevel, state: DiskState): void
   /** Runs the steps of the retention. */
   prune(): void
@@ -53,25 +53,34 @@ export class DiskGuard {
     return this.#state
   }
 
-  /** By how much the log may grow before the state is `low`. */
+  /** Bytes by which the log may grow before the disk is `low` and transactions are refused. */
   get ampleBytes(): number {
     return Math.max(0, this.#spaceBytes() - this.#parts.reserve.low)
   }
 
-  /** Whether the replica may get this message of a member. */
+  /**
+   * Whether a member's message may be passed to the replica. On an exhausted disk only fetch
+   * requests may.
+   */
   admits(from: number, message: PeerMessage): boolean {
     if (this.#state === 'ample') return true
     this.#epochs.set(from, Math.max(epochOf(message) ?? 0, this.#epochs.get(from) ?? 0))
     return this.#state !== 'exhausted' || message.kind.startsWith('fetch')
   }
 
-  /** To be called after each append. Not each is worth a question to the file system. */
+  /**
+   * Counts appended records, and checks the free space once enough bytes have accumulated. Call it
+   * after each append.
+   */
   onAppended(records: readonly Uint8Array[]): void {
     for (const { length } of records) this.#uncheckedBytes += length
     if (this.#uncheckedBytes >= this.#parts.reserve.margin / 4) this.check()
   }
 
-  /** Follows the space that is left. To be called at a start. */
+  /**
+   * Measures the space that is left, updates `state`, and prunes if space has become short. Call it
+   * once at the start.
+   */
   check(): void {
     const { reserve } = this.#parts
     const space = this.#spaceBytes()
@@ -89,7 +98,10 @@ export class DiskGuard {
     this.#parts.changed(state === 'exhausted' ? 'full' : state, state)
   }
 
-  /** Notices what no append shows: space that others take or free, and being left behind. */
+  /**
+   * The periodic check. It notices space that other programs take or free, and starts a state sync
+   * if a full disk has left the validator an epoch behind.
+   */
   tick(): void {
     const { retention, replica } = this.#parts
     this.check()

@@ -54,7 +54,7 @@ export class DiskHost {
     return positions
   }
 
-  /** After the replica's start. */
+  /** Starts the periodic check. Call it after the replica has started. */
   start(): void {
     this.guard.check()
     this.#planTick()
@@ -64,7 +64,9 @@ export class DiskHost {
     clearTimeout(this.#timer)
   }
 
-  /** A shard that sleeps writes nothing, and what it writes after waking is checked by itself. */
+  /**
+   * Schedules the next tick. It is put off while the shard sleeps, since it writes nothing then.
+   */
   #planTick(): void {
     const sleepMs = this.#replica.pacemaker.enteredAtMs - performance.now()
     this.#timer = setTimeout(

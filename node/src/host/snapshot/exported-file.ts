@@ -20,18 +20,21 @@ import { tableHash } from '../table-hash.ts'
 const MAGIC = asciiBytes('shardexp')
 const FORMAT = 1
 const CHECKSUM_BYTES = 4
-/** As much as a pod reads. */
+/** Maximum size of the genesis in an exported file, the same as a pod reads. */
 const GENESIS_BYTES_MAX = 256 * 1_048_576
 
-/** Of a network's configurations, from the first on. */
+/** The proofs of a network's configurations, from the first on. */
 type Proofs = readonly ConfigurationProof[]
 
-/** What a checked snapshot is: the state that `epoch` begins with, after the block at `height`. */
+/**
+ * The facts of a verified snapshot: the state that `epoch` begins with, after the block at
+ * `height`.
+ */
 export interface SnapshotFacts {
   readonly networkId: Hash
   readonly shard: number
   readonly epoch: number
-  /** Under which that epoch runs. */
+  /** The configuration under which that epoch runs. */
   readonly configuration: number
   readonly height: number
   readonly timeMs: number
@@ -40,7 +43,10 @@ export interface SnapshotFacts {
   readonly cells: number
 }
 
-/** What stands in front of the snapshot in an exported file (docs/reference/snapshot-format.md). */
+/**
+ * Encodes the head of an exported snapshot file, with the genesis and the proofs of its
+ * configurations (docs/reference/snapshot-format.md).
+ */
 export function encodeExportHead(genesis: Genesis, configurations: Proofs = []): Uint8Array {
   const text = Buffer.from(JSON.stringify(genesis))
   const chain = encodeMembershipFile({ configurations, link: null }, crc32)
@@ -126,7 +132,10 @@ export function checkSnapshot(
   return { ...head, configuration, height, timeMs, stateRoot: executed.roots.state }
 }
 
-/** Without the proofs of possession, which take minutes in a large network: the hash is trusted. */
+/**
+ * Parses a genesis, or returns null. It skips the proofs of possession, which take minutes in a
+ * large network, because the hash is trusted.
+ */
 function genesisIn(text: Uint8Array): Genesis | null {
   try {
     const genesis = GenesisDocument.parse(JSON.parse(new TextDecoder().decode(text)))

@@ -24,8 +24,9 @@ class SnapshotFolderError extends Error {
 }
 
 /**
- * The bytes of an exported file: the genesis and the newest valid snapshot. It only reads the data
- * folder, so the validator may run. `skipped` has a sentence for each newer one that is not valid.
+ * Exports the newest valid snapshot of a data folder, with the genesis, as the bytes of a file. It
+ * only reads, so the validator may be running. `skipped` has a sentence for each newer snapshot
+ * that is not valid.
  * @throws SnapshotFolderError when there is no snapshot, SnapshotError when none is valid.
  */
 export async function exportSnapshot(
@@ -60,7 +61,7 @@ export async function exportSnapshot(
 }
 
 /**
- * Checks the bytes of an exported file against the hash of a genesis.
+ * Verifies an exported snapshot file against a network id, and returns its facts.
  * @throws SnapshotError
  */
 export function verifySnapshot(bytes: Uint8Array, networkId: Hash): SnapshotFacts {
@@ -69,7 +70,8 @@ export function verifySnapshot(bytes: Uint8Array, networkId: Hash): SnapshotFact
 }
 
 /**
- * The genesis in an exported file, which has that hash, and the shard that the file claims.
+ * Reads the genesis and the shard from an exported snapshot file. It checks the genesis against the
+ * network id, and does not verify the snapshot.
  * @throws SnapshotError
  */
 export function describeExport(

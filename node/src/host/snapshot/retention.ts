@@ -17,9 +17,12 @@ export interface SnapshotFile {
   readonly bytes: number
 }
 
-/** One operation on the data folder. The next begins when it is done; a crash may follow any. */
+/**
+ * One file operation of writing a snapshot or pruning. Steps run one after the other, and a crash
+ * may follow any.
+ */
 export type DiskStep =
-  /** These four make a new snapshot under a temporary name, and give it its own. */
+  /** The first four steps write a snapshot under a temporary name, and rename it. */
   | { readonly kind: 'create' }
   | { readonly kind: 'write'; readonly bytes: Uint8Array; readonly offset: number }
   | { readonly kind: 'sync' }
@@ -37,7 +40,7 @@ export interface RetentionOptions {
   readonly index: ChainIndex
   readonly ledger: Ledger
   readonly log: Pick<LogTail, 'earlier' | 'bytesUsed'>
-  /** Of log and snapshots together. */
+  /** The disk budget for the log and the snapshots together, in bytes. */
   readonly diskBytesMax: number
   /** With fewer `spaceBytes`, only the newest snapshot and the log since are kept. */
   readonly pruneBytes: number
@@ -45,11 +48,11 @@ export interface RetentionOptions {
   readonly freeBytes?: () => number
   /** Whether the network began with the ledger of a predecessor. */
   readonly isSuccessor?: boolean
-  /** In place of `PARTS_MAX`. */
+  /** Maximum number of epochs kept in the log; `PARTS_MAX` by default. */
   readonly partsMax?: number
 }
 
-/** If one of them rots, the other one and the log behind it give the state. */
+/** Two snapshots are kept: if one is damaged, the other and the log after it give the state. */
 // mutant: one-snapshot
 const SNAPSHOTS_KEPT = 2
 /**
@@ -60,8 +63,8 @@ const SNAPSHOTS_KEPT = 2
 const HISTORY_SHARE = 1 / 4
 const PARTS_MAX = 16
 /**
- * A snapshot leaves this much of the disk to the log, which ends the process when it cannot write.
- * Not more: on a nearly full disk a snapshot is what lets the log be pruned.
+ * Bytes of the disk that a snapshot leaves to the log, since the process exits if it cannot write
+ * that. It is small, because on a nearly full disk a snapshot is what lets the log be pruned.
  */
 const LOG_RESERVE_BYTES = 2 ** 20
 /** A join writes the validator's own batches again before it prunes. */
@@ -76,21 +79,21 @@ export class Retention {
   #joined: SnapshotDraft | null = null
   #writing: SnapshotDraft | null = null
   #unwrittenBytes = 0
-  /** Of the block that the ledger executes next: a start from a checkpoint may be far behind. */
+  /** The epoch of the block that is executed next. A start from a checkpoint may be far behind. */
   #executingEpoch = Infinity
 
-  /** @param files what the folder has, ascending. */
+  /** Starts with the snapshots that are on disk, ascending by epoch. */
   constructor(options: RetentionOptions, files: readonly SnapshotFile[]) {
     this.#options = options
     this.#files = files
   }
 
-  /** Ascending. */
+  /** The snapshots on disk, ascending by epoch. */
   get files(): readonly SnapshotFile[] {
     return this.#files
   }
 
-  /** Of the snapshots that count against the budget, with the one that is being written. */
+  /** Bytes of the snapshots that count against the disk budget, including one being written. */
   get bytesUsed(): number {
     const writing = this.#writing && { epoch: this.#writing.epoch, bytes: this.#writing.bytesMax }
     return [...this.#files, ...(writing ? [writing] : [])]
@@ -99,9 +102,9 @@ export class Retention {
   }
 
   /**
-   * By how much the log can grow, in the budget and on the file system, and leave space for the
-   * next snapshot; negative when that is lacking already. A start after a crash needs the space of
-   * one segment.
+   * Bytes by which the log can grow, within the budget and the file system, and still leave space
+   * for the next snapshot and for one segment, which a start after a crash needs. Negative if that
+   * space is already lacking.
    */
   get spaceBytes(): number {
     const { log, diskBytesMax } = this.#options
@@ -111,8 +114,8 @@ export class Retention {
   }
 
   /**
-   * The `spaceBytes` after a join has replaced log and snapshots; 0 when the file system cannot
-   * take the fetched pieces and their snapshot first.
+   * What `spaceBytes` would be after a state sync has replaced the log and the snapshots; 0 if the
+   * file system has no room for the fetched pieces and their snapshot first.
    */
   get spaceAfterJoinBytes(): number {
     const { log, diskBytesMax } = this.#options
@@ -126,26 +129,32 @@ export class Retention {
     return this.spaceBytes < this.#options.pruneBytes
   }
 
-  /** Whether space is short, and `steps` has something to give up. */
+  /** Whether disk space is short and pruning can free some. */
   get canFreeSpace(): boolean {
     return (this.#files.at(-1)?.epoch ?? 0) > this.#options.index.first.epoch && this.isShort
   }
 
-  /** Whether others wait for a snapshot that is not durable yet; run `steps` until it is. */
+  /**
+   * Whether a successor or a newcomer waits for a snapshot that is not durable yet. Run `steps`
+   * until it is.
+   */
   get isOwing(): boolean {
     return [this.#frozen, this.#writing].some((due) => due !== null && this.#isAwaited(due.epoch))
   }
 
   /**
-   * No checkpoint may be taken now: a restart has to execute the epoch end again. Else `kill -9` of
-   * all would leave nobody with its snapshot.
+   * Whether checkpoints must wait, because an epoch's snapshot is not written yet. A restart has to
+   * execute the epoch end again, or `kill -9` of all validators would leave nobody with it.
    */
   get isHoldingCheckpoint(): boolean {
     // mutant: unheld-checkpoint
     return this.#frozen !== null || this.#writing !== null
   }
 
-  /** To be called right after each executed block. An end replaces one that still waits. */
+  /**
+   * Notes an executed block; call it right after each. At an epoch end it freezes the state for a
+   * snapshot, replacing one that still waits.
+   */
   onExecuted({ header, body }: Proposal): void {
     const epoch = header.epoch + 1
     this.#executingEpoch = body.mark?.kind === 'end' ? epoch : header.epoch
@@ -153,15 +162,15 @@ export class Retention {
       this.#frozen = { epoch, state: this.#options.ledger.freeze() }
   }
 
-  /** A state came from peers. */
+  /** Takes a state that was fetched from peers, to be written as the next snapshot. */
   onJoined(draft: SnapshotDraft): void {
     this.#joined = draft
   }
 
   /**
-   * What can be done now. One run at a time; run it when a start has executed its log, after an
-   * epoch end was executed, an epoch start logged, and a join. A run that is left early gives its
-   * snapshot up, unless others wait for it.
+   * Yields the file operations that are due: pruning, and writing snapshots. Run one at a time:
+   * when a start has executed its log, and after an executed epoch end, a logged epoch start, or a
+   * join. A run that is left early gives its snapshot up, unless others wait for it.
    */
   *steps(): Generator<DiskStep, void, void> {
     for (;;) {
@@ -198,9 +207,10 @@ export class Retention {
   }
 
   /**
-   * A successor starts from the snapshots that show a last round, and needs its predecessor until
-   * it has one of its own. Newcomers start from the first of a configuration. These lie outside the
-   * budget, which must not keep a shard or a whole network stopped.
+   * Whether others wait for this epoch's snapshot. A successor starts from those that show a last
+   * round, and needs its predecessor until it has one of its own. Newcomers start from the first of
+   * a configuration. These lie outside the budget, which must not keep a shard or a network
+   * stopped.
    */
   #isAwaited(epoch: number): boolean {
     const { index, context, isSuccessor = false } = this.#options
@@ -225,7 +235,10 @@ export class Retention {
     return isAwaited ? ofDisk : Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk)
   }
 
-  /** Not before its epoch start is durable: a snapshot ahead of the log stands for a join. */
+  /**
+   * Drafts the frozen state's snapshot, but only once its epoch start is durable: a snapshot ahead
+   * of the log would be taken for a join.
+   */
   #takeFrozen(): SnapshotDraft | null {
     const frozen = this.#frozen
     const link = frozen && this.#options.index.partOf(frozen.epoch)?.link

@@ -36,7 +36,7 @@ export class SnapshotFolder {
     return found.sort((a, b) => a.epoch - b.epoch)
   }
 
-  /** At most `length` bytes. */
+  /** Reads at most `length` bytes of an epoch's snapshot. */
   read(epoch: number, offset: number, length: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(length)
     return this.#withFile(epoch, async (file) => bytes.subarray(0, await file.read(bytes, offset)))

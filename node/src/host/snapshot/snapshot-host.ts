@@ -21,10 +21,10 @@ import { JoinHost } from './join-host.ts'
 import { SnapshotManager } from './snapshot-manager.ts'
 import { isHalfOver, SnapshotPace } from './snapshot-pace.ts'
 
-/** A peer has this many network delays for a piece of the state, and at least this time. */
+/** A peer's timeout for a piece of the state, in network delays; at least `TIMEOUT_MIN_MS`. */
 const TIMEOUT_DELAYS = 20
 const TIMEOUT_MIN_MS = 2_000
-/** A restart reads the file of a join at once. This is about twice the largest state. */
+/** Maximum size of a join's file, which a restart reads whole: about twice the largest state. */
 const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
 /** A newcomer's pause between two requests: its committee is writing the snapshot just now. */
 const ARRIVAL_POLL_MS = 50
@@ -52,7 +52,7 @@ export class SnapshotHost {
   #standby: Standby | null = null
   /** Settles when the standby writes no more. */
   #inheriting: Promise<unknown> = Promise.resolve()
-  /** Until a snapshot has made them unnecessary. */
+  /** The files fetched from the predecessor; null once a snapshot has made them unnecessary. */
   #inheritance: InheritanceFiles | null
   #retry: NodeJS.Timeout | undefined
   #isStopped = false
@@ -112,7 +112,7 @@ export class SnapshotHost {
       .catch(this.#reports.onFatal)
   }
 
-  /** Right after each executed block. */
+  /** Starts a snapshot or a checkpoint if one is due. Call it right after each executed block. */
   onExecuted(proposal: Proposal): void {
     const { retention } = this.#chain.snapshots
     retention.onExecuted(proposal)
@@ -196,7 +196,7 @@ export class SnapshotHost {
     this.#join?.onAnswer(from, bytes)
   }
 
-  /** After the last executed block. */
+  /** Stops all work, and saves a last checkpoint. Call it after the last executed block. */
   async stop(): Promise<void> {
     const isHeld = this.#chain.snapshots.retention.isHoldingCheckpoint || this.#join !== null
     this.#isStopped = true

@@ -18,11 +18,13 @@ export interface Snapshots {
 /** Carries out what `Retention` decides, beside consensus, and reads snapshots for peers. */
 export class SnapshotManager {
   readonly #snapshots: Snapshots
-  /** Apart, because a server forgets the index of each file that it is not offered. */
+  /**
+   * One server for each audience, since a server forgets the index of files that it is not offered.
+   */
   readonly #servers: { readonly member: StateServer; readonly successor: StateServer }
   readonly #warn: (sentence: string) => void
   readonly #pace: SnapshotPace
-  /** Not offered any more, so that peers get the other snapshot. */
+  /** The snapshots found damaged. They are no longer offered, so that peers get the other one. */
   readonly #damaged = new WeakSet<SnapshotFile>()
   #running: Promise<void> = Promise.resolve()
   #isStopped = false

@@ -1,11 +1,11 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import type { DiskStep } from './retention.ts'
 
-/** Of the consensus thread's time. */
+/** The fraction of the consensus thread's time that writing a snapshot may take. */
 const SHARE = 1 / 16
-/** A small state is written at once. */
+/** Milliseconds of work before pauses begin, so that a small state is written at once. */
 const FREE_MS = 200
-/** A process that was frozen in a slice did not work so long, and a stop waits for the pause. */
+/** Maximum pause. A frozen process overstates its work, and a shutdown waits for the pause. */
 const PAUSE_MAX_MS = 500
 
 /** Spreads the writing of a large snapshot, so that throughput has no dip after an epoch end. */

@@ -4,9 +4,8 @@ import type { StateEntry } from '@shardnet/protocol/ledger'
 const HEAD_BYTES = 8
 
 /**
- * Entries one behind the other in few large arrays. Clients decide how many a state has: as
- * objects, those of a full shard would take more than a gigabyte, and no validator of it would come
- * back.
+ * State entries, packed into a few large arrays. This bounds their memory to little more than their
+ * bytes, however many entries clients create.
  */
 export class PackedEntries implements Iterable<StateEntry> {
   readonly #pages: DataView<ArrayBuffer>[] = []

@@ -3,8 +3,7 @@ import { crc32 } from 'node:zlib'
 export const CHECKSUM_BYTES = 4
 
 /**
- * A value behind a checksum over key and value: LevelDB has checksums of its own but reads without
- * looking at them.
+ * Prefixes a value with a checksum over key and value, so that damage is detected when it is read.
  * @param sealed is written and returned; `CHECKSUM_BYTES` longer than the value.
  */
 export function sealEntry(

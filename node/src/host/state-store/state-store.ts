@@ -12,7 +12,7 @@ import { PackedEntries } from './packed-entries.ts'
 import { CHECKSUM_BYTES, openEntry, sealEntry } from './sealed-entry.ts'
 import { platformError } from './state-folder-error.ts'
 
-/** Whose state it is. */
+/** The folder, network and shard of a state store. */
 export interface StateStoreOptions {
   /** The store's own folder; made when it is missing. */
   readonly directory: string
@@ -181,7 +181,10 @@ export class StateStore {
   }
 }
 
-/** From Node's pool: a small array of its own is moved off V8's heap when native code reads it. */
+/**
+ * A buffer of this length, from Node's pool: a small array of its own is moved off V8's heap when
+ * native code reads it.
+ */
 function resized(buffer: Buffer<ArrayBuffer>, length: number): Buffer<ArrayBuffer> {
   return buffer.length === length ? buffer : Buffer.allocUnsafe(length)
 }
