@@ -19,9 +19,9 @@ const NO_PAYLOAD = new Uint8Array(0)
 
 /** An Ed25519 key pair whose secret may lie elsewhere, or that signs with a faster library. */
 export interface SigningKey {
-  /** 32 bytes. */
+  /** The public key, 32 bytes. */
   readonly publicKey: Uint8Array
-  /** The signature, 64 bytes. */
+  /** Signs a message, and returns the signature of 64 bytes. */
   sign(message: Uint8Array): Uint8Array
 }
 
@@ -53,7 +53,7 @@ export function slotOf(address: Uint8Array): number {
  * const bytes = signer.transfer({ nonce: 0, validUntil: 200, fee: 1 }, [{ address, amount: 10 }])
  */
 export class AccountSigner {
-  /** The account's ed25519 key. */
+  /** The account's Ed25519 public key. */
   readonly key: Uint8Array
   readonly slot: number
   readonly networkId: Hash
@@ -61,8 +61,9 @@ export class AccountSigner {
   readonly #signingKey: SigningKey
 
   /**
-   * `key`: the account's ed25519 key, or the 32 bytes that it comes from; `slot`: the first two
-   * bytes of its address.
+   * Creates the signer of one account in one network.
+   * @param key the account's Ed25519 key pair, or its seed of 32 bytes.
+   * @param slot the first two bytes of the account's address.
    */
   constructor(networkId: Hash, key: Uint8Array | SigningKey, slot: number) {
     this.slot = slot
@@ -72,18 +73,19 @@ export class AccountSigner {
     this.key = this.#signingKey.publicKey
   }
 
-  /** A transfer to payees in any shards. */
+  /** Signs a transfer to payees in any shards. */
   transfer(terms: TransactionTerms, payees: readonly Payee[]): Uint8Array {
     return this.#signed(encodeTransfer({ ...this.#headerOf(terms), payees }))
   }
 
-  /** A put, compareAndSet or get on a cell of the account's own shard. */
+  /** Signs a put, compareAndSet or get on a cell of the account's own shard. */
   cellTransaction(terms: TransactionTerms, operation: CellOperation): Uint8Array {
     return this.#signed(encodeCellTransaction({ ...this.#headerOf(terms), operation }))
   }
 
   /**
-   * A lock transaction, unchecked. `Testnet.lock` finds the index and checks the terms.
+   * Signs a payer's lock transaction for a deal without checking it. `Testnet.lock` also finds the
+   * payer's index and checks the terms.
    */
   lock(
     terms: Omit<TransactionTerms, 'payload'>,
@@ -92,17 +94,17 @@ export class AccountSigner {
     return this.#signed(encodeLock(this.#headerOf(terms), lock))
   }
 
-  /** A resharding request or its cancel, for shard 0. The seed has to be `ownerSeedOf(root)`. */
+  /** Signs a request to shard 0 to start or cancel a resharding. It needs the owner's key. */
   reshardRequest(request: ReshardRequest): Uint8Array {
     return this.#signed(encodeReshardRequest(this, request))
   }
 
-  /** New keys for a validator, for shard 0. The seed has to be `ownerSeedOf(root)`. */
+  /** Signs a request to shard 0 to register a validator's new keys. It needs the owner's key. */
   registerRequest(request: RegisterRequest): Uint8Array {
     return this.#signed(encodeRegisterRequest(this, request))
   }
 
-  /** The key of a named cell in the account's own slot, which is always of its shard. */
+  /** Derives the key of a named cell. It lies in the account's slot, and so in its shard. */
   ownCell(name: string): Uint8Array {
     return cellKeyOf(this.slot, new TextEncoder().encode(name))
   }

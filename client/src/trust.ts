@@ -11,11 +11,12 @@ const { G1, G2, longSignatures } = bls12_381
 
 type Key = typeof G1.Point.BASE
 
-/**
- * BLS12-381 with public keys in G1, in plain JavaScript. It takes what the validators' blst takes.
- */
+/** Verifies BLS12-381 signatures in plain JavaScript. It accepts the same ones as blst does. */
 class PortableBls {
-  /** Decoding checks the subgroup. The genesis and proved configurations bound their number. */
+  /**
+   * Caches decoded keys, since decoding checks the subgroup. The genesis and the proved
+   * configurations bound their number.
+   */
   readonly #keys = new Map<string, Key>()
 
   verifyAggregate(blsKeys: readonly string[], preimage: Uint8Array, bytes: Uint8Array): boolean {
@@ -50,7 +51,7 @@ export interface SignedQuestion {
   readonly networkId: Hash
   /** The shard that the question is about. */
   readonly shard: number
-  /** Of the validator that was asked, under the newest configuration. */
+  /** The peer key of the validator that was asked, under the newest configuration. */
   readonly peerKey: string
   readonly request: string
 }

@@ -1,4 +1,4 @@
-/** What `setTimeout` takes; more would end at once. */
+/** The longest delay that `setTimeout` supports. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 const LINGER_MS = 500
 
@@ -18,7 +18,7 @@ export function pause(pauseMs: number, signal?: AbortSignal): Promise<void> {
   })
 }
 
-/** What ends a piece of work early. */
+/** The abort signal and the timeout of an operation. */
 export interface Limits {
   readonly signal?: AbortSignal | undefined
   readonly timeoutMs?: number | undefined
@@ -77,8 +77,9 @@ export function firstOf<Candidate, T>(
 }
 
 /**
- * Fails as soon as `signal` aborts, but gives the request a moment to end by itself. A request that
- * is cut off costs its connection, and through `kubectl port-forward` it can cost all of them.
+ * Runs a request, and rejects as soon as `signal` aborts, but gives the request a moment to finish.
+ * A request that is cut off costs its connection, and through `kubectl port-forward` it can cost
+ * all of them.
  */
 export function lingering<T>(
   signal: AbortSignal,

@@ -8,7 +8,7 @@ export function accountSeed(seed: string, shard: number, index: number): Uint8Ar
   return accountSeedsOf(seed)(shard, index)
 }
 
-/** {@link accountSeed} for many accounts, with one preimage for all of them. */
+/** Returns a function that derives the seeds of many accounts, faster than {@link accountSeed}. */
 export function accountSeedsOf(seed: string): (shard: number, index: number) => Uint8Array {
   const preimage = joinBytes([ACCOUNT_DOMAIN, new TextEncoder().encode(seed), new Uint8Array(6)])
   const tail = new DataView(preimage.buffer, preimage.length - 6)
@@ -20,9 +20,9 @@ export function accountSeedsOf(seed: string): (shard: number, index: number) => 
 }
 
 /**
- * The slot of account `index` of a first generation's shard. The index counts with its 16 bits
- * reversed (the van der Corput sequence), so any number of accounts lies evenly over the shard's
- * slots, and each shard of a successor gets its share.
+ * The slot of funded account `index` of a first generation's shard. The index counts with its 16
+ * bits reversed (the van der Corput sequence), so any number of accounts spreads evenly over the
+ * shard's slots, and over the shards of a successor.
  */
 export function accountSlot(shard: number, shards: number, index: number): number {
   const { first, end } = slotRangeOf(shard, shards)

@@ -17,24 +17,26 @@ const GenesisMember = z.strictObject({
   proofOfPossession: hexText(BLS_SIGNATURE_BYTES),
 })
 
-/** The keys of the validators whose ids have one shard. */
+/**
+ * Schema of one shard's entry in the genesis: the public keys of the validator ids of that shard.
+ */
 export const GenesisCommittee = z.strictObject({
   shard: ShardNumber,
   members: z.array(GenesisMember),
 })
 
-/** A `ConfigurationProof` of a ceremony's root group, as hexadecimal text. */
+/** Schema of the proof that a ceremony's root group drew the first seats, as hexadecimal text. */
 export const CeremonyProof = z
   .string()
   .regex(/^(?:[0-9a-f]{2}){1,4096}$/, 'at most 4096 bytes as lower-case hexadecimal text')
 
-/** Bytes of the instance id. */
+/** Length in bytes of `instance`, the field of a genesis that tells two runs of one seed apart. */
 export const INSTANCE_BYTES = 16
 const SEED_CHARACTERS_MAX = 256
 
 /**
- * Everything that the validators of one testnet agree on before the first block. Its hash is the
- * network id.
+ * Schema of `genesis.json`: everything that the validators of one testnet agree on before the first
+ * block. Its hash is the network id.
  */
 export const GenesisDocument = z
   .strictObject({

@@ -10,10 +10,13 @@ import {
 import { type Genesis, PEER_KEY_BYTES } from './genesis-document.ts'
 import type { ProtocolParameters } from './protocol-parameters.ts'
 
-/** The epoch of the committees in a genesis. */
+/** The number of a network's first epoch. */
 export const GENESIS_EPOCH = 0
 
-/** The network id: the hash of the genesis without its proofs of possession and of the draw. */
+/**
+ * Computes the network id: the hash of the genesis, without the proofs of possession and the proof
+ * of the ceremony's draw.
+ */
 export function networkIdOf(genesis: Genesis): Hash {
   const seed = new TextEncoder().encode(genesis.seed)
   const writer = new ByteWriter(256 + seed.length)
@@ -53,7 +56,7 @@ function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {
   writer.u8(protocol.routing === 'xor' ? 1 : 0).u32(protocol.reconfigureEveryMs)
 }
 
-/** What each account of the table holds before the first block. */
+/** The balance of each funded account before the first block. */
 export function balanceOf(genesis: Genesis): number {
   return Number(genesis.accounts.balance)
 }
@@ -80,12 +83,12 @@ export function hasConfigurations({ ceremony, protocol }: Genesis): boolean {
   return ceremony !== undefined || protocol.reconfigureEveryMs > 0
 }
 
-/** The keys of the genesis by validator id, whoever sits where. */
+/** The public keys of the genesis, grouped by validator id and not by the seats that were drawn. */
 export function registryOf(genesis: Genesis): Committee[] {
   return genesis.committees.map(keysOf)
 }
 
-/** Where a validator of this genesis sits under configuration 0. */
+/** The seat (shard and index) that a validator id has when the network starts. */
 export function firstSeatOf(genesis: Genesis, id: ValidatorId): Seat {
   for (const [shard, ids] of firstSeatsOf(genesis)?.entries() ?? []) {
     const validator = ids.findIndex((each) => seatName(each) === seatName(id))

@@ -74,12 +74,12 @@ export const ProtocolParameters = z
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>
 
 /**
- * The longest that a sleeping shard goes without a block when the proposer is down too. Status and
- * conditions report a shard after 13 and 15 s, so they need not know of sleep.
+ * The longest time that a sleeping shard goes without a block when the proposer is down too. Status
+ * and conditions report a stall after 13 and 15 s, so they need not know of sleep.
  */
 const BLOCK_GAP_MS_MAX = 11_000
 const STALL_MS_MIN = BLOCK_GAP_MS_MAX + 2_000
-/** Whoever sets a shorter idle interval or shorter epochs wants blocks to pass without load. */
+/** The least values at which shards sleep. Whoever sets less wants blocks even without load. */
 const SLEEPS_FROM = { idleBlockIntervalMs: 1_000, epochBlocks: 1_000 }
 
 /**
@@ -94,8 +94,8 @@ export function sleepMsOf(protocol: ProtocolParameters): number {
 }
 
 /**
- * Milliseconds after which a shard of `size` members counts as standing still: longer than a
- * healthy one goes without a block, also if f proposers in a row are down.
+ * Milliseconds without a block after which a shard of `size` members counts as stalled. It is
+ * longer than any gap of a healthy shard, even if f proposers in a row are down.
  */
 export function stallAfterMsOf(
   timing: Pick<ProtocolParameters, 'idleBlockIntervalMs' | 'blockIntervalMs' | 'viewTimeoutMs'>,

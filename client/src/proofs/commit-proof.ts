@@ -25,7 +25,7 @@ export interface ProofProblem {
     | 'resharded'
     | 'pruned'
     | 'noProof'
-  /** For people; never has text that the validator chose. */
+  /** An explanation for people. It never contains text that the validator chose. */
   readonly reason: string
 }
 
@@ -33,7 +33,10 @@ export function invalid(code: ProofProblem['code'], reason: string): ProofProble
   return { kind: 'invalid', code, reason }
 }
 
-/** A trust anchor with the configurations that have been proved from it so far. */
+/**
+ * What a client verifies certificates against: the network id and committees of a genesis, and the
+ * later configurations that have been proved so far.
+ */
 export interface GenesisTrust extends Trust {
   readonly configurations: Configurations
 }
@@ -64,7 +67,10 @@ const PROBLEMS = {
   badSignature: invalid('badCertificate', 'a wrong signature'),
 }
 
-/** Verifies a commit certificate. Null if a quorum of `shard` committed the header. */
+/**
+ * Verifies a header's commit certificate. Returns null if a quorum of `shard` committed it, and
+ * otherwise the problem.
+ */
 export function commitProblemOf(
   header: BlockHeader,
   certificate: Certificate,
@@ -83,7 +89,10 @@ export function addConfiguration(proof: CertifiedHeader, trust: GenesisTrust): P
   return null
 }
 
-/** Whether a link proves that the network of `trust` gave its ledger to `successor`, for good. */
+/**
+ * Whether an epoch link proves that the network of `trust` has irrevocably handed its ledger over
+ * to the network with the id `successor`.
+ */
 export function isSuccession(link: EpochLink, successor: string, trust: Trust): boolean {
   const { drain } = link.header.executed.roots
   if (!isLastRound(drain, 0) || drain.successor !== successor) return false

@@ -36,19 +36,19 @@ import type { RpcMethod, RpcParams, RpcReply } from '../rpc/rpc-methods.ts'
 const TIMEOUT_MS = 30_000
 const AGE_MS_MAX = 60_000
 const POLL_EVERY_MS = 50
-/** The operator's limit. It bounds what a validator makes us download: 12 MB. */
+/** Maximum seats of a fetched genesis, as in the operator. It bounds the download to 12 MB. */
 const SEATS_MAX = 65_536
-/** The largest answer is a receipt, which holds a whole batch. */
+/** Maximum size of an answer. The largest is a receipt, which holds a whole batch. */
 const ANSWER_BYTES_MAX = 8 * 1_048_576
 const PAGE_BYTES_MAX = 131_072
 const PAGED: ReadonlySet<RpcMethod> = new Set(['shardnet_getGenesis', 'shardnet_getConfigurations'])
 
-/** One untrusted validator, with the limits for its answers. */
+/** The untrusted validator that proofs are fetched from, with the limits for its answers. */
 export interface ProofSource {
   readonly client: Pick<RpcClient, 'call'>
   /** Deadline for all requests of one call together; 30 s by default. */
   readonly timeoutMs?: number
-  /** Ends the call, which then throws its reason. */
+  /** Aborts the call, which then throws the signal's reason. */
   readonly signal?: AbortSignal
   /**
    * Greatest age of the header that proves an account or cell, by the local clock; 60 s by default.
@@ -56,7 +56,7 @@ export interface ProofSource {
   readonly ageMsMax?: number | undefined
 }
 
-/** A fact under the roots of a committed header: it held after `header.executed.height`. */
+/** A fact that was verified against a committed header. It held after `header.executed.height`. */
 export type Proved<Fact> = { readonly kind: 'proved'; readonly header: BlockHeader } & Fact
 
 /**
@@ -102,20 +102,26 @@ export function followConfigurations(
   source: ProofSource,
   wanted?: number,
 ): Promise<ProofProblem | null> {
-  return withDeadline(source, (call) => follow(call, trust, wanted))
+  return withDeadline(source, (call) => followPages(call, trust, wanted))
 }
 
-/** The same from a validator of the successor of `trust`'s network, which may be gone by now. */
+/**
+ * As {@link followConfigurations}, but asks a validator of the successor of `trust`'s network,
+ * since that network may be gone.
+ */
 export function followPredecessor(
   trust: GenesisTrust,
   source: ProofSource,
   wanted: number,
 ): Promise<ProofProblem | null> {
-  return withDeadline(source, (call) => follow(call, trust, wanted, { ofPredecessor: true }))
+  return withDeadline(source, (call) => followPages(call, trust, wanted, { ofPredecessor: true }))
 }
 
-/** Each page has to bring a proof that is new, so a validator cannot keep us asking. */
-async function follow(
+/**
+ * Fetches and verifies configurations page by page. Each page has to bring a new proof, so a
+ * validator cannot keep us asking.
+ */
+async function followPages(
   call: Call,
   trust: GenesisTrust,
   wanted?: number,
@@ -188,8 +194,8 @@ export async function verifyCell(
 }
 
 /**
- * Fetches and verifies where a shard stands in a resharding; `drain` is null if it never began one.
- * Shard 0's rounds `open` and `decided` are the outcome of that attempt for good.
+ * Fetches and verifies a shard's progress in a resharding; `drain` is null if it never began one.
+ * Shard 0's rounds `open` and `decided` are the final outcome of that attempt.
  * @throws RpcCallError if the validator is unreachable.
  */
 export async function verifyDrain(
@@ -207,11 +213,11 @@ export async function verifyDrain(
 /** What the proof of a transaction shows. */
 export interface TransactionFact {
   readonly result: ResultName
-  /** What a `get` that ended OK read; null for every other transaction. */
+  /** The value that a successful `get` read; null for every other transaction. */
   readonly read: Uint8Array | null
   /** False for a result without effect: another copy of the transaction may have had one. */
   readonly isConclusive: boolean
-  /** Its bytes. */
+  /** The bytes of the signed transaction. */
   readonly transaction: Uint8Array
 }
 
@@ -239,7 +245,7 @@ export function verifyTransaction(
       const proof = decodeTransactionProof(bytesOfHex(reply.receipt))
       if (proof.kind === 'malformed') return MALFORMED
       const verdict =
-        (await follow(call, trust, proof.value.header.configuration)) ??
+        (await followPages(call, trust, proof.value.header.configuration)) ??
         verifyTransactionProof(proof.value, id, trust)
       if (verdict.kind === 'invalid') return verdict
       const { result, read, transaction } = verdict
@@ -252,10 +258,13 @@ export function verifyTransaction(
 const MALFORMED = invalid('malformed', 'an answer that cannot be read')
 const WRONG_ROOT = invalid('wrongRoot', 'the proof does not lead from this key to the state root')
 
-/** The header is checked; the bytes are said to be a proof under its state root. */
+/** A verified header, and unverified bytes that should be a proof under its state root. */
 type StateAnswer = Proved<{ readonly bytes: Uint8Array }>
 
-/** A drained shard goes on signing fresh headers, over a state that its successor changes. */
+/**
+ * As `fetchState`, but refuses a drained shard: it goes on signing fresh headers over a state that
+ * its successor changes.
+ */
 async function fetchLiveState(
   ...question: Parameters<typeof fetchState>
 ): Promise<StateAnswer | ProofProblem> {
@@ -267,8 +276,9 @@ async function fetchLiveState(
 }
 
 /**
- * A validator proves its present state alone, which a header shows some blocks later or never. The
- * proofs wait here and not there, so that a request leaves no state in the validator.
+ * Fetches a state proof with a committed header for it. A validator proves only its present state,
+ * which a header shows some blocks later or never. The proofs wait here, so that a request leaves
+ * no state in the validator.
  */
 function fetchState(
   kind: 'account' | 'cell',
@@ -293,7 +303,7 @@ function fetchState(
       const { header, certificate } = commit.value
       // Under the root of any other shard the key is provably absent.
       const problem =
-        (await follow(call, trust, header.configuration)) ??
+        (await followPages(call, trust, header.configuration)) ??
         commitProblemOf(header, certificate, shard, trust) ??
         ageProblemOf(header, trust, source)
       const proof = proofs.get(header.executed.roots.state)

@@ -48,17 +48,17 @@ export interface TransactionProof {
 
 /** The result of {@link verifyTransactionProof}; `result` is a result code. */
 export type ProofVerdict =
-  /** Executed at or below `height`. */
+  /** The transaction was executed at or below `height`. */
   | {
       readonly kind: 'proved'
       readonly height: number
       readonly result: number
       /**
-       * What a `get` that ended OK read, empty when there was no such cell; null for every other
-       * transaction.
+       * The value that a successful `get` read, empty if there was no such cell; null for every
+       * other transaction.
        */
       readonly read: Uint8Array | null
-      /** Its bytes. */
+      /** The bytes of the signed transaction. */
       readonly transaction: Uint8Array
     }
   | ProofProblem
@@ -110,9 +110,7 @@ function findIn(body: Uint8Array, id: Hash, networkId: Hash) {
   return null
 }
 
-/**
- * Canonical bytes of a proof: what `receipt` of shardnet_getTransaction is, as hexadecimal text.
- */
+/** Encodes a transaction's proof. `shardnet_getTransaction` returns these bytes as `receipt`. */
 export function encodeTransactionProof(proof: TransactionProof): Uint8Array {
   const writer = new ByteWriter(1024 + proof.batchBody.length)
   writeCertifiedHeader(writer, proof)

@@ -10,16 +10,19 @@ import { PEER_SIGNATURE_BYTES, TAG_BYTES } from '@shardnet/protocol/wire'
 import { hexText, SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from '../genesis/shapes.ts'
 import { hash, hex, listOf, whole } from './rpc-shapes.ts'
 
-/** The most entry points that a validator names. */
+/**
+ * Maximum number of entry points in an answer: addresses at which clients may find the testnet
+ * after a resharding.
+ */
 export const ENTRY_POINTS_MAX = 8
-/** The most calls in one signed request. */
+/** Maximum number of JSON-RPC calls in one request of `shardnet_callSigned`. */
 export const SIGNED_CALLS_MAX = 3
-/** Twice the largest transaction as text. */
+/** Maximum length of a signed request: twice the largest transaction as text. */
 const REQUEST_CHARACTERS_MAX = 262_144
-/** An epoch link of the largest committee has about 1 KB. */
+/** Maximum hexadecimal digits of an epoch link. That of the largest committee has about 1 KB. */
 const LINK_DIGITS_MAX = 8_192
 
-/** Without a path or a user, so a validator cannot make a client ask for a resource. */
+/** Schema of `host:port`. It has no path or user, so a validator cannot choose what is fetched. */
 const address = z
   .string()
   .regex(/^(?:\[[0-9a-fA-F:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):\d{1,5}$/)
@@ -118,8 +121,9 @@ export const committeeMethods = {
 } as const
 
 /**
- * What a validator signs for `shardnet_callSigned`. `shard` is that of its seat: one that has moved
- * truthfully knows no account of its former shard, which must not count as that shard's word.
+ * The digest of request and response that a validator signs for `shardnet_callSigned`. `shard` is
+ * that of its present seat, so that a validator that has moved does not answer for its former
+ * shard.
  */
 export function signedAnswerDigest(
   { networkId, shard }: { readonly networkId: Hash; readonly shard: number },

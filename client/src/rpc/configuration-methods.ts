@@ -1,9 +1,12 @@
 import * as z from 'zod'
 import { hash, hex, listOf, whole } from './rpc-shapes.ts'
 
-/** Configurations in one page; each costs its reader one check of an aggregate signature. */
+/**
+ * Maximum configurations in one answer of `shardnet_getConfigurations`. Each costs its reader one
+ * check of an aggregate signature.
+ */
 export const CONFIGURATIONS_PER_PAGE_MAX = 32
-/** A header with a certificate of the largest committee and the most new keys has under 2 KB. */
+/** Maximum hexadecimal digits of a configuration's proof. The largest has under 2 KB. */
 const PROOF_DIGITS_MAX = 4_096
 
 /** The row of `rpc-methods.ts` that serves configurations and their randomness. */
@@ -47,7 +50,7 @@ export const configurationMethods = {
   },
 } as const
 
-/** The fields of `shardnet_status` about membership: one validator's word, without a proof. */
+/** Schemas of the fields of `shardnet_status` about membership, which come without a proof. */
 export function configurationStatus() {
   return {
     id: z
@@ -67,7 +70,7 @@ export function configurationStatus() {
   }
 }
 
-/** Shared by the configurations and by the headers that show one. */
+/** Schema of the keys that a configuration replaces, for configurations and for headers. */
 export function replacementsField() {
   const replacement = z.object({
     id: z.object({ shard: whole, validator: whole }),

@@ -4,11 +4,11 @@ import { GenesisCommittee, GenesisDocument } from '../genesis/genesis-document.t
 import { ShardNumber, VALIDATORS_PER_SHARD_MAX } from '../genesis/shapes.ts'
 import { bytes32, hash, hex } from './rpc-shapes.ts'
 
-/** A header shows a state some blocks after its execution; this is several times as many. */
+/** Maximum `earlierRoots` in a call: several times the blocks by which headers lag execution. */
 export const EARLIER_ROOTS_MAX = 32
-/** Seats in one page of the genesis: 100 KB, and at least one committee. */
+/** Maximum seats in one answer of `shardnet_getGenesis`: 100 KB, and at least one committee. */
 export const SEATS_PER_PAGE_MAX = VALIDATORS_PER_SHARD_MAX
-/** A proof with all 256 branches has 9 KB. */
+/** Maximum hexadecimal digits of a state proof. One with all 256 branches has 9 KB. */
 const PROOF_DIGITS_MAX = 20_000
 
 function genesisPage() {

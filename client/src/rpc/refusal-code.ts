@@ -1,6 +1,6 @@
 /**
- * Why the API refused a transaction, as the byte on the binary stream. Nothing is consumed; the
- * client may correct and send again.
+ * The reasons for which a validator refuses a transaction, each with its byte on the binary stream.
+ * A refusal consumes nothing, so the client may correct the transaction and send it again.
  */
 export const refusalCode = {
   MALFORMED: 1,
@@ -25,15 +25,15 @@ export const refusalCode = {
   DISK_LOW: 20,
 } as const
 
-/** The name of a refusal, as JSON-RPC, metrics and reports show it. */
+/** The name of a reason for refusing a transaction, as JSON-RPC, metrics and reports show it. */
 export type RefusalName = keyof typeof refusalCode
-/** The byte of a refusal. */
+/** The byte that encodes a reason for refusing a transaction on the binary stream. */
 export type RefusalCode = (typeof refusalCode)[RefusalName]
 
-/** Every refusal in the order of its byte. */
+/** The names of all reasons for refusing a transaction, in the order of their codes. */
 export const REFUSAL_NAMES = Object.keys(refusalCode) as readonly RefusalName[]
 
-/** Names a refusal byte; null for a byte that no refusal has. */
+/** The name of the reason for refusing a transaction that has this code; null if none has it. */
 export function refusalNameOf(code: number): RefusalName | null {
   return REFUSAL_NAMES[code - 1] ?? null
 }

@@ -3,10 +3,10 @@ import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { DRAIN_ROUND_NAMES, FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
 import { amount, bytes32, bytesUpTo, hash, listOf, whole } from './rpc-shapes.ts'
 
-/** Below the time after which a connection counts as idle. */
+/** Maximum `waitMs` of a call. It is below the time after which a connection counts as idle. */
 const WAIT_MS_MAX = 10_000
 const STATE_REQUEST_BYTES_MAX = 13
-/** Far more than a shard holds, and few enough to be summed over all shards. */
+/** Schema of a count of accounts or cells. Its bound keeps the sum over all shards exact. */
 const rows = whole.max(2 ** 32)
 
 /** A shard's drain, as a header and the status show it. */
@@ -54,7 +54,7 @@ export const reshardingMethods = {
   },
 } as const
 
-/** The fields of `shardnet_status` about a resharding: one validator's word, without a proof. */
+/** Schemas of the fields of `shardnet_status` about a resharding, which come without a proof. */
 export function reshardingStatus() {
   return {
     accounts: whole.nullable().describe('in the executed state; null without a state'),

@@ -3,7 +3,7 @@ import { hexOf } from '@shardnet/protocol/primitives'
 import { within } from '../waiting.ts'
 import { rpcMethods, type RpcMethod, type RpcParams, type RpcReply } from './rpc-methods.ts'
 
-/** Why a call brought no result. */
+/** Why a JSON-RPC call failed. */
 export type RpcFailure =
   /**
    * The validator answered with a JSON-RPC error; `data` is what it said, for instance `{code:
@@ -35,19 +35,19 @@ export class RpcCallError extends Error {
 export interface RpcCallOptions {
   readonly signal?: AbortSignal
   readonly timeoutMs?: number
-  /** A longer answer counts as a bad one; 32 MiB by default. */
+  /** Maximum size of the answer; 32 MiB by default. A longer one fails as `badAnswer`. */
   readonly answerBytesMax?: number
 }
 
 /** Defaults for all calls of a client; `timeoutMs` is 10 s unless given. */
 export interface RpcClientOptions {
   readonly timeoutMs?: number
-  /** In place of the global one. */
+  /** The `fetch` function to use instead of the global one. */
   readonly fetch?: typeof fetch | undefined
 }
 
 const TIMEOUT_MS = 10_000
-/** Four times what a validator holds for one client. */
+/** The default bound on an answer: four times what a validator buffers for one client. */
 const ANSWER_BYTES_MAX = 32 * 1_048_576
 const Response = z.object({
   jsonrpc: z.literal('2.0'),
@@ -70,7 +70,9 @@ export class RpcClient {
   readonly #fetch: typeof fetch | undefined
   #nextId = 1
 
-  /** @param url http or https, with a path or without; or `host:port` of the HTTP port. */
+  /**
+   * Creates a client for an http or https URL, or for the `host:port` of a validator's HTTP port.
+   */
   constructor(url: string, options: RpcClientOptions = {}) {
     // Text that is neither fails each call, like a name that does not resolve.
     this.#url = rpcUrlOf(url) ?? url
@@ -88,7 +90,10 @@ export class RpcClient {
     return this.call('shardnet_getAccount', { address }, options)
   }
 
-  /** Resolves when the validator made the transaction durable, which is not yet a commit. */
+  /**
+   * Submits a signed transaction. Resolves when the validator has it on disk, which is not yet a
+   * commit.
+   */
   sendTransaction(
     transaction: Uint8Array,
     options?: RpcCallOptions,
@@ -98,9 +103,8 @@ export class RpcClient {
   }
 
   /**
-   * Calls a method; `rpc-methods.ts` has all of them. Fields that it does not know are left out of
-   * the result.
-   * @throws RpcCallError also when the answer is not what the method answers.
+   * Calls a method of `rpc-methods.ts`. Unknown fields are removed from the result.
+   * @throws RpcCallError if the call fails, or the result does not match the method's schema.
    */
   async call<M extends RpcMethod>(
     method: M,
@@ -111,7 +115,7 @@ export class RpcClient {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
     const { response, text } = await this.#exchange(this.#url, init, options)
     const { status, headers } = response
-    const json = jsonOf(text)
+    const json = parseJsonOrUndefined(text)
     if (status !== 200 && !Response.safeParse(json).success)
       throw new RpcCallError(`${this.#url}: HTTP ${status}`, { kind: 'http', status })
     const retryAfter = headers.get('retry-after')
@@ -128,7 +132,7 @@ export class RpcClient {
     return { ok: response.ok, text }
   }
 
-  /** An abort by the caller passes through as it is. */
+  /** Makes one HTTP request. An abort by the caller is thrown unchanged. */
   #exchange(url: string, init: RequestInit, options: RpcCallOptions) {
     const { timeoutMs = this.#timeoutMs, answerBytesMax = ANSWER_BYTES_MAX } = options
     return within({ signal: options.signal, timeoutMs }, async (signal) => {
@@ -147,14 +151,17 @@ export class RpcClient {
   }
 }
 
-/** The URL of a path such as `/metrics` of the validator at a URL or a `host:port`. */
+/** Builds the URL of a path such as `/metrics` from a validator's URL or `host:port`. */
 export function urlBelow(address: string, path: string): string {
   const url = new URL(rpcUrlOf(address) ?? `http://${address}`)
   url.pathname = url.pathname.replace(/\/?$/, path)
   return url.href
 }
 
-/** The URL for an http or https URL without a user, or for `host:port`; null for other text. */
+/**
+ * Normalizes `host:port`, or an http or https URL without credentials, to a URL. Returns null for
+ * any other text.
+ */
 export function rpcUrlOf(text: string): string | null {
   const whole = /^[^/]+:\d+(?:\/|$)/.test(text) ? `http://${text}` : text
   if (!/^https?:\/\//i.test(whole) || !URL.canParse(whole)) return null
@@ -189,7 +196,7 @@ export function errorCodeOf({ failure }: RpcCallError): string | null {
   return typeof code === 'string' ? code : null
 }
 
-/** Empty for a body above the bound: an untrusted answer may never end. */
+/** Reads a body as text. Returns an empty text if it has more than `bytesMax` bytes. */
 async function boundedText({ body }: globalThis.Response, bytesMax: number): Promise<string> {
   // Not every browser can iterate over a stream.
   const reader: ReadableStreamDefaultReader<Uint8Array> | undefined = body?.getReader()
@@ -206,8 +213,8 @@ async function boundedText({ body }: globalThis.Response, bytesMax: number): Pro
   return text
 }
 
-/** Undefined for text that is not JSON. */
-export function jsonOf(text: string): unknown {
+/** Parses JSON text; returns undefined if it is not JSON. */
+export function parseJsonOrUndefined(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

@@ -28,15 +28,18 @@ import {
  * generate`) derive from it.
  */
 export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
-  /** Markdown. */
+  /** The method's description, in Markdown. */
   readonly text: string
-  /** Parameters to try it with, as JSON. */
+  /** Example parameters, as JSON text. */
   readonly example?: string
   /** The server validates parameters against this schema. */
   readonly params: Params
-  /** Clients validate results against it. Lazy, so that validators start without building it. */
+  /**
+   * The schema against which clients validate results. It is lazy, so that validators start without
+   * building it.
+   */
   readonly result: Result
-  /** What a subscription brings, by topic. */
+  /** The schema of a subscription's notifications, by topic. */
   readonly notices?: Readonly<Record<string, z.ZodType>>
 }
 
@@ -291,7 +294,7 @@ const methods = {
   },
 } as const satisfies Readonly<Record<string, MethodDefinition<z.ZodObject, z.ZodLazy>>>
 
-/** What a WebSocket answers beside them. */
+/** The JSON-RPC methods for subscriptions, which only a WebSocket serves. */
 export const subscriptionMethods = {
   shardnet_subscribe: {
     text:
@@ -346,5 +349,5 @@ export const rpcMethods: {
 type Notices = (typeof subscriptionMethods)['shardnet_subscribe']['notices']
 /** What can be subscribed to. */
 export type Topic = keyof Notices
-/** A notice as the server sends it. */
+/** A subscription's notification as the server sends it. */
 export type WrittenNotice<T extends Topic> = z.input<Notices[T]>

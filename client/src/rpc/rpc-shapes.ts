@@ -19,7 +19,7 @@ const bytesFrom = (schema: z.ZodString, expected: string, length?: number) =>
     return z.NEVER
   })
 
-/** Parameters: 32 bytes, and bytes up to a length. */
+/** Schema of a parameter of 32 bytes, given as hexadecimal text. */
 export const bytes32 = bytesFrom(z.string(), 'expected 32 bytes as hexadecimal text', 32).meta({
   title: '32 bytes',
 })
@@ -28,16 +28,16 @@ export const bytesUpTo = (lengthMax: number) =>
     title: 'bytes',
   })
 
-/** Of a lookup by id, which does not show its height. */
+/** Schema of the lowest height that a lookup by id searches. */
 export const searchedFrom = z
   .int()
   .min(0)
   .default(1)
   .describe('the lowest height at which it can have happened, such as the height when it was sent')
 
-/** Fields of results, which come from untrusted validators, so all are cheap to check. */
+/** Schema of a non-negative integer in a result. */
 export const whole = z.int().min(0)
-/** A hash in a result. */
+/** Schema of a hash in a result: 64 lower-case hexadecimal digits. */
 export const hash = z
   .string()
   .regex(/^[0-9a-f]{64}$/)

@@ -1,7 +1,7 @@
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
 import type { ValidatorId } from '@shardnet/protocol/wire'
 import {
-  jsonOf,
+  parseJsonOrUndefined,
   resultOf,
   RpcCallError,
   type RpcCallOptions,
@@ -88,7 +88,7 @@ export class Validator {
       ANSWER_BYTES_MAX[hasReceipt ? 'receipt' : 'usual'],
       signal,
     )
-    const answers = Object(jsonOf(response)) as Readonly<Record<number, unknown>>
+    const answers = Object(parseJsonOrUndefined(response)) as Readonly<Record<number, unknown>>
     return calls.map(([method], index) => resultOf(this.#name, method, answers[index]))
   }
 
