@@ -9,34 +9,41 @@ import type { ValidatorFolder } from './folder.ts'
 import type { NetworkFacts } from './network.ts'
 import type { AuditReport } from './report.ts'
 
-/** One generation of a stopped testnet: a network with its own genesis. */
+/** The files of one generation of a testnet, which is a network with its own genesis. */
 export interface GenerationFiles {
-  /** What findings and facts call it; by default its place among those given, from 1. */
+  /** The generation's number in the report; by default its position among those given, from 1. */
   readonly generation?: number
   readonly genesisFile: string
   /** The data folders of all its validators that can be read; none if all are gone. */
   readonly validators: readonly ValidatorFolder[]
   readonly faulty?: readonly FaultyValidator[]
-  /** It is known to have served clients, so empty folders are lost data and not a standby. */
+  /**
+   * Whether it is known to have served clients. Empty folders then mean lost data, not a standby.
+   */
   readonly hasServed?: boolean
   /**
-   * Says that the folders were copied while their validators ran, each at its own moment. By shard,
-   * a height that was committed before the first copy began.
+   * Set only if the folders were copied from running validators, each at its own moment: for each
+   * shard, a height that was committed before the first copy began.
    */
   readonly runningHeights?: readonly number[]
 }
 
-/** A stopped testnet: its newest generation, and those before it whose files are there. */
+/**
+ * The files of a stopped testnet to audit: its newest generation, and the earlier ones still there.
+ */
 export interface AuditInput extends GenerationFiles, AuditOptions {
-  /** The table of the first generation's accounts; read only if it is given with folders. */
+  /**
+   * Path of the first generation's account table. It is read only if that generation has folders.
+   */
   readonly accountsFile: string
   /**
-   * If the first generation began with snapshots, their folder: its first state is held to them.
+   * The folder of the snapshots that the first generation started from, if it did. Its first state
+   * is compared with them.
    */
   readonly originDirectory?: string | undefined
   /**
-   * Oldest first. Successors that were replaced before they ran may be among them: each genesis
-   * names its own predecessor.
+   * The earlier generations, oldest first. They may include successors that were replaced before
+   * they ran, since each genesis names its own predecessor.
    */
   readonly predecessors?: readonly GenerationFiles[]
 }

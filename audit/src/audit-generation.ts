@@ -1,5 +1,5 @@
 import { must, bytesOfHash } from '@shardnet/protocol/primitives'
-import { auditShard, keptOf } from './audit-shard.ts'
+import { auditShard, checkKeptEpochs } from './audit-shard.ts'
 import { toCommonEnd } from './common-end.ts'
 import { checkCarriedProofs, provedSeatingOf } from './configuration-check.ts'
 import { checkImports, checkSupply } from './cross-shard.ts'
@@ -25,18 +25,20 @@ export interface FaultyValidator {
   readonly validator: number
 }
 
-/** One network of a testnet's history, and its folders. */
+/** One generation of a testnet to audit: the facts of its genesis, and its validators' folders. */
 export interface Generation {
   readonly generation: number
   readonly facts: NetworkFacts
   readonly validators: readonly ValidatorFolder[]
   readonly faulty: readonly FaultyValidator[]
-  /** See `GenerationFiles`. */
+  /**
+   * Whether it is known to have served clients. Empty folders then mean lost data, not a standby.
+   */
   readonly hasServed?: boolean
   readonly runningHeights?: readonly number[] | undefined
 }
 
-/** Of a generation's records only this stays in memory while the next one is checked. */
+/** The result of one generation's audit. Only this stays in memory while the next is checked. */
 export interface AuditedGeneration {
   readonly report: GenerationReport
   readonly gaps: readonly Gap[]
@@ -47,7 +49,7 @@ interface GenerationTools {
   readonly findings: FindingLog
   readonly verifier: TransactionVerifier
   readonly hooks: ReplayHooks
-  /** Not read for a first generation. */
+  /** What the predecessor left to this generation; ignored for a first generation. */
   readonly predecessor: DrainOutcome
   readonly isNewest: boolean
 }
@@ -70,7 +72,10 @@ export async function auditGeneration(
   if (isStandby) return withoutReplay(generation, hasServed ? 'absent' : 'standby')
   const { starts, cut } =
     facts.predecessor === null
-      ? { starts: shardRecords.map(({ rules }) => startOf(new Replay(rules, hooks))), cut: null }
+      ? {
+          starts: shardRecords.map(({ rules }) => shardStartOf(new Replay(rules, hooks))),
+          cut: null,
+        }
       : checkCut(shardRecords, folders, tools)
   const inputs = shardRecords.map((records, shard) => {
     return {
@@ -79,7 +84,7 @@ export async function auditGeneration(
       start: must(starts[shard], 'a start'),
     }
   })
-  const whole = inputs.map((input) => keptOf(input, findings))
+  const whole = inputs.map((input) => checkKeptEpochs(input, findings))
   await checkCarriedProofs(must(shardRecords[0], 'a shard').seating, whole.flat(), findings)
   const histories = isRunning ? toCommonEnd(whole, runningHeights) : whole
   const reader = new RecordReader()
@@ -90,7 +95,13 @@ export async function auditGeneration(
     checkImports(shards)
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)
-    const report = { ...identityOf(generation), state: 'ran', perShard, supply, cut } as const
+    const report = {
+      ...generationIdentityOf(generation),
+      state: 'ran',
+      perShard,
+      supply,
+      cut,
+    } as const
     return {
       report,
       gaps: gapsOf(report, facts, folders),
@@ -101,7 +112,7 @@ export async function auditGeneration(
   }
 }
 
-/** A successor serves only when each of its shards has a state. */
+/** Reports each shard without a state, for a successor that has served and so had one in each. */
 function checkStarted(folders: readonly FolderFacts[][], findings: FindingLog): void {
   for (const [shard, own] of folders.entries()) {
     if (own.some((one) => one.hasStarted)) continue
@@ -110,7 +121,7 @@ function checkStarted(folders: readonly FolderFacts[][], findings: FindingLog): 
   }
 }
 
-function startOf(replay: Replay): ShardStart {
+function shardStartOf(replay: Replay): ShardStart {
   return { roots: replay.roots(), replay }
 }
 
@@ -139,7 +150,7 @@ function checkCut(
   }
 }
 
-function identityOf({ generation, facts }: Generation) {
+function generationIdentityOf({ generation, facts }: Generation) {
   return { generation, networkId: facts.networkId, shards: facts.committees.length }
 }
 
@@ -150,7 +161,7 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
   const cut = predecessor === null ? null : ({ verdict: 'notChecked', perShard: cuts } as const)
   const nothing = { balances: '0', escrows: '0', inFlight: '0', holds: null }
   const supply = { genesis: String(genesis), ...nothing }
-  const identity = identityOf(generation)
+  const identity = generationIdentityOf(generation)
   const lost = `generation ${identity.generation} has served, and no folder of it has a state`
   const gap = { generation: identity.generation, isCut: false, reason: lost }
   return {
@@ -160,7 +171,7 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
   }
 }
 
-/** By id, so that the report does not depend on how the folders were listed. */
+/** The folders to read, sorted by id so that the report does not depend on their given order. */
 function foldersOf(
   { facts, validators, faulty }: Generation,
   findings: FindingLog,

@@ -25,8 +25,8 @@ interface ShardInput {
   readonly start: ShardStart
 }
 
-/** Checks what one shard's folders hold, in everything but its execution. */
-export function keptOf(
+/** Checks everything in one shard's folders except execution, and returns the kept epochs. */
+export function checkKeptEpochs(
   { records, folders, start }: ShardInput,
   findings: FindingLog,
 ): readonly KeptEpoch[] {
@@ -81,7 +81,7 @@ function hasContent({ imports, batches }: BlockBody): boolean {
   return imports.length + batches.length > 0
 }
 
-/** The oldest proved one from which the blocks are complete; null if there is none. */
+/** The oldest proved snapshot after which no block is missing; null if there is none. */
 function snapshotToBeginWith(
   records: ShardRecords,
   folders: readonly FolderFacts[],

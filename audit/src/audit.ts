@@ -8,21 +8,25 @@ import type { ExecutedTransaction, ReplayHooks } from './replay.ts'
 import type { AuditReport, CheckedCounts, Finding } from './report.ts'
 import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
 
-/** Options of an audit, and hooks into its replay: by generation, by shard and in order. */
+/**
+ * Options of an audit: the signature verifier, and callbacks from the replay. These are called
+ * generation by generation and shard by shard, in the order of execution.
+ */
 export interface AuditOptions {
-  /** Checks transaction signatures; the audit's own, on all of them, when absent. */
+  /** Verifies transaction signatures. By default the audit's own verifier checks all of them. */
   readonly verifier?: TransactionVerifier
-  /** Of every transaction above the state that the replay began with. */
+  /** Is called for each transaction that the replay executes. */
   readonly onExecuted?: (executed: ExecutedTransaction, generation: number) => void
-  /** Of every decision on a deal, after the transactions of its block. */
+  /** Is called for each decision on a deal, after the transactions of its block. */
   readonly onDecided?: (decided: ExecutedDecision, generation: number) => void
 }
 
 type Audited = AuditedGeneration & Generation & { readonly findings: FindingLog }
 
 /**
- * As `auditTestnet`, with each genesis given as facts instead of files, oldest first. Whatever is
- * wrong with the data is a finding; it throws only for a defect of the audit itself.
+ * Audits the generations of a testnet, oldest first. It is `auditTestnet` with each genesis given
+ * as facts instead of a file. Whatever is wrong with the data is a finding; it throws only for a
+ * bug in the audit.
  */
 export async function auditHistory(
   generations: readonly Generation[],
@@ -77,7 +81,9 @@ function hooksOf({ onExecuted, onDecided }: AuditOptions, generation: number): R
   }
 }
 
-/** What the network that a genesis names has left. Only the oldest given one may be absent. */
+/**
+ * Finds what the predecessor named in a genesis has left. Only the oldest generation may lack one.
+ */
 function predecessorOf(
   { facts }: Generation,
   earlier: readonly Audited[],
@@ -101,7 +107,10 @@ function predecessorOf(
   return named.outcome
 }
 
-/** This needs no file of the predecessor. Any number of networks may begin with its snapshots. */
+/**
+ * Reports two running successors of one network. This needs no file of the predecessor. Any number
+ * of networks may start from its snapshots.
+ */
 function checkSuccessors(history: readonly Audited[]): void {
   const successors = history.filter(
     (one) => hasRun(one) && one.facts.predecessor !== null && one.facts.origin === undefined,

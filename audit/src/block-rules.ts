@@ -12,7 +12,7 @@ import type { FindingSink } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
 import type { RecordedBlock, ProposalCopy, EpochRecords } from './epoch-records.ts'
 
-/** A block's place: what it stands on. */
+/** The fields of a block's parent that its header is checked against. */
 interface Parent {
   readonly hash: Hash
   readonly view: number
@@ -21,7 +21,7 @@ interface Parent {
   readonly executedHeight: number
 }
 
-/** With `copy` for what only that copy of the proposal has. */
+/** Adds a finding. `copy` is given if only that copy of the proposal has the fault. */
 type Report = (code: FindingCode, message: string, copy?: ProposalCopy) => void
 
 /**

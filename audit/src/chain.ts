@@ -72,7 +72,7 @@ export function committedChain(
   return { ...start, blocks }
 }
 
-/** By height, then hash: the choice must not depend on the order of folders. */
+/** Compares by height, then by hash, so that the choice does not depend on the order of folders. */
 function isHigher(block: RecordedBlock, than: RecordedBlock | null): boolean {
   if (than === null || block.header.height > than.header.height) return true
   return block.header.height === than.header.height && block.hash < than.hash

@@ -32,7 +32,7 @@ export function isAhead({ epoch, height }: BlockHeader, history: History): boole
   return !hasEnded && height > base.height + blocks.length
 }
 
-/** Up to the last block that `height` leads to with all bodies. */
+/** Cuts a history at the last block that is reached from `height` with no body missing. */
 function asFarAsWhole(history: History, height: number): History {
   const from = history.findLast(({ chain }) => chain.base.height <= height) ?? history[0]
   if (from === undefined) return history

@@ -3,28 +3,28 @@ import { join } from 'node:path'
 import { type DataOffer, requestData } from '@shardnet/node/data-copy'
 import type { ValidatorFolder } from './folder.ts'
 
-/** A validator of a running network, by its id, and its HTTP port as `host:port`. */
+/** A validator to copy files from: its id, and its HTTP port as `host:port`. */
 export interface Source {
   readonly shard: number
   readonly validator: number
   readonly address: string
-  /** Its data token, which it alone is shown. */
+  /** The validator's data token, which is sent to no other validator. */
   readonly token: string
 }
 
-/** How long validators get. */
+/** The timeouts for copying from validators, in milliseconds. */
 export interface Patience {
-  /** For the headers of one answer. */
+  /** Maximum wait for the headers of one response. */
   readonly answerMs: number
-  /** For f + 1 validators of each shard to answer at all. */
+  /** Maximum wait until f + 1 validators of each shard have answered. */
   readonly reachMs: number
-  /** For a copy, beside the time that its size explains. */
+  /** Time allowed for a copy, in addition to the time for its size at the minimum rate. */
   readonly copyMs: number
 }
 
-/** Of all copies together. A link that is slower gets no check. */
+/** Minimum rate of all copies together. Slower copies are abandoned. */
 const BYTES_PER_MS_MIN = 1_000
-/** Honest copies differ by a snapshot or an epoch, and may be tiny. */
+/** How much larger than usual a copy may be. Honest ones differ by a snapshot or an epoch. */
 const LARGER_FACTOR_MAX = 2
 const LARGER_BYTES_MAX = 4 * 2 ** 20
 
@@ -33,7 +33,7 @@ interface Offered extends Source {
 }
 
 interface SeatedSource extends Source {
-  /** The shard of its seat, by its own word; that of its id if absent. */
+  /** The shard of its seat, as it reports it; if absent, that of its id. */
   readonly sitsIn?: number
 }
 
@@ -60,7 +60,7 @@ export class ShardCopies {
   readonly #sources: readonly Source[]
   readonly #patience: Patience
   #heights: readonly number[] = []
-  /** Ascending by size. */
+  /** The offers that have not been taken yet, smallest first. */
   #offered: readonly Offered[] = []
   readonly #taken: Offered[] = []
 
@@ -84,7 +84,7 @@ export class ShardCopies {
     return this.#heights[this.needed - 1] ?? null
   }
 
-  /** Of the offers that were taken. */
+  /** Total size of the offers that were taken. */
   get bytes(): number {
     return this.#taken.reduce((sum, { offer }) => sum + offer.bytes, 0)
   }
@@ -124,8 +124,9 @@ export class ShardCopies {
   }
 
   /**
-   * Saves what was taken. Once all but f are there, the others get as long again.
-   * @param allBytes of all copies that share the link.
+   * Downloads the offers that were taken. Once all but f are complete, the others get the time
+   * spent so far once more, plus `copyMs`.
+   * @param allBytes the size of all copies that share the link.
    */
   async save(folder: string, allBytes: number): Promise<void> {
     const { copyMs } = this.#patience

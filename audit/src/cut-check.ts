@@ -13,7 +13,7 @@ import type { ShardRecords } from './shard-records.ts'
 import { loadSnapshot } from './snapshot-reader.ts'
 import { describeRound, isSystemKey } from './system-cells.ts'
 
-/** One changed row usually comes with many: this many say enough. */
+/** Maximum number of differing rows that are reported. One usually comes with many others. */
 const DIFFERENCES_MAX = 10
 
 /** A shard at height 0. */
@@ -47,7 +47,7 @@ export function inheritableOf(
   return { kind: 'refused', reason }
 }
 
-/** Holds one shard of a successor against the audit's own cut of the predecessor's final state. */
+/** Compares one shard of a successor with the audit's own cut of the predecessor's final state. */
 export class CutCheck {
   readonly #records: ShardRecords
   readonly #folders: readonly FolderFacts[]
@@ -59,7 +59,10 @@ export class CutCheck {
     this.#findings = findings
   }
 
-  /** The start is the one that the shard really had, so that a wrong cut hides no later fault. */
+  /**
+   * Compares the cut. The returned start is the one that the shard really had, so that a wrong cut
+   * hides no later fault.
+   */
   run(
     source: ReturnType<typeof inheritableOf>,
     hooks: ReplayHooks,
@@ -98,7 +101,7 @@ export class CutCheck {
     }
   }
 
-  /** What a quorum signed comes first. */
+  /** Collects all claims about the shard's first state, those that a quorum signed first. */
   #claims(): Claim[] {
     const { first } = this.#records
     const certified = [...first.votes.certified('commit'), ...first.votes.certified('prepare')]

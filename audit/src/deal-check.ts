@@ -53,7 +53,7 @@ export class DealCheck {
   }
 }
 
-/** Keeps no zero, so that finished deals take no memory here. */
+/** Adds to a sum, and deletes a sum of zero, so that finished deals take no memory. */
 function add(sums: Map<string, bigint>, key: string, amount: bigint): void {
   const sum = (sums.get(key) ?? 0n) + amount
   if (sum === 0n) sums.delete(key)

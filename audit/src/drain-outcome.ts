@@ -14,9 +14,9 @@ export type DrainOutcome =
   | {
       readonly kind: 'decided'
       readonly drain: Drain
-      /** By shard. */
+      /** The replay of each shard. */
       readonly replays: readonly Replay[]
-      /** Those that came to the last round of the decided attempt. */
+      /** The replays that reached the last round of the decided attempt. */
       readonly final: ReadonlySet<Replay>
     }
 
@@ -52,9 +52,9 @@ export function drainOutcomeOf(
 }
 
 /**
- * A quorum has executed what a certified header shows. So the replay has come that far if every
- * quorum has a member among the folders; fewer folders may all be of validators that were behind.
- * Copies of running validators show no end.
+ * Whether the folders are sure to show the shard's last state. A quorum has executed what a
+ * certified header shows, so they do if every quorum has a member among them; fewer folders may all
+ * be of validators that were behind. Copies of running validators never do.
  */
 function showsItsEnd({ isWhole, kept, records }: ReplayedShard): boolean {
   const parts = kept.flatMap((epoch) => epoch.parts)

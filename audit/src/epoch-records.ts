@@ -28,14 +28,14 @@ import { checkBatchForm } from './transaction-form.ts'
 export interface RecordedBlock {
   readonly hash: Hash
   readonly header: BlockHeader
-  /** The one that the header names, if some folder has it. */
+  /** The body that the header names, if some folder has it. */
   body: BlockBody
   readonly copies: Map<string, ProposalCopy>
 }
 
 /** What a proposal carries beside the block, as one folder has it. */
 export interface ProposalCopy {
-  /** Whose log showed it first. */
+  /** The validator in whose log it was first found. */
   readonly validator: number
   readonly hasNamedBody: boolean
   readonly parentCertificate: Certificate | null
@@ -48,7 +48,7 @@ export interface ProposalCopy {
 export interface RecordedBatch {
   readonly digest: Hash
   readonly header: BatchHeader
-  /** Of the body. */
+  /** Where the body lies on disk. */
   readonly place: RecordLocation
   /** Offsets and lengths of its transactions; null when the body breaks a static rule. */
   readonly rows: Uint32Array | null
@@ -66,7 +66,7 @@ export interface RecordedImport {
   readonly count: number
   /** Packed leaf hashes of its messages. */
   readonly leaves: Uint8Array
-  /** Of the whole record; the messages end `bytesBehindMessages` before its end. */
+  /** Where the whole record lies; the messages end `bytesBehindMessages` before its end. */
   readonly place: RecordLocation
   readonly bytesBehindMessages: number
   readonly validator: number
@@ -74,7 +74,7 @@ export interface RecordedImport {
 
 /** A batch whose transactions' signatures are to be checked now, while its bytes are in memory. */
 export interface SignatureWork {
-  /** The batch, for messages. */
+  /** The batch's name, for the messages of findings. */
   readonly name: string
   readonly shard: number
   readonly validator: number
@@ -105,7 +105,7 @@ export class EpochRecords {
   readonly imports = new Map<Hash, RecordedImport>()
   /** Links that end this epoch, by the hash that they certify; `votes` has their signatures. */
   readonly links = new Map<Hash, EpochLink>()
-  /** Names who had a seat in this epoch. */
+  /** Takes findings, and adds the id of the validator that had the seat in this epoch. */
   readonly findings: FindingSink
   /** Digest by author and sequence: a second one for a place is double-dealing. */
   readonly #batchOfPlace = new Map<string, Hash>()

@@ -13,8 +13,7 @@ import type { ShardRules } from './network.ts'
 import { finishedAttemptOf } from './system-cells.ts'
 
 /**
- * What a block's references count towards `epochBytes`: once more, from
- * docs/explanation/epochs.md.
+ * Bytes that each reference in a block counts towards `epochBytes` (docs/explanation/epochs.md).
  */
 const BYTES_PER = { batch: 256, import: 2_048, message: 96, share: 512 }
 
@@ -40,7 +39,10 @@ export class ClosingCheck {
     this.#states.set(base.hash, { bytes: 0, closedAt, end: null })
   }
 
-  /** Why the body may not stand at its place; null also when the parent was not taken before. */
+  /**
+   * Why the block breaks the rules for ending an epoch; null if it does not, or if its parent was
+   * not taken before.
+   */
   take(block: RecordedBlock): string | null {
     const state = this.#states.get(block.header.parentHash)
     if (state === undefined) return null

@@ -46,7 +46,10 @@ export function executeEpochs(
   return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
 }
 
-/** No certificate covers the counts of messages that a validator takes into an epoch. */
+/**
+ * Compares the message counts that each validator logged at an epoch's start with the replay's. No
+ * certificate covers them.
+ */
 function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: FindingLog): void {
   const { channels, rules } = replay
   const describe = (taken: readonly number[], acknowledged: readonly number[]) =>

@@ -1,7 +1,7 @@
 import type { Seat, ValidatorId } from '@shardnet/protocol/wire'
 import type { CheckedCounts, Finding } from './report.ts'
 
-/** One broken rule usually breaks all that follows: this many of a kind say enough. */
+/** Maximum findings listed for one kind. One broken rule usually breaks all that follows. */
 const FINDINGS_PER_KIND_MAX = 20
 
 /** The validator that a folder belongs to, in the seat that it had at some place of its log. */
@@ -38,7 +38,7 @@ export class FindingLog {
   readonly #kinds = new Map<string, Map<string, Finding>>()
   readonly #faulty: readonly { readonly shard: number; readonly validator: number }[]
 
-  /** `faulty`: validators whose misbehaviour is expected. */
+  /** @param faulty the validators whose misbehaviour is expected. */
   constructor(faulty: readonly { readonly shard: number; readonly validator: number }[]) {
     this.#faulty = faulty
   }

@@ -26,11 +26,14 @@ export interface ValidatorFolder {
 
 /** What one validator's folder says about its time in one shard, with its last seat there. */
 export interface FolderFacts extends Owner {
-  /** It sits in another shard by now. */
+  /** Whether the validator has since moved to another shard. */
   readonly hasLeft: boolean
-  /** It has no state for its newest seat yet. */
+  /** Whether the validator still lacks the state for its newest seat. */
   readonly isMoving: boolean
-  /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
+  /**
+   * The parts of its log, ascending by epoch. Pruning removes the first ones, and a join skips
+   * some.
+   */
   readonly parts: readonly PartFacts[]
   readonly snapshots: readonly SnapshotFile[]
   /** Null unless it is a successor's validator that took its state from the predecessor. */
@@ -76,7 +79,10 @@ export async function readFolder(
   )
 }
 
-/** Snapshots are of the last seat, and what was inherited is of the first. */
+/**
+ * Splits a folder's facts by shard. Snapshots belong to the last seat, the inheritance to the
+ * first.
+ */
 function byShard(all: FolderFacts, first: Seat): readonly FolderFacts[] {
   const { parts, inherited } = all
   const seats = [...(inherited === null ? [] : [first]), ...parts, all]
@@ -112,7 +118,7 @@ class FolderReading {
     this.#sinks = sinks
   }
 
-  /** Of the shard in which its owner sits by now. */
+  /** The records of the shard in which the folder's owner sits at this point of the log. */
   get records(): ShardRecords {
     return must(this.#sinks.shardRecords[this.owner.shard], 'a seat is in a shard')
   }
@@ -186,7 +192,7 @@ class FolderReading {
     else this.#report('epochStartWrong', `epoch ${epoch} starts in epoch ${last}`)
   }
 
-  /** The seat is the one that the audit drew, whatever the log says. */
+  /** Takes the owner's seat in a configuration from the audit's own draw, whatever the log says. */
   #enter(configuration: number): boolean {
     const { seating } = this.records
     if (configuration > seating.newest) {

@@ -17,7 +17,9 @@ export interface KeptEpoch {
   readonly chain: Chain
   /** The chain as far as its bodies are there. */
   readonly ordered: readonly OrderedBlock[]
-  /** Each with the height up to which it holds the chain by itself. */
+  /**
+   * The parts of logs for this epoch, each with the height up to which it holds the whole chain.
+   */
   readonly parts: readonly (PartFacts & { readonly height: number })[]
 }
 

@@ -8,7 +8,7 @@ export interface InheritedNote {
   readonly roots: { readonly state: string; readonly outbox: string; readonly result: string }
   readonly accounts: number
   readonly cells: number
-  /** Decimal. */
+  /** The sum of all balances, as decimal text. */
   readonly balance: string
 }
 

@@ -15,9 +15,9 @@ export function sourcesOf<Source>(
 }
 
 /**
- * The audit's own cut: what `shard` of a successor with `shards` has to start with, given the
- * replays of all shards of its drained predecessor. Those are the accounts and clients' cells of
- * its slots, and nothing else. The rows are read from the replays when they are asked for.
+ * Computes the state that `shard` of a successor with `shards` shards has to start with, from the
+ * replays of all shards of its drained predecessor. That is the accounts and clients' cells of its
+ * slots, and nothing else. The rows are read from the replays on demand.
  * @example
  * const replay = new Replay(rules, hooks, inheritedStateOf(drained, rules.shard, rules.shards))
  */

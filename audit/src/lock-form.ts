@@ -56,8 +56,9 @@ export function lockProblem(lock: Buffer, payloadBytesMax: number): string | nul
 function termsProblem(lock: Buffer): string | null {
   const { index, firstNonce, payees, payers } = readLock(lock)
   if ([...payees, ...payers].some((party) => amountOf(party) === 0n)) return 'an amount of zero'
-  if (sumOf(payers) !== sumOf(payees)) return 'payers and payees have different sums'
-  if (sumOf(payers) > SAFE_MAX) return 'amounts above 2^53 - 1'
+  if (totalAmountOf(payers) !== totalAmountOf(payees))
+    return 'payers and payees have different sums'
+  if (totalAmountOf(payers) > SAFE_MAX) return 'amounts above 2^53 - 1'
   if (firstNonce > SAFE_MAX) return 'nonce of lock 0 too large'
   if (index === 0 && lock.readBigUInt64BE(40) !== firstNonce)
     return 'lock 0 has another nonce than its terms'
@@ -76,7 +77,7 @@ export function amountOf(party: Buffer): bigint {
   return party.readBigUInt64BE(32)
 }
 
-export function sumOf(parties: readonly Buffer[]): bigint {
+export function totalAmountOf(parties: readonly Buffer[]): bigint {
   return parties.reduce((sum, party) => sum + amountOf(party), 0n)
 }
 

@@ -16,7 +16,7 @@ export interface PartFacts {
   readonly shard: number
   readonly epoch: number
   readonly configuration: number
-  /** Null in epoch 0. */
+  /** The record that starts the epoch; null in epoch 0. */
   readonly start: EpochStart | null
   readonly isObserver: boolean
   /** Activated, and read without a problem: what its owner signed in this epoch is in it. */
@@ -45,8 +45,8 @@ export interface FolderSinks {
 }
 
 /**
- * Holds a part's votes against the rules of the safety proof. It needs the headers of all folders
- * of the shard, so it comes after they are read.
+ * Checks a part's votes against the rules of the safety proof. It needs the headers of all folders
+ * of the shard, so it runs after they are read.
  */
 export function checkVoteRules(
   { validator, history }: PartFacts,
@@ -105,7 +105,9 @@ export class PartReading {
     this.#sinks = sinks
   }
 
-  /** Nothing can be said to be missing in a log that is not readable. */
+  /**
+   * The facts of this part. An unreadable log never counts as whole, so nothing is missing in it.
+   */
   facts(isReadable: boolean): PartFacts {
     return {
       validator: this.#validator,

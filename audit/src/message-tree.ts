@@ -17,7 +17,7 @@ function emptySubtrees(): Uint8Array[] {
   return nodes
 }
 
-/** Leaf of a message: its hash under a domain of its own. */
+/** Hashes a cross-shard message into its leaf in the outbox's Merkle tree. */
 export function messageLeafOf(message: Uint8Array): Uint8Array {
   return sha256Of(Buffer.concat([MESSAGE_DOMAIN, message]))
 }
@@ -32,7 +32,7 @@ export class MessageTree {
   #leaves = Buffer.alloc(64 * HASH_BYTES)
   #size: number
   readonly #lefts: Uint8Array[] = []
-  /** Most blocks send nothing to most shards. */
+  /** The cached root, since most blocks send nothing to most shards. */
   #root: Uint8Array | null = null
 
   /** `frontier`: a full subtree for each set bit of `first`, lowest bit first. */

@@ -20,9 +20,9 @@ const ESCROWS_MAX = 16_384
 
 /** The snapshots of its predecessor that a network began with, instead of at a resharding. */
 export interface OriginFacts {
-  /** By shard of the predecessor. */
+  /** The hash of each snapshot's block, by shard of the predecessor. */
   readonly blocks: readonly string[]
-  /** Has them as exported files. */
+  /** The folder with the snapshots as exported files. */
   readonly directory: string | undefined
 }
 
@@ -30,24 +30,32 @@ export interface OriginFacts {
 export interface NetworkFacts {
   readonly networkId: Hash
   readonly ownerKey: Uint8Array
-  /** Null for a first generation. */
+  /** The network id of the predecessor; null for a first generation. */
   readonly predecessor: Hash | null
   readonly origin?: OriginFacts | undefined
-  /** The fields that say who was funded at first, by name: every successor repeats them. */
+  /**
+   * The genesis fields that define the funded accounts, by name. Every successor must repeat them.
+   */
   readonly funding: Readonly<Record<string, string>>
   /** What the first generation's accounts owned together. */
   readonly supply: bigint
-  /** By shard. */
+  /** The committee of each shard in the first epoch. */
   readonly committees: readonly Committee[]
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
-  /** Absent: committees never change. 0: keys are replaced, but nobody moves. */
+  /**
+   * Block time between two draws of seats. Absent if committees never change, and 0 if keys are
+   * replaced but nobody moves.
+   */
   readonly reconfigureEveryMs?: number | undefined
   readonly payloadBytesMax: number
-  /** What every genesis account owns. */
+  /** The initial balance of each funded account. */
   readonly balance: bigint
-  /** By shard: rows of 64 bytes, key (32) and address (32). None for a successor. */
+  /**
+   * The funded accounts of each shard, as rows of key (32 bytes) and address (32 bytes). Empty for
+   * a successor.
+   */
   readonly accounts: readonly Uint8Array[]
 }
 

@@ -14,9 +14,9 @@ export interface OrderedBlock {
 
 /** The counts of messages that an epoch begins with. */
 interface Start {
-  /** Null in epoch 0. */
+  /** The record that starts the epoch; null in epoch 0. */
   readonly logged: EpochStart | null
-  /** Whose log says so, where too few do to be sure. */
+  /** The validator whose log has these counts. Set only if too few logs agree to be sure. */
   readonly validator: number | undefined
 }
 

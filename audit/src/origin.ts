@@ -10,7 +10,7 @@ import { type Message, messageKinds, readMessage, shardOf } from './replay-messa
 import { Replay } from './replay.ts'
 import { parseSnapshot, type Snapshot } from './snapshot-reader.ts'
 
-/** In an exported file, the genesis, the configurations and a checksum follow from here. */
+/** Offset of the genesis in an exported file. The configurations and a checksum follow it. */
 const GENESIS_AT = 12
 
 /**

@@ -11,7 +11,10 @@ export interface AuditOutcome {
   readonly reason?: string
 }
 
-/** The verdict on the files of a stopped testnet. A finding fails it, whatever else is missing. */
+/**
+ * Turns an audit's report into a verdict: `failed` with any finding, `notChecked` with a gap but no
+ * finding, and otherwise `passed`.
+ */
 export function outcomeOf(report: AuditReport): AuditOutcome {
   const seen = { findings: report.findings.map(describeFinding), facts: factsOf(report) }
   if (seen.findings.length > 0) return { kind: 'failed', ...seen }

@@ -1,6 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import { nodeOf, sha256Of, ZERO_NODE } from './own-hash.ts'
-import { placeOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
+import { treePositionOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
 
 /** An account in the audit's own execution. */
 export interface ReplayAccount extends TreeEntry {
@@ -41,7 +41,7 @@ export class ReplayAccounts {
     return this.#accounts.keys()
   }
 
-  /** The row that `restore` takes. */
+  /** An account as a snapshot's row, which `restore` reads. */
   rowOf(key: string): Buffer {
     return leafOf(must(this.find(key), 'an account of this shard')).subarray(0, 56)
   }
@@ -63,7 +63,7 @@ export class ReplayAccounts {
       nonceBase: 0n,
       nonceBitmap: 0n,
       noncesUsed: 0n,
-      place: placeOf(address),
+      place: treePositionOf(address),
     }
     this.#accounts.set(key, account)
     this.#treeOf(account).add(account)
@@ -135,13 +135,13 @@ export class ReplayAccounts {
     this.#dirtySlots.add(slot)
     const known = this.#slots.get(slot)
     if (known !== undefined) return known
-    const tree = new ReplayTree(leafHashOf)
+    const tree = new ReplayTree(accountLeafHashOf)
     this.#slots.set(slot, tree)
     return tree
   }
 }
 
-function leafHashOf(account: ReplayAccount): Uint8Array {
+function accountLeafHashOf(account: ReplayAccount): Uint8Array {
   return sha256Of(leafOf(account))
 }
 

@@ -1,12 +1,12 @@
 import { must } from '@shardnet/protocol/primitives'
 import { sha256Of } from './own-hash.ts'
-import { placeOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
+import { treePositionOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
 import { isSystemKey } from './system-cells.ts'
 import { kinds, transactionLayout } from './transaction-form.ts'
 
 /**
- * What bringing a cell into being costs at least, and how many its clients may have: once more,
- * from docs/explanation/execution.md.
+ * The minimum fee for creating a cell, and the maximum number of clients' cells
+ * (docs/explanation/execution.md).
  */
 const CREATION_FEE = 100n
 export const CELLS_MAX = 65_536
@@ -31,15 +31,15 @@ export interface CellEffect {
  */
 export class ReplayCells {
   readonly #cells = new Map<string, Cell>()
-  readonly #tree = new ReplayTree<Cell>(leafHashOf)
+  readonly #tree = new ReplayTree<Cell>(cellLeafHashOf)
   #systemCells = 0
 
-  /** Of the clients: system cells have places of their own. */
+  /** The number of clients' cells, without system cells. */
   get count(): number {
     return this.#cells.size - this.#systemCells
   }
 
-  /** As latin1 text, without those of system cells. */
+  /** The keys of clients' cells, as latin1 text. */
   clientKeys(): string[] {
     return [...this.#cells.keys()].filter((key) => !isSystemKey(key))
   }
@@ -48,7 +48,7 @@ export class ReplayCells {
     return this.#cells.get(key)?.value
   }
 
-  /** The row that `restore` takes. */
+  /** A cell as a snapshot's row, which `restore` reads. */
   rowOf(name: string): Buffer {
     const { key, value } = must(this.#cells.get(name), 'a cell of this shard')
     return Buffer.concat([key, Buffer.of(value.length), value], 161)
@@ -85,12 +85,12 @@ export class ReplayCells {
     return this.#tree.root()
   }
 
-  /** Keeps both buffers. */
+  /** Creates or overwrites a cell. It keeps both buffers without copying them. */
   write(key: Buffer, value: Buffer): void {
     const name = key.toString('latin1')
     const known = this.#cells.get(name)
     if (known === undefined) {
-      const cell = { key, value, place: placeOf(key) }
+      const cell = { key, value, place: treePositionOf(key) }
       this.#cells.set(name, cell)
       if (isSystemKey(name)) this.#systemCells += 1
       return this.#tree.add(cell)
@@ -100,6 +100,6 @@ export class ReplayCells {
   }
 }
 
-function leafHashOf({ key, value }: Cell): Uint8Array {
+function cellLeafHashOf({ key, value }: Cell): Uint8Array {
   return sha256Of(Buffer.concat([key, sha256Of(value).subarray(0, VALUE_HASH_BYTES), CELL_TAG]))
 }

@@ -5,7 +5,7 @@ import { messageLeafOf, MessageTree } from './message-tree.ts'
 /** Messages of one direction between this shard and another. */
 export interface Channel {
   readonly sent: MessageTree
-  /** Of the sent messages from `sent.first` on; each at most 2^53 - 1. */
+  /** The amounts of the sent messages from `sent.first` on; each at most 2^53 - 1. */
   readonly amounts: number[]
   totalSent: bigint
   /** Below this the other shard has said that it took them. */
@@ -17,13 +17,16 @@ export interface Channel {
 /** What a snapshot has of a channel. */
 export interface ChannelState {
   readonly pair: PairState
-  /** Over the acknowledged messages. */
+  /** The Merkle frontier over the acknowledged messages. */
   readonly frontier: readonly Uint8Array[]
-  /** The others. */
+  /** The messages that are not acknowledged yet. */
   readonly messages: Iterable<Buffer>
 }
 
-/** Empty for null. The pair's accumulator is not read: it is hashed anew from the messages. */
+/**
+ * Restores a channel from a snapshot, or makes an empty one for null. The pair's accumulator is not
+ * read: it is hashed again from the messages.
+ */
 export function channelOf(state: ChannelState | null): Channel {
   const { acknowledged = 0, inNext = 0, totalOut = 0, totalIn = 0 } = state?.pair ?? {}
   const sent = new MessageTree(acknowledged, state?.frontier)

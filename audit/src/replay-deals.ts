@@ -7,7 +7,7 @@ import { hexOfText, messageKinds, type Message } from './replay-message.ts'
 import type { Origin, ReplayPayments } from './replay-payments.ts'
 import { ReplayEscrows, type Escrow } from './replay-escrows.ts'
 
-/** Once more, from docs/explanation/cross-shard.md. */
+/** The constants of deals, restated from docs/explanation/cross-shard.md. */
 const LOCK_FEE = 100n
 const DEADLINE_HEIGHTS_MAX = 4_000
 const TIMEOUTS_PER_BLOCK_MAX = 256
@@ -19,7 +19,7 @@ export interface ExecutedDecision {
   /** The coordinator shard. */
   readonly shard: number
   readonly height: number
-  /** The deal's id and the tag of its lock 0, in hexadecimal. */
+  /** The deal's id, in hexadecimal. `tag` is the tag of its first payer's lock. */
   readonly deal: string
   readonly tag: string
   readonly decision: 'SETTLED' | 'REFUSED' | 'TIMED_OUT'

@@ -41,7 +41,7 @@ export class ReplayDrain {
   /** Money that came while the shard was drained, which only a cancel of that attempt allows. */
   lateAmount = 0n
 
-  /** The cells are restored by now. */
+  /** Reads the shard's drain from its system cells, which must have been restored. */
   constructor(rules: DrainRules, parts: DrainedParts) {
     this.#rules = rules
     this.#parts = parts
@@ -49,7 +49,7 @@ export class ReplayDrain {
     this.#current = stored === undefined ? undefined : readDrain(stored)
   }
 
-  /** Undefined before the first attempt. */
+  /** The shard's drain; undefined before the first attempt. */
   get current(): Drain | undefined {
     return this.#current
   }
@@ -85,7 +85,7 @@ export class ReplayDrain {
     return 'OK'
   }
 
-  /** Of every message that the shard takes. */
+  /** Records the amount of each message that the shard takes, to find money that arrives late. */
   noteArrival(amount: bigint): void {
     if (this.round >= rounds.drained) this.lateAmount += amount
   }
@@ -100,7 +100,10 @@ export class ReplayDrain {
     else if (round === rounds.stopped) this.#announce({ ...named, round })
   }
 
-  /** At the end of a block without a mark, with the escrows that are left after its timeouts. */
+  /**
+   * Advances the rounds at the end of a block without a mark. `escrows` is the number that are left
+   * after its timeouts.
+   */
   advance(escrows: number): void {
     if (this.#current === undefined || !this.isStopped) return
     const drain = { ...this.#current, escrows }

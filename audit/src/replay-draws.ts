@@ -15,7 +15,7 @@ import { MESSAGE_BYTES, messageKinds } from './replay-message.ts'
 import { ReplayRegistrations } from './replay-registrations.ts'
 import { systemKeyOf } from './system-cells.ts'
 
-/** `networkId` is needed only with `reconfiguration`. */
+/** The rules that draws depend on. `networkId` is needed only with `reconfiguration`. */
 export type DrawRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'reconfiguration'> &
   Partial<Pick<ShardRules, 'networkId'>>
 
@@ -88,7 +88,7 @@ export class ReplayDraws {
     this.#write(CELLS.reports, bits)
   }
 
-  /** At the end of a block without a mark. */
+  /** Advances the draw and the reconfiguration at the end of a block without a mark. */
   advance({ header, draw, next }: DrawInput, isStopped: boolean): void {
     const { shard, reconfiguration } = this.#rules
     if (!reconfiguration) return

@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { messageLeafOf } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
-import { addressOf, amountOf, sumOf } from './lock-form.ts'
+import { addressOf, amountOf, totalAmountOf } from './lock-form.ts'
 import type { ReplayAccount, ReplayAccounts } from './replay-accounts.ts'
 import type { Channel } from './replay-channel.ts'
 import { encodeMessage, messageKinds, shardOf, type Message } from './replay-message.ts'
@@ -50,9 +50,9 @@ export class ReplayPayments {
     return fee
   }
 
-  /** What counts here is the balance after the fee. */
+  /** Executes a transfer, against the payer's balance after the fee. */
   transfer(payer: ReplayAccount, payees: readonly Buffer[], origin: Origin) {
-    const total = sumOf(payees)
+    const total = totalAmountOf(payees)
     const obstacle = total > payer.balance ? 'INSUFFICIENT' : this.obstacleTo(payees)
     if (obstacle !== null) return obstacle
     payer.balance -= total

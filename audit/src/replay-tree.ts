@@ -6,7 +6,7 @@ const BRANCH_TAG = Buffer.from('branch', 'latin1')
 
 /** What a tree holds. */
 export interface TreeEntry {
-  /** `placeOf` its key. */
+  /** `treePositionOf` its key. */
   readonly place: Uint8Array
 }
 
@@ -23,8 +23,8 @@ interface Branch<Entry> {
   hash: Uint8Array | null
 }
 
-/** Where a key's entry lies in its tree: nobody chooses that, so no path gets long. */
-export function placeOf(key: Uint8Array): Uint8Array {
+/** The position of a key in its tree. It is a hash, so that nobody can make a path long. */
+export function treePositionOf(key: Uint8Array): Uint8Array {
   return nodeOf(key, ZERO_NODE)
 }
 

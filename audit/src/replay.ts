@@ -39,21 +39,21 @@ const NO_TAG = '\0'.repeat(8)
 export interface ExecutedTransaction {
   readonly shard: number
   readonly height: number
-  /** A view into a buffer: copy what is kept. */
+  /** The transaction's bytes, as a view into a buffer. Copy them to keep them. */
   readonly transaction: Uint8Array
   readonly result: string
   /**
-   * What a `get` read, empty when there was no such cell; a view, too. Null for every other
-   * transaction.
+   * The value that a `get` read, as a view, and empty if there was no such cell. Null for every
+   * other transaction.
    */
   readonly read: Uint8Array | null
 }
 
-/** Who is told what the replay executes, by shard and in order. */
+/** Callbacks for what the replay executes, in the order of execution. */
 export interface ReplayHooks {
-  /** Of every transaction above the state that the replay began with. */
+  /** Is called for each transaction that the replay executes. */
   readonly onExecuted?: (executed: ExecutedTransaction) => void
-  /** Of every decision on a deal, after the transactions of its block. */
+  /** Is called for each decision on a deal, after the transactions of its block. */
   readonly onDecided?: (decided: ExecutedDecision) => void
 }
 
@@ -70,19 +70,19 @@ export type ReplayRules = PaymentRules &
   DrawRules &
   Pick<ShardRules, 'balance' | 'accounts'>
 
-/** A committed block with the bytes of all that it names. */
+/** A committed block to replay, with the bytes of its imports and batches. */
 export interface ReplayBlock extends DrawInput {
   readonly height: number
   /**
-   * A closing block or an epoch end: no deadline passes in it, and neither a drain nor a draw moves
-   * on.
+   * Whether it is a closing block or an epoch end. No deadline passes in such a block, and neither
+   * a drain nor a draw advances.
    */
   readonly hasMark: boolean
   readonly imports: readonly {
     readonly source: number
-    /** Messages of ours that the source says to have taken. */
+    /** The number of this shard's messages that the source has acknowledged. */
     readonly acknowledged: number
-    /** Number of the first of the messages; those taken before are repeated and have no effect. */
+    /** The number of the first message. Messages that were taken before are skipped. */
     readonly first: number
     readonly messages: Buffer
   }[]
@@ -94,14 +94,14 @@ export interface ReplayBlock extends DrawInput {
   }[]
 }
 
-/** A state to begin with, in the rows of docs/reference/snapshot-format.md. */
+/** The state from which a replay starts, as rows of docs/reference/snapshot-format.md. */
 export interface ReplayState {
   readonly height: number
   readonly result: Hash
   readonly accounts: Iterable<Buffer>
   readonly cells: Iterable<Buffer>
   readonly escrows: readonly Escrow[]
-  /** By shard; null in the own place. */
+  /** The message channel to each other shard, by shard; null at this shard's index. */
   readonly channels: readonly (ChannelState | null)[]
 }
 
@@ -121,7 +121,7 @@ export class Replay {
   readonly cells = new ReplayCells()
   readonly deals: ReplayDeals
   readonly drain: ReplayDrain
-  /** By shard; the own place stays unused. */
+  /** The message channel to each other shard, by shard. The one at this shard's index is unused. */
   readonly channels: readonly Channel[]
   readonly results: Record<Result, number>
   height: number
@@ -134,7 +134,7 @@ export class Replay {
   readonly #addressOfPayer = new Map<string, string>()
   readonly #pairsAt = new Map<number, readonly (PairState | null)[]>()
 
-  /** Begins with the genesis accounts, or with `state`. */
+  /** Starts a replay from `state`, or without one from the funded accounts of the genesis. */
   constructor(rules: ReplayRules, hooks: ReplayHooks = {}, state?: ReplayState) {
     this.rules = rules
     this.#hooks = hooks
@@ -185,7 +185,7 @@ export class Replay {
     return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
   }
 
-  /** Roots after the last executed block; pair summaries are remembered for `pairAt`. */
+  /** Computes the roots after the last executed block, and remembers the channels for `pairAt`. */
   roots(): Roots {
     const pairs = this.channels.map((channel, shard) =>
       shard === this.rules.shard ? null : pairOf(channel),
@@ -206,8 +206,8 @@ export class Replay {
   }
 
   /**
-   * What the result root would be if every transaction that was refused as used before had been
-   * executed again.
+   * What the last block's result root would be if its `STALE` transactions had ended `OK`. It helps
+   * to recognize a transaction that was executed twice.
    */
   resultRootWithoutNonces(): Hash {
     const again = this.#lastBatches.map(({ digest, results, reads }) => {
@@ -220,7 +220,9 @@ export class Replay {
     return resultAfter(this.#resultBefore, again)
   }
 
-  /** The summary of a pair as of a height whose roots were asked for. */
+  /**
+   * The state of the channel to `destination` at a height; null unless `roots` was called there.
+   */
   pairAt(height: number, destination: number): PairState | null {
     return this.#pairsAt.get(height)?.[destination] ?? null
   }

@@ -19,7 +19,10 @@ export interface AuditFact {
   readonly value: string
 }
 
-/** What was checked and what was left out, as lines to print: totals, then each generation. */
+/**
+ * Summarizes what an audit checked and left out, as names and values to print: the totals, then
+ * each generation.
+ */
 export function factsOf(report: AuditReport): AuditFact[] {
   const { checked, generations } = report
   const isResharded = generations.length > 1 || generations.some(({ cut }) => cut !== null)
@@ -63,8 +66,8 @@ function describeRun(report: GenerationReport): string {
   const start = describeReplayStart(report)
   const idle = perShard.flatMap((one) => one.validators).filter(({ height }) => height === 0).length
   return [
-    counted(sumOf(perShard.map((one) => one.blocks)), 'block'),
-    counted(sumOf(perShard.map((one) => one.transactions)), 'transaction'),
+    counted(sumOfCounts(perShard.map((one) => one.blocks)), 'block'),
+    counted(sumOfCounts(perShard.map((one) => one.transactions)), 'transaction'),
     ...(idle === 0 ? [] : [`${counted(idle, 'validator')} without a block`]),
     ...(start === null ? [] : [`replayed from ${start}`]),
     ...(drain === undefined ? [] : [describeRound(drain)]),
@@ -83,14 +86,14 @@ function describeCut({ verdict, perShard }: CutReport): string {
   for (const [against, some] of Map.groupBy(compared, ({ against: used }) =>
     used.map((one) => EVIDENCE_NAMES[one]).join(', '),
   )) {
-    const accounts = counted(sumOf(some.map((one) => one.accounts)), 'account')
-    const cells = counted(sumOf(some.map((one) => one.cells)), 'cell')
+    const accounts = counted(sumOfCounts(some.map((one) => one.accounts)), 'account')
+    const cells = counted(sumOfCounts(some.map((one) => one.cells)), 'cell')
     parts.push(`${accounts} and ${cells}${shardsOf(some)} compared with ${against}`)
   }
   return `${verdict === 'notChecked' ? '' : `${verdict}: `}${parts.join('; ')}`
 }
 
-function sumOf(counts: readonly number[]): number {
+function sumOfCounts(counts: readonly number[]): number {
   return counts.reduce((sum, count) => sum + count, 0)
 }
 

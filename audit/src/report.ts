@@ -156,12 +156,12 @@ type ReconfigurationCode =
 /** One violated invariant, or one thing that could not be checked. */
 export interface Finding {
   readonly code: FindingCode
-  /** Absent when only one was given. */
+  /** The generation that it is about; absent if only one was audited. */
   readonly generation?: number
   readonly shard: number
-  /** Whose folder or signature it is about, when it is about one. */
+  /** The validator whose folder or signature it is about, if any. */
   readonly validator?: number
-  /** Who had that seat, if a reconfiguration had given it to another validator. */
+  /** The id of the validator that had that seat, if it differs from the seat. */
   readonly id?: ValidatorId
   readonly height?: number
   readonly message: string
@@ -198,30 +198,30 @@ export interface ShardReport {
   /** Committed height, proved by a commit certificate. */
   readonly height: number
   /**
-   * The state that the replay began with: zeros for the genesis or the inherited state, else a
-   * snapshot. Blocks, transactions, results and decisions are those above its height.
+   * Where the replay started: at a snapshot, or at zeros for the genesis or the inherited state.
+   * The counts of blocks, transactions, results and decisions cover only the heights above it.
    */
   readonly replayedFrom: { readonly epoch: number; readonly height: number }
   readonly blocks: number
-  /** Blocks that ordered something. */
+  /** The number of blocks that ordered a batch or an import. */
   readonly blocksWithContent: number
   readonly transactions: number
   readonly results: ResultCounts
-  /** Of the deals that this shard decided. */
+  /** The number of deals that this shard decided, by decision. */
   readonly decisions: Readonly<Record<ExecutedDecision['decision'], number>>
-  /** Escrows after the last committed block. */
+  /** The number of open escrows after the last committed block. */
   readonly openEscrows: number
   /** Roots after the last committed block, from the audit's own execution. */
   readonly roots: Roots
   /** Greatest height whose roots a header named and the audit confirmed. */
   readonly rootsConfirmedTo: number
   readonly accounts: number
-  /** Decimal. */
+  /** The sum of all balances in the shard, as decimal text. */
   readonly balances: string
-  /** Messages sent to, and taken from, each other shard. */
+  /** The number of messages sent to each shard. `taken` has the number taken from each. */
   readonly sent: readonly number[]
   readonly taken: readonly number[]
-  /** Contiguous committed height of each validator that was audited. */
+  /** The height, votes and role of each validator that was audited. */
   readonly validators: readonly ValidatorReport[]
 }
 
@@ -237,17 +237,18 @@ interface ValidatorReport {
 }
 
 /**
- * The supply equation: balances (fee accounts included) + escrows + in flight = genesis. Decimal.
+ * The terms of the supply equation, as decimal text: balances (fee accounts included) + escrows +
+ * in flight = genesis.
  */
 export interface SupplyReport {
-  /** Of the first generation. */
+  /** The supply with which the first generation was funded. */
   readonly genesis: string
   readonly balances: string
   readonly escrows: string
   readonly inFlight: string
   /**
-   * Null when not checked: a successor's shard has no state yet and its cut is unknown, or copies
-   * of running validators show no common moment.
+   * Whether the equation holds. Null if it was not checked: a successor's shard has no state yet
+   * and its cut is unknown, or copies of running validators show no common moment.
    */
   readonly holds: boolean | null
 }
@@ -264,16 +265,16 @@ export type ShardCut =
       readonly kind: 'compared'
       readonly shard: number
       readonly against: readonly CutEvidence[]
-      /** Of the audit's own cut; the balance is decimal. */
+      /** The size of the audit's own cut; the balance is decimal text. */
       readonly accounts: number
       readonly cells: number
       readonly balance: string
     }
   | { readonly kind: 'notChecked'; readonly shard: number; readonly reason: string }
 
-/** The check of what a successor inherited. */
+/** The result of checking that a successor began with its predecessor's accounts and cells. */
 export interface CutReport {
-  /** `passed` only if every shard was compared. */
+  /** The overall result. It is `passed` only if every shard was compared and none differed. */
   readonly verdict: 'passed' | 'failed' | 'notChecked'
   readonly perShard: readonly ShardCut[]
 }
@@ -284,13 +285,13 @@ export interface GenerationReport {
   readonly networkId: Hash
   readonly shards: number
   /**
-   * `standby`: a successor of which no validator has a state. `absent`: a generation that was given
-   * without folders. Neither has shard reports.
+   * Whether the generation ran. `standby` is a successor of which no validator has a state, and
+   * `absent` a generation that was given without folders. Neither has shard reports.
    */
   readonly state: 'ran' | 'standby' | 'absent'
   readonly perShard: readonly ShardReport[]
   readonly supply: SupplyReport
-  /** Null for a first generation. */
+  /** The check of what it inherited from its predecessor; null for a first generation. */
   readonly cut: CutReport | null
 }
 
@@ -306,24 +307,29 @@ export interface Gap {
 /** The result of an audit. `ok` is true only if it has neither a finding nor a gap. */
 export interface AuditReport {
   readonly ok: boolean
-  /** By generation. */
+  /** What could not be checked, in the order of the generations. */
   readonly gaps: readonly Gap[]
-  /** Sorted by generation, shard, height, validator, code, message. */
+  /** The violations found, sorted by generation, shard, height, validator, code and message. */
   readonly findings: readonly Finding[]
-  /** Findings beyond the limit per (code, shard, validator): counted, not listed. */
+  /**
+   * The number of findings that are not listed, because one code, shard and validator had too many.
+   */
   readonly findingsLeftOut: number
-  /** Over all generations. */
+  /** How many items of each kind were checked, over all generations. */
   readonly checked: Readonly<CheckedCounts>
-  /** What checked transaction signatures, and whether all of them. */
+  /** The name of the verifier of transaction signatures, and whether it checked all of them. */
   readonly signatures: { readonly by: string; readonly all: boolean }
-  /** In the order in which they were given. */
+  /** The report of each generation, in the order in which they were given. */
   readonly generations: readonly GenerationReport[]
-  /** Of the newest generation that ran, as is `supply`. */
+  /** The shard reports of the newest generation that ran. `supply` is of the same generation. */
   readonly perShard: readonly ShardReport[]
   readonly supply: SupplyReport
 }
 
-/** For example `epoch 3 at height 90 in shard 1`; null when all began with the genesis. */
+/**
+ * Says where the replay of each shard started, such as `epoch 3 at height 90 in shard 1`. Returns
+ * null if all started from the genesis.
+ */
 export function describeReplayStart({ perShard }: Pick<AuditReport, 'perShard'>): string | null {
   if (perShard.every(({ replayedFrom }) => replayedFrom.epoch === 0)) return null
   const starts = perShard.map(({ shard, replayedFrom: { epoch, height } }) => {
@@ -333,7 +339,7 @@ export function describeReplayStart({ perShard }: Pick<AuditReport, 'perShard'>)
   return starts.join(' and ')
 }
 
-/** One line, such as `fork: shard 0 height 7: …`. */
+/** Formats a finding as one line, such as `fork: shard 0 height 7: …`. */
 export function describeFinding(finding: Finding): string {
   const generation = finding.generation === undefined ? '' : `generation ${finding.generation} `
   const validator = finding.validator === undefined ? '' : ` validator ${finding.validator}`

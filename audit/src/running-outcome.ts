@@ -16,7 +16,7 @@ export interface Copied {
   readonly shards: readonly ShardCopies[]
 }
 
-/** The safety of a running testnet. */
+/** The verdict of an audit of a running testnet. */
 export interface RunningOutcome extends AuditOutcome {
   /**
    * With `notChecked`, if nothing else is missing: the generations whose cuts were not compared.
@@ -25,7 +25,7 @@ export interface RunningOutcome extends AuditOutcome {
   readonly uncomparedCuts?: number[]
 }
 
-/** In copies these say that something was not seen, and not that it is wrong. */
+/** Findings that, in copies of running validators, mean missing data and not a violation. */
 const GAP_CODES: ReadonlySet<FindingCode> = new Set([
   'historyIncomplete',
   'nothingCommitted',
@@ -36,7 +36,7 @@ const FINDINGS_MAX = 100
 const FINDING_CHARACTERS_MAX = 500
 
 /**
- * A finding fails the check whatever else is missing.
+ * Turns the audit of copies into a verdict. A finding fails it, whatever else is missing.
  * @param report null when too little of `required` was copied for an audit.
  */
 export function runningOutcomeOf(
@@ -66,7 +66,7 @@ export function runningOutcomeOf(
   return { ...unchecked, reason: cut.reason, uncomparedCuts }
 }
 
-/** The list of findings is cut off, and must not hide whose data they are about. */
+/** Lists the validators that findings name, since the list of findings itself is truncated. */
 function namedIn(findings: readonly Finding[]): AuditFact[] {
   const names = findings.flatMap(({ generation, id, ...seat }) => {
     const { shard, validator } = id ?? seat

@@ -16,28 +16,31 @@ export interface RunningGeneration {
   readonly validators: readonly Source[]
 }
 
-/** A testnet that runs, and the means to check it. */
+/** The input of an audit of a running testnet: its validators, and where to put their copies. */
 export interface RunningInput {
-  /** Those of one ledger that still have validators, oldest first. */
+  /** The generations of one ledger that still have running validators, oldest first. */
   readonly generations: readonly RunningGeneration[]
-  /** The files of those before them, whose validators have stopped; oldest first. */
+  /** The files of the earlier generations, whose validators have stopped; oldest first. */
   readonly stopped?: readonly GenerationFiles[]
-  /** The one that takes transactions. It has to be seen, unless a later one commits by now. */
+  /**
+   * The number of the generation that takes transactions. The audit must reach it, unless a later
+   * one commits by now.
+   */
   readonly serving: number
-  /** The table of the first generation's accounts. */
+  /** Path of the first generation's account table. */
   readonly accountsFile: string
-  /** See `AuditInput`. */
+  /** The folder of the snapshots that the first generation started from, if it did. */
   readonly originDirectory?: string | undefined
-  /** Gets the copies, which stay there. */
+  /** The folder into which the validators' files are copied. The audit does not delete them. */
   readonly folder: string
-  /** Of all copies; they also leave half of the free space alone. */
+  /** Maximum size of all copies together. They also take at most half of the free disk space. */
   readonly bytesMax?: number
   readonly patience?: Partial<Patience>
 }
 
 const PATIENCE: Patience = { answerMs: 10_000, reachMs: 60_000, copyMs: 20_000 }
 const ASK_AGAIN_MS = 2_000
-/** A node whose disk fills up evicts pods, validators among them. */
+/** The fraction of free space that copies may take. A node whose disk fills up evicts pods. */
 const FREE_SPACE_SHARE = 0.5
 
 /**
@@ -53,7 +56,7 @@ export async function auditRunning(input: RunningInput): Promise<RunningOutcome>
   if (!isReached(required)) return runningOutcomeOf(all, required, null)
   await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
   if (!isCopied(required)) return runningOutcomeOf(all, required, null)
-  const files = [...(input.stopped ?? []), ...all.map(filesOf)]
+  const files = [...(input.stopped ?? []), ...all.map(generationFilesOf)]
   const report = await auditTestnet({
     ...must(files.at(-1), 'a testnet has a generation'),
     predecessors: files.slice(0, -1),
@@ -105,7 +108,7 @@ function isCopied({ shards }: Copied): boolean {
   return shards.every(({ folders, needed }) => folders.length >= needed)
 }
 
-/** All are asked at once, so that the copies end as close together as they can. */
+/** Copies the files. All validators are asked at once, so that the copies end close together. */
 async function copy(generations: readonly Copied[], input: RunningInput): Promise<void> {
   const { folder, bytesMax = Infinity } = input
   await mkdir(folder, { recursive: true })
@@ -121,7 +124,7 @@ async function copy(generations: readonly Copied[], input: RunningInput): Promis
   )
 }
 
-function filesOf(copied: Copied): GenerationFiles {
+function generationFilesOf(copied: Copied): GenerationFiles {
   const { generation, genesisFile, shards } = copied
   return {
     generation,

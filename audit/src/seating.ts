@@ -37,7 +37,7 @@ export class Seating {
     return this.#holders.length - 1
   }
 
-  /** Undefined above the newest configuration. */
+  /** The randomness of a configuration; undefined above the newest. */
   randomnessOf(configuration: number): Hash | undefined {
     return this.#randomness[configuration]
   }
@@ -67,7 +67,7 @@ export class Seating {
   #afterDraw(before: Uint16Array, randomness: Hash): Uint16Array {
     const size = this.#size
     const after = before.slice()
-    const words = wordsOf(this.newest + 1, randomness)
+    const words = randomWordsOf(this.newest + 1, randomness)
     const count = Math.min(faultyMaxOf(size), Math.ceil(Math.log2(size)))
     const vacated = this.#genesis.map(({ shard }) => {
       const seats = Array.from({ length: size }, (_, index) => shard * size + index)
@@ -83,7 +83,10 @@ export class Seating {
     return after
   }
 
-  /** Of a known configuration. A seat that does not exist stands for itself. */
+  /**
+   * The id of the validator in a seat under a known configuration. A seat that does not exist is
+   * returned unchanged.
+   */
   idAt({ shard, validator }: Seat, configuration: number): ValidatorId {
     const holder = this.#holdersIn(configuration)[shard * this.#size + validator]
     return holder === undefined || validator >= this.#size
@@ -91,7 +94,7 @@ export class Seating {
       : this.#placeOf(holder)
   }
 
-  /** Of a known configuration. */
+  /** The seat of a validator under a known configuration. */
   seatOf({ shard, validator }: ValidatorId, configuration: number): Seat {
     const id = shard * this.#size + validator
     return this.#placeOf(this.#holdersIn(configuration).indexOf(id))
@@ -134,7 +137,7 @@ export class Seating {
   }
 }
 
-function* wordsOf(number: number, randomness: Hash): Generator<number, never> {
+function* randomWordsOf(number: number, randomness: Hash): Generator<number, never> {
   // The configuration ends with its empty list of replacements.
   const parts = [u32Of(number), bytesOfHash(randomness), Buffer.alloc(2)]
   const seed = domainHashOf('shardnet/configuration/v1', parts)

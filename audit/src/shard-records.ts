@@ -9,7 +9,7 @@ import { SnapshotCheck } from './snapshot-check.ts'
 
 /** What is known of one shard, by epoch: nothing that is signed in one counts in another. */
 export class ShardRecords {
-  /** Of epoch 0. */
+  /** The shard's rules in epoch 0. */
   readonly rules: ShardRules
   readonly first: EpochRecords
   readonly seating: Seating
@@ -29,7 +29,10 @@ export class ShardRecords {
     this.first = must(this.at(rules), 'the genesis is a configuration')
   }
 
-  /** Ascending. Of a pruned epoch there may be only a link, or the certificate of a bundle. */
+  /**
+   * The records of all epochs, ascending. A pruned one may have only a link, or the certificate of
+   * a bundle.
+   */
   get epochs(): readonly EpochRecords[] {
     return [...this.#epochs.values()].toSorted((a, b) => a.rules.epoch - b.rules.epoch)
   }

@@ -10,8 +10,8 @@ import { peerKeyOf } from './network.ts'
 export const SIGNATURE_ROW_WORDS = 4
 
 /**
- * Signatures of one batch: each row's is over `prefix ‖ message` under the ZIP-215 rule. The
- * signature pool takes this shape.
+ * The transaction signatures of one batch, to be verified by the ZIP-215 rule. Each row locates a
+ * key, a signature and a message in `bytes`; the signature is over `prefix ‖ message`.
  */
 export interface TransactionSignatures {
   readonly prefix: Uint8Array
@@ -21,19 +21,19 @@ export interface TransactionSignatures {
 
 /** A verifier of transaction signatures, such as {@link ownVerifier} or a faster kernel. */
 export interface TransactionVerifier {
-  /** For the report. */
+  /** The verifier's name in the report. */
   readonly name: string
-  /** False when `verify` is given only a part of each batch. */
+  /** Whether every signature is verified. False if `verify` is given only a part of each batch. */
   readonly checksAll: boolean
-  /** Transactions per batch that it wants to see; Infinity for all. */
+  /** Maximum number of transactions to verify in each batch; Infinity for all. */
   readonly perBatchMax: number
-  /** Batches under way at a time. */
+  /** Maximum number of batches that are verified at the same time. */
   readonly concurrency: number
-  /** One byte per row: 1 when the signature holds. */
+  /** Verifies the signatures, and returns one byte per row: 1 if that signature is valid. */
   verify(signatures: TransactionSignatures): Promise<Uint8Array>
 }
 
-/** Keys that stay decoded; a run has about as many payers. */
+/** Maximum number of decoded keys that are cached; a run has about as many payers. */
 const KEYS_KEPT_MAX = 100_000
 const verifyOffThread = promisify(verify)
 

@@ -33,7 +33,7 @@ export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
   throw new FormatError(OTHER_EPOCH)
 }
 
-/** The same for the bytes of such a file. */
+/** As {@link loadSnapshot}, for the bytes of a snapshot file. */
 export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
   const { epoch, ...counts } = readHead(bytes, rules)
   const footAt = bytes.length - FOOT_BYTES
@@ -59,8 +59,8 @@ export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
     digest,
     height: link.header.height,
     result: link.header.executed.roots.result,
-    accounts: rowsOf(accounts, ROW_BYTES.account),
-    cells: rowsOf(cells, ROW_BYTES.cell),
+    accounts: rowViewsOf(accounts, ROW_BYTES.account),
+    cells: rowViewsOf(cells, ROW_BYTES.cell),
     escrows,
     channels,
   }
@@ -120,7 +120,7 @@ function readChannels(
     const { pair, frontier } = one
     const count = pair.outSequence - pair.acknowledged
     if (count < 0) throw new FormatError(`shard ${other} acknowledged more than was sent`)
-    const messages = rowsOf(take(rows, count * ROW_BYTES.message), ROW_BYTES.message)
+    const messages = rowViewsOf(take(rows, count * ROW_BYTES.message), ROW_BYTES.message)
     return { pair, frontier, messages }
   })
 }
@@ -131,7 +131,7 @@ function take(reader: ByteReader, length: number): Buffer {
 }
 
 /** Views that are made as they are asked for: there may be millions. */
-function rowsOf(bytes: Buffer, rowBytes: number): Iterable<Buffer> {
+function rowViewsOf(bytes: Buffer, rowBytes: number): Iterable<Buffer> {
   return {
     *[Symbol.iterator]() {
       for (let at = 0; at < bytes.length; at += rowBytes) yield bytes.subarray(at, at + rowBytes)

@@ -49,7 +49,7 @@ export function systemKeyOf(slot: number, about: number): Buffer {
   return key
 }
 
-/** `slot` is the first of the destination. */
+/** Encodes a marker as a message. `slot` is the destination's first slot. */
 export function encodeMarker(marker: Marker, slot: number): Buffer {
   const bytes = Buffer.alloc(MESSAGE_BYTES)
   bytes.writeUInt8(messageKinds.marker, 0)
@@ -93,7 +93,7 @@ export function encodeDrain(drain: Drain): Buffer {
   return Buffer.concat([bytes, full === null ? NO_SHARD : Buffer.of(1, full >> 8, full & 0xff)])
 }
 
-/** Undefined for a value that is no drain. */
+/** Decodes a drain from its system cell; undefined for any other value. */
 export function readDrain(bytes: Buffer): Drain | undefined {
   const round = Object.values(rounds).find((one) => one === bytes[5])
   if (round === undefined || bytes.length !== (bytes[44] === 1 ? 47 : 45)) return undefined
@@ -117,7 +117,7 @@ export function describeRound(drain: Drain | undefined): string {
   return drain === undefined ? 'open' : `${ROUND_NAMES[drain.round]} in attempt ${drain.attempt}`
 }
 
-/** Has every field, so equal texts are equal drains. */
+/** Describes a drain with every field, so that equal texts mean equal drains. */
 export function describeDrain(drain: Drain | undefined): string {
   if (drain === undefined) return 'no drain'
   const { successor, shards, escrows, overfullShard } = drain
@@ -125,7 +125,7 @@ export function describeDrain(drain: Drain | undefined): string {
   return `${describeRound(drain)} (${successor}, ${shards} shards, ${escrows} escrows${full})`
 }
 
-/** Has every field, so equal texts are equal configurations. */
+/** Describes the next configuration with every field, so that equal texts mean equal ones. */
 export function describeNext({ next }: Pick<Roots, 'next'>): string {
   if (next === undefined) return 'no configuration'
   const drawn = `configuration ${next.number} by ${next.randomness}`

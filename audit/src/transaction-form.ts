@@ -62,12 +62,12 @@ interface FormProblem {
   readonly message: string
 }
 
-/** The parameters that the static rules of a transaction depend on. */
+/** The network parameters that are needed to check the form of a transaction. */
 export interface FormFacts extends Pick<
   ShardRules,
   'networkTag' | 'slotFirst' | 'slotEnd' | 'payloadBytesMax'
 > {
-  /** Who may ask for a resharding or register keys; nobody when absent. */
+  /** The only key that may request a resharding or register keys. Without it nobody may. */
   readonly ownerKey?: Uint8Array
 }
 

@@ -176,7 +176,7 @@ export class VoteIndex {
     return null
   }
 
-  /** Only when many messages do not hold together is every signature looked at alone. */
+  /** Verifies signatures one by one. It runs only after a bulk check has failed. */
   async #settleSingly(messages: readonly Message[]): Promise<void> {
     for (const message of messages) {
       if (holdTogether(await this.#combine([message]))) continue

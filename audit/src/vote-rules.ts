@@ -30,7 +30,7 @@ export type VoteRule = keyof typeof VOTE_RULES
 /** What a vote or a certificate states. The value of a SKIP is ignored. */
 type Statement = Pick<Vote, 'kind' | 'view' | 'value'>
 
-/** What the rules read of a block's header. */
+/** The fields of a block's header that the voting rules need: its view, height and parent. */
 export type Lineage = Pick<BlockHeader, 'view' | 'parentHash' | 'parentView' | 'height'>
 
 /** The block that an epoch begins with: the end of the epoch before, or the genesis block. */
@@ -40,7 +40,7 @@ export interface EpochBase {
   readonly height: number
 }
 
-/** What the rules read of a record of the log. */
+/** A record of a validator's log as the voting rules see it: a block, a certificate or a vote. */
 export type RuleRecord =
   | { readonly record: 'block'; readonly value: Hash }
   | ({ readonly record: 'certificate' | 'vote' } & Statement)
@@ -60,13 +60,14 @@ export class VoteRuleChecker {
   #committedView: number
   #committedHash: Hash
   #isAlarmed = false
-  /** By view, above the committed one. */
+  /** The validator's votes by view, above the committed view. */
   readonly #votes = new Map<number, readonly Statement[]>()
-  /** By view, from the committed one on. */
+  /** The certificates in its log by view, from the committed view on. */
   readonly #certificates = new Map<number, readonly Statement[]>()
   readonly #blocks = new Set<Hash>()
 
   /**
+   * Creates a checker for the epoch that starts at `base`.
    * @param headerOf finds a header of this epoch in any log of the shard: a validator may PREPARE a
    * block before it writes the parent down. An unknown header has the view and height of the base.
    */
@@ -166,7 +167,10 @@ function isExcluded(one: Statement, other: Statement): boolean {
   return one.kind !== 'prepare' && other.kind !== 'prepare'
 }
 
-/** For example `skip in view 7 breaks R4_not_after_commit (no SKIP after COMMIT in a view)`. */
+/**
+ * Describes the rules that a vote breaks, such as `skip in view 7 breaks R4_not_after_commit (no
+ * SKIP after COMMIT in a view)`.
+ */
 export function describeBroken({ kind, view }: Statement, rules: readonly VoteRule[]): string {
   const named = rules.map((rule) => `${rule} (${VOTE_RULES[rule]})`)
   return `${kind} in view ${view} breaks ${named.join(', ')}`
