@@ -1,7 +1,7 @@
 import { chainProfiles, type ChainSpec } from '@shardnet/load-generator/schema'
 import type { Command } from 'commander'
 
-/** What people type to load a chain that is not shardnet's; text as it came. */
+/** The flags of a load on an EVM or CometBFT chain, as unparsed text. */
 export type ChainFlags = {
   readonly [
     Name in Exclude<keyof ChainSpec, 'kind'> | 'chain' | 'keyFile' | 'targetFile' | 'file'
@@ -36,14 +36,14 @@ export function withChainFlags(command: Command): Command {
   return command
 }
 
-/** Those of these flags that were typed. */
+/** The names of the chain flags that the user passed, such as `--key-file`. */
 export function typedChainFlags(flags: ChainFlags): readonly string[] {
   return Object.keys(flags)
     .filter((name) => Object.hasOwn(OPTIONS, name))
     .map(flagOf)
 }
 
-/** `--spend-max` of `spendMax`. */
+/** The flag for an option's name: `--spend-max` for `spendMax`. */
 export function flagOf(name: string): string {
   return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 }

@@ -21,10 +21,10 @@ const FLAG_OF_PATH: Readonly<Record<string, string>> = {
 }
 const NUMBERS = new Set(['confirmations', 'quorum', 'gas', 'accounts'])
 const OF_SHARDNET = ['name', 'crossShard', 'deals', 'trace']
-/** A key that was typed in the wrong place is not repeated. */
+/** Longest invalid value that an error repeats. A longer one may be a misplaced private key. */
 const SHOWN_LENGTH_MAX = 50
 
-/** A problem of a load on another chain, by the flag that mends it. */
+/** Formats a problem of a load on another chain as one line that names the flag to change. */
 export function chainProblemText({ path, expected, got }: LoadProblem): string {
   return flagProblem(FLAG_OF_PATH[path] ?? flagOf(path), expected, got)
 }
@@ -52,7 +52,7 @@ export function readChain(
   return { spec, inputs }
 }
 
-/** A command line with only scheme, host and port of each of its `targets`. */
+/** The arguments with each URL of `targets` cut to its origin, since a path may hold a token. */
 export function withoutTokens(words: readonly string[], targets: readonly string[] = []): string[] {
   const shown = (text: string): string => {
     const { href, origin = '' } = endpointUrlOf(text) ?? {}
@@ -91,14 +91,17 @@ function parseSpec(
   return data ?? null
 }
 
-/** @throws {InputError} without the word, which may be a key or a URL that has lost its flag. */
+/**
+ * Checks that FILE is readable. @throws {InputError} that omits the argument, which may be a key or
+ * a URL passed without its flag.
+ */
 export function mustBeReadable(file: string | undefined): void {
   const problems: string[] = []
   readSecret(file, 'FILE', problems)
   refuse(problems)
 }
 
-/** What was typed may be the secret itself, so no problem repeats it. */
+/** Reads a file of secrets. A problem omits the file's name, which may be the secret itself. */
 function readSecret(
   file: string | undefined,
   flag: string,

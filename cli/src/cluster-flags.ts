@@ -9,7 +9,7 @@ export interface ClusterFlags {
   readonly namespace?: string | undefined
 }
 
-/** Declares them, for every command that talks to a cluster. */
+/** Declares `--kubeconfig`, `--context` and `--namespace`. */
 export function withClusterFlags(
   command: Command,
   {
@@ -23,12 +23,12 @@ export function withClusterFlags(
     .option('-n, --namespace <NAME>', namespace)
 }
 
-/** These flags alone, with the file as the user means it. */
+/** Picks the cluster flags out of a command's flags, and makes the kubeconfig's path absolute. */
 export function clusterChoiceOf({ kubeconfig, context, namespace }: ClusterFlags): ClusterFlags {
   return { namespace, context, kubeconfig: kubeconfig && resolveTyped(kubeconfig, '--kubeconfig') }
 }
 
-/** For a command that was not told to go to a cluster: these flags would be ignored. */
+/** One problem for each cluster flag that was passed without the flag `needed`. */
 export function strayClusterFlags(flags: ClusterFlags, needed: string): readonly string[] {
   return (['kubeconfig', 'context', 'namespace'] as const).flatMap((name) => {
     const got = flags[name]

@@ -1,6 +1,6 @@
 import { shardnetCommand } from '@shardnet/operator/local'
 
-/** Words as a person would type them again. */
+/** The shardnet command line with these arguments, quoted for a shell. */
 export function commandText(words: readonly string[]): string {
   const quoted = words.map((word) =>
     /^[-\w%./:=@+,]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`,

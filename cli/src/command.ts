@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import { profileNames } from '@shardnet/load-generator/schema'
 import type { ExitCode } from './exit-code.ts'
 
-/** Adds one command to the program. Loads nothing heavy: that is for the action. */
+/** Adds one command to the program. Heavy modules are imported only when its action runs. */
 export type AddCommand = (program: Command, end: (code: ExitCode) => void) => void
 
 /** `--json`, alike in every command. */
@@ -83,7 +83,7 @@ export function withGenesisFlag(command: Command): Command {
   return command.option('--genesis <HASH>', 'required: the network id, as up and status print it')
 }
 
-/** For a flag that may be repeated. */
+/** Commander's parser for a repeatable flag: collects all its values in a list. */
 export function collect(text: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, text]
 }

@@ -4,7 +4,7 @@ import { flagProblem, InputError } from './input-error.ts'
 import { testnetName } from './testnet-name.ts'
 import { parseValidator, VALIDATOR_EXPECTED } from './typed-validator.ts'
 
-/** What people type to describe a fault; text as it came. */
+/** The flags that describe a fault, as unparsed text. */
 export interface FaultFlags {
   readonly name?: string
   readonly all?: boolean
@@ -20,7 +20,7 @@ export interface FaultFlags {
   readonly direction?: string
 }
 
-/** The flag that sets a field; problems are told by what was typed. */
+/** The flag for each field of a Fault, so that errors name the flag. */
 const flagOfField: Readonly<Record<string, string>> = {
   selector: '--shard, --validator, --role or --all',
   all: '--all',
@@ -36,7 +36,7 @@ const flagOfField: Readonly<Record<string, string>> = {
   direction: '--direction',
 }
 
-/** Where the words of a document are not those of the flags. */
+/** What errors say was expected, for flags that are spelled differently from their fields. */
 const expectationOfFlag: Readonly<Record<string, string>> = {
   selector: 'one of them, to select the validators',
   role: 'one of proposer, minority',
@@ -117,7 +117,7 @@ function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan 
   return plan
 }
 
-/** Numbers apart by commas; what is none stays text, for the schema to say what it expected. */
+/** Parses a comma-separated list of numbers. Other text is kept for the schema to reject. */
 function listField(field: string, text: string | undefined): Readonly<Record<string, unknown>> {
   if (text === undefined) return {}
   const each = text.split(',').map((part) => (/^[0-9]{1,9}$/.test(part) ? Number(part) : part))

@@ -20,7 +20,7 @@ import { latencyLimitsOf } from './slo.ts'
 import { withTestnetName } from './testnet-name.ts'
 import { readTyped } from './typed-file.ts'
 
-/** What people type to change a document; text as it came. */
+/** The flags that override fields of a Testnet or a LoadTest, as unparsed text. */
 export interface DocumentFlags {
   readonly name?: string
   readonly shards?: string
@@ -37,11 +37,11 @@ export interface DocumentFlags {
   readonly trace?: string
   readonly slo?: string
   readonly failedMax?: string
-  /** A search reads `slo` itself. */
+  /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
   readonly search?: boolean
 }
 
-/** The flag that sets a field; problems are told by what was typed. */
+/** The flag for each field of a document, so that errors name the flag. */
 const flagOfPath: Readonly<Record<string, string>> = {
   'metadata.name': '--name',
   'spec.shards': '--shards',
@@ -99,7 +99,7 @@ export function readChange(
   return changesNetwork(known, changed) ? { ...changed, spec } : changed
 }
 
-/** @throws {InputError} with every problem of the flags. */
+/** Applies the flags to a LoadTest. @throws {InputError} with every problem of the flags. */
 export function readLoad(
   base: LoadTest,
   flags: DocumentFlags & PriceFlags,
@@ -190,7 +190,7 @@ function withLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[])
 type WorkloadSpec = LoadTest['spec']['workload']
 type ArrivalsSpec = LoadTest['spec']['arrivals']
 
-/** Another profile than the document's begins with its own fields. */
+/** Applies the flags to a workload. A change of profile drops the fields of the former one. */
 function workloadWith(
   workload: WorkloadSpec,
   { profile, trace, crossShard, deals, seed }: DocumentFlags,
@@ -219,10 +219,7 @@ function arrivalsWith(arrivals: ArrivalsSpec, flags: DocumentFlags, isTrace: boo
   return { mode: arrivals.mode, schedule: scheduleOf(DEFAULT_SCHEDULE, flags) }
 }
 
-/**
- * What cannot be made in that testnet, and problems of a trace, also where the testnet has problems
- * of its own.
- */
+/** The problems of a load's trace and, if `place` is known, of running the load in that testnet. */
 function impossible(loadTest: LoadTest, place: LoadPlace | null): readonly string[] {
   try {
     const input = loadInputOf(loadTest)
@@ -233,7 +230,7 @@ function impossible(loadTest: LoadTest, place: LoadPlace | null): readonly strin
   }
 }
 
-/** The schedule of a LoadTest that says none. */
+/** The schedule of a LoadTest that specifies none. */
 const DEFAULT_SCHEDULE = defaultLoadTest('local').spec.arrivals.schedule
 
 interface Step {
@@ -241,7 +238,7 @@ interface Step {
   readonly for: string
 }
 
-/** A rate or duration that is typed makes one step of the whole schedule. */
+/** The schedule, replaced by a single step if `--rate` or `--duration` was passed. */
 function scheduleOf(
   schedule: readonly Step[],
   { rate, duration }: DocumentFlags,

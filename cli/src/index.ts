@@ -1,4 +1,4 @@
-/** What the benches share with the command line: errors, output, and the steps of a run. */
+/** The command line's error reporting, output and run helpers, exported for the benchmarks. */
 
 export { describeError } from './error-report.ts'
 export { exitCode } from './exit-code.ts'

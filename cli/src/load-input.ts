@@ -13,7 +13,7 @@ import { availableParallelism } from 'node:os'
 import { flagProblem, InputError } from './input-error.ts'
 import { readTyped } from './typed-file.ts'
 
-/** What a load meets, as far as documents say. */
+/** The properties of a testnet that limit which workloads it can take. */
 export interface LoadPlace {
   readonly shards: number
   readonly accountsPerShard: number
@@ -47,7 +47,7 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
   )
 }
 
-/** The place that a Testnet document asks for. */
+/** The limits for workloads that a Testnet document implies. */
 export function placeOf({ spec }: Testnet): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = spec.protocol
   const { accountsPerShard } = spec.genesis

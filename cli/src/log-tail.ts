@@ -1,10 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/** Never more than this at once of a log that may be large. */
+/** Maximum bytes of a log that one call reads. */
 const READ_BYTES_MAX = 4 * 1024 * 1024
 const NEWLINE = 0x0a
 
-/** The end of one log file, and what is added to it. */
+/** Reads the last lines of a log file and then whatever is appended, like `tail -f`. */
 export class LogTail {
   readonly #file: string
   readonly #lines: number

@@ -47,7 +47,10 @@ export function placeProblemsOf({
   return problems
 }
 
-/** `up --json testnet.yaml` reads like a switch and a manifest, and must not cost the manifest. */
+/**
+ * Whether `--json` may overwrite the file: it is missing, empty, a stream or earlier output. This
+ * protects the manifest in `up --json testnet.yaml`.
+ */
 function holdsOnlyOutput(file: string): boolean {
   const stat = statSync(file, { throwIfNoEntry: false })
   if (stat === undefined || stat.size === 0 || isStream(file)) return true

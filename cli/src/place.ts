@@ -11,7 +11,7 @@ export const PROJECT_ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
 interface Manifest {
   readonly version: string
-  /** Only a clone has them. */
+  /** The npm workspaces. They are absent in the published package. */
   readonly workspaces?: readonly string[]
   /** The commit that a package was made of. */
   readonly gitHead?: string

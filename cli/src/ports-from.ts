@@ -2,7 +2,7 @@ import { flagProblem } from './input-error.ts'
 
 const PORT_MAX = 65_535
 
-/** What `--ports-from` says, or why it cannot be. */
+/** Parses `--ports-from` into a port, or into problems. */
 export function portsFromOf(text: string | undefined): {
   readonly port: number | null
   readonly problems: string[]

@@ -1,7 +1,7 @@
 import type { RunPrices } from '@shardnet/load-generator/cost'
 import { refuse } from './input-error.ts'
 
-/** What people type about money. */
+/** The flags `--price-per-hour` and `--budget`, as unparsed text. */
 export interface PriceFlags {
   readonly pricePerHour?: string
   readonly budget?: string

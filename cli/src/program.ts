@@ -58,7 +58,7 @@ const commands: readonly AddCommand[] = [
   addCompletion,
 ]
 
-/** All commands. Each tells `end` its exit code. */
+/** Builds the program with all commands. Each passes its exit code to `end`. */
 export function createProgram(end: (code: ExitCode) => void): Command {
   const program = new Command('shardnet')
     .description('Launches, loads, breaks and measures sharded BFT testnets.')

@@ -9,7 +9,7 @@ import {
 import { refuse } from './input-error.ts'
 import { DURATION, latencyLimitsOf } from './slo.ts'
 
-/** What people type for a search. */
+/** The flags of a search, as unparsed text. */
 export interface SearchFlags {
   readonly search?: boolean
   readonly slo?: string
@@ -21,7 +21,7 @@ export interface SearchFlags {
   readonly overload?: boolean
 }
 
-/** What a document says that says nothing but that it is a search. */
+/** The search parameters of an empty `spec.search`. */
 const DEFAULTS = searchRequestOf(SearchSpec.parse({}))
 
 /**

@@ -1,4 +1,4 @@
-/** The one place that says what a TESTNET is. */
+/** Resolves a TESTNET argument to a testnet's name. */
 
 import { DEFAULT_NAME } from '@shardnet/operator/api'
 import { isSupervised, listTestnets, type LocalPlace } from '@shardnet/operator/local'
@@ -40,7 +40,7 @@ export function fileOrTestnet<Flags extends { readonly name?: string }>(
   return { file: undefined, flags: { ...flags, name: testnetName(place, file, flags.name) } }
 }
 
-/** The flags, with a name for whichever spelling `--name` has. */
+/** The flags with `--name` resolved to a plain name, from a folder or from `testnet/NAME`. */
 export function withTestnetName<Flags extends { readonly name?: string }>(
   place: LocalPlace,
   flags: Flags,

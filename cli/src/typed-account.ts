@@ -1,4 +1,4 @@
-/** The one place that says what an ACCOUNT is, and where its key comes from. */
+/** Parses an ACCOUNT argument and finds the account's key. */
 
 import { type Account, accountOf, cellOf, slotOf, type Testnet } from '@shardnet/client'
 import { accountSlot } from '@shardnet/client/genesis'
@@ -66,7 +66,7 @@ export class AccountBook {
     return hexOfTyped(typed.text) ?? this.#funded(typed, problems).address
   }
 
-  /** With its key: of the public seed for a funded account, and else of the file. */
+  /** The account with its secret key, which comes from the genesis seed or from `--key-file`. */
   payerOf(typed: TypedAccount, problems: string[]): Account {
     const address = hexOfTyped(typed.text)
     if (address === null) return this.#funded(typed, problems)

@@ -14,7 +14,7 @@ const BYTES_MAX = 2 ** 31 - 1
 const CHUNK_BYTES = 65_536
 const RETRY_MS = 10
 
-/** A pipe can be read only once, and some commands look at their input twice. */
+/** The bytes already read from each pipe, since some commands read their input twice. */
 const readOfPipe = new Map<string, Buffer>()
 
 /**
@@ -63,7 +63,7 @@ function readRaw(path: string): Buffer {
   return bytes
 }
 
-/** `readFileSync(0)` loses what it has read when a pipe that does not block runs empty. */
+/** Reads all of standard input. Unlike `readFileSync(0)`, it retries a non-blocking pipe. */
 function readStandardInput(): Buffer {
   const chunks: Buffer[] = []
   const chunk = Buffer.alloc(CHUNK_BYTES)
@@ -122,13 +122,13 @@ export function isStream(path: string): boolean {
   return stat !== null && (!stat.isFile() || /^\/dev\/(?:std(?:out|err)|fd\/\d+)$/.test(path))
 }
 
-/** Whether it can be written to, or made. */
+/** Whether the file can be written or created. */
 export function isWritableFile(file: string): boolean {
   if (!existsSync(file)) return isWritableFolder(dirname(file))
   return !statSync(file).isDirectory() && mayWrite(file)
 }
 
-/** Whether it can be written to, or made. */
+/** Whether the folder can be written to or created. */
 export function isWritableFolder(folder: string): boolean {
   if (!existsSync(folder)) return folder !== dirname(folder) && isWritableFolder(dirname(folder))
   return statSync(folder).isDirectory() && mayWrite(folder)

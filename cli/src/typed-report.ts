@@ -1,4 +1,4 @@
-/** The one place that says what a REPORT is. */
+/** Resolves a REPORT argument to result files. */
 
 import { LoadResult, type NamedResult } from '@shardnet/load-generator'
 import { existsSync, globSync, statSync } from 'node:fs'
@@ -55,7 +55,7 @@ export function reportFolder(typed: string): string {
   throw new InputError([flagProblem('REPORT', expected, JSON.stringify(typed))])
 }
 
-/** What exists under that very name is no pattern. */
+/** The result files that a name or a glob pattern matches. An existing path wins. */
 function resultFilesOf(typed: string): readonly string[] {
   const named = resultFileOf(typed)
   if (named !== null) return [named]

@@ -1,4 +1,4 @@
-/** The one place that says what a URL is: whatever the client takes. */
+/** Parses URL arguments, accepting whatever the client accepts. */
 
 import { rpcUrlOf } from '@shardnet/client/rpc'
 import { flagProblem } from './input-error.ts'

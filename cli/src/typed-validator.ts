@@ -1,4 +1,4 @@
-/** The one place that says what a VALIDATOR is. */
+/** Parses a VALIDATOR argument. */
 
 import {
   commandsFor,
@@ -15,7 +15,7 @@ import { flagProblem, InputError } from './input-error.ts'
 import { testnetName } from './testnet-name.ts'
 import { addressOf } from './typed-url.ts'
 
-/** What a spelling says of a validator; `0/2` leaves testnet and generation open. */
+/** A parsed VALIDATOR argument. The form `0/2` leaves testnet and generation unset. */
 export interface TypedValidator {
   readonly testnet?: string
   readonly generation?: number

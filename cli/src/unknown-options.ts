@@ -38,7 +38,7 @@ function endOfFlags(words: readonly string[]): number {
   return index < 0 ? words.length : index
 }
 
-/** A group that has flags of its own also runs without a subcommand. */
+/** Refuses an unknown subcommand. A group with flags of its own may run without one. */
 function mustNameCommand(group: Command, next: string | undefined): void {
   if (group.commands.length === 0 || next === undefined) return
   const isFlag = next.startsWith('-') && group.options.length > 0

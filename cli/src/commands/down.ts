@@ -10,7 +10,7 @@ interface DownFlags {
   readonly all?: boolean
 }
 
-/** `shardnet down`: ends every process of a testnet, and no other. */
+/** `shardnet down`: stops every process of a testnet. */
 export function addDown(program: Command, end: (code: ExitCode) => void): void {
   withTestnetArgument(program.command('down'))
     .description('stop a testnet, even after its launcher crashed')

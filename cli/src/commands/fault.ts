@@ -11,7 +11,7 @@ interface NamedFlags {
   readonly json?: string
 }
 
-/** What each action does, and the one flag of its own. */
+/** The fault actions, each with its help text and its own flags. */
 const actions = [
   ['kill', 'kill validators (SIGKILL); with --for they stay down that long', []],
   ['pause', 'suspend validators (SIGSTOP), then resume them', []],
@@ -134,7 +134,9 @@ async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCod
   return show(await clearFaults(localPlace(), name, id ?? null), flags)
 }
 
-/** Before a fault is put in: whoever gets an error takes it that nothing happened. */
+/**
+ * Checks `--json` before the injection, since a user takes an error to mean that no fault began.
+ */
 function mustHaveOutput(flags: NamedFlags): void {
   refuse(placeProblemsOf(flags))
 }

@@ -22,7 +22,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.pricePerHour': '--price-per-hour',
 }
 
-/** `shardnet join`: one more cluster for the testnets of a hub. */
+/** `shardnet join`: registers another cluster with a hub. */
 export function addJoin(program: Command, end: (code: ExitCode) => void): void {
   withClusterFlags(program.command('join'), {
     context: 'context of the kubeconfig: the cluster that joins',

@@ -15,8 +15,8 @@ interface LogFlags extends ClusterFlags {
 }
 
 /**
- * `shardnet kubectl`, or `kubectl shardnet`: a testnet of a cluster. kubectl asks the cluster, with
- * its own credentials.
+ * `shardnet kubectl`, or `kubectl shardnet`: inspects a testnet in a cluster by running kubectl,
+ * which uses its own credentials.
  */
 export function addKubectl(program: Command, end: (code: ExitCode) => void): void {
   const group = program
@@ -69,7 +69,7 @@ async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   return exitCode.passed
 }
 
-/** More than any testnet has: kubectl refuses to follow more pods than it is told of. */
+/** The value of `--max-log-requests`, above which kubectl refuses to follow more pods. */
 const PODS_MAX = 1_000_000
 
 async function logs(
@@ -143,7 +143,7 @@ async function validatorsHere(
   throw new InputError([`No validator of ${whose} has a pod in this cluster.${advice}`])
 }
 
-/** Empty where the field or the Testnet is missing. */
+/** Reads a field of a Testnet by JSONPath. Empty if either is missing; null if kubectl fails. */
 function testnetField(name: string, path: string, flags: ClusterFlags): Promise<string | null> {
   const words = ['get', `testnets.shardnet.dev/${name}`, '--ignore-not-found']
   return answerTo([...words, `--output=jsonpath={${path}}`], flags)
@@ -168,7 +168,7 @@ function placeOf(flags: ClusterFlags): readonly string[] {
   )
 }
 
-/** Runs kubectl in our place: it reads, writes and complains for itself. */
+/** Runs kubectl on this process's standard streams, or passes its output lines to `onLine`. */
 async function kubectl(
   words: readonly string[],
   flags: ClusterFlags,

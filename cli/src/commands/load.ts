@@ -56,7 +56,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   )
 }
 
-/** What each flag that a LoadTest has no field for is replaced by in a cluster. */
+/** The flags that `--cluster` rejects, each with advice on what to use instead. */
 const NOT_IN_CLUSTER = [
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
@@ -161,7 +161,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   }
 }
 
-/** A load on this machine leaves the safety check to its user. */
+/** The advice on how to run the safety check, which `shardnet load` does not run itself. */
 async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
   const { commandsFor } = await import('@shardnet/operator/local')
   return status === null
@@ -199,7 +199,7 @@ async function placeOf(
 
 const POLL_EVERY_MS = 200
 
-/** A load that began in the pause of a resharding would measure nothing but the pause. */
+/** Waits out the pause of a resharding, which would distort a load, and returns the status. */
 async function servingStatusOf(
   name: string,
   signal: AbortSignal,

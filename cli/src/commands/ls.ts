@@ -39,7 +39,7 @@ async function ls(json: string | undefined): Promise<ExitCode> {
   return exitCode.passed
 }
 
-/** A testnet that cannot be read does not hide the others. */
+/** The table row of a testnet. An unreadable one gets the state Unknown instead of an error. */
 async function rowOf(place: LocalPlace, name: string) {
   const { LocalError, observeTestnet, testnetFolder } = await import('@shardnet/operator/local')
   const { folderBytes } = await import('../folder-size.ts')

@@ -2,9 +2,7 @@ import type { Command } from 'commander'
 import { clusterChoiceOf, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
-/**
- * The operator's flags, in its own words (`operator/src/operator-config.ts`); it reads them itself.
- */
+/** The flags of `operator/src/operator-config.ts`, for the help. The operator parses the values. */
 const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   ['--role <ROLE>', 'hub, member or both (default: both)'],
   [
@@ -22,7 +20,7 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   ['--cache-folder <DIR>', 'where tables of accounts are kept'],
 ]
 
-/** `shardnet operator`: what the image runs in a cluster, with the kubeconfig of this machine. */
+/** `shardnet operator`: runs the operator on this machine, against the cluster of a kubeconfig. */
 export function addOperator(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('operator')

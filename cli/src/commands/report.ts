@@ -5,7 +5,7 @@ import { commandText } from '../command-text.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError, refuse } from '../input-error.ts'
 
-/** The parser gives a flag that `report` has to it, also behind a subcommand. */
+/** The flags of `report` and its subcommands. Commander assigns shared ones to `report`. */
 interface ReportFlags extends ClusterFlags {
   readonly fromCluster?: string
   readonly cluster?: boolean

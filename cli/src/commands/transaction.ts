@@ -3,7 +3,7 @@ import { jsonOption, withTargetFlags } from '../command.ts'
 import type { ExitCode } from '../exit-code.ts'
 import type { TargetFlags } from '../run/target.ts'
 
-/** `shardnet transaction`: what became of an id. */
+/** `shardnet transaction`: prints the outcome of a transaction or a deal. */
 export function addTransaction(program: Command, end: (code: ExitCode) => void): void {
   withTargetFlags(program.command('transaction'), { timeout: '10s' })
     .description('print what became of a transaction and its credits, or of a deal')

@@ -71,7 +71,9 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   return keep(launched, flags, prometheus)
 }
 
-/** Without a file a testnet stays what it is: the defaults would undo a `scale`. */
+/**
+ * The Testnet to launch: that of FILE, or else the stored one, since defaults would undo a `scale`.
+ */
 async function documentFor(
   argument: string | undefined,
   typed: UpFlags,
@@ -171,7 +173,7 @@ interface Watcher {
   readonly monitor: Monitor | null
 }
 
-/** Says how it goes until it is interrupted, or until the testnet ends by itself. */
+/** Prints the testnet's progress until an interrupt, or until the testnet shuts down. */
 async function watch(
   launched: LaunchedTestnet,
   first: TestnetStatus,

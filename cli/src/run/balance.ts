@@ -6,7 +6,7 @@ import { AccountBook, parseAccount, parseKeyFile } from '../typed-account.ts'
 import { tableText } from '../view/format.ts'
 import { openTarget, type TargetFlags } from './target.ts'
 
-/** As they were typed. */
+/** The flags of `shardnet balance`, as unparsed text. */
 export interface BalanceFlags extends TargetFlags {
   readonly keyFile?: string
 }

@@ -20,10 +20,10 @@ import { followChange, stoppedError } from './follow-change.ts'
 import { isInterruption, watchInterrupts } from './interrupt.ts'
 import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
 
-/** Of a validator in the dense mode, at least. */
+/** Minimum memory that one validator needs in dense mode. */
 const DENSE_VALIDATOR_BYTES_MIN = 8_000_000
 
-/** How a change is made and told. */
+/** Options of `changeTestnet`. */
 export interface ChangeOptions {
   readonly json?: string | undefined
   /** Must be the one that the testnet runs in. */
@@ -93,7 +93,9 @@ function mustKeepMode({ name, mode }: TestnetStatus, { mode: wanted }: ChangeOpt
   throw new InputError([flagProblem('--mode', expected, wanted)])
 }
 
-/** The system would end processes to make room, those that have the ledger among them. */
+/**
+ * Refuses a successor that does not fit in memory, since the kernel might kill serving validators.
+ */
 function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
   const wanted = spec.shards * spec.validatorsPerShard
   const eachBytes = mode === 'dense' ? DENSE_VALIDATOR_BYTES_MIN : VALIDATOR_BYTES_MIN

@@ -111,7 +111,7 @@ export async function removeInCluster(
   return exitCode.passed
 }
 
-/** Only results can be named, so no other ConfigMap is ever removed. */
+/** The stored results with these names, or all without names. Other ConfigMaps never match. */
 async function resultsNamed(cluster: UserCluster, names: readonly string[]) {
   const stored = await listResults(cluster)
   const unknown = names.filter((name) => !stored.some((each) => each.name === name))

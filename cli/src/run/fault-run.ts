@@ -13,7 +13,7 @@ import { accountOfFaults, type FaultCourse, problemsOfSelector } from '@shardnet
 import { refuse } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 
-/** The faults of one load test: injected when it begins, and accounted for when it ends. */
+/** The faults of one load test: injected when it begins, and added to its result when it ends. */
 export class FaultRun {
   readonly #testnet: string
   readonly #faults: readonly FaultPlan[]
@@ -38,8 +38,7 @@ export class FaultRun {
   }
 
   /**
-   * The load is so far on its own clock; the first call puts the faults in, the supervisor keeps
-   * their times.
+   * Takes the load's elapsed time. The first call hands all faults to the supervisor to schedule.
    */
   at(elapsedMs: number): void {
     if (this.#faults.length === 0 || this.#injection !== null) return
@@ -82,7 +81,7 @@ export class FaultRun {
   }
 }
 
-/** The marks of those faults that touch a run. */
+/** The report marks of the faults that overlap a run in time, flagged as unplanned. */
 export function unplannedMarksOf(
   statuses: readonly FaultStatus[],
   load: Pick<LoadResult, 'startedAt' | 'elapsedMs' | 'interrupted'>,

@@ -68,7 +68,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   }
 }
 
-/** Tells of shards that do not commit, for which a standby would wait without a word. */
+/** Reports shards that do not commit, since a standby would otherwise wait for them silently. */
 class OutageWatch {
   readonly #say: (text: string) => void
   #notBeforeMs = 0
@@ -95,7 +95,7 @@ class OutageWatch {
   }
 }
 
-/** For a supervisor that ended in the middle of a change. */
+/** The error for a supervisor that exited in the middle of a change. */
 export function stoppedError(name: string): LocalError {
   const message = `Testnet ${name} has stopped in the middle of the change. It goes on with: ${commandsFor(name).up}`
   return new LocalError('notRunning', message)

@@ -11,7 +11,7 @@ export interface Interrupt {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** A terminal and npm may both pass on one Ctrl-C: what comes within this time is the same one. */
+/** Signals within this time count as one, since a terminal and npm may both forward a Ctrl-C. */
 const SAME_SIGNAL_MS = 300
 
 /**
@@ -48,7 +48,10 @@ class InterruptedError extends Error {
   override readonly name = 'InterruptedError'
 }
 
-/** Whether an error comes from an interruption, directly or as the reason of an abort. */
+/**
+ * Whether an error was caused by Ctrl-C: an `InterruptedError`, or an `AbortError` after `signal`
+ * aborted.
+ */
 export function isInterruption(error: unknown, signal: AbortSignal): boolean {
   if (error instanceof InterruptedError) return true
   return signal.aborted && error instanceof Error && error.name === 'AbortError'

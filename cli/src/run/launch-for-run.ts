@@ -8,7 +8,7 @@ import {
   type LocalPlace,
 } from '@shardnet/operator/local'
 
-/** A name for a run, and whether somebody chose it. */
+/** What `launchForRun` launches. `isNamed` says whether the user chose the testnet's name. */
 export interface RunLaunch {
   readonly documents: RunDocuments
   readonly isNamed: boolean

@@ -3,10 +3,9 @@ import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
 import { join } from 'node:path'
 
 /**
- * Puts one load at a time on a testnet of this machine: two would pay from the same accounts, and
- * each call lost what the other one took. Of a testnet that is known by its addresses (null) nobody
- * here can tell.
- * @throws {LocalError} `alreadyRunning`, with the process that holds the lock.
+ * Runs `load` under the load lock of a local testnet, since two loads would spend from the same
+ * accounts. A remote testnet (null) is not locked. @throws {LocalError} `alreadyRunning`, with the
+ * process that holds the lock.
  */
 export async function loadAlone<T>(
   testnet: Pick<TestnetStatus, 'name' | 'folder'> | null,

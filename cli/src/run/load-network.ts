@@ -15,7 +15,7 @@ export interface UpNetwork {
   }
 }
 
-/** @throws {LocalError} while the testnet has no genesis yet. */
+/** The network facts of a status. @throws {LocalError} while the testnet has no genesis. */
 export function upNetworkOf(status: TestnetStatus): UpNetwork {
   const { name, networkId, genesisFile, accountsFile, network } = status
   if (networkId === null || genesisFile === null || accountsFile === null || network === null) {
@@ -54,7 +54,10 @@ export function targetsOf(status: Pick<TestnetStatus, 'validators'>): readonly T
   }))
 }
 
-/** Lets a load follow a local testnet to its successor, which is known before it serves. */
+/**
+ * Returns a function by which a load finds the validators of a local testnet's next generation
+ * after a resharding.
+ */
 export function successorFinder(place: LocalPlace, name: string): FindSuccessor {
   return async (predecessor) => {
     try {

@@ -15,7 +15,7 @@ import { announceLoad, isMonitored } from './monitor-files.ts'
 /** One load on one testnet that is up. */
 export interface LoadRequest {
   readonly access: TestnetAccess
-  /** Of a testnet of this machine: its supervisor puts faults in. */
+  /** The status of a local testnet, whose supervisor injects faults; null for a remote one. */
   readonly status: TestnetStatus | null
   readonly loadTest: LoadTest
   /** Whether no account of this network has paid yet. */
@@ -27,7 +27,7 @@ export interface LoadRequest {
   readonly onProgress: (progress: LoadProgress, totalMs: number) => void
 }
 
-/** Prometheus scrapes every five seconds. */
+/** Maximum wait for Prometheus, which scrapes every five seconds, to collect the final metrics. */
 const END_SHOWN_WITHIN_MS = 12_000
 
 /**

@@ -18,7 +18,7 @@ import { gzipNameProblems, newFileProblems, writeTyped } from '../typed-file.ts'
 import { parseValidator, type TypedValidator, VALIDATOR_EXPECTED } from '../typed-validator.ts'
 import { logJson, logText, mergedByTime, parseLogLine } from '../view/log-lines.ts'
 
-/** As they were typed. */
+/** The flags of `shardnet logs`, as unparsed text. */
 export interface LogFlags {
   readonly name?: string
   readonly follow?: boolean
@@ -68,7 +68,7 @@ export async function runLogs(
   return exitCode.passed
 }
 
-/** Logs replace no file, and only standard output follows them. */
+/** The problems of `logs --json`: it needs a new file, or standard output with `--follow`. */
 export function logFileProblems(json = '-', follow = false): readonly string[] {
   if (!follow || json === '-')
     return [...gzipNameProblems(json, '--json'), ...newFileProblems(json, '--json')]

@@ -49,7 +49,7 @@ function processors(): Check {
 
 const MEMORY_BYTES_MIN = 2e9
 const VALIDATOR_BYTES = 150e6
-/** What an idle validator has for itself, apart from the pages that all of them share. */
+/** Private memory of an idle validator process, without shared pages. */
 export const VALIDATOR_BYTES_MIN = 50e6
 
 function memory(): Check {

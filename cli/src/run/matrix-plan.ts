@@ -51,7 +51,7 @@ function withShare(base: LoadTest, crossShard: string, problems: string[]): Load
 const KILL_AT = 0.3
 const SLOW_FROM = 0.55
 const SLOW_FOR = 0.2
-/** A trace has no schedule to take parts of: faults come early. */
+/** The duration assumed for a trace, which has no schedule, when faults are timed. */
 const TRACE_MS = 30_000
 
 function historicalFaults({ spec }: LoadTest): LoadTest['spec']['faults'] {

@@ -8,7 +8,7 @@ import { mustBeReplaceable, writeReportFile } from './report-files.ts'
 import { reportFilesFor, reportFilesIn, writeReport } from './results.ts'
 import { type StartRequest, startRun } from './start-run.ts'
 
-/** What a matrix is told. */
+/** The input of `runMatrix`. */
 export interface MatrixRequest {
   readonly testnet: Testnet
   readonly isNamed: boolean
@@ -19,7 +19,7 @@ export interface MatrixRequest {
   readonly stream: NodeJS.WriteStream
 }
 
-/** A matrix that ran, as far as it came. */
+/** The results of a matrix, which may have been interrupted. */
 export interface DoneMatrix {
   readonly matrix: LoadMatrix
   /** File of its page. */

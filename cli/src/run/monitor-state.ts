@@ -5,7 +5,7 @@ import type { ObservedStatus } from '@shardnet/operator/local'
 import { renderState, type StateFacts } from '@shardnet/operator/state-metrics'
 import { shownVerdict } from './monitor-files.ts'
 
-/** A status is read every second; after so long without one the supervisor is taken for gone. */
+/** Age of the latest status above which the supervisor counts as gone. */
 const STATUS_AGE_MS_MAX = 30_000
 
 type Reported = Pick<
@@ -33,7 +33,7 @@ async function localFacts(status: Reported): Promise<StateFacts> {
   return { testnets: [{ ...testnet, phase, conditions: [], shards, verdict }], clusters: [] }
 }
 
-/** Stands for the operator before Prometheus, so that rules and boards are those of a cluster. */
+/** Serves the operator's state metrics for a local testnet, so the same rules and boards apply. */
 export interface StateExporter {
   /** `host:port` */
   readonly address: string

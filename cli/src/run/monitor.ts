@@ -21,19 +21,16 @@ const POLL_EVERY_MS = 200
 const READY_WITHIN_MS = 60_000
 const STOP_WITHIN_MS = 10_000
 
-/** A Prometheus beside a local testnet. It ends with it. */
+/** A Prometheus process that monitors a local testnet. */
 export interface Monitor {
   /** `http://host:port` */
   readonly address: string
-  /** Has it scrape the validators of this status, of every generation. */
+  /** Updates the scrape targets to the validators of this status, of every generation. */
   follow(status: ObservedStatus): Promise<void>
   stop(): Promise<void>
 }
 
-/**
- * Path of the machine's Prometheus.
- * @throws {InputError} when there is none: it is not installed for anybody.
- */
+/** Path of the machine's Prometheus. @throws {InputError} when none is installed. */
 export function findPrometheus(): string {
   const named = process.env['SHARDNET_PROMETHEUS']
   const found = (process.env['PATH'] ?? '')

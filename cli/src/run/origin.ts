@@ -17,7 +17,7 @@ const SHARDS_NAMED_MAX = 8
 const TO_GET_A_CUT =
   'Snapshots fit together if nothing crossed shards between them: stop the load, and export all shards again when each has ended an epoch since. A resharding ends one in all shards at once.'
 
-/** As they were typed. */
+/** The flags of `shardnet up --snapshot`, as unparsed text. */
 export interface OriginFlags extends DocumentFlags {
   readonly snapshot?: readonly string[]
   readonly genesis?: string

@@ -63,7 +63,7 @@ export function isComplete(state: State): boolean {
   )
 }
 
-/** False if `--json` could not be written. The text comes first: a disk may be full. */
+/** Prints a state and writes `--json`. Returns false if that write fails, as on a full disk. */
 function print(
   { words }: Target,
   { state, error }: { readonly state: State; readonly error: ClientError | null },

@@ -32,7 +32,7 @@ export async function diff(
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
 }
 
-/** A difference between the modes would pass for one between the runs. */
+/** Refuses to compare dense runs with others, since the mode would distort the comparison. */
 function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
   const dense = runs.find(({ result }) => result.configuration.mode === 'dense')
   const other = runs.find(({ result }) => result.configuration.mode !== 'dense')

@@ -18,7 +18,7 @@ export class RestartWatch {
     this.#timer = setInterval(() => void this.#poll(), POLL_EVERY_MS)
   }
 
-  /** Tells where the run stands on its own clock. */
+  /** Takes the run's elapsed time, with which later events are stamped. */
   at(elapsedMs: number): void {
     this.#elapsedMs = elapsedMs
   }
@@ -34,7 +34,7 @@ export class RestartWatch {
     clearInterval(this.#timer)
   }
 
-  /** One request at a time: more would only queue up at a busy supervisor. */
+  /** Polls the supervisor's status, with at most one request in flight. */
   #poll(): Promise<void> {
     this.#polling ??= this.#turn().finally(() => (this.#polling = null))
     return this.#polling

@@ -10,7 +10,7 @@ import { changesSince } from './testnet-changes.ts'
 /** One search on one testnet that is up. */
 export interface SearchOnTestnet {
   readonly access: TestnetAccess
-  /** Of a testnet of this machine. */
+  /** The status of a local testnet; null for a remote one. */
   readonly status: TestnetStatus | null
   readonly loadTest: LoadTest
   readonly search: SearchRequest

@@ -10,7 +10,7 @@ import { type CellFlags, parseCellOperation } from './send-cell.ts'
 import type { Prepare, Sendable } from './sendable.ts'
 import { openTarget, type Target, type TargetFlags } from './target.ts'
 
-/** As they were typed. */
+/** The flags of `shardnet send`, as unparsed text. */
 export interface SendFlags extends TargetFlags, CellFlags, DealFlags {
   readonly to?: string
   readonly amount?: string
@@ -49,7 +49,7 @@ export async function runSend(kind: SendKind, flags: SendFlags): Promise<ExitCod
   }
 }
 
-/** A fee above the balance would take all that the payer has. */
+/** Refuses a fee above a payer's balance, which would take all that the payer has. */
 async function mustAfford(target: Target, book: AccountBook, { payers }: Sendable, fee: number) {
   for (const { address } of payers) {
     const balance = await target.testnet.balance(address, { timeoutMs: target.timeoutMs })

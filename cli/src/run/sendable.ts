@@ -1,10 +1,10 @@
 import type { Account, DealState, SendOptions, Testnet, TransactionState } from '@shardnet/client'
 import type { AccountBook } from '../typed-account.ts'
 
-/** What is ready to be sent. */
+/** A transaction or deal that is ready to be sent. */
 export interface Sendable {
   readonly payers: readonly Account[]
-  /** Of a deal, as they were typed. */
+  /** The payers of a deal, as the user wrote them. */
   readonly payerNames?: readonly string[]
   /** What `--json` adds to the client's state. */
   readonly facts: object

@@ -22,7 +22,7 @@ import { parseHash } from '../typed-hash.ts'
 import { findValidator, parseValidator } from '../typed-validator.ts'
 import { wholeOf } from '../typed-number.ts'
 
-/** As they were typed. */
+/** The flags of `shardnet snapshot`, as unparsed text. */
 export interface SnapshotFlags {
   readonly genesis?: string
   readonly genesisFile?: string
@@ -122,7 +122,7 @@ async function mustLeaveQuorum({ dataDirectory, genesisFile, shard, validator }:
   throw new InputError([flagProblem('VALIDATOR', expected, got)])
 }
 
-/** @throws {InputError} with `problems` and its own, before it reads a snapshot. */
+/** Exports a validator's newest snapshot. @throws {InputError} first, if there are problems. */
 async function newestOf(validator: string, flags: SnapshotFlags, problems: readonly string[]) {
   const { dataDirectory, config } = await findFolder(validator, flags)
   const genesisFile = flags.genesisFile ?? config?.genesisFile
@@ -132,7 +132,7 @@ async function newestOf(validator: string, flags: SnapshotFlags, problems: reado
   return exportSnapshot(dataDirectory, loadGenesis(genesisFile))
 }
 
-/** What exists under that very name is meant, so a testnet need not be readable for its folders. */
+/** Whether the argument names a validator or a folder, and not a file. An existing path wins. */
 async function isValidator(typed: string): Promise<boolean> {
   const found = statSync(resolveTyped(typed), { throwIfNoEntry: false })
   if (typed === '-' || found !== undefined) return typed !== '-' && found?.isDirectory() === true

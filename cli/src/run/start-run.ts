@@ -26,7 +26,7 @@ export interface FinishedRun {
   readonly status: TestnetStatus
 }
 
-/** What a run is told. */
+/** The input of `startRun`. */
 export interface StartRequest {
   readonly documents: RunDocuments
   /** Whether the name was chosen; a default name gives way to a run that has it already. */

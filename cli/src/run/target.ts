@@ -56,7 +56,7 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   return { testnet, timeoutMs, words: ['--name', status.name] }
 }
 
-/** Those that run come first. A successor's let the client follow a resharding. */
+/** The RPC addresses: running validators first, and a successor's too, to follow a resharding. */
 function addressesOf({ validators, otherValidators }: TestnetStatus): readonly string[] {
   const isDown = ({ state }: (typeof validators)[number]) => Number(state !== 'running')
   const serving = validators.toSorted((a, b) => isDown(a) - isDown(b))

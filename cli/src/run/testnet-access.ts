@@ -20,7 +20,7 @@ export interface TestnetAccess {
   readonly keys: 'Dealer' | 'Distributed' | 'unknown'
 }
 
-/** A testnet of this machine. */
+/** The access to a local testnet, from its status. */
 export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAccess> {
   const network = await loadNetworkOf(status)
   const { protocol, keys = 'Dealer' } = must(

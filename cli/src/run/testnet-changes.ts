@@ -3,7 +3,7 @@ import { LocalError, statusOf, type TestnetStatus } from '@shardnet/operator/loc
 import { isDeepStrictEqual } from 'node:util'
 import { localPlace } from '../place.ts'
 
-/** A change of these is a resharding, which a load follows and reports by itself. */
+/** The fields whose change is a resharding, which a load follows and reports by itself. */
 const RESHARDED = new Set(['shards', 'validatorsPerShard', 'protocol', 'reshard'])
 
 interface Compared extends Pick<TestnetStatus, 'document' | 'networkId'> {
@@ -26,7 +26,7 @@ export async function changesSince(before: TestnetStatus, result: LoadResult): P
   }
 }
 
-/** The same of two statuses. */
+/** How a testnet changed between two statuses, one sentence for each change. */
 export function changesBetween(before: Compared, after: Compared): string[] {
   if (!isHeirOf(before.networkId, after.networkId, after))
     return ['The testnet was replaced under the load by one with an empty ledger']

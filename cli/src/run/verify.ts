@@ -10,7 +10,7 @@ import { parseDuration, parseWhole } from '../typed-number.ts'
 import { valueText } from '../view/outcome-text.ts'
 import { openTarget, type Target, type TargetFlags } from './target.ts'
 
-/** As they were typed. */
+/** The flags of `shardnet verify`, as unparsed text. */
 export interface VerifyFlags extends TargetFlags {
   readonly maxAge?: string
   readonly from?: string

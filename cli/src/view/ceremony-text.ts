@@ -1,6 +1,6 @@
 import type { TestnetStatus } from '@shardnet/operator/local'
 
-/** Validators answer one after another, and most waits are over before anybody has read of them. */
+/** Minimum duration of a ceremony's wait before it is printed. */
 const WORTH_TELLING_MS = 1_500
 
 /** Takes the statuses of a testnet that starts, and tells of its ceremony and of each long wait. */

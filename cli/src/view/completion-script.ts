@@ -4,7 +4,7 @@ interface Words {
   readonly command: string
   readonly summary: string
   readonly flags: readonly { readonly flag: string; readonly summary: string }[]
-  /** With the choices of its arguments. */
+  /** The names of its subcommands and the choices of its arguments. */
   readonly subcommands: readonly string[]
 }
 
@@ -32,7 +32,7 @@ function flagsOf(command: Command): Words['flags'] {
   return [...byName].map(([flag, summary]) => ({ flag, summary }))
 }
 
-/** With `bashcompinit`, zsh runs bash's completions. */
+/** The completion script for bash, which zsh also runs through `bashcompinit`. */
 function bashScript(words: readonly Words[], isZsh: boolean): string {
   const cases = words.map(({ command, flags, subcommands }) => {
     const all = [...subcommands, ...flags.map(({ flag }) => flag)].join(' ')

@@ -9,7 +9,7 @@ export function explainedYaml(document: OurDocument): string {
   return yaml.toString({ lineWidth: 0 })
 }
 
-/** The head of a document explains itself. */
+/** The top-level fields that get no comment. */
 const UNEXPLAINED = new Set(['apiVersion', 'kind', 'metadata'])
 
 function explain(node: unknown, schema: unknown, depth: number): void {

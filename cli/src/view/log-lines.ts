@@ -9,7 +9,7 @@ export interface LogEntry {
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-/** By their numbers in pino, which are ten times their positions from 1. */
+/** The names of pino's log levels 10, 20, and so on. */
 const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal']
 const STAMPED = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)$/s
 const FIELDS_SHOWN = 6
@@ -78,7 +78,7 @@ export function logJson({ source, timeMs, level, message, fields }: LogEntry): s
   return printable(JSON.stringify({ time, source, level, message, fields }))
 }
 
-/** A line about another validator keeps that one's index. */
+/** Whether a log field only repeats the shard or index in its source's name. */
 function isInSource(source: string, name: string, value: unknown): boolean {
   const [, shard, validator] = /-shard-(\d+)-(\d+)$/.exec(source) ?? []
   const own = name === 'shard' ? shard : name === 'validator' ? validator : undefined
@@ -96,7 +96,9 @@ function shortened(text: string, charactersMax: number): string {
   return text.length > charactersMax ? `${text.slice(0, charactersMax - 1)}…` : text
 }
 
-/** Peers and clients choose some of the text: it must not steer a terminal or forge a line. */
+/**
+ * Escapes control characters, so that text from peers cannot control a terminal or forge a line.
+ */
 function printable(text: string): string {
   return text.replaceAll(
     /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,

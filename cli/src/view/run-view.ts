@@ -4,12 +4,12 @@ import { barText, clockText, countText, latencyText, shardsText, tableText } fro
 
 /** Shows a run to people: redrawn in place on a terminal, a line now and then elsewhere. */
 export interface RunView {
-  /** A line that stays. */
+  /** Prints a permanent line. */
   say(text: string): void
-  /** What is going on, while there are no figures. */
+  /** Shows the current activity while there are no figures yet. */
   phase(text: string): void
   progress(progress: LoadProgress, totalMs: number): void
-  /** Leaves what was said and removes what was drawn. */
+  /** Removes the live display and keeps the permanent lines. */
   close(): void
 }
 
@@ -121,7 +121,7 @@ function pictureOf(
   return `\n${tableText(rows)}\n${bar} ${progress.isPaused ? `${left}, ${PAUSED}` : left}\n`
 }
 
-/** NO_COLOR, FORCE_COLOR and the terminal decide. */
+/** Styles text, unless NO_COLOR, FORCE_COLOR or the kind of stream rules colours out. */
 export function coloured(
   stream: NodeJS.WriteStream,
   style: 'bold' | 'dim' | 'cyan' | 'green' | 'red' | 'yellow',

@@ -103,7 +103,7 @@ function transactionsText({ counts, chain, admission }: LoadResult): string {
   ].join(', ')
 }
 
-/** The verdict tells of the others. */
+/** The rows for planned failures. The verdict reports the unplanned ones. */
 function plannedRows(result: LoadResult): readonly (readonly string[])[] {
   return failuresOf(result)
     .filter(({ kind }) => kind === 'planned')
@@ -159,7 +159,7 @@ function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] 
   return [['Deals', text]]
 }
 
-/** With its interval. */
+/** The committed rate with half the width of its confidence interval. */
 function committedText({ committedPerSecond, steadyState }: LoadResult): string {
   const estimate = steadyState.committedPerSecond
   const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
@@ -185,7 +185,7 @@ function safetyText(safety: LoadResult['safety']): string {
   }
 }
 
-/** One reason a line. What follows PASSED is no reason for it, and gets a line of its own. */
+/** The verdict's rows, one for each reason. After PASSED, each remark gets its own row. */
 function verdictRows(
   { kind, reasons }: LoadResult['verdict'],
   stream: NodeJS.WriteStream,
