@@ -3,12 +3,12 @@ import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'
 import { operatorCatalogue, stateCatalogue } from '@shardnet/operator/metrics'
 
-/** A program that exports metrics: its scrape job, its title and its catalogue. */
+/** A program that exports Prometheus metrics: its scrape job, its title and its list of metrics. */
 export interface Exporter {
   readonly job: string
   readonly title: string
   readonly text: string
-  /** Where it runs in a cluster. */
+  /** Where its pods are found in a cluster, for scraping. */
   readonly pods: (typeof METRICS_PODS)[keyof typeof METRICS_PODS]
   readonly metrics: readonly MetricDefinition[]
 }

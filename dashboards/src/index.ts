@@ -1,4 +1,4 @@
-/** Dashboards, rules and alerts as data. */
+/** The Grafana dashboards and the Prometheus recording and alert rules, as data. */
 export { allBoards } from './boards/all-boards.ts'
 export { dashboardOf } from './boards/board.ts'
 export { exporters } from './catalogues.ts'

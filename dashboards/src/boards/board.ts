@@ -76,9 +76,9 @@ export function dashboardOf({ uid, title, description, rows }: Board): Dashboard
 }
 
 const VALIDATORS = validator.height.name
-/** Unlike a validator's series, it is there for a testnet that is wanted and down. */
+/** The series of wanted validators, which exists even while a testnet is down. */
 const WANTED = recorded.shard.validators.record
-/** Another chain has only the series of its load. */
+/** A matcher for series that name a testnet. Another chain has only those of its load. */
 const NAMED = `__name__=~"${WANTED}|${recorded.load.offered.record}"`
 
 /** Chained variables: each offers only the values that the earlier ones leave. */

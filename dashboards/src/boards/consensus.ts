@@ -7,7 +7,7 @@ import { from, rate, raw } from './select.ts'
 
 const { shard, instance } = recorded
 
-/** How a shard agrees: views, skips, votes, certificate times. */
+/** The board of a shard's consensus: views, skips, votes and certificate times. */
 export const consensus: Board = {
   uid: 'shardnet-consensus',
   title: 'Consensus',

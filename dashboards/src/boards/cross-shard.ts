@@ -7,7 +7,7 @@ import { current, from, inEveryShard, rate, raw } from './select.ts'
 
 const { shard, testnet } = recorded
 
-/** What travels between shards, and that nothing is lost on the way. */
+/** The board of cross-shard messages, deals and the conservation of money. */
 export const crossShard: Board = {
   uid: 'shardnet-cross-shard',
   title: 'Cross-shard',

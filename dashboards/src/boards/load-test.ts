@@ -8,12 +8,12 @@ import { from, rate, raw } from './select.ts'
 const { testnet, shard } = recorded
 const VERDICT_COLOURS: Readonly<Record<string, string>> = { Passed: 'green', Failed: 'red' }
 
-/** All generators see the same blocks; one that has seen none with gas has no line. */
+/** A load series, limited to chains with a gas limit and merged over all generators. */
 function ofEvmChain(series: string): string {
   return `max by (namespace, testnet) (${series} and ${raw(load.gasLimit)} > 0)`
 }
 
-/** A run as clients see it. Faults are annotations, on this board as on all. */
+/** The board of a load test as clients see it. */
 export const loadTest: Board = {
   uid: 'shardnet-load-test',
   title: 'Load test',

@@ -6,7 +6,7 @@ import { current, raw } from './select.ts'
 
 const { configuration, newestConfiguration, voting, moveSeconds } = validator
 
-/** Who sits where, and what the moves between shards cost. */
+/** The board of committee seats and of the cost of moves between shards. */
 export const membership: Board = {
   uid: 'shardnet-membership',
   title: 'Membership',

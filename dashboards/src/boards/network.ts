@@ -7,9 +7,7 @@ import { from, rate, raw } from './select.ts'
 
 const { instance } = recorded
 
-/**
- * Between validators, and between them and their clients: queues, peers, what the link shaper does.
- */
+/** The board of peers, traffic, queues, link faults and client connections. */
 export const network: Board = {
   uid: 'shardnet-network',
   title: 'Network',

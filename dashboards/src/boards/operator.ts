@@ -4,7 +4,7 @@ import type { Board } from './board.ts'
 import { plot, stat } from './panel.ts'
 import { from, rate, raw, rawPart } from './select.ts'
 
-/** Whether the operators keep up: who writes, what waits, what fails. */
+/** The board of the operators' leadership, queues and errors. */
 export const operatorBoard: Board = {
   uid: 'shardnet-operator',
   title: 'Operator',

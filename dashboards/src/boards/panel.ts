@@ -44,7 +44,7 @@ export interface PanelText {
   readonly histogram?: { readonly buckets: readonly number[] }
 }
 
-/** Words for the values 0, 1, 2 and so on. */
+/** The display name and colour for each of the values 0, 1, 2 and so on. */
 export type Names = readonly (readonly [name: string, colour: string])[]
 
 /** The texts of a tile. */

@@ -21,7 +21,7 @@ export function current(expression: string): string {
   return ofCurrent(expression, from(recorded.generation.current))
 }
 
-/** Holds while a series of shards has a value for each shard of the current generations. */
+/** A PromQL condition that holds while a series has a value for every current shard. */
 export function inEveryShard(rule: Pick<RecordingRule, 'record'>): string {
   return `count(${current(from(rule))}) == count(${current(from(recorded.shard.validators))})`
 }
@@ -31,7 +31,7 @@ export function raw(metric: MetricDefinition, ...matchers: readonly string[]): s
   return rawPart(metric, 'value', ...matchers)
 }
 
-/** The total or the number of a histogram's observations. */
+/** A histogram's bucket, sum or count series, filtered like `raw`. */
 export function rawPart(
   metric: MetricDefinition,
   part: Part,

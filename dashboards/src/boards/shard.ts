@@ -7,7 +7,7 @@ import { from, raw } from './select.ts'
 
 const { shard, instance } = recorded
 
-/** One shard from the inside: its chain, its transactions, each of its validators. */
+/** The board of one shard: its chain, its transactions and each of its validators. */
 export const shardBoard: Board = {
   uid: 'shardnet-shard',
   title: 'Shard',

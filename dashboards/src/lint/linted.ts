@@ -26,7 +26,7 @@ interface LintedAnnotation {
   readonly datasource?: { readonly uid?: string }
 }
 
-/** A row has no queries; a panel has. */
+/** A panel or a row heading, as the lint rules read it. A row has no queries. */
 export interface LintedPanel {
   readonly type?: string
   readonly title?: string
@@ -49,7 +49,7 @@ export interface LintedPanel {
   }[]
 }
 
-/** In columns and rows of Grafana's grid. */
+/** A panel's position and size in Grafana's grid. */
 export interface LintedPlace {
   readonly x: number
   readonly y: number
@@ -57,7 +57,7 @@ export interface LintedPlace {
   readonly h: number
 }
 
-/** An expression of a board and where it stands. */
+/** A PromQL expression of a board, with the panel or annotation that holds it. */
 export interface LintedQuery {
   readonly where: string
   readonly expression: string

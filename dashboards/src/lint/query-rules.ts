@@ -92,7 +92,7 @@ export function kindProblems(queries: readonly LintedQuery[]): readonly string[]
   })
 }
 
-/** During a resharding two generations have a shard 0, and a sum over both would mean nothing. */
+/** Reports queries that name a shard without its generation, which is ambiguous in a resharding. */
 export function generationProblems(queries: readonly LintedQuery[]): readonly string[] {
   return queries.flatMap(({ where, expression, legend = '' }) => {
     const clauses = expression.match(/\b(?:by|on) \([^)]*\)/g) ?? []

@@ -18,7 +18,7 @@ export interface Alert {
 export interface AlertPace {
   readonly short: string
   readonly long: string
-  /** For trends. */
+  /** The longest duration, for alerts on slow developments such as a filling disk. */
   readonly trend: string
 }
 

@@ -214,7 +214,7 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
   ]
 }
 
-/** A watch is stale, or most reconciles fail. */
+/** The PromQL condition that an operator's watch is stale or most of its reconciles fail. */
 function notReconciling(window: string): string {
   const { watchAge, reconcileErrors, reconcileSeconds } = operator
   const perCluster = 'by (cluster, job)'

@@ -70,7 +70,7 @@ export function generationRules() {
   } as const satisfies Record<string, RecordingRule>
 }
 
-/** Where the resharding of a testnet stands. */
+/** The recording rule for the phase of a testnet's resharding. */
 export function phaseRules() {
   const rounds = ofCurrent('shard:shardnet_drain:round')
   const starting = `1 + max ${byTestnet} ((${rounds}) == 4)`

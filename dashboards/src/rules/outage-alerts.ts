@@ -11,7 +11,7 @@ const onShard = byLevel('on', 'shard')
 const onTestnet = byLevel('on', 'testnet')
 const TARGETS = 'up{job="shardnet-validator"}'
 
-/** A testnet of which Prometheus has seen a block in every shard has started, whatever is said. */
+/** The PromQL for testnets that are starting: phase 0, and some shard has had no block yet. */
 const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started.record})`
 
 /** An expression without the series of testnets that are starting or have ended. */

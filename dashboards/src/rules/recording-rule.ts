@@ -38,15 +38,18 @@ export function levelOf(name: string): Level | undefined {
   return LEVELS.find((each) => each === level)
 }
 
-/** The ranges of the recording rules, as Prometheus durations. A rate needs four scrapes. */
+/**
+ * The time ranges of the recording rules, as Prometheus durations. Each must span at least four
+ * scrapes.
+ */
 export interface RuleWindows {
-  /** A shard without a block for this long is stuck: an idle one makes one every 9 s. */
+  /** Time without a block after which a shard counts as stalled. An idle one commits every 9 s. */
   readonly silence: string
-  /** The range of rates. */
+  /** The time range over which rates are computed. */
   readonly now: string
-  /** Percentiles and shares, which need more events. */
+  /** The time range for percentiles and ratios, which need more events than rates. */
   readonly steady: string
 }
 
-/** For scrape intervals up to 30 s. */
+/** The default ranges, which suit scrape intervals of up to 30 s. */
 export const defaultWindows: RuleWindows = { silence: '1m', now: '2m', steady: '10m' }

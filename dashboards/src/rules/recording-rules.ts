@@ -5,7 +5,7 @@ import { stateRules } from './state-rules.ts'
 import { testnetRules } from './testnet-rules.ts'
 import { instanceRules, shardRules } from './validator-rules.ts'
 
-/** Rules of one group are evaluated in order, so each reads only groups and rules above it. */
+/** A Prometheus rule group. Its rules are evaluated in order, so each reads only earlier ones. */
 export interface RecordingGroup {
   readonly name: string
   readonly rules: readonly RecordingRule[]

@@ -2,7 +2,7 @@ import { VERDICTS } from '@shardnet/operator/metrics'
 import { operator, state } from '../catalogues.ts'
 import { byLevel, type Level, type RecordingRule } from './recording-rule.ts'
 
-/** How long an operator that has vanished is missed, and what it last wanted still counts. */
+/** How long the last report of a vanished operator stays in effect, as a Prometheus duration. */
 export const MEMORY = '1d'
 
 const HUB = state.testnets.name
@@ -14,8 +14,8 @@ function reported(metric: string, level: Level, ...more: readonly string[]): str
 }
 
 /**
- * The same, kept at its last value while the hub does not report: an outage that takes the operator
- * along changes nothing of what is wanted, or of what machines cost.
+ * A rule for a series of the hub that keeps its last value while the hub does not report, so that
+ * an outage of the operator changes neither the desired state nor the costs.
  */
 function remembered<Name extends string>(
   record: Name,
@@ -29,7 +29,7 @@ function remembered<Name extends string>(
 
 const KEPT = 'It keeps its value for a day if the hub stops reporting.'
 
-/** What is wanted, and what the operator knows. All other rules come after these. */
+/** The recording rules for the operator's desired and observed state. They are evaluated first. */
 export function stateRules() {
   return {
     desired: {
