@@ -8,7 +8,7 @@ const exitCode = { ok: 0, failed: 1, badInput: 2, snapshot: 3 } as const
 const flagOf = (field: string): string =>
   field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
 
-/** `--http-port 0` sets `httpPort`. */
+/** Parses the arguments into fields of the configuration: `--http-port 0` sets `httpPort`. */
 function readFlags(words: readonly string[]): Readonly<Record<string, unknown>> {
   const fields = Object.keys(OperatorConfig.shape)
   const options = Object.fromEntries(

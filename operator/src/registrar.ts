@@ -30,7 +30,7 @@ export interface RegistrarContext {
 /** Where the new keys of a validator stand. */
 export interface Registration {
   readonly id: ValidatorId
-  /** Waiting does not help. */
+  /** Whether the registration cannot succeed by waiting. */
   readonly isRefused: boolean
   /** A clause about the validator, such as `its new keys wait for the next configuration`. */
   readonly message: string
@@ -127,7 +127,7 @@ export class Registrar {
     )
   }
 
-  /** Only a validator with registered keys serves configurations. */
+  /** Whether a quorum of a shard serves configurations, which only registered validators do. */
   async #hasQuorum(shard: number, { addressOf }: RegistrarContext): Promise<boolean> {
     const asked = this.#membersOf(shard).map((id) => this.#follow(new RpcClient(addressOf(id))))
     return (await Promise.all(asked)).filter(Boolean).length >= quorumOf(asked.length)

@@ -10,9 +10,7 @@ import type {
 import { z } from 'zod'
 import { oneOf, textLike, wholeNumber } from './field.ts'
 
-/**
- * Kubernetes' own shapes, as far as 1.31 has them. The API server validates the rest.
- */
+/** Schemas of Kubernetes 1.31's affinities and tolerations. The API server validates the rest. */
 
 const KEY_CHARACTERS_MAX = 317
 const VALUE_CHARACTERS_MAX = 63
@@ -39,7 +37,7 @@ export function labelValue() {
   )
 }
 
-/** Values by their keys, as many as anybody needs. */
+/** The schema of a map with label keys and at most 32 entries. */
 export function byKey<Value extends z.ZodType>(value: Value) {
   return z
     .record(labelKey(), value)
@@ -47,7 +45,7 @@ export function byKey<Value extends z.ZodType>(value: Value) {
     .meta({ maxProperties: KEYS_MAX })
 }
 
-/** A list as long as anybody needs. */
+/** The schema of a list of at most 16 items. */
 export function some<Item extends z.ZodType>(item: Item) {
   return z.array(item).max(ENTRIES_MAX)
 }
@@ -140,7 +138,7 @@ export const Affinity = z.strictObject({
   ),
 } satisfies FieldsOf<V1Affinity>)
 
-/** One taint, or some, that a pod puts up with. */
+/** The schema of a toleration, which lets a pod run on nodes with a matching taint. */
 export const Toleration = z.strictObject({
   key: labelKey().optional().describe('Key of the taint; all taints when left out, with Exists.'),
   operator: oneOf(['Exists', 'Equal'])

@@ -7,10 +7,9 @@ import type { Rule } from './rule.ts'
 type Keys = readonly PropertyKey[]
 
 /**
- * The rules that a document breaks, but those on a change. A rule that reads a field with a problem
- * of its own waits until that is mended.
- * @param document with its defaults: the API server fills them in as well before it evaluates a
- * rule.
+ * The problems of a document under the CEL rules, except transition rules. A rule that reads a
+ * field with a known problem is skipped. @param document with its defaults, which an API server
+ * also fills in before it evaluates a rule.
  */
 export function brokenRules(
   rules: readonly Rule[],
@@ -78,7 +77,7 @@ function isRead({ cel }: Rule, place: Keys, { keys }: FieldProblem): boolean {
   return fields.some((names) => isWithin([...place, ...names], keys))
 }
 
-/** Whether one of two paths leads to a part of what is at the other. */
+/** Whether one of two paths is a prefix of the other. */
 export function isWithin(one: Keys, other: Keys): boolean {
   return one.every((key, index) => index >= other.length || key === other[index])
 }

@@ -15,7 +15,7 @@ export interface ServedObject {
   readonly [field: string]: unknown
 }
 
-/** Reconciles read the same cached objects repeatedly; every new version is a new key. */
+/** Caches parsed documents by object. Every new version of an object is a new key. */
 const documents = new WeakMap<ServedObject, Document | null>()
 
 /**

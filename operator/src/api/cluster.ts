@@ -39,5 +39,5 @@ export const Cluster = z.strictObject({
   spec: Spec.prefault({}).describe('Access to the cluster, its capacity and its price.'),
 })
 
-/** A value that passed the schema {@link Cluster}. */
+/** A validated `Cluster` document: a member cluster in which the hub can place validators. */
 export type Cluster = z.infer<typeof Cluster>

@@ -85,8 +85,8 @@ export function checkDocument(
 const served = new Map<Document['kind'], StructuralSchema>()
 
 /**
- * The schema by which an API server fills in defaults, whatever is wrong beside them: with it,
- * rules over a document that is wrong elsewhere are checked as well.
+ * The structural schema of a kind. It fills in defaults as an API server does, even in an invalid
+ * document, so that the rules can be checked there too.
  */
 function servedSchema(kind: Document['kind']): StructuralSchema {
   const schema =
@@ -95,7 +95,7 @@ function servedSchema(kind: Document['kind']): StructuralSchema {
   return schema
 }
 
-/** Criteria that a schedule rules out: it takes the curve of its rates, which CEL cannot draw. */
+/** The problems of criteria that the schedule cannot meet. CEL cannot compute these. */
 function hopelessCriteria(
   { spec }: LoadTest,
   wrong: readonly FieldProblem[],

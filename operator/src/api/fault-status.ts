@@ -5,7 +5,7 @@ import { oneOf, wholeNumber } from './field.ts'
 import { Placement } from './testnet.ts'
 
 const COUNT_MAX = 1_000_000
-/** How many validators a status names. */
+/** Maximum number of validators that a Fault's status lists. */
 export const TARGETS_MAX = 64
 /** The longest text about validators that were not hit. */
 export const PROBLEM_CHARACTERS_MAX = 400
@@ -65,7 +65,7 @@ const FaultInCluster = z.strictObject({
   endTime: moment().optional().describe('When the fault ended there.'),
   problem: problem(),
 })
-/** How a fault goes in one cluster, as the hub knows it. */
+/** The progress of a fault in one cluster, as the hub knows it. */
 export type FaultInCluster = z.infer<typeof FaultInCluster>
 
 /** What became of a fault. The member writes `local`, and the hub all else. */

@@ -67,7 +67,7 @@ const fields = {
  */
 export const FaultPlan = z.strictObject(fields)
 
-/** A value that passed the schema {@link FaultPlan}. */
+/** A validated fault without its testnet: action, selector, timing and parameters. */
 export type FaultPlan = z.infer<typeof FaultPlan>
 
 /** Schema of a `Fault`: one fault that is injected into a running testnet and always undone. */
@@ -80,5 +80,5 @@ export const Fault = z.strictObject({
     .describe('The fault, its targets and its duration.'),
 })
 
-/** A value that passed the schema {@link Fault}. */
+/** A validated `Fault` document: one temporary fault for a running testnet. */
 export type Fault = z.infer<typeof Fault>

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { QUANTITY } from './quantity.ts'
 
-/** The `apiVersion` of all five kinds. */
+/** The `apiVersion` of shardnet's Kubernetes kinds. */
 export const API_VERSION = 'shardnet.dev/v1alpha1'
 
 /** An integer from `min` to `max`, with the same error message for every violation. */
@@ -30,7 +30,7 @@ export function oneOf<const Values extends readonly [string, ...string[]]>(value
   })
 }
 
-/** Of a {@link resourceName}. */
+/** Maximum length of a {@link resourceName}. */
 export const NAME_LENGTH_MAX = 32
 
 /**
@@ -66,7 +66,7 @@ export function percent() {
   return textLike(/^(100(\.0+)?|[1-9]?[0-9](\.[0-9]{1,4})?)%$/, 8, 'a share from "0%" to "100%"')
 }
 
-/** A length of time, as text with its unit. */
+/** The schema of a duration such as `1h30m`. */
 export function duration() {
   return textLike(
     /^([0-9]{1,6}(ms|s|m|h))+$/,

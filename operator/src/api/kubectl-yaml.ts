@@ -32,7 +32,7 @@ function scalar(name: string, test: RegExp, resolve: ScalarTag['resolve']): Scal
   return { tag: `tag:yaml.org,2002:${name}`, default: true, test, resolve }
 }
 
-/** Null where there are more digits than kubectl reads. */
+/** Parses a number as kubectl does; null if it has too many digits for kubectl. */
 function numberOf(text: string): number | null {
   const [, sign, digits = ''] = /^([-+]?)(.*)$/.exec(text.replaceAll('_', '').toLowerCase()) ?? []
   // A zero in front means base 8, unless a digit follows that base 8 does not have.

@@ -10,8 +10,8 @@ class Quantity {
 }
 
 /**
- * CEL with those of Kubernetes' own functions that our rules call. It takes the library from who
- * asks, because the Pulumi program has an installation of its own.
+ * Creates a CEL environment with the Kubernetes functions that our rules call. The caller passes
+ * the library, because the Pulumi program has its own installation.
  */
 export function kubernetesCel(cel: typeof Environment): Environment {
   return new cel({ unlistedVariablesAreDyn: true })

@@ -33,10 +33,10 @@ export const LoadChain = ChainSpec.extend({
   funder: fromSecret().optional().describe('EVM: the private key of the account that pays.'),
 })
 
-/** What `spec.testnet` has to be. */
+/** The error text for a missing `spec.testnet`. */
 export const TARGET_EXPECTED = 'a name of a Testnet, unless chain describes another chain'
 
-/** Such as `evm-31337`, in the form of a Testnet's name. */
+/** The default name of a chain in metrics, such as `evm-31337`. It is a valid Testnet name. */
 export function chainNameOf({ kind, chainId }: z.infer<typeof LoadChain>): string {
   const name = `${kind}-${chainId}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')
   return name.slice(0, NAME_LENGTH_MAX).replace(/-$/, '')
@@ -47,7 +47,7 @@ const FUNDER = { secretKeyRef: { name: 'funder', key: 'key' } }
 const at = ['spec', 'chain']
 const withChain = (chain: object, more = {}) => ({ spec: { chain, ...more } })
 
-/** What a LoadTest may say of another chain. Its generators check the rest before they pay. */
+/** The CEL rules for a LoadTest's `spec.chain`. The generators check the rest before they pay. */
 export const chainRules: readonly Rule[] = [
   {
     at: ['spec'],

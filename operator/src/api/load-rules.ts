@@ -14,7 +14,7 @@ const searching = (search: Spec['search'], more: Partial<Spec> = {}): Spec => ({
   ...more,
 })
 
-/** What the load generator's `Duration` asks, in its words: a pattern cannot say it. */
+/** The CEL rule for the bounds of the load generator's `Duration`, which a pattern cannot check. */
 function duration(at: readonly string[], broken: Spec): Rule {
   return {
     at,
@@ -156,7 +156,7 @@ function withPhase(phase: object): Spec {
   return { testnet: 'demo', arrivals: { schedule: [{ rate: 1, for: '10s', ...phase }] } }
 }
 
-/** A trace says both what is sent and when; each half asks for the other. */
+/** The rules that require profile `trace` and arrival process `trace` to be set together. */
 const traceRules: readonly Rule[] = [
   {
     at: ['spec'],
@@ -174,7 +174,7 @@ const traceRules: readonly Rule[] = [
   },
 ]
 
-/** What a LoadTest may say of its load. */
+/** The CEL rules for a LoadTest's workload, arrivals, search, criteria and chain. */
 export const loadRules: readonly Rule[] = [
   ...searchRules,
   ...arrivalRules,

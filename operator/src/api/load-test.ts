@@ -12,7 +12,10 @@ import { chainNameOf, LoadChain, TARGET_EXPECTED } from './load-chain.ts'
 import { Metadata } from './metadata.ts'
 import { PodFields } from './pod.ts'
 
-/** The default schedule depends on the process, which a CRD cannot say: it is filled in here. */
+/**
+ * The schema of `spec.arrivals`. It fills in the default schedule, which depends on the process and
+ * so cannot be a default of the CRD.
+ */
 export const Arrivals = ArrivalsSpec.extend({
   schedule: ArrivalsSpec.shape.schedule
     .unwrap()
@@ -64,7 +67,7 @@ const Fields = z.strictObject({
   ...PodFields.shape,
 })
 
-/** A CRD cannot derive a default from another field either. */
+/** The schema of a LoadTest's spec. It derives a missing `testnet` from `chain`. */
 const Spec = Fields.transform(({ testnet: given, ...rest }, context) => {
   const testnet = given ?? (rest.chain && chainNameOf(rest.chain))
   if (testnet !== undefined) return { testnet, ...rest }
@@ -80,5 +83,5 @@ export const LoadTest = z.strictObject({
   spec: Spec.describe('The load and its pass criteria.'),
 })
 
-/** A value that passed the schema {@link LoadTest}. */
+/** A validated `LoadTest` document: workload, arrival schedule, faults and pass criteria. */
 export type LoadTest = z.infer<typeof LoadTest>

@@ -16,9 +16,9 @@ import { valueAt } from './problem.ts'
 /** A validation problem with its file and line. For a missing field, the line is its parent's. */
 export interface DocumentProblem extends Problem {
   readonly source: string
-  /** Counted from 1. */
+  /** The line number, counted from 1. */
   readonly line: number
-  /** The document in words, such as `Testnet demo`; empty when it does not say what it is. */
+  /** The document's kind and name, such as `Testnet demo`; empty if its kind is unknown. */
   readonly document: string
 }
 
@@ -44,7 +44,7 @@ export interface Sourced {
   readonly document: Document
   readonly source: string
   readonly line: number
-  /** Line of the field at a path, or of the nearest field around it. */
+  /** The line number of the field at a path or, if that is missing, of its nearest parent. */
   readonly lineOf: (path: readonly PropertyKey[]) => number
 }
 
@@ -181,10 +181,7 @@ function parseObject(
   return { problems }
 }
 
-/**
- * What stands in the file, where kubectl makes something else of it: `yes`, `010` and `1.20` are no
- * text.
- */
+/** A note for an unquoted scalar that kubectl converts, such as `yes`, `010` or `1.20`. */
 function writtenOtherwise(node: unknown): string {
   if (!isScalar(node) || typeof node.value === 'string' || node.source === undefined) return ''
   const isAsWritten = node.source === '' || node.source === String(node.value)

@@ -21,8 +21,8 @@ export function objectName(kind: string) {
 }
 
 /**
- * What people may set of any pod that we make, by Kubernetes' names and in its shapes. All of it is
- * read in one place (objects/pod-fields.ts).
+ * The schema of the pod settings that users may set, with Kubernetes' names and shapes.
+ * objects/pod-fields.ts applies them.
  */
 export const PodFields = z.object({
   resources: Resources.prefault({}).describe(

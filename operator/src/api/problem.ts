@@ -6,7 +6,7 @@ export interface FieldProblem extends Problem {
   readonly keys: readonly PropertyKey[]
 }
 
-/** A problem that no schema found, with what was got in words of its own. */
+/** Builds a problem at a path from the texts of what was expected and what was found. */
 export function problemAt(
   keys: readonly PropertyKey[],
   expected: string,
@@ -15,7 +15,7 @@ export function problemAt(
   return { keys, path: pathText(keys), expected, got }
 }
 
-/** A problem with what stands at a path of a value, or is missing there. */
+/** Builds a problem at a path, quoting the value that is found there. */
 export function problemIn(
   value: unknown,
   keys: readonly PropertyKey[],
@@ -90,7 +90,7 @@ export function pathText(path: readonly PropertyKey[]): string {
     .join('')
 }
 
-/** What stands at a path of a value; undefined where the path ends early. */
+/** The value at a path; undefined if the path does not exist. */
 export function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
   let here = value
   for (const part of path) {

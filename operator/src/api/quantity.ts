@@ -43,7 +43,7 @@ export function compareQuantities(
   return Math.sign(Number(unitsOf(one, precision) - unitsOf(other, precision)))
 }
 
-/** Whole bytes of a validated Kubernetes quantity such as `512Mi`, the same for every spelling. */
+/** Converts a validated Kubernetes quantity such as `512Mi` to whole bytes. */
 export function quantityBytes(quantity: Quantity): number {
   return Number(unitsOf(quantity, 'stored') / 1_000n)
 }

@@ -32,7 +32,7 @@ export const DrainOrder = DrainRequest.extend({
 /** A value that passed the schema {@link DrainOrder}. */
 export type DrainOrder = z.infer<typeof DrainOrder>
 
-/** Where a shard stands in its latest attempt, as `verifyDrain` proved it. */
+/** A shard's round in its latest drain attempt, as `verifyDrain` proved it. */
 export const ProvedDrain = z.strictObject({
   attempt: wholeNumber(1, NUMBER_MAX).describe('Number of the attempt.'),
   round: oneOf(DRAIN_ROUND_NAMES).describe('Round of the drain.'),
@@ -72,7 +72,7 @@ export const AttemptRecord = z.strictObject({
   timeouts: whole(),
   /** What shard 0 last waited for (`timedOut`), or the new shard without room. */
   shards: z.array(shardIndex()).optional(),
-  /** Of a decided attempt: see {@link ProvedDrain}. */
+  /** Unix milliseconds of the block that stopped shard 0. Set only for a decided attempt. */
   stoppedAtMs: whole().optional(),
 })
 /** A value that passed the schema {@link AttemptRecord}. */

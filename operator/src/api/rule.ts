@@ -3,17 +3,17 @@
  * get it with the CRD, and broken-rules.ts evaluates it for files.
  */
 export interface Rule {
-  /** Where it stands: names from the object's root, `[]` for each entry of a list. */
+  /** The path of the value that it checks, from the object's root; `[]` means each list entry. */
   readonly at: readonly string[]
   /** `self` is the value at `at`, `oldSelf` what it was. */
   readonly cel: string
   /** CEL for the changes of an existing object that are exempt; `oldSelf` is an optional there. */
   readonly exceptOnChange?: string
-  /** What is expected, and what to do: words, or CEL that puts texts of the document into them. */
+  /** The error message: a text, or a CEL expression that builds one from the document. */
   readonly message: string | { readonly cel: string }
   /**
-   * What the message comes to, as CEL with its words in front. For files alone: an API server takes
-   * the text of a number for endless, and refuses a kind that puts one into a message.
+   * A numeric bound for the message, as a prefix and a CEL expression. Only errors about files show
+   * it: an API server refuses a CRD whose messages format numbers.
    */
   readonly bound?: readonly ['at most' | 'more than', string]
   /** The field below `at` that is to blame, such as `.viewTimeoutMs`. */

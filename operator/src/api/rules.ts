@@ -15,19 +15,16 @@ function upTo(at: readonly string[], most: string, broken: object): Rule {
 const PARAMETER_OF = { delay: 'latency', loss: 'share', bandwidth: 'bytesPerSecond' } as const
 const AN_EXAMPLE = { latency: '100ms', share: '10%', bytesPerSecond: '1M' } as const
 
-/** Of every example that is about something else. */
+/** The selector of the examples that do not test selectors. */
 const HITS_ALL = { selector: { all: true } } as const
 
-/**
- * Where a fault stands in a kind, and how an example of one is wrapped into the kind's
- * specification.
- */
+/** The path of a fault in a kind, and a function that wraps an example into the kind's spec. */
 interface FaultPlace {
   readonly at: readonly string[]
   readonly within: (fault: object) => object
 }
 
-/** The rules of one fault, wherever it stands. */
+/** All CEL rules for a fault at a given path. */
 function faultRules(place: FaultPlace): readonly Rule[] {
   return [
     ...victimRules(place),
@@ -37,7 +34,7 @@ function faultRules(place: FaultPlace): readonly Rule[] {
   ]
 }
 
-/** A selector that was forgotten would take away every validator. */
+/** The rules that require a selector, since a forgotten one would stop every validator. */
 function victimRules({ at, within }: FaultPlace): readonly Rule[] {
   const areSome = (selector: string): string =>
     ['clusters', 'shards', 'validators', 'role']
@@ -111,7 +108,7 @@ function linkRules({ at, within }: FaultPlace): readonly Rule[] {
   ]
 }
 
-/** Each value of a fault alone: what the schema cannot say of a text. */
+/** The rules for the ranges of `bytesPerSecond` and `share`, which are strings. */
 function faultBounds(at: readonly string[], within: (fault: object) => object): readonly Rule[] {
   return [
     {
@@ -151,7 +148,7 @@ function lengthRules({ at, within }: FaultPlace): readonly Rule[] {
   ]
 }
 
-/** What was started with one specification cannot be evaluated by another. */
+/** The rule that makes a kind's spec immutable. */
 function unchanged(kind: string, before: object, spec: object): Rule {
   return {
     at: ['spec'],

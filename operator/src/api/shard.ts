@@ -94,5 +94,5 @@ export const Shard = z.strictObject({
   spec: Spec.describe('Desired validators in the member cluster.'),
 })
 
-/** A value that passed the schema {@link Shard}. */
+/** A validated `Shard` document: the validators of one shard in one cluster. */
 export type Shard = z.infer<typeof Shard>

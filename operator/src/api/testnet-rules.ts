@@ -20,7 +20,7 @@ function fixed(field: string, before: object, spec: object): FixedRule {
   }
 }
 
-/** What never changes: for a testnet on this machine, plan/change.ts compares these fields. */
+/** The rules that make the genesis immutable. plan/change.ts applies them to local testnets. */
 const genesisRules: readonly FixedRule[] = [
   fixed('seed', { seed: 'one' }, { seed: 'two' }),
   fixed('accountsPerShard', { accountsPerShard: 10 }, { accountsPerShard: 20 }),
@@ -36,14 +36,17 @@ const ANOTHER_NETWORK = {
   placement: { spread: 'Validators' },
 } as const
 
-/** To an API server the clusters are a map, but their order decides where a shard runs. */
+/**
+ * The CEL condition that a field is unchanged. For `placement` it also compares the order of the
+ * clusters, which an API server ignores but which decides where a shard runs.
+ */
 function isUnchanged(field: string): string {
   const same = `self.${field} == oldSelf.${field}`
   const names = (spec: string): string => `${spec}.placement.clusters.map(each, each.name)`
   return field === 'placement' ? `(${same} && ${names('self')} == ${names('oldSelf')})` : same
 }
 
-/** An API server holds an edit of `testnets/scale` against these and the next too. */
+/** The rules that refuse a new network under `reshard: Never`, also through `testnets/scale`. */
 const neverRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
   at: ['spec'],
   cel: `${isUnchanged(field)} || self.reshard != 'Never'`,
@@ -56,7 +59,7 @@ const neverRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRu
 
 const NO_EPOCHS = { protocol: { epochBlocks: 0 } }
 
-/** A successor starts from snapshots, which are taken at the end of an epoch. */
+/** The rules that refuse a live resharding without epochs, whose snapshots a successor needs. */
 const epochRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
   at: ['spec'],
   cel:
@@ -144,7 +147,7 @@ const distributedKeysRules: readonly Rule[] = [
   ),
 ]
 
-/** What a Testnet may say. */
+/** All CEL rules of a Testnet. */
 export const testnetRules: readonly Rule[] = [
   ...genesisRules,
   ...neverRules,

@@ -37,7 +37,7 @@ const Endpoints = z.strictObject({
     .describe('URL template of one validator: replace {shard} and {validator} by those of its id.'),
 })
 
-/** How an object is, for people who look at a table; programs read conditions. */
+/** The schema of the STATUS column of `kubectl get`. Programs read the conditions instead. */
 function state(words: string) {
   return z.string().max(160).optional().describe(`Summary for kubectl get: ${words}.`)
 }

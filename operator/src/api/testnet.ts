@@ -182,5 +182,5 @@ export const Testnet = z.strictObject({
   spec: TestnetSpec.prefault({}).describe('Desired state of the testnet.'),
 })
 
-/** A value that passed the schema {@link Testnet}. */
+/** A validated `Testnet` document: the desired sharded network, local or on Kubernetes. */
 export type Testnet = z.infer<typeof Testnet>

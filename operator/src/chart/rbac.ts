@@ -1,7 +1,9 @@
 import type { V1PolicyRule } from '@kubernetes/client-node'
 import type { Wire } from '../api/wire.ts'
 
-/** Who has a right: a hub in its own cluster, a member in its own, and a hub in a member's. */
+/**
+ * Who needs a permission: a hub in its own cluster, a member in its own, or a hub in a member's.
+ */
 type Holder = 'hub' | 'member' | 'hubRemote'
 
 /** One RBAC permission of the operator: the resource, the verbs, who needs it and why. */
@@ -113,7 +115,7 @@ const both: readonly Right[] = [
 /** All permissions of the operator; the chart's Roles are generated from this table. */
 export const rights: readonly Right[] = [...hub, ...hubEverywhere, ...member, ...both]
 
-/** `what` is `group/resource`, where a resource of the core group has nothing before the stroke. */
+/** Builds a namespaced permission. `what` is `group/resource`, with an empty group for core. */
 function right(
   holder: Holder | readonly Holder[],
   what: string,

@@ -20,7 +20,7 @@ export interface ApiRequest {
   readonly signal?: AbortSignal
 }
 
-/** Told after each request: for metrics. Status 0 is no answer. */
+/** A callback after each request, for metrics. Status 0 means that there was no response. */
 export type OnCall = (verb: Verb, status: number, milliseconds: number) => void
 
 export interface ApiClientOptions {
@@ -96,7 +96,7 @@ export class ApiClient {
     return (page as { readonly items?: readonly Item[] }).items ?? []
   }
 
-  /** The answer as it is. @throws {ApiError} as `request`. */
+  /** Sends a request and returns the response's body. @throws {ApiError} as `request`. */
   async text(request: ApiRequest): Promise<string> {
     const startedAt = performance.now()
     let status = 0

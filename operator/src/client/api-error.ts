@@ -5,7 +5,7 @@ export class ApiError extends Error {
   readonly status: number
   /** Kubernetes' word for it, such as `Conflict` or `AlreadyExists`. */
   readonly reason: string
-  /** When the server wants to be asked again; null when it does not say. */
+  /** The delay from the `Retry-After` header; null without one. */
   readonly retryAfterMs: number | null
 
   constructor(facts: ApiErrorFacts, options?: ErrorOptions) {
@@ -32,7 +32,7 @@ export class ApiError extends Error {
     return this.status === 409
   }
 
-  /** A right of the operator is missing. It is asked for seldom, until somebody grants it. */
+  /** Whether the operator lacks an RBAC permission (403). */
   get isForbidden(): boolean {
     return this.status === 403
   }

@@ -18,8 +18,8 @@ const kinds = [
 ] as const
 
 /**
- * HTTP statuses with their own value of the label `code`; the rest are `other`, no response is
- * `none`.
+ * The HTTP status codes that the metric of API calls counts separately. Other codes count as
+ * `other`, and no response as `none`.
  */
 export const COUNTED_CODES = [
   '200',
@@ -108,10 +108,10 @@ export type OperatorCatalogue = typeof operatorCatalogue
 /** The phases of a testnet, by the value of `shardnet_testnet_phase`. */
 export const TESTNET_PHASES = ['starting', 'started', 'ended'] as const
 
-/** A verdict of a result in the spelling of a LoadTest's status. */
+/** Capitalises a result's verdict as a LoadTest's status spells it: `passed` becomes `Passed`. */
 export const verdictName = (kind: string): string => kind.slice(0, 1).toUpperCase() + kind.slice(1)
 
-/** Every value of the label `verdict`. */
+/** Every verdict that a load test can have, as values of the metric label `verdict`. */
 export const VERDICTS: readonly string[] = [...verdictKinds.map(verdictName), 'Error']
 
 const ofTestnet = ['namespace', 'testnet'] as const
@@ -120,8 +120,8 @@ const ofCluster = ['namespace', 'member'] as const
 const ofCondition = ['type', 'status', 'reason'] as const
 
 /**
- * What is wanted and what is known of testnets and clusters, as Prometheus metrics. A series exists
- * as long as its object, and there is none for a single validator.
+ * Names, labels and help texts of the Prometheus metrics for the desired and observed state of
+ * testnets and clusters. A series exists as long as its object.
  */
 export const stateCatalogue = {
   testnets: {

@@ -29,10 +29,7 @@ class AccessError extends Error {
 }
 
 const CONNECTIONS_MAX = 32
-/**
- * The client of Kubernetes keeps credentials by user and cluster name, so each access gets names of
- * its own.
- */
+/** A counter that gives each access a unique user name, by which the client caches credentials. */
 let accesses = 0
 
 /**

@@ -10,7 +10,7 @@ import { type Named, Writer, type WriterOptions } from './writer.ts'
 export interface SessionOptions {
   readonly access: ClusterAccess
   readonly namespaces: readonly string[] | null
-  /** Name of the member that it is; left out for the cluster that the operator runs in. */
+  /** The member cluster's name; absent for the cluster that the operator runs in. */
   readonly member?: string
   readonly metrics: OperatorMetrics
   readonly mayWrite: () => boolean
@@ -93,7 +93,7 @@ export class ClusterSession {
     return this.#informers.every(({ isSynced }) => isSynced)
   }
 
-  /** Since anything was heard, by the most silent watch. */
+  /** Milliseconds since the stalest watch last received anything. */
   get oldestWatchMs(): number {
     return Math.max(0, ...this.#informers.map(({ ageMs }) => ageMs))
   }

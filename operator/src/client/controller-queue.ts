@@ -16,7 +16,7 @@ export interface ControllerQueueOptions {
   readonly reconcile: (key: string) => Promise<number | null>
 }
 
-/** A refused request is not worth repeating at once: somebody has to change something first. */
+/** Minimum retry delay after an error that persists until somebody changes something. */
 const TERMINAL_MS = 30_000
 
 /** The work queue of one controller, with reconcile metrics, error logs and retry delays. */
@@ -55,10 +55,7 @@ function wordOf(error: unknown): string {
   return error instanceof ApiError ? error.reason : error instanceof Error ? error.name : 'Unknown'
 }
 
-/**
- * How long to wait after a failure: as long as the server asks, and long where only a change of
- * something helps.
- */
+/** The retry delay: exponential, but at least `Retry-After`, or 30 s after a terminal error. */
 function retryAfterMs(error: unknown, failures: number): number {
   const grown = exponential(error, failures)
   if (error instanceof ApiError && error.retryAfterMs !== null) {

@@ -6,7 +6,7 @@ type Newest = ReadonlyMap<string, string>
 
 interface Asked {
   readonly newest: Promise<Newest>
-  /** While nothing was answered, everybody waits for the same answer. */
+  /** When the cached list expires. Infinite while the request is in flight, so callers share it. */
   untilMs: number
 }
 
@@ -29,7 +29,7 @@ export class FailedCreateEvents {
     this.#kind = kind
   }
 
-  /** The newest complaint about an owner; null when nobody complained lately. @throws ApiError */
+  /** The newest `FailedCreate` message of an owner, or null. @throws ApiError */
   async of(namespace: string, owner: string): Promise<string | null> {
     const known = this.#asked.get(namespace)
     const isFresh = known !== undefined && performance.now() < known.untilMs

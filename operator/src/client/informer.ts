@@ -12,13 +12,10 @@ export interface InformerOptions {
   /** Null watches every namespace. */
   readonly namespace: string | null
   readonly labelSelector?: string
-  /**
-   * Told of each object that came, changed or went: `namespace/name`, and its newest state (or
-   * last, when it went).
-   */
+  /** Called with `namespace/name` and the last state of each added, changed or deleted object. */
   readonly onChange: (key: string, object: KubernetesObject) => void
   readonly onError: (error: ApiError) => void
-  /** What is kept of each object: memory for what nobody reads adds up. */
+  /** Reduces each object to the fields that are cached, to save memory. */
   readonly project?: (object: KubernetesObject) => KubernetesObject
   readonly timing?: Partial<InformerTiming>
 }
@@ -27,9 +24,9 @@ export interface InformerOptions {
 export interface InformerTiming {
   /** A watch is asked to end after this; the server sends bookmarks meanwhile. */
   readonly watchMs: number
-  /** A watch in which nothing came for so long, no bookmark either, is cut: it may be dead. */
+  /** A watch that receives nothing for this long, not even a bookmark, is restarted. */
   readonly silentMs: number
-  /** Every object is told again after this, in case something was overlooked. */
+  /** The interval at which `onChange` is called again for every object. */
   readonly resyncMs: number
   readonly backOffMs: number
   readonly backOffMsMax: number
@@ -89,7 +86,7 @@ export class Informer {
     return this.#isSynced
   }
 
-  /** Since anything was heard: events, bookmarks, lists. */
+  /** Milliseconds since the last event, bookmark or list. */
   get ageMs(): number {
     return performance.now() - this.#heardAt
   }

@@ -10,7 +10,7 @@ export interface LeaseOptions {
   readonly client: ApiClient
   readonly namespace: string
   readonly name: string
-  /** Who we are: differs from every other process that may ever ask. */
+  /** The holder's identity, which must be unique among all candidates. */
   readonly identity: string
   readonly onError: (error: unknown) => void
   readonly timing?: LeaseTiming
@@ -50,7 +50,7 @@ export class Lease {
   readonly #stop = new AbortController()
   #renewedAt = Number.NEGATIVE_INFINITY
   #seen = { version: '', at: 0 }
-  /** As it was when we wrote it last: as long as nobody else did, a renewal has nothing to read. */
+  /** The Lease as we last wrote it, which saves a read before each renewal. */
   #ours: KubernetesObject | null = null
   #loop: Promise<void> | null = null
 
@@ -177,7 +177,10 @@ export class Lease {
     return (await client.request(request)) as KubernetesObject
   }
 
-  /** With the version that was read: of two that take it at once, one gets a conflict. */
+  /**
+   * Updates the Lease at the `resourceVersion` that was read, so only one of two candidates
+   * succeeds.
+   */
   async #write(found: KubernetesObject, spec: LeaseSpec): Promise<KubernetesObject> {
     const { client, namespace, name } = this.#options
     const path = objectPath(RESOURCES.leases, { namespace, name })

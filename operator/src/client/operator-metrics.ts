@@ -15,7 +15,7 @@ export class OperatorMetrics {
   readonly handles: MetricHandles<OperatorCatalogue>
   readonly #render: () => Promise<string>
   #facts: (() => StateFacts) | null = null
-  /** With the member that they are of. */
+  /** The informers whose age is reported, each with the name of its member cluster. */
   readonly #watched = new Map<KindInformers, string>()
 
   constructor() {
@@ -47,7 +47,7 @@ export class OperatorMetrics {
     this.handles.apiCalls.inc({ verb, code: codeOf(status) })
   }
 
-  /** Tells the age of these watches from now on. `member` is empty for our own cluster. */
+  /** Starts reporting the age of these watches. `member` is empty for our own cluster. */
   watch(informers: KindInformers, member: string): void {
     this.#watched.set(informers, member)
   }

@@ -4,15 +4,15 @@ import type { ApiError } from './api-error.ts'
 import type { EventInput } from './event-recorder.ts'
 
 /**
- * Before Kubernetes 1.33 an object takes no status while its spec breaks a CEL rule, such as one
- * that came with newer CRDs. An Event is then the only place to say so.
+ * The Event for a status that the API server refused. Before Kubernetes 1.33 it does so while the
+ * spec breaks a CEL rule, such as one of newer CRDs.
  */
 export function statusRefused({ message }: ApiError): EventInput {
   const note = `The status is stale, because the API server refuses a new one: ${message}`
   return { type: 'Warning', reason: 'StatusRefused', action: 'WriteStatus', note }
 }
 
-/** For an object that was stored under the CRDs of another version than the operator's. */
+/** The Event for an object whose spec is invalid for this version of the operator. */
 export function specRefused(object: KubernetesObject): EventInput {
   const problems = problemsOfObject(object).join('; ')
   const note = `The operator leaves it alone until its spec is corrected, or the CRDs are of the operator's version: ${problems}`

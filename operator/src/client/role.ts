@@ -17,7 +17,7 @@ export interface RoleOptions {
 export interface Role {
   /** Adds everything there is to its queues: when the lease was taken, all may have changed. */
   readonly begin: () => void
-  /** Looks at each object once, for a dry run. */
+  /** Reconciles each object once, for a dry run. */
   readonly once: () => Promise<void>
   readonly stop: () => Promise<void>
 }

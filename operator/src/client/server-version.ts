@@ -20,7 +20,7 @@ export async function versionProblem(client: ApiClient): Promise<string | null> 
   }
 }
 
-/** The same, from what `/version` says. Pure. */
+/** Like `versionProblem`, from the body of `/version`. Pure. */
 export function problemOfVersion(server: string, text: string): string | null {
   const version = versionIn(text)
   if (version === null) return noKubernetes(server)
@@ -29,7 +29,7 @@ export function problemOfVersion(server: string, text: string): string | null {
   return `The API server at ${server} is of Kubernetes ${major}.${minor}: 1.${MINOR_MIN} or newer is needed.`
 }
 
-/** Vendors write `31+` where they changed something. */
+/** Parses the body of `/version`. A vendor's minor version may look like `31+`. */
 function versionIn(text: string): readonly [major: number, minor: number] | null {
   try {
     const parsed: unknown = JSON.parse(text)

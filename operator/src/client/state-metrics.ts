@@ -4,49 +4,52 @@ import { stateCatalogue, TESTNET_PHASES } from './catalogue.ts'
 
 type Conditions = readonly Pick<Condition, 'type' | 'status' | 'reason'>[]
 
-/** One shard of a serving generation, over all clusters. */
+/** The desired and ready validators and the conditions of one serving shard, over all clusters. */
 export interface ShardFacts {
   readonly generation: number
   readonly shard: number
   readonly desired: number
-  /** Null if it is not known. */
+  /** The number of ready validators; null if it is not known. */
   readonly ready: number | null
   readonly conditions: Conditions
 }
 
-/** What is wanted and known of one testnet. */
+/** The state of one testnet that the operator exports as metrics. */
 export interface TestnetFacts {
-  /** Empty for a local testnet. */
+  /** The Kubernetes namespace; empty for a local testnet. */
   readonly namespace: string
   readonly name: string
   readonly phase: (typeof TESTNET_PHASES)[number]
   readonly createdMs: number
-  /** In US dollars. */
+  /** The hourly price of its clusters in US dollars; null if it has none. */
   readonly pricePerHour: number | null
   readonly conditions: Conditions
   readonly shards: readonly ShardFacts[]
-  /** Of its latest load test, if that has ended. */
+  /** The verdict of its latest load test, if that has ended. */
   readonly verdict?: string | undefined
 }
 
-/** A Cluster object. */
+/** The facts of a Cluster object that the operator exports as metrics. */
 export interface ClusterFacts {
   readonly namespace: string
   readonly name: string
   readonly createdMs: number
-  /** In US dollars. */
+  /** The cluster's hourly price in US dollars; null if it has none. */
   readonly pricePerHour: number | null
 }
 
-/** Everything that a hub, or the supervisor of a local testnet, reports. */
+/** The testnets and clusters that a hub, or a local testnet's monitor, exports as metrics. */
 export interface StateFacts {
-  /** Other chains, by the names that their LoadTests give them. */
+  /** The EVM and CometBFT chains that LoadTests target, each with its latest verdict. */
   readonly chains?: readonly Pick<TestnetFacts, 'namespace' | 'name' | 'verdict'>[]
   readonly testnets: readonly TestnetFacts[]
   readonly clusters: readonly ClusterFacts[]
 }
 
-/** The facts in Prometheus' text format. Nothing is kept, so no series outlives its object. */
+/**
+ * Renders the facts in Prometheus' text format. It keeps no state, so no series outlives its
+ * object.
+ */
 export function renderState({ testnets, clusters, chains = [] }: StateFacts): Promise<string> {
   const { handles, render } = createMetrics(stateCatalogue)
   handles.testnets.set(testnets.length)

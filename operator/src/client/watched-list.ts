@@ -1,6 +1,6 @@
 import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
 
-/** Far more deletions than happen while one request is under way. */
+/** Maximum number of remembered deletions, far more than happen during one request. */
 const DELETED_MAX = 1_024
 
 /** The objects of a collection by `namespace/name`. */
@@ -33,7 +33,7 @@ export class WatchedList {
     return true
   }
 
-  /** @param version at which the object was gone; none for a write that is only planned. */
+  /** Removes an object. @param version of the deletion; absent in a dry run. */
   remove(object: KubernetesObject, version?: string): void {
     this.#objects.delete(keyOf(object))
     const { uid } = object.metadata
@@ -52,10 +52,7 @@ export class WatchedList {
     return known
   }
 
-  /**
-   * Takes a whole list. Returns what came, changed or went against what was known: what a lost
-   * event would have told.
-   */
+  /** Replaces the cache with a complete list. Returns the added, changed and deleted objects. */
   replace(found: readonly KubernetesObject[], version?: string): readonly KubernetesObject[] {
     const fresh = new Map(found.map((object) => [keyOf(object), object]))
     const gone = [...this.#objects].filter(([key]) => !fresh.has(key)).map(([, object]) => object)
@@ -73,7 +70,7 @@ export class WatchedList {
   }
 }
 
-/** Versions count up within one collection of one API server. */
+/** The `resourceVersion` as a number, which grows within one collection of one API server. */
 function versionOf({ metadata }: KubernetesObject): bigint {
   return numberOf(metadata.resourceVersion ?? '')
 }

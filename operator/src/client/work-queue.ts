@@ -7,12 +7,9 @@ export type Work = (key: string) => Promise<number | null>
 export interface WorkQueueOptions {
   readonly work: Work
   readonly workers: number
-  /**
-   * Told of each failure and how long it is waited; a failure without a wait is not tried again by
-   * itself.
-   */
+  /** Called with each failure and its retry delay; null means no automatic retry. */
   readonly onError: (key: string, error: unknown, retryMs: number | null) => void
-  /** Told how long each turn took: for metrics. */
+  /** Called with the duration of each run, for metrics. */
   readonly onDone?: (key: string, milliseconds: number) => void
   /**
    * How long to wait after the n-th failure in a row; null gives the key up until something
@@ -23,10 +20,7 @@ export interface WorkQueueOptions {
 
 const BACK_OFF_MS = 250
 const BACK_OFF_MS_MAX = 300_000
-/**
- * How long an event waits for a key that failed more than once in a row: it may be the cure, or
- * come of the failure.
- */
+/** Maximum delay of an event for a key that keeps failing, since the failure may have caused it. */
 const PAUSE_MS = 1_000
 
 /**

@@ -14,7 +14,7 @@ export class LeaseLostError extends Error {
   }
 }
 
-/** One write in words, for dry runs. */
+/** A write that a dry run reports instead of sending. */
 export interface PlannedWrite {
   readonly verb: 'apply' | 'delete' | 'evict' | 'status' | 'finalizers'
   readonly object: KubernetesObject | { readonly kind: string; readonly metadata: ObjectMetadata }
@@ -34,17 +34,17 @@ export interface WriterOptions {
   readonly onStale: (object: Named) => Promise<void>
   /** Called before a write of a status fails because the API server finds the object invalid. */
   readonly onStatusRefused: (object: Found, error: ApiError) => Promise<void>
-  /** In a dry run, told instead of writing. */
+  /** Set in a dry run: receives each write, which is then not sent. */
   readonly instead?: ((write: PlannedWrite) => void) | undefined
 }
 
-/** What says which object is meant. */
+/** The kind, name and namespace of an object. */
 export interface Named {
   readonly kind: string
   readonly metadata: Pick<ObjectMetadata, 'name' | 'namespace'>
 }
 
-/** An object as it was found: what a deletion may rest on. */
+/** An object as it was read, with the UID and version that a write uses as preconditions. */
 export interface Found extends Named {
   readonly apiVersion: string
   readonly metadata: ObjectMetadata
@@ -87,7 +87,7 @@ export class Writer {
     this.#options = options
   }
 
-  /** Whether nothing is written, so that nothing that was written leads to another look. */
+  /** Whether this is a dry run, in which no write triggers another reconcile. */
   get isDry(): boolean {
     return this.#options.instead !== undefined
   }
@@ -160,10 +160,7 @@ export class Writer {
     })
   }
 
-  /**
-   * Deletes an object that was found; with everything that it owns first, where `isForeground`.
-   * Gone is fine.
-   */
+  /** Deletes an object, its dependents first if `isForeground`. A missing object is no error. */
   async remove(found: Found, isForeground = false): Promise<void> {
     if (this.#isInstead({ verb: 'delete', object: found })) return
     await this.#ignoringGone(found, {
@@ -178,16 +175,13 @@ export class Writer {
     })
   }
 
-  /** Deletes an object by its name alone, whatever it is now. Gone is fine. */
+  /** Deletes an object by name, without preconditions. A missing object is no error. */
   async removeNamed(resource: Resource, namespace: string, name: string): Promise<void> {
     const { apiVersion, kind } = resource
     await this.remove({ apiVersion, kind, metadata: { namespace, name } })
   }
 
-  /**
-   * Asks for a pod to go, as a drain would: the API server refuses when its budget is used up.
-   * Returns whether it goes.
-   */
+  /** Evicts a pod. Returns false if its disruption budget refuses that. */
   async evict(pod: Pick<ObjectMetadata, 'name' | 'namespace' | 'uid'>): Promise<boolean> {
     const metadata = withoutUndefined<ObjectMetadata>({ name: pod.name, namespace: pod.namespace })
     if (this.#isInstead({ verb: 'evict', object: { kind: 'Pod', metadata } })) return true
@@ -211,8 +205,8 @@ export class Writer {
   }
 
   /**
-   * Ends a pod as fast as its machine can: never by force, which would let a second one begin while
-   * the first one still runs. Gone is fine.
+   * Deletes a pod with a grace period of one second. A forced deletion would let its replacement
+   * start while it still runs. A missing pod is no error.
    */
   async kill(pod: ObjectMetadata): Promise<void> {
     const object = { apiVersion: 'v1', kind: 'Pod', metadata: pod }
@@ -229,7 +223,7 @@ export class Writer {
     })
   }
 
-  /** Makes an object that must not be there yet; what is there already stays as it is. */
+  /** Creates an object. An existing one is left as it is. */
   async create(object: KubernetesObject): Promise<void> {
     if (this.#isInstead({ verb: 'apply', object })) return
     const path = objectPath(resourceOf(object), object.metadata).replace(/\/[^/]+$/, '')
@@ -266,7 +260,7 @@ export class Writer {
     return { fieldManager: this.#options.manager, force: 'true', fieldValidation: 'Strict' }
   }
 
-  /** @throws {LeaseLostError} */
+  /** Reports a write and returns true in a dry run. @throws {LeaseLostError} if not the leader. */
   #isInstead(write: Omit<PlannedWrite, 'client'>): boolean {
     const { client, instead } = this.#options
     if (instead !== undefined) {

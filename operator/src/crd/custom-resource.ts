@@ -22,9 +22,9 @@ import {
   type Validation,
 } from './structural-schema.ts'
 
-/** The API group of all five kinds. */
+/** The Kubernetes API group of shardnet's kinds. */
 export const API_GROUP = 'shardnet.dev'
-/** The only served and stored version. */
+/** The version of shardnet's Kubernetes API, the only one that is served and stored. */
 export const API_VERSION_NAME = 'v1alpha1'
 
 interface Names {
@@ -33,7 +33,7 @@ interface Names {
   readonly description: string
 }
 
-/** Plural, short names and description of each kind. */
+/** Plural, short names and description of each Kubernetes kind, for its CRD. */
 export const namesOfKind: Readonly<Record<Document['kind'], Names>> = {
   Testnet: {
     plural: 'testnets',
@@ -116,7 +116,7 @@ function withRule(schema: StructuralSchema, rule: Rule): StructuralSchema {
   return put(schema, rule.at, rule)
 }
 
-/** @throws {RangeError} when the schema has no such place. */
+/** Adds a CEL rule at a path. @throws {RangeError} when the schema has no such field. */
 function put(schema: StructuralSchema, path: readonly string[], rule: Rule): StructuralSchema {
   const [name, ...rest] = path
   if (name === undefined) {
@@ -144,8 +144,8 @@ function validationOf({ cel, exceptOnChange, message, field, reason }: Rule): Va
 }
 
 /**
- * A rule that holds where a text that it reads as an amount or a time is none: the rule of that
- * field says so, and a second answer would only say that this one could not be evaluated.
+ * Makes a rule pass when a quantity or duration that it reads is malformed. That field's own rule
+ * reports the error.
  */
 function unlessUnreadable(cel: string): string {
   const reads = [...cel.matchAll(/\b(duration|int|quantity)\((self[.\w]*|string\(self[.\w]*\))\)/g)]

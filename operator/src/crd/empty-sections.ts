@@ -4,19 +4,19 @@ import { schemaOf } from './custom-resource.ts'
 import { documentWithField, type Path, type UncheckedDocument } from './invalid-documents.ts'
 import type { StructuralSchema } from './structural-schema.ts'
 
-/** A test case: two documents that mean the same. */
+/** A test case: a document with an empty section, and one without it, which must mean the same. */
 export interface EmptySection {
-  /** The section and how it is written: the name of a test. */
+  /** The test's name: the section's path and its empty value. */
   readonly title: string
   readonly hasDefault: boolean
   readonly empty: UncheckedDocument
-  /** The same without the section. */
+  /** The same document with the section omitted. */
   readonly leftOut: UncheckedDocument
 }
 
 /**
- * Every group of fields, map and list of a kind's `spec` as null, which is what YAML makes of a
- * name with nothing below it; and as `{}` where it has a default.
+ * Generates a test case for every object and list in a kind's `spec`, set to null as YAML reads an
+ * empty key, and also to `{}` for an object with a default.
  */
 export function emptySections(kind: Document['kind']): readonly EmptySection[] {
   return sectionsOf(schemaOf(kind).properties?.['spec'] ?? {}, ['spec']).flatMap(

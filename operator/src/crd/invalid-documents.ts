@@ -13,20 +13,22 @@ export type UncheckedDocument = Pick<Document, 'apiVersion' | 'kind' | 'metadata
 
 /** A test case: a document that the API server must refuse, with the expected field and message. */
 export interface InvalidDocument {
-  /** What is wrong, in words: the name of a test. */
+  /** The test's name, which says what is wrong with the document. */
   readonly title: string
-  /** A valid object of the same name that has to be there first, for rules about a change. */
+  /** A valid object of the same name to create first, for rules that restrict changes. */
   readonly before?: UncheckedDocument
   readonly object: UncheckedDocument
-  /** The field as the API server names it. */
+  /** The path of the invalid field, as the API server's error names it. */
   readonly field: string
-  /** Part of what it says. */
+  /** A substring of the API server's expected error message. */
   readonly says: string
-  /** The CEL rule that it breaks, by its `message` or `messageExpression`; `says` is whole then. */
+  /**
+   * The `message` or `messageExpression` of the broken CEL rule. If set, `says` is the full text.
+   */
   readonly rule?: string
 }
 
-/** The key of an entry of a map, in `field` as `labels.some-key`. */
+/** The map key that generated invalid documents use, as in the path `labels.some-key`. */
 export const MAP_KEY = 'some-key'
 
 export type Path = readonly (string | number)[]

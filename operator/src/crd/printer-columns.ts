@@ -7,7 +7,9 @@ export type PrinterColumn = Wire<V1CustomResourceColumnDefinition>
 
 const age: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' }
 
-/** Shown as an age, which goes on growing when no operator writes any more. */
+/**
+ * The time of the last observation. kubectl shows its age, which grows while no operator writes.
+ */
 const observed: PrinterColumn = { name: 'Observed', type: 'date', jsonPath: '.status.observedTime' }
 
 function text(name: string, jsonPath: string): PrinterColumn {

@@ -27,12 +27,12 @@ export type JsonSchema = Readonly<Record<string, unknown>>
 const INT32_MAX = 2_147_483_647
 const SAFE_MAX = Number.MAX_SAFE_INTEGER
 
-/** Kept as they are. */
+/** The JSON Schema keywords that are copied unchanged. */
 const COPIED = [
   ...['type', 'description', 'default', 'enum', 'format', 'pattern', 'patternErrorMessage'],
   ...['minimum', 'maximum', 'minLength', 'maxLength', 'minItems', 'maxItems', 'maxProperties'],
 ]
-/** Say nothing that the API server could use: it refuses unknown fields by itself. */
+/** The JSON Schema keywords that are dropped, since an API server has no use for them. */
 const DROPPED = new Set(['$schema', '$id', 'title', 'readOnly', 'deprecated'])
 const CHILDREN = ['items', 'properties', 'required', 'additionalProperties', 'propertyNames']
 const HANDLED = new Set([...CHILDREN, 'const'])
@@ -175,7 +175,7 @@ function childrenOf(schema: JsonSchema, path: string): StructuralSchema {
   })
 }
 
-/** A structural schema knows no form of keys. */
+/** Turns `propertyNames`, which a structural schema lacks, into a CEL rule. */
 function keyRules({ propertyNames }: JsonSchema): StructuralSchema {
   const { pattern, patternErrorMessage: message } = (propertyNames ?? {}) as StructuralSchema
   if (pattern === undefined) return {}

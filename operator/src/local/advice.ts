@@ -1,15 +1,12 @@
 /**
- * How this user starts the command line: `npx shardnet` in a clone, and for the npm package what
- * its launcher found out (cli/installed.cjs).
+ * The command by which this user runs shardnet, for advice in messages: `npx shardnet` in a clone,
+ * or what the npm package's launcher detected (cli/installed.cjs).
  */
 export function shardnetCommand(): string {
   return process.env['SHARDNET_COMMAND'] ?? 'npx shardnet'
 }
 
-/**
- * The commands that messages advise for a testnet. Each names it, because without a name a command
- * may mean another one.
- */
+/** The command lines (up, status, down and others) that messages suggest for a named testnet. */
 export function commandsFor(name: string) {
   const shardnet = shardnetCommand()
   return {
@@ -26,7 +23,9 @@ export function commandsFor(name: string) {
   }
 }
 
-/** How a ledger lives on when a shard cannot: the sentence that ends such a message. */
+/**
+ * The sentence that tells a user how to start a new testnet from exported snapshots of a network.
+ */
 export function seedAdvice(networkId: string): string {
   const command = `${shardnetCommand()} up --name NEW --genesis ${networkId} --snapshot FILE...`
   return `A new testnet can begin with one exported snapshot of each shard: ${command}`

@@ -56,7 +56,7 @@ function claimFile(folder: string): string {
   return join(folder, 'claim.json')
 }
 
-/** A link appears at once and with its content, or not at all. */
+/** Creates the lock file by a hard link, which is atomic. Returns false if it exists. */
 function tryClaim(file: string, owner: ProcessIdentity): boolean {
   const own = `${file}.${process.pid}.${owner.pid}`
   writeFileSync(own, JSON.stringify(owner))
@@ -71,7 +71,7 @@ function tryClaim(file: string, owner: ProcessIdentity): boolean {
   }
 }
 
-/** Moved aside before it is deleted: of several that find it stale, one moves it. */
+/** Removes a stale lock. It is renamed first, so that only one of several processes removes it. */
 function removeStale(file: string, stale: ProcessIdentity | null): void {
   const aside = `${file}.stale.${process.pid}`
   try {

@@ -11,7 +11,7 @@ import { TestnetStatus } from './testnet-status.ts'
 /** What commands ask of a supervisor, one JSON line each. */
 export const ControlRequest = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('status') }),
-  /** Make another document true. */
+  /** Reconcile the testnet with another document. */
   z.strictObject({
     kind: z.literal('apply'),
     document: Testnet,
@@ -24,9 +24,9 @@ export const ControlRequest = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('clearFaults'), id: z.string().nullable() }),
   /** Give the validator of this name an empty data folder, and so new keys. */
   z.strictObject({ kind: z.literal('replace'), validator: z.string() }),
-  /** Go on when the launcher is gone. */
+  /** Keep running after the launcher exits. */
   z.strictObject({ kind: z.literal('detach') }),
-  /** End every validator and then yourself. */
+  /** Stop every validator and exit. */
   z.strictObject({ kind: z.literal('stop') }),
 ])
 export type ControlRequest = z.infer<typeof ControlRequest>

@@ -9,7 +9,7 @@ import { provedDrainFrom, WAITS_FOR_MAX } from '../plan/validator-reports.ts'
 import type { SignedRequest } from './testnet-state.ts'
 import type { ValidatorSet } from './validator-set.ts'
 
-/** What a driver works with. */
+/** The genesis and the callback of a `DrainDriver`. */
 export interface DrainContext {
   readonly genesisFile: string
   /** Called with each later drain of shard 0 that was proved; it has to be stored. */
@@ -20,7 +20,7 @@ export interface DrainContext {
 export interface DrainState {
   readonly signed: SignedRequest
   readonly proved: ProvedDrain | undefined
-  /** Of the validators that sit in shard 0. */
+  /** The status reports of the validators that sit in shard 0. */
   readonly reports: ReturnType<ValidatorSet['reports']>
   readonly timeoutMs: number
 }
@@ -36,7 +36,7 @@ export class DrainDriver {
   readonly #context: DrainContext
   #trust: GenesisTrust | undefined
   readonly #proving = new Set<string>()
-  /** A supervisor that starts in the middle of an attempt gives it its whole time again. */
+  /** The attempt that is being driven. Its timeout restarts when the supervisor does. */
   #known = { attempt: 0, sinceMs: 0, waitsFor: [] as readonly number[] }
   #submitted = { transaction: '', atMs: 0 }
 
@@ -49,7 +49,7 @@ export class DrainDriver {
     return attempt === this.#known.attempt ? [...this.#known.waitsFor] : []
   }
 
-  /** Starts what is due, and waits for nothing. */
+  /** Starts the submissions and proofs that are due, without waiting for them. */
   drive({ signed, proved, reports, timeoutMs }: DrainState): void {
     const { attempt } = signed.request
     if (hasOutcome(attempt, proved)) return

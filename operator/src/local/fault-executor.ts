@@ -15,7 +15,7 @@ import type { ValidatorStatus } from './testnet-status.ts'
 import type { ValidatorSet } from './validator-set.ts'
 
 const PROPOSER_MS_MAX = 2_000
-/** After the deadline, so that it acts only where the supervisor could not. */
+/** How long after a pause's deadline the watchdog acts, so that the supervisor comes first. */
 const WATCHDOG_EXTRA_SECONDS = 2
 
 /**

@@ -20,7 +20,7 @@ export interface FaultPorts {
    * for them.
    */
   readonly observe: (withProposers: boolean) => Promise<readonly ObservedCommittee[]>
-  /** Does one step for so long; throws when the validator cannot be reached now. */
+  /** Applies one step for `forMs`; throws when the validator cannot be reached. */
   readonly carryOut: (id: string, step: FaultStep, forMs: number) => Promise<void>
   /** Undoes one step, which may be undone already; throws when that cannot be done now. */
   readonly undo: (id: string, step: FaultStep) => Promise<void>
@@ -37,7 +37,7 @@ interface Entry {
 const RETRY_MS = 250
 /** A proposer is asked for again until one is known, for at most this long. */
 const OBSERVE_MS_MAX = 5_000
-/** An answer waits no longer for its faults to begin. */
+/** Maximum time that `add` waits for immediate faults to begin. */
 const BEGIN_MS_MAX = 3_000
 
 /**
@@ -98,7 +98,7 @@ export class FaultScheduler {
     await Promise.all(active.map((entry) => this.#end(entry, 'over')))
   }
 
-  /** No fault begins any more; what was done to processes ends with them. */
+  /** Cancels all pending timers. Active faults end with the processes that they hit. */
   stop(): void {
     for (const { over } of this.#entries.values()) over.abort()
   }

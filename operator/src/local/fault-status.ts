@@ -8,7 +8,7 @@ export const FAULTS_MAX = 1_000
 export const FaultStatus = z.strictObject({
   id: z.string(),
   fault: FaultPlan,
-  /** `failed`: no validator could be hit while its window was open. */
+  /** The fault's progress. `failed` means that it hit no validator before its deadline. */
   state: z.enum(['scheduled', 'active', 'over', 'cleared', 'failed']),
   /** How many validators its selector chose; absent before its time. */
   selected: z.number().optional(),
@@ -16,12 +16,12 @@ export const FaultStatus = z.strictObject({
   targets: z.array(z.string()),
   startsAtMs: z.number(),
   endsAtMs: z.number(),
-  /** When it really began and ended; null before. */
+  /** When the fault first hit a validator; null before that. */
   appliedAtMs: z.number().nullable(),
   endedAtMs: z.number().nullable(),
-  /** What people should know: it stops a shard, or some of its validators could not be hit. */
+  /** Warnings for the user, such as that the fault stops a shard or missed some validators. */
   notes: z.array(z.string()),
 })
 
-/** A value that passed the schema {@link FaultStatus}. */
+/** The state, targets and times of one fault of a local testnet. */
 export type FaultStatus = z.infer<typeof FaultStatus>

@@ -21,9 +21,11 @@ export type ValidatorHealth =
   | 'crashLooping'
   | 'unknown'
 
-/** The state of a local testnet, in the words of a Testnet's STATUS in a cluster. */
+/** The health of a local testnet, with the terms of a Testnet's STATUS in a cluster. */
 export interface Health {
-  /** `Available`: every shard commits and nothing is amiss. `Degraded`: every shard commits. */
+  /**
+   * The overall state. Every shard commits in `Available` and, despite a problem, in `Degraded`.
+   */
   readonly state:
     | 'Available'
     | 'Degraded'
@@ -54,14 +56,14 @@ export interface Health {
   readonly message: string
   /** Whether every shard commits the transactions of clients; null when that was not seen. */
   readonly commits: boolean | null
-  /** Validators of the generation that serves. */
+  /** The number of ready validators in the serving generation. */
   readonly ready: number
   readonly reconfiguration: ReconfigurationStatus | null
 }
 
 type Finding = Omit<Health, 'summary' | 'ready' | 'reconfiguration'>
 
-/** So many deaths in a row, each soon after a start, are no accident. */
+/** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
 const NAMES_MAX = 4
 /** The phases of a resharding in which no generation takes transactions. */
@@ -96,12 +98,15 @@ export function healthOf(seen: Observation): Health {
   return { ...finding, summary, message: message.join(' '), ready, reconfiguration }
 }
 
-/** Whether waiting does not make a testnet commit. */
+/**
+ * Whether a testnet is unavailable for a reason that waiting cannot cure: missing voters or
+ * crash-looping validators.
+ */
 export function isStalled({ state, reason }: Pick<Health, 'state' | 'reason'>): boolean {
   return state === 'Unavailable' && (reason === 'VotersMissing' || reason === 'ValidatorFails')
 }
 
-/** After so long without a block, a shard of this testnet stands still. */
+/** Milliseconds without a block after which a shard of this testnet counts as stalled. */
 export function stallMsOf({ network, document }: TestnetStatus): number {
   const { protocol, validatorsPerShard } = network ?? document.spec
   return stallAfterMsOf(protocol, validatorsPerShard)
@@ -159,13 +164,13 @@ function networkFinding(seen: Observation): Finding {
   return { ...worst, message: message.filter((each) => each !== null).join(' ') }
 }
 
-/** What waiting does not cure comes first, and what is known before what is not. */
+/** The sort key of a finding: permanent failures first, then other outages, then unknown states. */
 function rankOf({ state, reason }: Finding): number {
   const order = ['VotersMissing', 'ValidatorFails', 'Unavailable', 'Unknown', 'Starting']
   return order.findIndex((word) => word === reason || word === state)
 }
 
-/** Null for a shard that commits. */
+/** Why a shard does not commit; null if it does. */
 function shardFinding(seen: Observation, shard: number): Finding | null {
   const members = membersOf(seen, shard)
   const { status, answers, nowMs } = seen
@@ -220,7 +225,7 @@ function drainFinding(shard: number, said: readonly ValidatorAnswer[]): Finding 
   return { state: 'Unavailable', reason: 'Resharding', message, commits: false }
 }
 
-/** Those that may not vote in the newest epoch, which only votes can end. */
+/** Counts the validators that may not vote in the newest epoch. */
 function observersAmong(said: readonly ValidatorAnswer[]): number {
   const newest = Math.max(...said.map(({ epoch }) => epoch))
   return said.filter(

@@ -15,12 +15,12 @@ export class IdleWatch {
   #busyAtMs = performance.now()
   #results = 0
 
-  /** Since the last look that found a new transaction, or since the start. */
+  /** Milliseconds since the last poll that found a new transaction, or since the start. */
   idleMs(): number {
     return performance.now() - this.#busyAtMs
   }
 
-  /** Looks at one validator of each shard. Returns when to look again. */
+  /** Polls one validator of each shard. Returns the milliseconds until the next poll. */
   async poll({ spec }: Testnet, validators: readonly ValidatorStatus[]): Promise<number> {
     if (spec.idleAfter === undefined) return Number.POSITIVE_INFINITY
     const ready = validators.filter(({ state }) => state === 'running')

@@ -43,21 +43,21 @@ export interface LaunchOptions {
    * later ephemeral launches may replace it.
    */
   readonly isEphemeral: boolean
-  /** First port to use, or null for free ones. */
+  /** The first TCP port to use, or null to pick free ones. */
   readonly portsFrom: number | null
   /**
    * How its validators run; `processes` by default. `bySize` is the mode that a resumed testnet had
    * at this size, and otherwise the one that suits this machine.
    */
   readonly mode?: Mode | 'bySize' | undefined
-  /** For a new testnet only: the checked snapshots that it begins with, exported and by shard. */
+  /** Verified snapshot files, one for each shard, from which a new testnet takes its ledger. */
   readonly origin?: (Origin & { readonly files: readonly Uint8Array[] }) | undefined
 }
 
 const END_TIMEOUT_MS = 30_000
 const POLL_EVERY_MS = 40
 const OBSERVE_EVERY_MS = 100
-/** In units of `stallMsOf`: a busy machine is slow to connect its validators. */
+/** The wait for the first blocks, in multiples of `stallMsOf`, which allows for a busy machine. */
 const STALLS_AT_LAUNCH_MAX = 10
 /** How long a testnet that commits is given for its last validators to become ready. */
 const STRAGGLERS_MS = 5_000
@@ -143,7 +143,9 @@ function preparedState(
   return { ...known, ...launch, document, revision, isEphemeral: false }
 }
 
-/** The testnet keeps a copy: a validator that loses its disk may need it again. */
+/**
+ * Copies the origin's snapshots into the testnet's folder, for validators that lose their disks.
+ */
 function savedOrigin(folder: TestnetFolder, { origin }: LaunchOptions): Origin | undefined {
   if (origin === undefined) return undefined
   const { files, ...facts } = origin
@@ -202,7 +204,8 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Null while the supervisor is not listening yet. @throws {LocalError} when it failed or is gone.
+   * Fetches the supervisor's status; null while it is not listening yet. @throws {LocalError} when
+   * it failed or has exited.
    */
   async status(): Promise<TestnetStatus | null> {
     if (this.#failure !== null) throw new LocalError('launchFailed', this.#failure)
@@ -221,9 +224,9 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Waits until every validator of the generation that serves takes clients, or waits for its new
-   * keys to be registered. A resharding may be under way then.
-   * @throws {LocalError} when one of them cannot start, with the reason that it gave.
+   * Waits until every serving validator accepts clients or only awaits the registration of its new
+   * keys. A resharding may still be under way. @throws {LocalError} when a validator cannot start,
+   * with its reason.
    */
   async waitUntilReady(
     signal: AbortSignal,
@@ -248,9 +251,9 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Waits until every shard has committed a block since the launch. One that is short of disk
-   * space orders nothing in it, which the result says.
-   * @throws {LocalError} when a shard cannot, or does not within minutes, with the reason.
+   * Waits until every shard has committed a block since the launch. An empty block of a shard that
+   * lacks disk space counts, and the result then has the reason `DiskLow`. @throws {LocalError}
+   * when a shard cannot commit, or does not within minutes.
    */
   async waitUntilCommitting(signal: AbortSignal): Promise<ObservedStatus> {
     const first = await this.waitUntilReady(signal)
@@ -291,8 +294,8 @@ export class LaunchedTestnet {
 }
 
 /**
- * @param first the status when the wait began: a validator may have died often before.
- * @throws {LocalError} when the supervisor has a problem, or a validator keeps dying.
+ * Throws if the supervisor reports a problem or a validator is crash-looping. @param first the
+ * status when the wait began; restarts before it do not count. @throws {LocalError} `launchFailed`
  */
 export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void {
   if (status.problem !== null) throw new LocalError('launchFailed', status.problem)

@@ -52,7 +52,7 @@ export class LocalBackend {
     this.#state = state
   }
 
-  /** Those that are not removed, oldest first. */
+  /** The generations that are not removed, oldest first. */
   get generations(): readonly Generation[] {
     return this.#state.generations.map((state) => {
       const generation =
@@ -66,12 +66,12 @@ export class LocalBackend {
     })
   }
 
-  /** One of those by its number. */
+  /** The generation with this network's number. */
   find(network: Pick<NetworkPlan, 'generation'> | undefined): Generation | undefined {
     return this.generations.find(({ state }) => state.network.generation === network?.generation)
   }
 
-  /** What is there now. How long nothing was committed is for the caller to know. */
+  /** The observed state for the planner. `idleMs` is the time since the last transaction. */
   observe(idleMs: number): ObservedTestnet {
     const { document, createdAtMs, revision, lastGeneration, origin } = this.#state
     const all = this.generations
@@ -110,10 +110,7 @@ export class LocalBackend {
     }
   }
 
-  /**
-   * Initialises and starts every validator that should run and does not. Returns when to look
-   * again.
-   */
+  /** Initialises and starts every validator that should run. Returns when the next start is due. */
   async driveValidators(): Promise<number> {
     const sets = this.generations.flatMap(({ state, sets: own }) => (state.isEnding ? [] : own))
     const nowMs = performance.now()
@@ -312,7 +309,7 @@ export class LocalBackend {
     this.#save()
   }
 
-  /** A later generation inherits from the one before, or begins empty. */
+  /** The snapshots that a generation begins with. Only the first can have any. */
   #originOf({ generation }: NetworkPlan): TestnetState['origin'] {
     return generation === 1 ? this.#state.origin : undefined
   }

@@ -1,8 +1,8 @@
 /** The folders of local testnets and the validator program that they run. */
 export interface LocalPlace {
-  /** Folder of all testnets, one folder each. */
+  /** The folder that holds one subfolder for each local testnet. */
   readonly home: string
-  /** Where account tables are kept for all testnets. */
+  /** The folder that caches account tables for all testnets. */
   readonly cacheFolder: string
   /** Path of the validator's main.ts. */
   readonly program: string

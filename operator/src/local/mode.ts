@@ -5,14 +5,14 @@ import { z } from 'zod'
  * generation in one process.
  */
 export const Mode = z.enum(['processes', 'dense'])
-/** A value that passed the schema {@link Mode}. */
+/** How a local testnet runs its validators: one process each, or (`dense`) all in one process. */
 export type Mode = z.infer<typeof Mode>
 
-/** So many validators run well as processes on any machine. */
+/** Number of validators up to which any machine runs them as separate processes. */
 const PROCESSES_MIN = 12
 const PROCESSES_PER_CORE = 4
 
-/** The mode for a testnet of so many validators in all, on a machine with so many cores. */
+/** The default mode for a testnet's total number of validators and a machine's cores. */
 export function modeBySize(validators: number, cores: number): Mode {
   return validators > Math.max(PROCESSES_MIN, PROCESSES_PER_CORE * cores) ? 'dense' : 'processes'
 }

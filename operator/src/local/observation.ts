@@ -26,7 +26,7 @@ export interface Observation {
   readonly status: TestnetStatus
   /** `silent`: it runs and does not answer. `died`: it ended without being told to. */
   readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
-  /** By the names of the validators; none for one that gave none. */
+  /** The validators' answers by name. One that did not answer has no entry. */
   readonly answers: ReadonlyMap<string, ValidatorAnswer>
   /** Absent where each validator's id is its seat. */
   readonly seats?: Seats | undefined
@@ -35,14 +35,14 @@ export interface Observation {
 
 /** The committees of a testnet with drawn seats, as names of validators by shard and seat. */
 export interface Seats {
-  /** The newest one. */
+  /** The number of the newest configuration. */
   readonly configuration: number
   readonly committees: readonly (readonly string[])[]
-  /** Under the configuration before, the only other that a shard can be in. */
+  /** The committees of the previous configuration, the only other one that a shard can be in. */
   readonly before: readonly (readonly string[])[]
 }
 
-/** Where a testnet stands between two configurations. */
+/** The newest configuration of a testnet, its committees, and what the next one waits for. */
 export interface ReconfigurationStatus extends Omit<Seats, 'before'> {
   /** What the next configuration waits for. */
   readonly message: string
@@ -59,12 +59,12 @@ export function membersOf(seen: Observation, shard: number): readonly ValidatorS
   )
 }
 
-/** It fetches the state of a new seat, and does not tell yet whether it may vote there. */
+/** Whether a validator is still fetching the state of its new seat. */
 export function isMoving({ configuration, notReady }: ValidatorAnswer): boolean {
   return configuration > 0 && notReady?.startsWith('joining') === true
 }
 
-/** Null where each validator's id is its seat. */
+/** The reconfiguration status; null for a testnet in which each validator's id is its seat. */
 export function reconfigurationOf(
   seen: Observation,
   isReferenceCommitting: boolean,

@@ -10,13 +10,16 @@ import { knownFolder, statusOf } from './take-down.ts'
 import { loadState } from './testnet-state.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
-/** A validator with what it answered just now; null where it did not. */
+/**
+ * A validator's process status with its live RPC answer. The answer's fields are null if it did not
+ * respond.
+ */
 export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
   readonly state: ValidatorHealth
   readonly height: number | null
   /**
-   * As it answered, else in the newest configuration of the generation that serves, else its id,
-   * which `shard` and `validator` are.
+   * Its current shard and index: as it reported them, or else from the newest configuration, or
+   * else those of its id.
    */
   readonly seat: Seat
 } & { readonly [Field in AnsweredField]: ValidatorAnswer[Field] | null }
@@ -26,7 +29,10 @@ type AnsweredField = Exclude<
   'committedHeight' | 'reconfiguration' | keyof Seat
 >
 
-/** A testnet as users are told of it: what its supervisor knows and its validators answer. */
+/**
+ * The status of a local testnet for users: its health, the supervisor's data and the validators'
+ * live answers.
+ */
 export type ObservedStatus = Health &
   Omit<TestnetStatus, 'state' | 'validators' | 'otherValidators'> & {
     readonly validators: readonly ObservedValidator[]
@@ -37,8 +43,9 @@ const VALIDATOR_ANSWER_MS = 3_000
 const SUPERVISOR_ANSWER_MS = 15_000
 
 /**
- * Asks the supervisor and the validators of a testnet. It waits only seconds for any of them.
- * @throws {LocalError} when there is none of that name, or its state is damaged.
+ * Queries the supervisor and the validators of a local testnet, with timeouts of seconds, and
+ * returns its status and health. @throws {LocalError} when there is no such testnet, or its state
+ * is damaged.
  */
 export async function observeTestnet(place: LocalPlace, name: string): Promise<ObservedStatus> {
   const folder = knownFolder(place, name)
@@ -53,7 +60,7 @@ export async function observeTestnet(place: LocalPlace, name: string): Promise<O
   }
 }
 
-/** Adds to a status what its validators answer now. */
+/** Queries the validators of a supervisor's status, and adds their answers and the health. */
 export async function observeStatus(status: TestnetStatus): Promise<ObservedStatus> {
   // Before the questions: a validator that is slow to answer must not age the others' blocks.
   const nowMs = Date.now()

@@ -2,10 +2,13 @@ import { type Dirent, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** What shardnet writes into a folder. Everything else there is the user's, links included. */
+/**
+ * Patterns for the files and subfolders that shardnet writes into a folder, and so may delete.
+ * Everything else there, links included, is the user's.
+ */
 export interface OwnFiles {
   readonly files?: RegExp
-  /** For names that a user's files may have too: whether shardnet wrote this one. */
+  /** Decides by content whether shardnet wrote a file, for names that a user's files may share. */
   readonly isOwn?: (file: string) => boolean
   readonly folders?: readonly (readonly [name: RegExp, content: OwnFiles])[]
 }
@@ -43,7 +46,7 @@ export function removeOwn(folder: string, own: OwnFiles): readonly string[] {
   return kept
 }
 
-/** A new temporary folder. Nobody else knows its name, so it may be removed with all in it. */
+/** Creates a private temporary folder, and returns its path and a function that deletes it. */
 export function createScratchFolder(prefix: string): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), prefix))
   return { path, remove: () => rmSync(path, { recursive: true }) }

@@ -7,11 +7,11 @@ import { hasCode } from './own-files.ts'
 /** A process id with the process's start time, which protects against reused ids. */
 export const ProcessIdentity = z.strictObject({
   pid: z.int().min(1),
-  /** As the system tells it; opaque, equal for the same process only. */
+  /** The process's start time as the system reports it; opaque, and only compared for equality. */
   startTime: z.string().min(1),
 })
 
-/** A value that passed the schema {@link ProcessIdentity}. */
+/** A process id with the process's start time, which protects against reused ids. */
 export type ProcessIdentity = z.infer<typeof ProcessIdentity>
 
 /** Identity of a running process, or null when there is none of that id. */
@@ -88,7 +88,7 @@ export function signal(identity: ProcessIdentity, name: NodeJS.Signals): boolean
 
 const POLL_EVERY_MS = 50
 
-/** Waits until none of the processes runs; false when some still do after that time. */
+/** Waits until all the processes have exited. Returns false if some still run after `timeoutMs`. */
 export async function waitForEnd(
   identities: readonly ProcessIdentity[],
   timeoutMs: number,

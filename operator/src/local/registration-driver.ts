@@ -21,7 +21,7 @@ export class RegistrationDriver {
     this.#ownerSeed = ownerSeed
   }
 
-  /** Starts what is due, and waits for nothing. Returns whether any validator has new keys. */
+  /** Starts a due registration step without waiting. Returns whether any validator has new keys. */
   drive(sets: readonly ValidatorSet[]): boolean {
     if (!sets.some((set) => set.hasUnregistered)) return false
     if (performance.now() < this.#notBeforeMs) return true

@@ -54,7 +54,7 @@ export async function signRequest(
   }
 }
 
-/** Each plan asks, and a key takes a millisecond to derive. */
+/** Caches the last derived owner key, which every plan needs and which takes a millisecond. */
 let derived = { seed: '', key: '' }
 
 /** The seed of a genesis's `ownerKey`; null unless the file has its secret. */

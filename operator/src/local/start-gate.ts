@@ -1,11 +1,11 @@
-/** How long those that are prepared wait for the next one, which may have a long log to read. */
+/** Maximum wait of prepared validators for the next one, which may be reading a long log. */
 const PATIENCE_MS = 3_000
 
 /** One validator's place at the gate. */
 export interface GatePass {
-  /** It waits; `begin` is called once, when it may go on. */
+  /** Reports that the validator is prepared. `begin` is called once, when the gate opens. */
   onPrepared(begin: () => void): void
-  /** It has ended, or is ready without having waited. */
+  /** Withdraws a validator that has exited or is ready without having waited. */
   leave(): void
 }
 
@@ -42,7 +42,7 @@ export class StartGate {
     if (this.#preparing.size === 0) this.#open()
   }
 
-  /** Nobody waits a second time for one that was late. */
+  /** Releases the waiting validators, and stops waiting for late ones. */
   #open(): void {
     clearTimeout(this.#timer)
     const waiting = [...this.#waiting.values()]

@@ -10,15 +10,12 @@ export type ValidatorReport = Pick<
   readonly isReady: boolean
 }
 
-/** The least time between two questions to one validator. */
+/** Minimum time between two status requests to one validator. */
 export const PROBE_EVERY_MS = 200
 const ANSWER_MS = 5_000
 const OBSTACLE_AFTER_MS = 8_000
 
-/**
- * The latest status of one validator's process. Nobody awaits a question, so a frozen validator
- * holds up nothing.
- */
+/** Polls one validator's status. Nobody awaits a request, so a frozen validator blocks nothing. */
 export class StatusProbe {
   /** Null before the first answer, and when the last question got none. */
   report: ValidatorReport | null = null
@@ -39,7 +36,7 @@ export class StatusProbe {
     return standby?.phase === 'connecting' && hasLasted ? standby.waitsFor : null
   }
 
-  /** Asks, unless a question is open or was just asked. */
+  /** Requests the status, unless a request is in flight or was just sent. */
   async ask(): Promise<void> {
     const nowMs = performance.now()
     if (nowMs < this.#notBeforeMs) return

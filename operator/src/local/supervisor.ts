@@ -22,7 +22,7 @@ import type { TestnetFolder } from './testnet-folder.ts'
 import { processesIn, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
 import type { ReshardingStatus, TestnetStatus } from './testnet-status.ts'
 
-/** What a supervisor is given. */
+/** Options of {@link Supervisor}. */
 export interface SupervisorOptions {
   readonly folder: TestnetFolder
   /** Where account tables are kept for all testnets. */
@@ -34,7 +34,7 @@ export interface SupervisorOptions {
 }
 
 const RETRY_AFTER_FAILURE_MS = 5_000
-/** How often to look at a resharding that has a problem, and may have it for days. */
+/** The poll interval of a resharding that has a problem, which may last for days. */
 const PROBLEM_EVERY_MS = 1_000
 const STEPS_MAX = 32
 const ORPHAN_GRACE_MS = 5_000
@@ -68,8 +68,8 @@ export class Supervisor {
   }
 
   /**
-   * Begins. Processes that an earlier supervisor left are ended first: their IPC channel is closed.
-   * @throws {LocalError} when somebody else has a port of this testnet by now.
+   * Starts supervising, after stopping processes that an earlier supervisor left behind. @throws
+   * {LocalError} when another program uses a port of this testnet.
    */
   async start(): Promise<void> {
     await endProcesses(processesIn(this.#state), ORPHAN_GRACE_MS)
@@ -125,13 +125,13 @@ export class Supervisor {
     generation?.sets.find((set) => set.has(id))?.replace(id.validator)
   }
 
-  /** Looks at everything again, soon. */
+  /** Schedules a reconcile. Calls during a running one cause one more. */
   reconcile(): void {
     this.#isAgain = true
     this.#running ??= this.#loop().finally(() => (this.#running = null))
   }
 
-  /** Ends all validators, then says so. */
+  /** Stops all validators, then calls `onEnded`. */
   end(): void {
     if (this.#isEnding) return
     this.#isEnding = true
@@ -219,7 +219,7 @@ export class Supervisor {
     this.#wakeAfter(Math.min(...delays))
   }
 
-  /** A successor that cannot be made must not keep the ledger's validators from restarting. */
+  /** Carries out all actions. Validators are restarted even if one fails, such as a successor's. */
   async #carryOut(actions: readonly Action[]): Promise<void> {
     const errors: unknown[] = []
     for (const action of actions) {

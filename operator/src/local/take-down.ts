@@ -18,9 +18,9 @@ const KILL_TIMEOUT_MS = 5_000
 
 /** The result of {@link takeDown}. */
 export interface TakenDown {
-  /** Processes of it that this ended, the supervisor included. */
+  /** The number of processes that were stopped, including the supervisor. */
   readonly processes: number
-  /** After a removal of its data: what stays in its folder, because shardnet did not write it. */
+  /** The paths that a removal of the data left in place, because shardnet did not write them. */
   readonly kept: readonly string[]
 }
 
@@ -58,7 +58,7 @@ async function endAll(folder: TestnetFolder): Promise<number> {
   return before.length + (supervisor === null ? 0 : 1)
 }
 
-/** Ends every process of a testnet at once, without their having a say. */
+/** Kills the supervisor and all validators of a testnet with SIGKILL. */
 export async function killTestnet(folder: TestnetFolder): Promise<void> {
   const supervisor = holderOf(folder.root)
   if (supervisor !== null) signal(supervisor, 'SIGKILL')
@@ -90,8 +90,8 @@ export async function statusOf(
 }
 
 /**
- * What a testnet was last asked to be; null when there is none of that name.
- * @throws {LocalError} when its state is damaged.
+ * The stored Testnet document of a local testnet; null when there is none of that name. @throws
+ * {LocalError} when its state is damaged.
  */
 export function documentOf(place: LocalPlace, name: string): Testnet | null {
   if (!testnetNames(place.home).includes(name)) return null
@@ -117,7 +117,7 @@ export function applyTo(
   return askSupervisor(folder.controlSocket, { kind: 'apply', document, drainTimeoutMs })
 }
 
-/** Names of all testnets of this place, running or not. */
+/** The names of all local testnets, running or not. */
 export function listTestnets(place: LocalPlace): readonly string[] {
   return testnetNames(place.home)
 }
@@ -141,13 +141,13 @@ function unknownTestnet(place: LocalPlace, name: string): LocalError {
   )
 }
 
-/** The error for a testnet that a command needs running. */
+/** The error that says that a testnet is not running, and how to resume it. */
 export function notRunning(name: string): LocalError {
   const message = `Testnet ${name} does not run. To resume it: ${commandsFor(name).up}`
   return new LocalError('notRunning', message)
 }
 
-/** @throws {LocalError} when the testnet is stopped, or being stopped. */
+/** Asserts that a testnet runs. @throws {LocalError} when it is stopped or stopping. */
 export function mustRun({ name, state }: TestnetStatus): void {
   if (state === 'stopped' || state === 'ending') throw notRunning(name)
 }

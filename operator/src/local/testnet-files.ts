@@ -40,7 +40,10 @@ export const GENERATION_FILES: OwnFiles = {
   folders: [[/^shard-\d+$/, { folders: [[/^validator-\d+$/, VALIDATOR]] }]],
 }
 
-/** The folder `monitor/targets`, which tells Prometheus whom to scrape, and the last verdict. */
+/**
+ * Patterns of the files that shardnet writes in `monitor/targets`: Prometheus' scrape targets and
+ * the last verdict.
+ */
 export const TARGET_FILES: OwnFiles = {
   files: named(/(?:validators|load|supervisor)\.json|verdict/),
 }

@@ -8,17 +8,17 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 export interface TestnetFolder {
   readonly name: string
   readonly root: string
-  /** State of the supervisor. */
+  /** The JSON file in which the supervisor stores the testnet's state. */
   readonly stateFile: string
-  /** Secret that the owner's key comes from, and with a dealer those of all validators. */
+  /** The file of the root secret, from which the owner's key and a dealer's keys are derived. */
   readonly secretFile: string
-  /** Secret that the admin tokens and data tokens of all validators come from. */
+  /** The file of the secret from which the validators' admin and data tokens are derived. */
   readonly adminSecretFile: string
-  /** The exported snapshots that it began with, if any. */
+  /** The folder of the exported snapshots that the testnet began with, if any. */
   readonly originDirectory: string
   readonly supervisorLog: string
   readonly logs: string
-  /** The supervisor's API: a Unix socket. */
+  /** The path of the Unix socket on which the supervisor takes commands. */
   readonly controlSocket: string
 }
 

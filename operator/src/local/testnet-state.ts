@@ -17,7 +17,7 @@ const ValidatorState = z.strictObject({
   validator: z.int().min(0),
   p2pPort: Port,
   httpPort: Port,
-  /** Of the admin API; null in testnets from before there was one. */
+  /** The admin API's port; null for a validator that has none. */
   adminPort: Port.nullable().default(null),
   /**
    * Its folder has its activation record. Saved before its first start, so that nothing ever starts
@@ -32,7 +32,7 @@ const ValidatorState = z.strictObject({
 export type ValidatorState = z.infer<typeof ValidatorState>
 
 const SetState = z.strictObject({ object: Shard, validators: z.array(ValidatorState) })
-/** One set of validators: the Shard object that it is, in the words of the operator. */
+/** One set of validators: its Shard object and the stored state of each validator. */
 export type SetState = z.infer<typeof SetState>
 
 const SignedRequest = z.strictObject({
@@ -43,16 +43,16 @@ const SignedRequest = z.strictObject({
 /** A request to drain, with its transaction and that of its cancel as hexadecimal text. */
 export type SignedRequest = z.infer<typeof SignedRequest>
 
-/** How a successor took over. Each figure is null where nobody saw it. */
+/** The pause, accounts and supply of a resharding's handover. Unobserved figures are null. */
 export const Handover = z.strictObject({
   /** From the owner's request until each new shard was seen with a quorum of ready validators. */
   pauseMs: z.number().nullable(),
-  /** Inherited, by the word of one validator of each shard. */
+  /** The number of inherited accounts, as one validator of each shard reports it. */
   accounts: z.number().nullable(),
   /** The sum of their balances, in decimal digits. */
   supply: z.string().nullable(),
 })
-/** A value that passed the schema {@link Handover}. */
+/** The pause, accounts and supply of a resharding's handover. Unobserved figures are null. */
 export type Handover = z.infer<typeof Handover>
 
 const GenerationState = z.strictObject({
@@ -60,18 +60,18 @@ const GenerationState = z.strictObject({
   networkId: z.string(),
   /** What its ceremony waits for. Until that is over, `networkId` is the id of the ceremony. */
   ceremony: z.string().optional(),
-  /** Of its genesis. */
+  /** The owner's public key in its genesis. */
   ownerKey: z.string().optional(),
   accountsFile: z.string(),
   sets: z.array(SetState),
   /** Its removal has begun: nothing of it is made anew, whatever is wanted since. */
   isEnding: z.boolean().default(false),
-  /** Of a successor: its latest attempt, saved before the request is signed. */
+  /** A successor's latest attempt, saved before the request is signed. */
   attempt: AttemptRecord.optional(),
   /** When that attempt began, in milliseconds since 1970. */
   attemptAtMs: z.number().optional(),
   handover: Handover.optional(),
-  /** Of a predecessor: what it is asked to do. */
+  /** The signed drain request that a predecessor has to carry out. */
   signed: SignedRequest.optional(),
   /** The latest drain that its shard 0 proved. */
   drain: ProvedDrain.optional(),
@@ -96,17 +96,17 @@ const TestnetState = z.strictObject({
   origin: Origin.optional(),
   /** Made by `start`: its data may go when the next run needs the name. */
   isEphemeral: z.boolean(),
-  /** Of its latest launch. */
+  /** The mode of the latest launch. */
   mode: Mode.default('processes'),
   /** First port when somebody chose, else null. */
   portsFrom: Port.nullable(),
-  /** Milliseconds since 1970. */
+  /** The time of the latest launch, in Unix milliseconds. */
   createdAtMs: z.number(),
   /** Counts the edits and launches. */
   revision: z.int().min(0).default(0),
   /** After how long a drain is cancelled; null for the time that suits the network. */
   drainTimeoutMs: z.number().nullable().default(null),
-  /** The highest that was made, so that no name of a validator or its log is used twice. */
+  /** The highest generation number so far, so that no validator's or log's name is reused. */
   lastGeneration: z.int().min(0).default(0),
   generations: z.array(GenerationState),
   /** Removed generations whose ledger lives on, oldest first. Their folders stay. */

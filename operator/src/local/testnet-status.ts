@@ -7,54 +7,56 @@ import { ProcessIdentity } from './process-identity.ts'
 import { Handover } from './testnet-state.ts'
 
 const ValidatorStatus = z.strictObject({
-  /** Such as `demo-g1-shard-0-2`. */
+  /** The validator's name, such as `demo-g1-shard-0-2`. */
   name: z.string(),
   generation: z.number(),
   shard: z.number(),
   validator: z.number(),
   /**
-   * Of its process. `running`: it takes clients, which does not say that it is ready. `standby`: of
-   * a successor, and without a state yet. `waiting`: it died, and is started again in a moment.
-   * `paused`, `down`: by a fault.
+   * The state of its process. `running`: it accepts clients, but may not be ready. `standby`: it
+   * belongs to a successor and has no state yet. `waiting`: it exited and will be restarted.
+   * `paused` and `down` are caused by a fault.
    */
   state: z.enum(['starting', 'standby', 'running', 'waiting', 'stopped', 'paused', 'down']),
-  /** In the dense mode the same for all validators of a generation. */
+  /** Its process id, or null. In dense mode all validators of a generation share one. */
   pid: z.number().nullable(),
-  /** `host:port` */
+  /** The `host:port` of its RPC and metrics. */
   httpAddress: z.string(),
-  /** `host:port` */
+  /** The `host:port` at which other validators reach it. */
   p2pAddress: z.string(),
   restarts: z.number(),
-  /** Deaths one after another, each soon after a start; a fault's kill does not count. */
+  /** The number of consecutive exits soon after a start. A kill by a fault does not count. */
   deathsInRow: z.number(),
   /** When its process began to take clients, in Unix milliseconds; null while it does not. */
   upAtMs: z.number().nullable(),
-  /** When it is started again; null unless it is `waiting` or `down`. */
+  /** When it will be restarted, in Unix milliseconds; null unless it is `waiting` or `down`. */
   startsAtMs: z.number().nullable(),
-  /** How its last process ended, in words. */
+  /** How its last process exited, as text for the user; null if none has. */
   lastEnd: z.string().nullable(),
-  /** While its process has keys that no configuration has: what they wait for, or why in vain. */
+  /** Set while its new keys are not registered: what they wait for, or why they are refused. */
   registration: z.strictObject({ isRefused: z.boolean(), message: z.string() }).optional(),
   dataDirectory: z.string(),
   logFile: z.string(),
 })
-/** One validator as its supervisor knows it. */
+/**
+ * The process state, addresses and files of one local validator, as its supervisor reports them.
+ */
 export type ValidatorStatus = z.infer<typeof ValidatorStatus>
 
 const ReshardingStatus = z.strictObject({
   /**
-   * Those of docs/explanation/resharding.md. `recreating`: an empty network starts. `removing`: a
-   * generation that is no longer needed is stopped.
+   * The phase, as in docs/explanation/resharding.md. In `recreating` an empty network starts, and
+   * in `removing` a generation that is no longer needed is stopped.
    */
   phase: z.enum(['standby', 'draining', 'cancelling', 'starting', 'recreating', 'removing']),
-  /** Such as `3/8`: new validators, or old shards that have drained. It may be empty. */
+  /** A count such as `3/8`, of new validators or of drained old shards. It may be empty. */
   progress: z.string(),
-  /** What waits for whom. */
+  /** A sentence for the user that says what the resharding is waiting for. */
   message: z.string(),
-  /** Why it does not go on. */
+  /** Why the resharding is stalled; null while it makes progress. */
   problem: z.string().nullable(),
 })
-/** A change from one generation to another that is wanted or under way. */
+/** The phase and progress of a local testnet's pending or running change to a new generation. */
 export type ReshardingStatus = z.infer<typeof ReshardingStatus>
 
 const GenerationFiles = z.strictObject({
@@ -75,12 +77,12 @@ const GenerationFiles = z.strictObject({
 /** One testnet of this machine as its supervisor knows it; `observeStatus` adds its health. */
 export const TestnetStatus = z.strictObject({
   name: z.string(),
-  /** Of its processes. `running`: all take clients; `ending`: being taken down. */
+  /** The state of its processes. In `running` all accept clients; in `ending` they are stopping. */
   state: z.enum(['starting', 'running', 'resharding', 'ending', 'stopped']),
-  /** Of its latest launch. */
+  /** Whether its latest launch runs one process for each validator, or one for all. */
   mode: Mode,
   folder: z.string(),
-  /** Of its latest launch, in milliseconds since 1970; `ttl` counts from then. */
+  /** The time of its latest launch, in Unix milliseconds; `ttl` counts from then. */
   createdAtMs: z.number(),
   supervisor: ProcessIdentity.nullable(),
   document: Testnet,
@@ -97,20 +99,20 @@ export const TestnetStatus = z.strictObject({
   /** The network with whose snapshots generation 1 began, and their folder; absent without any. */
   origin: z.strictObject({ networkId: z.string(), directory: z.string() }).optional(),
   validators: z.array(ValidatorStatus),
-  /** How it took over, if it is a successor. */
+  /** The pause and the inherited ledger of the resharding that began the serving generation. */
   handover: Handover.nullable(),
-  /** Of the generations that do not serve yet, or any more. */
+  /** The validators of generations that do not serve yet or no longer serve. */
   otherValidators: z.array(ValidatorStatus),
-  /** All that have files, removed predecessors included; oldest first. */
+  /** All generations that have files, including removed predecessors; oldest first. */
   generations: z.array(GenerationFiles),
   resharding: ReshardingStatus.nullable(),
-  /** The latest values of `resharding` that said something new, so that a poll misses no phase. */
+  /** The recent distinct values of `resharding`, numbered, so that a poller misses no phase. */
   steps: z.array(ReshardingStatus.extend({ number: z.number(), atMs: z.number() })),
-  /** Those that are active. */
+  /** The faults that are active now. */
   faults: z.array(FaultStatus),
-  /** What went wrong and stays wrong, for people. */
+  /** The error of the supervisor's last reconcile, for the user; null if it succeeded. */
   problem: z.string().nullable(),
 })
 
-/** A value that passed the schema {@link TestnetStatus}. */
+/** The status of a local testnet as its supervisor reports it, without its health. */
 export type TestnetStatus = z.infer<typeof TestnetStatus>

@@ -9,40 +9,40 @@ import { closeSync, openSync } from 'node:fs'
 import { LocalError } from './local-error.ts'
 import { endProcesses, identityOf, type ProcessIdentity, signal } from './process-identity.ts'
 
-/** How long a validator has to stop in good order. */
+/** The time that a validator gets to shut down before it is killed. */
 export const END_GRACE_MS = 10_000
 
 /** What a runner tells of one validator. */
 export interface RunListener {
   readonly onReport: (report: ValidatorReport) => void
-  /** Called once. @param how in words, such as an exit code or a signal. */
+  /** Called once when it exits. @param how a text such as an exit code or a signal. */
   readonly onEnd: (how: string) => void
 }
 
 /** One validator from a start to its end. It never outlives the supervisor. */
 export interface ValidatorRun {
-  /** Of its process, which in the dense mode is that of others too. */
+  /** Its process, which in dense mode it shares with other validators. */
   readonly identity: ProcessIdentity
   /** Lets it go on after it has reported `prepared`. */
   begin(): void
   kill(): void
-  /** False when it does not run. */
+  /** Suspends the validator. Returns false if it is not running. */
   pause(): boolean
   resume(): void
-  /** Resolves when it has ended, in good order if it lets us. */
+  /** Stops the validator, gracefully if possible, and resolves when it has exited. */
   stop(): Promise<void>
 }
 
 /** Runs the validators of one generation. */
 export interface Runner {
-  /** Validators will be started soon. */
+  /** Prepares for validators that will be started soon. */
   warmUp(): void
   /**
-   * The folder of `logFile` exists.
-   * @throws {LocalError} when no process can be started.
+   * Starts a validator. The folder of `logFile` must exist. @throws {LocalError} when no process
+   * can be started.
    */
   start(files: { configFile: string; logFile: string }, listener: RunListener): ValidatorRun
-  /** Ends what it keeps beside validators, unless one of them runs. */
+  /** Stops the runner's shared process, if it has one and no validator runs in it. */
   release(): Promise<void>
 }
 

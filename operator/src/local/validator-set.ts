@@ -30,7 +30,7 @@ export interface SetContext {
 interface SupervisedValidator {
   readonly state: ValidatorState
   process: SupervisedRun | null
-  /** Of that process. */
+  /** The status probe of the current process. */
   probe: StatusProbe | null
   backOff: BackOff
   notBeforeMs: number
@@ -180,7 +180,7 @@ export class ValidatorSet {
     }
   }
 
-  /** Its validators will be started soon. */
+  /** Prepares the runner for validators that will be started soon. */
   warmUp(): void {
     this.#context.runner.warmUp()
   }
@@ -226,9 +226,7 @@ export class ValidatorSet {
     return adminPort === null ? null : `${LOCAL_HOST}:${adminPort}`
   }
 
-  /**
-   * Kills a validator and keeps it down for so long; then it is started like any other.
-   */
+  /** Kills a validator and keeps it down for `downForMs`, after which it is restarted. */
   kill(by: string, validator: number, downForMs: number): void {
     const seat = this.#seatOf(validator)
     if (downForMs > 0) seat.heldBy.set(by, performance.now() + downForMs)
@@ -248,8 +246,8 @@ export class ValidatorSet {
   }
 
   /**
-   * Stops a validator's process where it stands, until as many resumes.
-   * @throws {LocalError} when it does not run.
+   * Suspends a validator for the fault `by`, until all such faults have resumed it. @throws
+   * {LocalError} when it does not run.
    */
   pause(by: string, validator: number): ProcessIdentity {
     const seat = this.#seatOf(validator)
@@ -266,7 +264,7 @@ export class ValidatorSet {
     if (wasPaused && seat.pausedBy.size === 0) seat.process?.resume()
   }
 
-  /** Ends all of its processes, in good order where they let us. */
+  /** Stops all of its processes, gracefully if possible. */
   async stop(): Promise<void> {
     this.#isStopping = true
     await Promise.all(this.#seats.flatMap(({ process }) => process?.stop() ?? []))
@@ -308,7 +306,7 @@ export class ValidatorSet {
   }
 }
 
-/** Not before its back-off is over and no fault keeps it down. */
+/** The earliest restart time: after its back-off and after all faults that keep it down. */
 function startableAt({ notBeforeMs, heldBy }: SupervisedValidator): number {
   return Math.max(notBeforeMs, ...heldBy.values())
 }

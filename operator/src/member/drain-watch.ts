@@ -24,9 +24,8 @@ export class Trusts {
   readonly #known = new Map<string, Promise<GenesisTrust | null>>()
 
   /**
-   * Null if this validator has sent something else. It is asked once all that came before it have
-   * failed, so one that is always first and never answers keeps nobody out.
-   * @throws RpcCallError
+   * Fetches and caches a network's verified genesis; null if this validator sent a wrong one. It is
+   * asked only after all earlier ones have failed. @throws RpcCallError
    */
   of(networkId: string, client: Client): Promise<GenesisTrust | null> {
     const earlier = this.#known.get(networkId)
@@ -66,7 +65,7 @@ export class DrainWatch {
   readonly #asked = new Set<number>()
   #turn = 0
   #askedMs = Number.NEGATIVE_INFINITY
-  /** After how long `advance` has something to do. */
+  /** Milliseconds until `advance` has something to do. */
   dueInMs = Number.POSITIVE_INFINITY
 
   constructor(options: DrainWatchOptions) {
@@ -101,7 +100,7 @@ export class DrainWatch {
     return { ...drain, drainSeen }
   }
 
-  /** To all, since any of them may be faulty. Whether it took effect, only a proof says. */
+  /** Submits a transaction to all validators, since any of them may be faulty. */
   #submit(transaction: string, clients: readonly Client[]): void {
     const { bytes, atMs } = this.#submitted
     if (bytes === transaction && performance.now() - atMs < SUBMIT_AGAIN_MS) return
@@ -113,7 +112,9 @@ export class DrainWatch {
     }
   }
 
-  /** Each in turn, without waiting for the last: none can hold back what the others prove. */
+  /**
+   * Polls the next validator without waiting for earlier ones, so that a slow one delays nothing.
+   */
   #askNext(spec: Shard['spec'], clients: readonly Client[]): void {
     const turns = clients.map((_, step) => (this.#turn + step) % clients.length)
     const index = turns.find((each) => !this.#asked.has(each))

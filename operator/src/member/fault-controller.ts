@@ -18,9 +18,9 @@ export interface FaultControllerOptions {
 }
 
 const MANAGER = 'shardnet-fault'
-/** Keeps a Fault until it is undone. */
+/** The finalizer that keeps a Fault until it is undone. */
 const FINALIZER = 'shardnet.dev/fault'
-/** In case the event of our own write is lost. */
+/** The delay of a repeated reconcile, in case the watch event of our own write is lost. */
 const SOON_MS = 1_000
 
 /**
@@ -31,7 +31,7 @@ const SOON_MS = 1_000
 export class FaultController {
   readonly #options: FaultControllerOptions
   readonly #writer: Writer
-  /** By the key of the Fault. */
+  /** The injectors of the open Faults, by `namespace/name`. */
   readonly #open = new Map<string, PodFaults>()
 
   constructor(options: FaultControllerOptions) {
@@ -70,7 +70,7 @@ export class FaultController {
     return againMs
   }
 
-  /** A later testnet of the same name, or another generation, is not meant. */
+  /** The Shards that a Fault targets: those of its testnet's UID and of the ordered generation. */
   #partsOf(fault: KubernetesObject, { order, testnetUid }: FaultStatus): readonly ShardPlan[] {
     if (order === undefined) return []
     return this.#options.shards.all().flatMap((object) => {

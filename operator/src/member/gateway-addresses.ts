@@ -45,7 +45,7 @@ async function addressOf(client: ApiClient, name: string): Promise<string | null
   return host?.includes(':') ? `[${host}]` : host
 }
 
-/** By name: one that was made by an earlier operator has none for clients yet. */
+/** A Service's NodePorts by port name. The one for clients may be missing. */
 function portsOf(service: KubernetesObject): Readonly<Record<string, number | undefined>> {
   const { ports = [] } = service['spec'] as Wire<V1ServiceSpec>
   return Object.fromEntries(ports.map(({ name = '', nodePort }) => [name, nodePort]))

@@ -2,21 +2,21 @@ import type { ShardStatus } from '../api/testnet-status.ts'
 import { type ReadinessHistory, recordReadiness, pollAtMs } from '../plan/readiness-history.ts'
 import type { PodProblem } from '../plan/pod-problem.ts'
 
-/** Where gateways were found. */
+/** The cached gateway addresses of a Shard. */
 export interface GatewaysFound {
-  /** State of everything that it rests on: another state wants another look. */
+  /** The resource versions that the addresses were derived from. A change causes a new lookup. */
   readonly of: string
   readonly atMs: number
-  /** Null when we may not know where they are. */
+  /** The addresses; null if the operator may not read nodes. */
   readonly addresses: NonNullable<ShardStatus['gateways']> | null
-  /** Some had no machine yet. */
+  /** Whether some gateways had no address yet. */
   readonly isPartial: boolean
 }
 
-/** Their pods are all pods of the set. */
+/** Minimum time between gateway lookups, each of which lists all pods of the set. */
 const GATEWAYS_PAUSE_MS = 5_000
 const GATEWAYS_PAUSE_MS_PER_VALIDATOR = 100
-/** Addresses of machines change without a word to us. */
+/** The interval of routine gateway lookups, since node addresses change without an event. */
 const GATEWAYS_EVERY_MS = 600_000
 
 /** Per-Shard state that decides when pods and gateway addresses are read again. */
@@ -33,17 +33,17 @@ export class PodPolling {
     this.#validators = validators
   }
 
-  /** What the pods told when they were asked. */
+  /** The problem that the last pod listing found, or null. */
   get podProblem(): PodProblem | null {
     return this.#podProblem
   }
 
-  /** Since more validators became ready. */
+  /** Milliseconds since the number of ready validators last grew. */
   get calmMs(): number {
     return performance.now() - (this.#history?.grewMs ?? Number.NEGATIVE_INFINITY)
   }
 
-  /** After how long to look at the pods, and at the keys that they mount. */
+  /** Milliseconds until the pods and their key Secret are polled again. */
   get dueInMs(): number {
     if (this.#history === undefined) return 0
     const hasProblem = this.#podProblem !== null || !this.hasKeys
@@ -54,10 +54,7 @@ export class PodPolling {
     this.#history = recordReadiness(this.#history, ready, performance.now())
   }
 
-  /**
-   * Whether the cluster made no pod of the set since the last look, and so may have been kept from
-   * it.
-   */
+  /** Whether the set has gained no pod since the last poll, so that pods may have been refused. */
   isStuckAt(pods: number): boolean {
     return pods <= this.#podsBefore
   }
@@ -69,18 +66,18 @@ export class PodPolling {
     this.#history = { ...this.#history, lookedMs: performance.now() }
   }
 
-  /** All validators are ready: whatever the pods told before is over. */
+  /** Clears the recorded pod problem, once all validators are ready. */
   done(): void {
     this.#podProblem = null
   }
 
-  /** After how long to ask where gateways are that rest on this state. */
+  /** Milliseconds until the next gateway lookup, given the present resource versions. */
   gatewaysDueInMs(of: string): number {
     this.#gatewaysOf = of
     return this.gatewaysAgainMs ?? 0
   }
 
-  /** The same, for the state that was asked for last; null where there are none. */
+  /** Like `gatewaysDueInMs`, for the versions last passed to it; null before the first lookup. */
   get gatewaysAgainMs(): number | null {
     if (this.gateways === null) return null
     const isCurrent = this.gateways.of === this.#gatewaysOf && !this.gateways.isPartial

@@ -10,14 +10,14 @@ export interface PodSurvey {
   readonly machines: ReadonlyMap<string, string>
   /** Names of those whose containers are all ready. */
   readonly ready: ReadonlySet<string>
-  /** A few of each kind of trouble. */
+  /** A few pods for each unhealthy status. */
   readonly suspects: readonly Pod[]
 }
 
 /** Lists the pods at most once per reconcile. */
 export type Survey = () => Promise<PodSurvey>
 
-/** As `kubectl get pods` asks: a few hundred bytes of a pod, which is six kilobytes. */
+/** The Accept header for the table of `kubectl get pods`, which is far smaller than full pods. */
 const AS_TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io'
 const NO_MACHINE = '<none>'
 /** Words in the column STATUS of pods that work or are on their way. */
@@ -43,8 +43,8 @@ interface PodLine {
 }
 
 /**
- * From what the API server has at hand, which may be a moment old: nothing is taken away by it.
- * @throws ApiError
+ * Summarises a set's pods from the API server's cache, which may be slightly stale. @throws
+ * ApiError
  */
 export async function surveyPods(
   client: ApiClient,
@@ -88,7 +88,7 @@ function linesOf({ columnDefinitions = [], rows = [] }: Table): readonly PodLine
   })
 }
 
-/** One that has a machine and waits for it to begin is none. */
+/** A few names for each unhealthy status. A scheduled pod that is Pending counts as healthy. */
 function suspectsAmong(lines: readonly PodLine[]): readonly string[] {
   const names = new Map<string, string[]>()
   for (const { name, status, machine } of lines) {

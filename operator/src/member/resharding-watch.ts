@@ -24,9 +24,9 @@ const ANSWER_MS = 5_000
 /** All Shards of a network together make at most 200 requests a second. */
 const PAUSE_MS_PER_VALIDATOR = 5
 const PAUSE_MS_MIN = 250
-/** While nothing changes, the pause grows to so many times that. */
+/** The largest factor by which the poll interval of a standby grows while nothing changes. */
 const STANDBY_BACK_OFF_MAX = 8
-/** Validators that joined later, or fake ones, never say what they inherited. */
+/** The same factor after activation, since late or fake validators never report an inheritance. */
 const INHERITED_BACK_OFF_MAX = 2_048
 /** Block 1 of a successor only closes its first epoch. */
 const FIRST_OPEN_HEIGHT = 2
@@ -48,7 +48,7 @@ export class ReshardingWatch {
   #backOff = 1
   #ready = 0
   #failure: { readonly error: unknown } | null = null
-  /** After how long `advance` has something to do. */
+  /** Milliseconds until `advance` has something to do. */
   dueInMs = Number.POSITIVE_INFINITY
 
   constructor(options: ReshardingWatchOptions) {

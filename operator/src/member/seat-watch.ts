@@ -13,7 +13,7 @@ type ClientOf = (host: string) => Pick<RpcClient, 'call'>
 
 const ANSWER_MS = 2_000
 const PAUSE_MS = 1_000
-/** A long chain is read in several turns, and one slow validator holds up only one of them. */
+/** The time limit of one request for configurations. A long chain takes several requests. */
 const TURN_MS = 5_000
 
 /** What the Shards of one network share. */
@@ -50,7 +50,7 @@ export class SeatWatch {
     return { configuration: chain.newest, committee: membersOf(spec, chain, chain.newest) }
   }
 
-  /** Who began in a shard without a dealer; nobody while that is unknown. With one, its set did. */
+  /** The pods of a shard's first committee: empty while unknown, and undefined with a dealer. */
   firstCommitteeOf({ spec }: Shard): readonly string[] | undefined {
     if (spec.network.keys === undefined) return undefined
     const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations

@@ -30,7 +30,7 @@ export function hasOutdatedPods(set: KubernetesObject): boolean {
   return reportOf(set).isCurrent && replicas > updatedReplicas
 }
 
-/** What a PodDisruptionBudget says, of which so many were to be let go at a time. */
+/** Reads a PodDisruptionBudget's status. It is current once it reflects `maxUnavailable`. */
 export function budgetReportOf(budget: KubernetesObject, maxUnavailable: number): BudgetReport {
   const spec = (budget['spec'] ?? {}) as Wire<V1PodDisruptionBudgetSpec>
   const { observedGeneration = 0, currentHealthy = 0 } = budgetStatus(budget)

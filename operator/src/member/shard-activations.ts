@@ -19,10 +19,7 @@ export class ShardActivations {
     this.#writer = writer
   }
 
-  /**
-   * Rests on the Secret that was read: one who comes too late must not open what another one
-   * closed.
-   */
+  /** Writes the activations at the version that was read, so a late write cannot reopen them. */
   async set({ metadata }: ShardKeysFound, shard: Shard, activations: Activations): Promise<void> {
     const { namespace = '' } = metadata
     await this.#writer.apply(
@@ -31,15 +28,14 @@ export class ShardActivations {
     )
   }
 
-  /** Read once more: what is closed here has to be what is there now. */
+  /** Rereads the Secret and closes its activations. */
   async close(object: KubernetesObject, shard: Shard): Promise<void> {
     const keys = await readShardKeys(this.#client, object)
     if (keys !== null && keys.activations !== 'closed') await this.set(keys, shard, 'closed')
   }
 
   /**
-   * Validators that were ready, by name, have votes that they must not forget, whether or not the
-   * others ever come up.
+   * Closes the activations of the ready validators, which may have votes that they must not forget.
    */
   async closeFor(
     ready: ReadonlySet<string>,

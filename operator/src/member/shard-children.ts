@@ -23,7 +23,7 @@ export interface ChildInformers {
   readonly statefulSets: KindInformers
   readonly services: KindInformers
   readonly budgets: KindInformers
-  /** By `claimSummary`. */
+  /** Volume claims, cached as their `claimSummary`. */
   readonly claims: KindInformers
 }
 
@@ -165,7 +165,10 @@ export class ShardChildren {
   }
 }
 
-/** What an error says of a child that the others do not need. @throws any other error */
+/**
+ * Turns an API error for one child into a problem that lets the others proceed. @throws any other
+ * error
+ */
 function refusalOf(shard: Shard, { kind }: KubernetesObject, error: unknown): PodProblem {
   if (isWithoutNodePort(error)) return nodePortsExhausted(shard, error.message)
   if (kind === 'StatefulSet' && isApiError(error, 422)) return podsRefused(error.message)

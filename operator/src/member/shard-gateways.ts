@@ -18,8 +18,8 @@ export interface GatewaySources {
 }
 
 /**
- * Where other clusters reach a Shard's validators, asked for when it may have changed. Null when we
- * may not know.
+ * The addresses at which other clusters reach a Shard's validators, cached until they may have
+ * changed. Null if the operator may not read nodes.
  */
 export async function gatewaysOfShard(
   shard: Shard,
@@ -38,10 +38,7 @@ export async function gatewaysOfShard(
   return addresses
 }
 
-/**
- * A pod that moves to another machine is made anew, which its set counts; a port stands in its
- * Service.
- */
+/** The resource versions of the set and its gateway Services, which change when an address may. */
 function stateOf(shard: Shard, { metadata }: KubernetesObject, services: KindInformers): string {
   const plan = shardPlanOf(shard)
   const versions = Array.from({ length: shard.spec.gateways ?? 0 }, (_, index) => {

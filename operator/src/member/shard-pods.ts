@@ -13,7 +13,7 @@ export interface Pod extends PodReport {
 
 const REVISION_LABEL = 'controller-revision-hash'
 
-/** Pods of one answer. A pod is six kilobytes of text, of which we read a few hundred bytes. */
+/** The page size of pod listings. */
 const PAGE = '100'
 
 /** Chooses the pods of a set. */
@@ -51,7 +51,7 @@ export async function podsOfShard(
   return pods
 }
 
-/** What we read of a pod: a copy of all pods of a large testnet would be most of our memory. */
+/** Copies only the fields of a pod that the operator reads, to save memory. */
 export function readPart({ metadata, status }: Pod): Pod {
   const { name, uid, labels, creationTimestamp, deletionTimestamp } = metadata
   const { conditions, containerStatuses } = status ?? {}

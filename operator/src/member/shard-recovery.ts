@@ -41,7 +41,7 @@ interface ActivatedShard {
 }
 
 const ANSWER_MS = 2_000
-/** Of the validators that are not ready for an unknown reason, so many are asked at a time. */
+/** Maximum number of unready validators without a known reason that one pass polls. */
 const ASKED_MAX = 8
 
 /**
@@ -57,7 +57,7 @@ export class ShardRecovery {
     this.#options = options
   }
 
-  /** Some validator has yet to give up its disk. */
+  /** Whether a validator with a lost volume still has to be evicted. */
   get needsBudget(): boolean {
     return this.#phases.values().some(({ reason }) => reason === 'VolumeLost')
   }
@@ -171,7 +171,7 @@ function claimAddress({ object, shard, set }: ActivatedShard, validator: string)
   return { namespace, name: `${template?.metadata.name ?? ''}-${validator}` }
 }
 
-/** A validator from before epochs has no such answer, so its shard gives up no disk. */
+/** Fetches a validator's status; null if it gives no valid answer. */
 async function askValidator(host: string): Promise<VotingReport | null> {
   try {
     return await new RpcClient(`${host}:${PORTS.http}`).status({ timeoutMs: ANSWER_MS })

@@ -19,7 +19,7 @@ interface Memory {
 }
 
 const PAUSE_MS = { committing: 10_000, troubled: 4_000, unknown: 1_000 } as const
-/** Validators that were never in reach, as fake ones, are asked less and less. */
+/** The longest poll interval, reached by validators that never answer, such as fake ones. */
 const PAUSE_MS_MAX = 600_000
 /** How many validators of a shard are asked, and how many while something is wrong. */
 const ASKED = { usually: 4, troubled: 12 } as const
@@ -74,7 +74,7 @@ export class ShardScraper {
   }
 }
 
-/** A member that is in its former shard, or has no state of this one, says nothing of it. */
+/** Whether a validator is still in its former shard, or has no state of this one yet. */
 function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: SeatsReport): boolean {
   if (scrape === undefined) return false
   return (

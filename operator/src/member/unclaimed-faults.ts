@@ -18,7 +18,7 @@ const NO_HUB: ConditionUpdate = {
     'No operator with the hub role runs in this cluster. Create the Fault beside its Testnet, in the hub; selector.clusters aims it at this cluster.',
 }
 
-/** Says of a Fault that no hub has picked up where it belongs. Returns when to look again. */
+/** Marks a Fault that no hub has picked up with the reason `NoHub`. Returns the requeue delay. */
 export async function noteUnclaimed(
   key: string,
   faults: KindInformers,

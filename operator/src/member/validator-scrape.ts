@@ -4,14 +4,14 @@ import type { Reading } from '../plan/shard-figures.ts'
 
 /** What one validator's metrics tell. */
 export interface Scrape extends Reading {
-  /** Of its seat; absent if it does not say. */
+  /** The shard of its seat; absent if its metrics do not say. */
   readonly shard?: number
 }
 
 const ANSWER_MS = 2_000
 const ANSWER_BYTES_MAX = 4 * 2 ** 20
 
-/** Asks a validator for its metrics; null when it does not answer in time or in this language. */
+/** Scrapes a validator's metrics; null if it sends no valid answer in time. */
 export async function scrapeValidator(host: string, port: number): Promise<Scrape | null> {
   try {
     return validatorFiguresOf(await bodyOf(host, port))

@@ -12,7 +12,7 @@ import { addressBookName, predecessorBookName } from './names.ts'
 const ADDRESS_BOOK_KEY = 'peers.json'
 /** A ConfigMap holds a mebibyte; the rest is for its metadata. */
 const BOOK_BYTES_MAX = 900_000
-/** Of one validator, by an address or a name such as clouds give. */
+/** The bytes allowed for one validator's entry, with an IP address or a cloud's host name. */
 const ENTRY_BYTES = 100
 
 type Size = Pick<NetworkPlan, 'shards' | 'validatorsPerShard'>

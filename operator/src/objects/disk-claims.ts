@@ -15,9 +15,7 @@ import { instanceOf } from './names.ts'
 /** An entry of a StatefulSet's `volumeClaimTemplates`. */
 export type ClaimTemplate = Manifest<V1PersistentVolumeClaim>
 
-/**
- * Annotation of a set whose disks have grown since it was made: how large each of them is to be.
- */
+/** The annotation with the desired disk size of a set whose disks have grown since its creation. */
 const SIZE_ANNOTATION = 'shardnet.dev/disk-size'
 
 const NETWORK_CHARACTERS = 8
@@ -90,7 +88,10 @@ export function diskSizeOf(set: KubernetesObject): string | null {
   return grown ?? template?.spec?.resources?.requests?.['storage'] ?? null
 }
 
-/** Annotates a StatefulSet with `size` if that differs from its immutable claim template. */
+/**
+ * Records the desired disk size in an annotation of a StatefulSet, if it differs from the size in
+ * its immutable claim template.
+ */
 export function withDiskSize(
   set: Manifest<V1StatefulSet>,
   size: Quantity,

@@ -4,9 +4,8 @@ import { compareQuantities, type Quantity } from '../api/quantity.ts'
 const AMOUNT = /(?:^|\.)(?:resources\.(?:requests|limits)\.\w+|emptyDir\.sizeLimit)$/
 
 /**
- * The first field in which an object is not as it is wanted, such as `spec.replicas`; null when all
- * wanted fields are there. What the API server or others added does not count: those fields are not
- * ours.
+ * The path of the first field in which an existing object differs from the desired one, such as
+ * `spec.replicas`; null if none does. Fields that only the existing object has are ignored.
  */
 export function driftOf(wanted: unknown, found: unknown, path = ''): string | null {
   if (isEmpty(wanted) && (found === undefined || found === null)) return null

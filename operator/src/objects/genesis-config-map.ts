@@ -9,16 +9,13 @@ import { genesisName } from './names.ts'
 
 /** A ConfigMap holds a mebibyte; the rest is for its metadata. */
 const PART_BYTES_MAX = 900_000
-/**
- * Of one validator's entry, compressed: two keys and a proof that do not compress, and what is
- * around them.
- */
+/** Maximum compressed bytes of one validator's entry, mostly two keys and a proof. */
 const VALIDATOR_BYTES_MAX = 240
 const REST_BYTES_MAX = 4_096
 
 /** Key of the bytes in each part. */
 export const GENESIS_KEY = 'genesis'
-/** In its place during a ceremony: the parameters, and then the registry. */
+/** The key that replaces it during a ceremony, and holds the parameters and then the registry. */
 export const DRAFT_KEY = 'draft'
 /** Annotation without a dealer: these bytes cannot be rebuilt, so the hub's cache keeps them. */
 export const KEYS_ANNOTATION = 'shardnet.dev/keys'

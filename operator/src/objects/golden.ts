@@ -24,7 +24,7 @@ const CONTEXT = {
   },
 } as const
 
-/** A small testnet over two clusters, so that everything there is to build is there. */
+/** A small example Testnet over two clusters, which needs every kind of object. */
 export function goldenTestnet(spec: object = {}): Testnet {
   return Testnet.parse({
     apiVersion: 'shardnet.dev/v1alpha1',
@@ -40,8 +40,8 @@ export function goldenTestnet(spec: object = {}): Testnet {
 }
 
 /**
- * All objects of the first shard of an example testnet, in the order in which they are made.
- * @param spec fields that replace those of the example.
+ * The Kubernetes objects of the first shard of an example testnet, in the order of creation. @param
+ * spec fields that replace those of the example.
  */
 export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
   const testnet = goldenTestnet(spec)
@@ -63,7 +63,7 @@ export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
   ]
 }
 
-/** As a file that is committed, so that a change of any object shows in a review. */
+/** The example's objects as a YAML file that is committed, so that reviews show every change. */
 export function goldenFile(): { readonly path: string; readonly content: string } {
   const documents = goldenObjects().map((object) =>
     stringify(object, { lineWidth: 120, aliasDuplicateObjects: false }),

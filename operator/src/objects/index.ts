@@ -1,3 +1,3 @@
-/** What the operator writes and how it compares, for tests on real API servers. */
+/** The operator's example objects and drift detection, for tests on real API servers. */
 export { driftOf } from './drift.ts'
 export { goldenObjects } from './golden.ts'

@@ -44,7 +44,7 @@ function keptIn(set: KubernetesObject | undefined): z.infer<typeof Kept> | undef
   }
 }
 
-/** The order of a schema's fields is no setting. */
+/** A JSON replacer that sorts keys, so that their order does not affect the hash. */
 function sortKeys(_key: string, value: unknown): unknown {
   if (!isRecord(value)) return value
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))

@@ -1,7 +1,7 @@
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 
-/** Who wrote an object: the value of `app.kubernetes.io/managed-by`. */
+/** The value of the label `app.kubernetes.io/managed-by` on the operator's objects. */
 export const MANAGED_BY = 'shardnet-operator'
 
 /** Keys of the labels that the operator sets on its objects. */
@@ -10,9 +10,9 @@ export const LABEL = {
   generation: 'shardnet.dev/generation',
   shard: 'shardnet.dev/shard',
   loadTest: 'shardnet.dev/loadtest',
-  /** Of the check of a resharding's cut: the generation that began with it. */
+  /** The label of a Job that checks a resharding's cut; its value is the successor's generation. */
   cut: 'shardnet.dev/cut',
-  /** Says what an object of a network is for: genesis, keys, peers. */
+  /** The label that names an object's purpose, such as genesis, keys or peers. */
   part: 'shardnet.dev/part',
 } as const
 
@@ -25,7 +25,7 @@ export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 /** Annotation of a Fault that a hub has handed to a member: the UID of the hub's Fault. */
 export const FAULT_UID = 'shardnet.dev/fault-uid'
 
-/** What a pod is: the value of `app.kubernetes.io/component`. */
+/** The values of the label `app.kubernetes.io/component`, one for each kind of pod. */
 export const COMPONENT = { validator: 'validator', load: 'load', safety: 'safety' } as const
 
 /**
@@ -81,7 +81,7 @@ export function shardSelector(shard: ShardPlan): Readonly<Record<string, string>
   }
 }
 
-/** Labels of a set and of its pods. */
+/** The labels of a shard's StatefulSet and of its pods. */
 export function shardLabels(shard: ShardPlan): Readonly<Record<string, string>> {
   return { ...networkLabels(shard.network), ...shardSelector(shard) }
 }

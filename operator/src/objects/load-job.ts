@@ -41,11 +41,11 @@ import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** Added to the Job's deadline for startup, signing, draining and slow nodes. */
 const BESIDE_SCHEDULE_SECONDS = 900
-/** How long a trace lasts, only its pods know. */
+/** The duration assumed for a trace in the Job's deadline, since only its pods read the trace. */
 const TRACE_SECONDS_MAX = 86_400
 /** How long pods and their logs stay after the end; the result stays longer. */
 export const KEPT_SECONDS = 3_600
-/** A generator that is stopped pays back what its senders have left. */
+/** The grace period in which a stopped generator refunds what its senders have left. */
 const REFUND_SECONDS = 300
 
 /**
@@ -79,7 +79,7 @@ export interface LoadedNetwork {
   readonly book: AddressBook
 }
 
-/** In the generators' own cluster validators are found by name, and need no book. */
+/** Whether some validators run in other clusters, so that generators need an address book. */
 export function isRemote({ book }: LoadedNetwork): boolean {
   return book.gateways.length > 0
 }

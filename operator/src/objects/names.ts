@@ -5,7 +5,7 @@ import type { ShardPlan } from '../plan/shard-plan.ts'
 /** Where validators listen in a pod. */
 export const PORTS = { p2p: 9_000, http: 8_080, admin: 9_090 } as const
 
-/** Suffixes of the objects of one network; the prefix is the testnet's name and generation. */
+/** The prefix of the names of a generation's objects, such as `demo-g1`. */
 export function networkName({
   testnet,
   generation,
@@ -15,7 +15,7 @@ export function networkName({
 
 const INSTANCE_CHARACTERS = 32
 
-/** Tells the networks of testnets of one name, and the generations of one testnet, apart. */
+/** The `instance` of a genesis: a hash that is unique to a Testnet's UID and a generation. */
 export function instanceOf(testnetUid: string, generation: number): string {
   const words = `${testnetUid}/${generation}`
   return createHash('sha256').update(words).digest('hex').slice(0, INSTANCE_CHARACTERS)

@@ -4,7 +4,7 @@ import type { Wire } from '../api/wire.ts'
 /** The user that all our images run as. */
 const USER = 65_532
 
-/** Of a pod, by the restricted profile of Pod Security. */
+/** A pod's security context, which meets the restricted Pod Security Standard. */
 export function podSecurity(): Wire<V1PodSecurityContext> {
   return {
     runAsNonRoot: true,
@@ -17,7 +17,7 @@ export function podSecurity(): Wire<V1PodSecurityContext> {
   }
 }
 
-/** Of a container, by the restricted profile of Pod Security. */
+/** A container's security context, which meets the restricted Pod Security Standard. */
 export function containerSecurity(): Wire<V1SecurityContext> {
   return {
     allowPrivilegeEscalation: false,

@@ -16,12 +16,12 @@ const ANNOTATION = {
   series: 'shardnet.dev/generate-name',
 } as const
 
-/** Chooses the ConfigMaps of results. */
+/** The label selector of the ConfigMaps that hold results. */
 export const RESULTS = `app.kubernetes.io/name=shardnet,${LABEL.part}=result`
 
 /** A result that a cluster keeps, as the metadata of its ConfigMap describes it. */
 export interface StoredResult {
-  /** Of the ConfigMap. */
+  /** The name of the ConfigMap. */
   readonly name: string
   readonly loadTest: string
   /** The `generateName` of the LoadTest without its last dash; empty if it had none. */

@@ -26,10 +26,10 @@ import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** What the Job of a safety check is made from. */
 export interface SafetyJobPlan extends Pick<SafetyPod, 'serving'> {
-  /** Of the Job and its Secret. */
+  /** The name of the Job and of its Secret. */
   readonly name: string
   readonly testnet: string
-  /** They say whose check it is. */
+  /** The labels that identify what the check belongs to. */
   readonly labels: Readonly<Record<string, string>>
   readonly pod: PodFields
   /** The generations of one ledger that have validators, oldest first. */

@@ -9,7 +9,7 @@ import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 /** A name has 32 characters, of which a dash and the API server's suffix take six. */
 const PREFIX_CHARACTERS_MAX = 26
-/** A change of the operator's leader takes 15 seconds. */
+/** The poll interval, and the wait for an operator, which allows for a change of leader. */
 const TIMING = { pollMs: 1_000, claimedWithinMs: 45_000 }
 
 /**
@@ -40,25 +40,24 @@ export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): 
   }
 }
 
-/** Ends a LoadTest: its pods go with it, and its Faults are undone. */
+/** Deletes a LoadTest, which stops its pods and undoes its Faults. */
 export function deleteLoadTest(cluster: UserCluster, name: string): Promise<void> {
   return cluster.remove(RESOURCES.loadTests, name)
 }
 
-/** Who is told of a LoadTest that is followed. */
+/** The abort signal and the progress callbacks of `followLoadTest`. */
 export interface Follower {
   readonly signal: AbortSignal
-  /** What it does or waits for, each time that changes. */
+  /** Called with the LoadTest's state whenever that changes. */
   readonly onState: (text: string) => void
-  /** What happened to its testnet, each thing once. */
+  /** Called once for each event that the operator observed in the testnet. */
   readonly onEvent: (text: string) => void
 }
 
 /**
- * Waits for the verdict of a LoadTest, also while the API server or the operator is away. One that
- * no operator takes is deleted, so that it does not surprise anybody later.
- * @returns its last status, or why there is none.
- * @throws the signal's `AbortError`.
+ * Polls a LoadTest until it has a verdict, through outages of the API server or the operator. It
+ * deletes a LoadTest that no operator picks up, so that it cannot start unexpectedly later.
+ * @returns its last status, or why there is none. @throws the signal's `AbortError`.
  */
 export async function followLoadTest(
   cluster: UserCluster,

@@ -112,7 +112,7 @@ function diffOf(before: string, after: string): readonly string[] {
 
 const LINE_CHARACTERS = 120
 
-/** As YAML; of Secrets and of compressed bytes, nothing. */
+/** Renders an object as YAML, hiding the data of Secrets and binary data. */
 function shown(value: unknown): string {
   if (typeof value === 'object' && value !== null && Object.keys(value).length === 0) return ''
   const hidden = { ...(value as Record<string, unknown>) }

@@ -1,6 +1,6 @@
 /**
- * The operator as a program, and what its clients ask a cluster for. It loads the client of
- * Kubernetes: import it when it is needed.
+ * Runs the operator, and the commands that users run against a cluster. Import it lazily, since it
+ * loads the Kubernetes client.
  */
 export { createLoadTest, deleteLoadTest, followLoadTest } from './cluster-load.ts'
 export { joinCluster } from './join-cluster.ts'

@@ -10,11 +10,11 @@ import { type ClusterChoice, contextAccess, type ContextAccess } from '../client
 import { objectPath, RESOURCES, resourceOf } from '../client/resource.ts'
 
 export interface JoinRequest {
-  /** What is to be said of the member; its Secret is made here. */
+  /** The Cluster to create for the member, without its kubeconfig Secret. */
   readonly cluster: Cluster
-  /** Its namespace is that of the hub's Testnets, and of the member's operator. */
+  /** The hub's cluster, and the namespace of its Testnets and of the member's operator. */
   readonly hub: ClusterChoice
-  /** Of the same kubeconfig: the member. */
+  /** The member's context in the same kubeconfig. */
   readonly context: string
   /** Where the hub finds the member's API server; null where the context finds it. */
   readonly server: string | null

@@ -29,7 +29,7 @@ class OperatorError extends Error {
   override readonly name = 'OperatorError'
 }
 
-/** A watch that nothing was heard of for so long is not coming back by itself. */
+/** The time without any watch event after which the liveness probe fails. */
 const WATCH_AGE_MS_MAX = 900_000
 const LAST_WRITES_MS = 5_000
 /** How long a start waits for an API server that does not answer as it should. */
@@ -147,7 +147,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
   return [...hub, ...member]
 }
 
-/** Null is all of them. */
+/** The namespaces to watch; null means all. */
 export function namespacesOf({ namespaces }: OperatorConfig): readonly string[] | null {
   return namespaces.length === 0 ? null : namespaces
 }

@@ -10,7 +10,7 @@ import {
 import { RESOURCES } from '../client/resource.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
-/** The results that a namespace keeps, oldest first. */
+/** Lists the load test results that are stored in a namespace, oldest first. */
 export async function listResults(cluster: UserCluster): Promise<readonly StoredResult[]> {
   const maps = await cluster.list(RESOURCES.configMaps, RESULTS)
   return maps
@@ -19,9 +19,9 @@ export async function listResults(cluster: UserCluster): Promise<readonly Stored
 }
 
 /**
- * The name of the result that a user means: a result itself, that of a LoadTest, or else the newest
- * of the LoadTests that had this name or were generated from it.
- * @returns why there is none instead, when the LoadTest has not ended or ended without one.
+ * Resolves a name to a stored result: the result of that name, that of the LoadTest of that name,
+ * or else the newest of the LoadTests that had this name or were generated from it. @returns the
+ * result's name, or the reason why there is none.
  */
 export async function findResult(
   cluster: UserCluster,
@@ -44,7 +44,10 @@ export async function findResult(
   return newest ?? { problem: `no LoadTest or result ${name} in ${cluster.place}`, isKnown: false }
 }
 
-/** @throws {ClusterError} when the result is gone, or is not of this version. */
+/**
+ * Reads a load test's result from its ConfigMap. @throws {ClusterError} when it is gone, or has a
+ * format that this version cannot read.
+ */
 export async function readResult(cluster: UserCluster, name: string): Promise<LoadResult> {
   const map = await cluster.find(RESOURCES.configMaps, name)
   if (map === null) throw new ClusterError(`The result ${name} is no longer in ${cluster.place}.`)
@@ -55,7 +58,7 @@ export async function readResult(cluster: UserCluster, name: string): Promise<Lo
   )
 }
 
-/** Deletes one of {@link listResults}. */
+/** Deletes the ConfigMap of a stored load test result. */
 export function removeResult(cluster: UserCluster, { name }: StoredResult): Promise<void> {
   return cluster.remove(RESOURCES.configMaps, name)
 }

@@ -9,14 +9,17 @@ export class ClusterError extends Error {
   override readonly name = 'ClusterError'
 }
 
-/** One namespace of a cluster, with the credentials of whoever runs a command. */
+/** A Kubernetes client for one namespace, with the credentials of the user who runs a command. */
 export class UserCluster {
   readonly namespace: string
-  /** The namespace and the context, for messages. */
+  /** A text that names the namespace and the context, for messages. */
   readonly place: string
   readonly #client: ApiClient
 
-  /** @throws {AccessError} without a usable kubeconfig, or for an unknown context. */
+  /**
+   * Connects by the chosen kubeconfig and context. @throws {AccessError} without a usable
+   * kubeconfig, or for an unknown context.
+   */
   constructor(choice: ClusterChoice) {
     const { access, context, namespace } = contextAccess(choice)
     this.namespace = namespace
@@ -24,7 +27,7 @@ export class UserCluster {
     this.#client = new ApiClient(access, { userAgent: 'shardnet' })
   }
 
-  /** Null where there is no such object, or no such kind. */
+  /** Gets an object by name; null if it or its kind does not exist. */
   async find(
     resource: Resource,
     name: string,
@@ -43,7 +46,7 @@ export class UserCluster {
     }
   }
 
-  /** The objects without anything but their metadata. */
+  /** Lists the objects of a resource, with only their metadata. */
   async list(resource: Resource, labelSelector = ''): Promise<readonly KubernetesObject[]> {
     const { items } = (await this.#request({
       verb: 'list',
@@ -54,7 +57,7 @@ export class UserCluster {
     return items ?? []
   }
 
-  /** The objects with all their fields. */
+  /** Lists the objects that match a label selector, with all their fields. */
   async listWhole(resource: Resource, labelSelector: string): Promise<readonly KubernetesObject[]> {
     const path = collectionPath(resource, this.namespace)
     const page = await this.#request({ verb: 'list', path, query: { labelSelector } })
@@ -67,7 +70,7 @@ export class UserCluster {
     return (await this.#request({ verb: 'create', path, query, body })) as KubernetesObject
   }
 
-  /** Gone is fine. */
+  /** Deletes an object by name. A missing object is no error. */
   async remove(resource: Resource, name: string): Promise<void> {
     const path = objectPath(resource, { namespace: this.namespace, name })
     try {

@@ -33,7 +33,7 @@ export async function checkMounted(pod: SafetyPod): Promise<SafetyOutcome> {
   })
 }
 
-/** Empty for a generation that was removed before the pod started. */
+/** Loads a generation from its mounts; empty if it was removed before the pod started. */
 async function mountedOf({ generation, genesisParts, httpHost }: SafetyPod['generations'][number]) {
   const [folder, books] = [SAFETY_PATHS.genesis(generation), SAFETY_PATHS.book(generation)]
   if (!existsSync(join(folder, 'genesis-0'))) return []
@@ -49,7 +49,7 @@ async function mountedOf({ generation, genesisParts, httpHost }: SafetyPod['gene
   return [{ generation, genesis, genesisFile, validators }]
 }
 
-/** A generation behind those that it has its ledger from. */
+/** A generation and its predecessors, oldest first. */
 function ledgerOf(last: Mounted | undefined, all: readonly Mounted[]): readonly Mounted[] {
   if (last === undefined) return []
   const before = all.find(({ genesis }) => networkIdOf(genesis) === last.genesis.predecessor)

@@ -7,17 +7,17 @@ export const DATA_SECRET_KEY = 'data-secret'
 export const SAFETY_PATHS = {
   /** The Job's Secret. */
   tokens: '/etc/shardnet/tokens',
-  /** For the copies. */
+  /** The folder for the copies of the validators' data. */
   scratch: '/tmp',
   genesis: (generation: number) => `/etc/shardnet/genesis-${generation}`,
-  /** Absent for a generation that lies in the pod's own cluster. */
+  /** The folder of a generation's address book, which is absent in the pod's own cluster. */
   book: (generation: number) => `/etc/shardnet/validators-${generation}`,
 } as const
 
 /** The configuration of that pod, in the variable `SHARDNET_SAFETY`. */
 export const SafetyPod = z.strictObject({
   format: z.literal(1),
-  /** Those that had validators when the check began, oldest first. */
+  /** The generations that had validators when the check began, oldest first. */
   generations: z.array(
     z.strictObject({
       generation: z.int().min(1),
@@ -28,7 +28,7 @@ export const SafetyPod = z.strictObject({
   ),
   /** The generation that served then. */
   serving: z.int().min(1),
-  /** Of all copies. */
+  /** Maximum total size of the copies, in bytes. */
   bytesMax: z.int().min(1),
 })
 export type SafetyPod = z.infer<typeof SafetyPod>
