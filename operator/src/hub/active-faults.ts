@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { windowOf } from '../plan/fault-plan.ts'
 import type { ActiveFault } from '../plan/status-snapshot.ts'
 
-/** Those of some Faults that are injected into a Testnet now. */
+/** The Faults that are currently injected into a Testnet. */
 export function activeFaults(
   { metadata }: KubernetesObject,
   faults: readonly KubernetesObject[],

@@ -36,8 +36,8 @@ export class Attempts {
   }
 
   /**
-   * Throws what failed, so that it is counted and tried again: first what passes by itself, because
-   * it is so soonest.
+   * Throws one recorded failure, to be counted and retried. Transient ones, retried sooner, come
+   * first.
    */
   throwFirst(): void {
     const errors = this.#failures.map(({ error }) => error)

@@ -24,14 +24,14 @@ export interface ClusterControllerOptions {
   readonly members: MemberClusters
   readonly writer: Writer
   readonly events: EventRecorder
-  /** Told when a cluster became reachable or ceased to be: testnets on it want a look. */
+  /** Called when a cluster's reachability changes, so that its testnets are reconciled. */
   readonly onHealth: (namespace: string) => void
 }
 
 const ASK_EVERY_MS = 15_000
 const SOON_MS = 2_000
 const ANSWER_MS = 5_000
-/** `lastSeenTime` is written this seldom while nothing else changes. */
+/** The interval at which `lastSeenTime` is written while nothing else changes. */
 const SEEN_EVERY_MS = 300_000
 
 /**
@@ -72,7 +72,7 @@ export class ClusterController {
     return ASK_EVERY_MS
   }
 
-  /** Lets a Cluster go that is being deleted, or says for whom it stays. */
+  /** Removes the finalizer of a deleted Cluster, or reports which testnets still use it. */
   async #finalize(
     object: KubernetesObject,
     member: MemberCluster | null,
@@ -204,7 +204,7 @@ function inUse(
   }
 }
 
-/** A member's operator shows only in the Shards that it reports on. */
+/** The condition of a reachable cluster. It is False if all of its Shards' statuses are stale. */
 function reached({ shards }: MemberCluster): ConditionUpdate {
   const statuses = shards.all().map((shard) => statusOf(ShardStatus, shard))
   const observed = statuses.filter(({ observedTime }) => observedTime !== undefined)

@@ -7,9 +7,9 @@ import { placedClusters, usedClusters } from '../plan/used-clusters.ts'
 import { abandonedBy, uidOf } from './hub-snapshot.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 
-/** Keeps a Cluster while a testnet uses it: the hub needs its credentials to clean up there. */
+/** The finalizer that keeps a Cluster, and so its credentials, while a testnet uses it. */
 export const CLUSTER_FINALIZER = 'shardnet.dev/cluster'
-/** Lets a Cluster go although something of a testnet is there, which stays. */
+/** The annotation that lets a Cluster be deleted and leaves its testnets' objects behind. */
 export const ABANDON_CLUSTER = 'shardnet.dev/abandon'
 
 /** Whether a Cluster is being deleted and our finalizer is already removed. */

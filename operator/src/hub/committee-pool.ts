@@ -15,7 +15,7 @@ import { Worker } from 'node:worker_threads'
 
 /** The input of one worker. The network id depends on the keys of all workers and is sent later. */
 export interface CommitteeJob {
-  /** Hexadecimal text. */
+  /** The root secret in hexadecimal. */
   readonly rootSecret: string
   readonly shards: readonly number[]
   readonly validatorsPerShard: number
@@ -30,7 +30,7 @@ type CommitteesUse<Result> = (networkId: Hash, proven: AsyncIterable<Committee>)
 const VALIDATORS_PER_THREAD_MIN = 500
 const THREADS_MAX = 8
 
-/** Key derivation makes much short-lived garbage: without a limit each worker accumulates 50 MB. */
+/** The heap limit of a worker, without which key derivation leaves 50 MB of garbage in each. */
 export const THREAD_MEMORY = { maxYoungGenerationSizeMb: 4 }
 
 /**

@@ -15,7 +15,7 @@ import { createSafetyJob, notChecked, runSafetyJob, type SafetyHost } from './sa
 
 type CutHost = SafetyHost & Pick<LoadTestHost, 'informers' | 'members'>
 
-/** Between two steps of a check; a Job does not change when its pod cannot start. */
+/** The poll interval of a check, since a Job does not change when its pod cannot start. */
 const STEP_MS = 5_000
 
 /** Checks a resharding's predecessor and successor together, before the predecessor is removed. */
@@ -47,7 +47,7 @@ export class CutChecker {
     return dueInMs > 0 ? dueInMs : STEP_MS
   }
 
-  /** The next try needs the Job's name. The Job of a check that failed stays, with its log. */
+  /** Deletes the Job of a check without an answer, to free its name. A failed check's Job stays. */
   async #removeUnanswered({ object }: TestnetSnapshot, { to }: Pair): Promise<void> {
     const job = this.#host.jobs.get(`${object.metadata.namespace ?? ''}/${cutJobName(to.network)}`)
     if (job !== undefined && to.cut?.result === 'NotChecked') await this.#host.writer.remove(job)
@@ -84,8 +84,8 @@ export class CutChecker {
 }
 
 /**
- * The pod may run where validators do, but needs neither their share of a node nor their distance
- * from each other. Their nodes say nothing about a hub's cluster that has none of them.
+ * The pod fields of a cut's check. It may run on the validators' nodes, without their resources or
+ * anti-affinity. Node constraints are dropped in a cluster that has no validators.
  */
 function podOf(spec: PodFields, hasValidatorsHere: boolean): PodFields {
   const { imagePullSecrets, priorityClassName, nodeSelector, tolerations, podMetadata } = spec

@@ -14,7 +14,7 @@ export function isHanded({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[FAULT_UID] !== undefined
 }
 
-/** Another cluster than the hub's own. */
+/** A member cluster other than the hub's own. */
 type Abroad = MemberCluster & { readonly faults: KindInformers }
 
 function isAbroad(member: MemberCluster | null): member is Abroad {
@@ -88,7 +88,7 @@ export class FaultHandover {
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
   }
 
-  /** @param prefix of the keys of their Cluster objects. */
+  /** The remote members whose Cluster's `namespace/name` starts with `prefix`. */
   #abroad(prefix: string): readonly Abroad[] {
     const keys = this.#clusters.all().map(keyOf)
     return keys

@@ -18,7 +18,7 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 /** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
 export interface GenesisJob {
   readonly network: NetworkPlan
-  /** Hexadecimal text. */
+  /** The root secret in hexadecimal. */
   readonly rootSecret: string
   readonly instance: string
   readonly cacheFolder: string

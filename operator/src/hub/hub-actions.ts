@@ -37,8 +37,7 @@ export interface HubActionsOptions {
 /** A deletion is repeated after this long without a change, in case its watch event was lost. */
 const ASK_AGAIN_MS = 30_000
 /**
- * A member reads keys again after a pause: what it reports of them until then may be older than
- * they are.
+ * The time that a member needs to notice new keys. Until then a report of missing ones is stale.
  */
 const KEYS_READ_WITHIN_MS = 30_000
 /**
@@ -53,7 +52,7 @@ const KEYS_MANAGER = 'shardnet-hub-keys'
 export class HubActions {
   readonly #options: HubActionsOptions
   readonly #networks: NetworkReconciler
-  /** Since when a state of an object that is being removed has been known. */
+  /** When each cached version of a terminating object was first seen. */
   readonly #going = new WeakMap<KubernetesObject, number>()
   /** When Shards were given keys lately, by their uids. */
   readonly #keysGivenMs = new Map<string, number>()
@@ -148,7 +147,9 @@ export class HubActions {
     await this.#writeShard({ shard, member: found.member }, { ...found.spec, drain }, snapshot)
   }
 
-  /** What was signed once is used again, so that a cancel needs no root Secret. */
+  /**
+   * The signed order for a request. An existing one is reused, so a cancel needs no root Secret.
+   */
   async #orderOf(
     request: DrainRequest,
     { plan, spec }: FoundShard,
@@ -213,7 +214,7 @@ export class HubActions {
     this.#keysGivenMs.set(metadata.uid ?? '', nowMs)
   }
 
-  /** The keys of a Shard that was made a moment ago: none of its validators was activated yet. */
+  /** Writes the key Secret of a newly created Shard, with its activations open. */
   async #giveKeys(
     shard: ShardPlan,
     member: MemberCluster,
@@ -264,8 +265,7 @@ export class HubActions {
   }
 
   /**
-   * Whether an object has been going for a while without a change: what tells of its end may have
-   * been lost.
+   * Whether a terminating object has been unchanged for so long that an event may have been lost.
    */
   #isOverdue(object: KubernetesObject): boolean {
     const nowMs = performance.now()

@@ -40,7 +40,7 @@ function chainsOf(loadTests: readonly KubernetesObject[]): NonNullable<StateFact
   }))
 }
 
-/** None while a load test runs; those that wait, and those of an earlier testnet, do not count. */
+/** The verdict of a testnet's latest load test; undefined while one runs or if there is none. */
 function latestVerdict(
   testnet: Pick<TestnetFacts, 'namespace' | 'name' | 'createdMs'>,
   loadTests: readonly KubernetesObject[],

@@ -35,11 +35,11 @@ export interface HubInformers {
   readonly testnets: KindInformers
   readonly clusters: KindInformers
   readonly faults: KindInformers
-  /** By which clients find testnets. */
+  /** The Services by which clients find testnets. */
   readonly rpcServices: KindInformers
 }
 
-/** A cluster of a testnet's namespace, with the way to it. */
+/** A cluster of a testnet's namespace, with the hub's connection to it and its price. */
 export interface KnownCluster extends ObservedCluster {
   readonly member: MemberCluster | null
   readonly pricePerHour: string | null

@@ -13,7 +13,7 @@ interface Reported {
 export class IdleWatch {
   readonly #seen = new Map<string, Idleness>()
 
-  /** Looks once more at the testnet of that uid. By a clock that nobody sets. */
+  /** Records the latest reports of a testnet, and returns its idle time on the monotonic clock. */
   idleMs(uid: string, { reports, wanted }: Reported): number {
     const before: Idleness = this.#seen.get(uid) ?? new Map()
     const idleness = idlenessAfter(before, reports, performance.now())

@@ -30,10 +30,10 @@ interface Round {
 }
 
 const PAUSE_MS = 1_000
-/** A round takes at most a third of the time, whatever validators make it verify or wait for. */
+/** The pause after a round, in multiples of its duration, which validators can prolong. */
 const PAUSE_PER_ROUND = 2
 const ASKED_AT_ONCE = 32
-/** A ceremony that has said the same for so long is reported as a problem. */
+/** The time without progress after which a ceremony is reported as a problem. */
 const OVERDUE_MS = 60_000
 const REFRESH_AGAIN_MS = 5_000
 
@@ -49,7 +49,7 @@ export class KeyCoordinator {
   #sinceMs = performance.now()
   #refreshed = { of: '', atMs: 0 }
   #failure: { readonly error: unknown } | null = null
-  /** What the ConfigMap held last. Nobody could build it again. */
+  /** The last content of the genesis ConfigMap, which cannot be rebuilt. */
   published: NetworkGenesis
   /** What the ceremony waits for, once validators were asked. */
   waitsFor: string | undefined
@@ -143,7 +143,7 @@ export class KeyCoordinator {
         : { reason, message: `${podOf(round, claim.id).name}: ${claim.message}.` }
   }
 
-  /** By validator id, of those that are in the ceremony. */
+  /** Fetches the ceremony reports of the validators that give one, by validator id. */
   async #reportsOf(round: Round, ids: readonly ValidatorId[]) {
     const reports = new Map<string, CeremonyReport>()
     await forEach(ids, async (id) => {
@@ -153,7 +153,9 @@ export class KeyCoordinator {
     return reports
   }
 
-  /** Repeated, because a kubelet may hear of the pod's change before that of the ConfigMap. */
+  /**
+   * Makes pods reload their ConfigMap. It repeats, since a kubelet may see the two out of order.
+   */
   async #refresh(round: Round, ids: readonly ValidatorId[]): Promise<void> {
     const [of, atMs] = [round.published.networkId ?? 'registry', performance.now()]
     if (of === this.#refreshed.of && atMs - this.#refreshed.atMs < REFRESH_AGAIN_MS) return

@@ -19,7 +19,7 @@ type CompletionStep = (
 const addFaults: CompletionStep = ({ loadFaults }, { object, loadTest }, result) =>
   Promise.resolve({ result: loadFaults.addTo(result, object, loadTest) })
 
-/** It takes a last look at all pods, so it comes after every step that may wait. */
+/** Adds the operator's observations. It lists the pods a last time, so it is the final step. */
 const addObservations: CompletionStep = async ({ witness }, test, result) => ({
   result: await witness.complete(test, result),
 })

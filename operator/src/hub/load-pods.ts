@@ -28,7 +28,7 @@ export async function podsOfJob(
   return pods.filter((pod) => isOwnedBy(pod, job))
 }
 
-/** The log of the first of them, which has the result of all; null when that pod is gone. */
+/** The log of a Job's first pod, which has the result of all; null when that pod is gone. */
 export async function logOfLoad(client: ApiClient, job: ObjectMetadata): Promise<string | null> {
   const pods = await podsOfJob(client, job)
   const first = pods.find((pod) => pod.metadata.labels?.[COMPLETION_INDEX] === '0')
@@ -36,10 +36,7 @@ export async function logOfLoad(client: ApiClient, job: ObjectMetadata): Promise
   return client.text({ verb: 'get', path: `${objectPath(RESOURCES.pods, first.metadata)}/log` })
 }
 
-/**
- * Until then nobody is asked why there are none: an earlier Job of the name may have had reasons of
- * its own.
- */
+/** The age of a Job from which `FailedCreate` Events count. Earlier ones may be of a namesake. */
 const PODS_MADE_WITHIN_MS = 5_000
 
 /** Why the pods of a Job do not start, or are not created; null if no cause is known. */

@@ -68,12 +68,14 @@ export class LoadTestController {
     this.#host.witness.forget(key)
   }
 
-  /** The run is watched from its Job on. The faults that begin with its load wait for no look. */
+  /**
+   * Adds an observation of the testnet, except in steps that have no Job or must not be delayed.
+   */
   async #witnessed({ kind }: LoadTestStep, test: RunningTest): Promise<RunningTest> {
     return ['done', 'wait', 'recordStart'].includes(kind) ? test : this.#host.witness.look(test)
   }
 
-  /** False while a generator does not know where its load may go on. */
+  /** Sends the network's successors to the generators. Returns false while one has not got them. */
   async #tellSuccessors(key: string, test: RunningTest): Promise<boolean> {
     const { object, loadTest, loaded, job } = test
     if (loaded === null || job === undefined || !isOwnedBy(job, object.metadata)) return true
@@ -86,7 +88,7 @@ export class LoadTestController {
     })
   }
 
-  /** Pods are asked for only while they are on their way. */
+  /** Observes a Job. Its pods are listed only while it is starting. */
   async #observe(
     job: KubernetesObject,
     loadTest: KubernetesObject,
@@ -121,10 +123,7 @@ export class LoadTestController {
     return first === metadata.name ? null : first
   }
 
-  /**
-   * What no rule of the kind says and the load generator would refuse, such as a field of another
-   * profile.
-   */
+  /** Gives the verdict Error to a LoadTest that passed the CRD but fails the operator's schema. */
   async #refuse(object: KubernetesObject, status: LoadTestStatus): Promise<null> {
     if (status.verdict !== undefined) return null
     const message = problemsOfObject(object).join('; ').slice(0, 1_000)

@@ -94,7 +94,7 @@ export async function diagnoseFailure(
   return endWithoutResult(host, test, end)
 }
 
-/** An abort also removes the Job, which would go on sending. */
+/** Gives a LoadTest a verdict without a result. An abort also deletes its Job, to stop the load. */
 export async function endWithoutResult(
   host: LoadTestHost,
   test: RunningTest,

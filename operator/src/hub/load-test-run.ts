@@ -32,12 +32,12 @@ export interface LoadTestHost {
 
 /** When a LoadTest is reconciled again if nothing changes. */
 export const POLL_MS = 10_000
-/** While its generators start or end, or are too busy to say that they go on. */
+/** The requeue delay while generators start or finish, or are too busy to report readiness. */
 export const POLL_FAST_MS = 2_000
 
 export interface ReportedTest {
   readonly object: KubernetesObject
-  /** Null where the object is none. */
+  /** The parsed document; null if the object is invalid. */
   readonly loadTest: LoadTest | null
   readonly status: LoadTestStatus
 }

@@ -38,7 +38,9 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
   return POLL_FAST_MS
 }
 
-/** The status goes first: a Job that is gone while the status counts generators is an abort. */
+/**
+ * Deletes a Job whose load has not begun. It resets the status first, or that would be an abort.
+ */
 export async function withdrawJob(host: LoadTestHost, test: RunningTest): Promise<number> {
   const { generators: _, observations: _seen, ...unstarted } = test.status
   const message = 'The testnet was resharded before the load began: it begins on the new network.'

@@ -78,7 +78,7 @@ async function report(
   }
 }
 
-/** An API server may keep conditions in another order than they were written in. */
+/** Sorts the conditions of a status for comparison, since an API server may reorder them. */
 function sorted({ conditions = [], ...status }: LoadTestStatus): LoadTestStatus {
   return { ...status, conditions: conditions.toSorted((a, b) => a.type.localeCompare(b.type)) }
 }

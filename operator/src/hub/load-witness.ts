@@ -34,7 +34,9 @@ interface Watched {
 
 /** A little less than the time between two reconciles of a running LoadTest. */
 const LOOK_EVERY_MS = 8_000
-/** A pod is six kilobytes of text, so those of a large testnet are read less often. */
+/**
+ * The interval of pod listings for each validator, so that large testnets are listed less often.
+ */
 const CENSUS_MS_PER_VALIDATOR = 50
 
 /** Watches the testnets of running LoadTests. What it has seen is kept in their status. */
@@ -48,14 +50,14 @@ export class LoadWitness {
     this.#sources = sources
   }
 
-  /** The LoadTest with one more look in its status, if one is due. Writes nothing. */
+  /** The LoadTest with a new observation in its status, if one is due. Writes nothing. */
   async look<Test extends Watched>(test: Test): Promise<Test> {
     const observations = await this.#observe(test, false)
     if (observations === undefined || observations === test.status.observations) return test
     return { ...test, status: { ...test.status, observations } }
   }
 
-  /** The result with all that was seen of its run, after a last look. */
+  /** Observes the testnet a last time, and adds all observations to the result. */
   async complete(test: Watched, result: LoadResult): Promise<LoadResult> {
     const { testnet, job, loadTest } = test
     const { template } = (job?.['spec'] ?? {}) as Partial<Wire<V1JobSpec>>
@@ -150,7 +152,7 @@ export class LoadWitness {
   }
 }
 
-/** A Fault of somebody else has begun since the last look; it may be deleted before the next. */
+/** Whether a Fault that is not the load test's own has begun and is not recorded yet. */
 function isUnrecorded({ uid, status, isPlanned }: SeenFault, seen: Observations): boolean {
   const { startTime = '', state } = status
   const isNew = Date.parse(startTime) >= Date.parse(seen.since) && state !== 'Failed'

@@ -26,7 +26,7 @@ export interface LoadedTestnet {
    * where it names none and has no validator here; another cluster's registry may be out of reach.
    */
   readonly image: string | null
-  /** The one that serves, among those that may have had its ledger or may get it; oldest first. */
+  /** The serving network with the generations before it and its successors, oldest first. */
   ledger(): readonly LoadedNetwork[]
   /** Its generations with the records of their cuts, oldest first. */
   cutRecords(): readonly Pick<ObservedGeneration, 'network' | 'cut'>[]

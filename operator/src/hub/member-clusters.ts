@@ -33,7 +33,7 @@ export interface MemberClustersOptions {
 
 interface Joined {
   readonly member: MemberCluster
-  /** Of the Secret it was made from: another one means another access. */
+  /** The UID and version of the kubeconfig Secret. A change opens a new session. */
   readonly version: string
 }
 
@@ -65,7 +65,7 @@ export class MemberClusters {
     return this.#joined.get(key)?.member ?? null
   }
 
-  /** False until it is known whether it answers: its Shards look as if they were not there. */
+  /** Whether a cluster has been probed. Before that, its Shards appear to be missing. */
   wasAsked(key: string): boolean {
     return this.#asked.has(key)
   }

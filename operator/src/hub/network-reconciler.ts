@@ -37,7 +37,7 @@ import { RESOURCES } from '../client/resource.ts'
 export interface NetworkReconcilerOptions {
   readonly own: MemberCluster
   readonly genesisCache: GenesisCache
-  /** Of the member clusters. */
+  /** The NodePort range of the member clusters. */
   readonly nodePorts: NodePorts
 }
 
@@ -50,7 +50,7 @@ const REMOVED_MAX = 1_000
 /** Reconciles the genesis, NetworkPolicy and address books of a network in each cluster. */
 export class NetworkReconciler {
   readonly #options: NetworkReconcilerOptions
-  /** Uids of testnets that were removed while we looked. */
+  /** The UIDs of testnets whose removal this process has seen. */
   readonly #removed = new Set<string>()
 
   constructor(options: NetworkReconcilerOptions) {
@@ -58,8 +58,7 @@ export class NetworkReconciler {
   }
 
   /**
-   * The first part of a genesis says that a generation exists: what is not recorded here is never
-   * applied anywhere.
+   * Records a generation by writing its first genesis ConfigMap, before anything else is applied.
    */
   async record(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
     await this.publish(await this.#options.genesisCache.of(network, snapshot), snapshot)
@@ -279,7 +278,7 @@ export class NetworkReconciler {
     if (this.#removed.size > REMOVED_MAX && oldest !== undefined) this.#removed.delete(oldest)
   }
 
-  /** The same, of a testnet that is no more. */
+  /** Like `removeOrphans`, for a testnet that no longer exists. */
   async removeOrphansOfRemoved(
     members: readonly MemberCluster[],
     testnet: { readonly namespace?: string; readonly name: string },
@@ -307,7 +306,9 @@ export class NetworkReconciler {
     }
   }
 
-  /** In another cluster an object says itself which testnet it belongs to. */
+  /**
+   * Annotates an object for another cluster with its testnet's UID, in place of an owner reference.
+   */
   #marked(
     member: MemberCluster,
     object: KubernetesObject,
@@ -329,7 +330,7 @@ export class NetworkReconciler {
   }
 }
 
-/** Conditional on the cached version: a conflict leads to another reconcile. */
+/** Applies an object at its cached version. A conflict leads to another reconcile. */
 async function apply(
   informers: KindInformers,
   { writer }: MemberCluster,

@@ -7,7 +7,7 @@ import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
 import { collectionPath, objectPath, RESOURCES } from '../client/resource.ts'
 
-/** The faults and the result of a load test wait as long for a cluster that does not answer. */
+/** The timeout of each request, which also delays a load test's faults and result. */
 const ANSWER_MS = 5_000
 const PAGE = '100'
 

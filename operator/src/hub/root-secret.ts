@@ -44,7 +44,7 @@ export async function ensureRoot(
   return { secret: createRootSecret(), metadata: { name: '' }, retired: 0 }
 }
 
-/** Null when there is none. */
+/** Reads a testnet's root Secret; null when there is none. */
 export async function readRoot(
   client: ApiClient,
   { metadata }: KubernetesObject,

@@ -47,8 +47,7 @@ export async function reconcileRpcService(
 }
 
 /**
- * What the status says of it: nothing where it leads nowhere, because all validators are in other
- * clusters.
+ * The `endpoints` of a status; absent without the Service, or without validators in this cluster.
  */
 export function endpointsIn(
   { object: { metadata }, shards }: TestnetSnapshot,

@@ -25,7 +25,7 @@ export type SafetyHost = Pick<
 
 /** The safety check of a load that has ended, or of a resharding's cut. */
 interface WantedCheck extends Omit<SafetySnapshot, 'job'> {
-  /** Of its Job. */
+  /** The name of its Job. */
   readonly name: string
   readonly owner: KubernetesObject
   readonly create: () => Promise<SafetyOutcome | Cause>

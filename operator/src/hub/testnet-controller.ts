@@ -52,7 +52,7 @@ export interface TestnetControllerOptions {
   readonly addressOf?: KeyCoordinatorOptions['addressOf']
 }
 
-/** Keeps a Testnet until nothing of it is left in other clusters. */
+/** The finalizer that keeps a Testnet until nothing of it is left in other clusters. */
 const FINALIZER = 'shardnet.dev/testnet'
 const SOON_MS = 2_000
 
@@ -142,9 +142,8 @@ export class TestnetController {
   }
 
   /**
-   * Owner references reach no other cluster: there the hub removes what a deleted testnet had. At
-   * home they do it alone, so that a namespace can go without an operator. Returns whether it
-   * wrote.
+   * Sets the finalizer only while a testnet uses other clusters, which owner references do not
+   * reach. Without it a namespace can be deleted with no operator. Returns whether it wrote.
    */
   async #setFinalizer({ object, desired, hub }: TestnetSnapshot): Promise<boolean> {
     const { finalizers = [] } = object.metadata
@@ -183,8 +182,8 @@ export class TestnetController {
   }
 
   /**
-   * A generation that is to be made takes a number that none had before, which only the root Secret
-   * knows. A resharding also needs its key.
+   * Plans a testnet. A new generation or a resharding also needs the root Secret, which has the
+   * last generation number and the owner's key.
    */
   async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
     const key = keyOf(snapshot.object)
@@ -202,7 +201,7 @@ export class TestnetController {
     return planned({ ...observed, lastGeneration: root?.retired ?? 0 })
   }
 
-  /** What was applied once and may have been lost since: keys, genesis, addresses. */
+  /** Restores keys, genesis and address books that were deleted or changed. */
   async #restore(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
     const { sets } = hub.plan
     for (const network of new Set(sets.map((set) => set.network)))
@@ -218,10 +217,7 @@ export class TestnetController {
     }
   }
 
-  /**
-   * An earlier testnet of this name left Shards where its owner could not be reached. They go
-   * before ours come.
-   */
+  /** Deletes the Shards that an earlier testnet of this name left in an unreachable cluster. */
   async #removeOrphans({ orphans }: TestnetSnapshot): Promise<number> {
     for (const { object, member } of orphans) {
       if (object.metadata.deletionTimestamp === undefined && member.isReachable) {
@@ -320,7 +316,7 @@ export class TestnetController {
     return Number.POSITIVE_INFINITY
   }
 
-  /** The testnets that an object in any cluster belongs to. */
+  /** The `namespace/name` of the testnet that an object belongs to, or null. */
   static keyOf({ metadata }: KubernetesObject): string | null {
     const testnet = metadata.labels?.[LABEL.testnet]
     return testnet === undefined ? null : `${metadata.namespace ?? ''}/${testnet}`
@@ -342,7 +338,7 @@ function isStatusOutdated(
   )
 }
 
-/** A generation that is slow to go must not freeze the status of those that stay. */
+/** Whether the plan only awaits deletions, which must not hold back the status. */
 function isWaitingForRemovals({ plan, actions }: HubPlan, { hub }: TestnetSnapshot): boolean {
   const sets = hub.observed.generations.flatMap(({ shards }) => shards)
   const going = new Set(sets.filter(({ isGoing }) => isGoing).map((set) => set.plan))

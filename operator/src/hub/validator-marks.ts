@@ -14,7 +14,7 @@ interface Address {
   readonly name: string
 }
 
-/** A kubelet updates a mounted ConfigMap about once a minute, and at once when its pod changes. */
+/** Annotates a pod, which makes its kubelet update mounted ConfigMaps at once, not in a minute. */
 export async function refreshMounts({ writer }: Access, pod: Address): Promise<void> {
   const found = { apiVersion: 'v1', kind: 'Pod', metadata: pod }
   await writer.annotate(found, { [REFRESHED]: new Date().toISOString() })
@@ -37,7 +37,7 @@ export async function admitKey(own: Access, pod: Address, key: string): Promise<
   return admitted === undefined ? own.writer.annotate(claim, { [PEER_KEY]: key }) : admitted === key
 }
 
-/** By a list, so that the operator needs no right to get. */
+/** Reads one object by a list request, so that the operator needs no `get` permission. */
 async function find({ session }: Access, resource: Resource, { namespace, name }: Address) {
   const query = { fieldSelector: `metadata.name=${name}` }
   const items = await session.client.list(resource, namespace, query)

@@ -2,15 +2,18 @@ import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
-/** One idempotent step of a plan, which the local or the Kubernetes backend executes. */
+/** One idempotent step of a testnet's plan, which the local or the Kubernetes backend executes. */
 export type Action =
   /** Make genesis and keys of a generation: a successor's, if it names a `predecessor`. */
   | { readonly kind: 'createNetwork'; readonly network: NetworkPlan }
-  /** Make a set of validators be what the plan says: new, or changed in what is not genesis. */
+  /** Create a set of validators, or update its settings that are not part of the genesis. */
   | {
       readonly kind: 'applyShard'
       readonly shard: ShardPlan
-      /** Of it, validators that may be taken down at a time. Left out, its share of f. */
+      /**
+       * The set's disruption budget: how many validators may be down at once. By default its part
+       * of f.
+       */
       readonly maxUnavailable?: number
     }
   /**
@@ -34,18 +37,18 @@ export type Action =
     }
   /** Stop a set of validators; afterwards keep its data or not. */
   | { readonly kind: 'removeShard'; readonly shard: ShardPlan; readonly data: 'Delete' | 'Retain' }
-  /** Forget a generation that has no sets any more. */
+  /** Remove a generation that has no sets left. */
   | {
       readonly kind: 'removeNetwork'
       readonly network: NetworkPlan
       readonly data: 'Delete' | 'Retain'
     }
 
-/** A condition of the testnet that follows from the plan, without timestamps. */
+/** A Kubernetes-style condition of a testnet that the planner derives, without timestamps. */
 export interface PlannedCondition {
   readonly type: 'Ready' | 'Progressing' | 'Degraded'
   readonly status: 'True' | 'False'
-  /** CamelCase. */
+  /** The machine-readable cause, in CamelCase. */
   readonly reason: string
   readonly message: string
 }

@@ -28,7 +28,9 @@ export interface PartFound {
   readonly gateways: ShardStatus['gateways']
 }
 
-/** @param port the one of a gateway for other validators, or the one for clients. */
+/**
+ * Builds an address book. @param port `address` for the gateways' peer ports, `http` for their RPC.
+ */
 export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'http'): AddressBook {
   const remote = parts.filter(({ isHere }) => !isHere)
   return {

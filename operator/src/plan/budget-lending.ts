@@ -19,7 +19,7 @@ export interface SetProgress {
 interface Part {
   readonly shard: ShardPlan
   readonly found: ObservedShard | undefined
-  /** Budget while nothing is rolled out. */
+  /** Its disruption budget outside a rollout. */
   readonly rest: number
   /** Budget that its cluster was told last; 0 where there is none yet. */
   readonly reported: number
@@ -115,7 +115,7 @@ function borrowerOf(parts: readonly Part[]): Part | undefined {
   return next?.rest === 0 ? next : undefined
 }
 
-/** A budget was taken for somebody, who may not have it yet. */
+/** Whether a part has given up budget, which its borrower may not have received yet. */
 function isLent(parts: readonly Part[]): boolean {
   return parts.some(({ found, reported, rest }) => found !== undefined && reported < rest)
 }
@@ -145,7 +145,7 @@ function applied(shard: ShardPlan, maxUnavailable: number): ApplyShard {
   return { kind: 'applyShard', shard, maxUnavailable }
 }
 
-/** Whether an action takes budget away and nothing else, which needs no turn. */
+/** Whether an action only lowers a disruption budget, and so need not wait for its turn. */
 export function isLowering(
   { shard, maxUnavailable }: ApplyShard,
   observed: ObservedTestnet,

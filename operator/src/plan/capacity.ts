@@ -6,7 +6,7 @@ import { placeOf, type ShardPlan } from './shard-plan.ts'
 export interface ClusterCapacity {
   /** Null is the hub's own. */
   readonly name: string | null
-  /** Most validators that may be placed there; null where nobody said. */
+  /** Maximum number of validators that may be placed there; null for no limit. */
   readonly capacity: number | null
   /** Validators that other testnets have there, or are being given. */
   readonly others?: number

@@ -25,7 +25,7 @@ export type CeremonyStep =
       /** An entry or the registry was refused: waiting may not be enough. */
       readonly isRefused: boolean
     }
-  /** In place of the parameters, and only once: no validator accepts a second registry. */
+  /** Replace the parameters by the registry. No validator accepts a second one. */
   | { readonly kind: 'publishRegistry'; readonly draft: Genesis }
   | { readonly kind: 'publishGenesis'; readonly genesis: Genesis }
 

@@ -30,13 +30,13 @@ function differenceOf(before: unknown, after: unknown): readonly [string, string
   return [textOf(was), textOf(is)]
 }
 
-/** Whether a change needs another generation, or is forbidden. */
+/** Whether an edit of a Testnet needs a new network generation or changes the immutable genesis. */
 export function changesNetwork(before: Testnet, after: Testnet): boolean {
   const spec = { ...after.spec, reshard: 'Never' } as const
   return problemsOfChange(before, { ...after, spec }).length > 0
 }
 
-/** Whether a permitted change starts a new, empty network. */
+/** Whether an edit of a Testnet replaces its network by an empty one, under `reshard: Recreate`. */
 export function discardsLedger(before: Testnet, after: Testnet): boolean {
   return after.spec.reshard === 'Recreate' && changesNetwork(before, after)
 }

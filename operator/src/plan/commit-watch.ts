@@ -4,7 +4,7 @@ import { faultyMaxOf } from '@shardnet/protocol/wire'
 /** The committed heights that some validators of a set gave at one time. */
 export interface Heights {
   readonly atMs: number
-  /** By name; null for one that was asked and did not answer. */
+  /** The heights by validator name; null for one that did not answer. */
   readonly of: ReadonlyMap<string, number | null>
   /** Those that refuse transactions for lack of disk space. They may still commit empty blocks. */
   readonly lowOnDisk?: readonly string[]
@@ -33,11 +33,11 @@ export interface CommitWatch {
 
 interface Suspicion {
   readonly reason: 'NoAnswer' | 'ValidatorsBehind' | 'DiskLow'
-  /** Once can be a busy machine. */
+  /** Whether it was a suspect in the previous poll too. A single time may be a busy machine. */
   readonly isRepeated: boolean
 }
 
-/** `unknown` lasts from the first answer until the height rises or has stood for too long. */
+/** Whether a shard commits. It is `unknown` until the height rises or has stalled for too long. */
 export type CommitState = 'committing' | 'stalled' | 'silent' | 'unknown'
 
 const STALLED_AFTER_MS_MIN = 15_000
@@ -78,7 +78,7 @@ export function commitWatchAfter(
   return { ...anew, answered, hasRisen: true, roseWithReady }
 }
 
-/** What more than a third of those that answered have reached: no single validator's word. */
+/** The height that more than a third of the answering validators have reached. */
 function heightOf({ of }: Pick<Heights, 'of'>): number | null {
   const heights = [...of.values()].flatMap((height) => height ?? [])
   return heights.sort((one, other) => other - one)[Math.floor(heights.length / 3)] ?? null

@@ -8,7 +8,7 @@ export interface ConditionUpdate {
   readonly message: string
 }
 
-/** Why something is as it is. */
+/** The reason and message of a condition. */
 export type Cause = Pick<ConditionUpdate, 'reason' | 'message'>
 
 const MESSAGE_CHARACTERS_MAX = 1_024

@@ -20,9 +20,9 @@ export interface CutCheck {
 }
 
 const RETRY_MS_MIN = 60_000
-/** Copies from other clusters are traffic that clouds charge for. */
+/** The longest retry delay. Retries are rare because clouds charge for copies between clusters. */
 const RETRY_MS_MAX = 3_600_000
-/** A condition's message has to hold the detail and the advice. */
+/** Maximum length of the detail, so that a condition's message also has room for the advice. */
 const DETAIL_CHARACTERS_MAX = 500
 
 /**

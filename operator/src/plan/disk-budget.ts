@@ -17,7 +17,9 @@ const DISK_SHARE = { pods: 0.8, local: 1 } as const
 /** What runs the validators. */
 export type Backend = keyof typeof DISK_SHARE
 
-/** Three epochs then take half of a budget, and the state can grow into the rest. */
+/**
+ * The budget's size in epochs. Three then take half of it, and the state can grow into the rest.
+ */
 const EPOCHS_PER_BUDGET = 6
 const MEBIBYTE = 2 ** 20
 
@@ -26,7 +28,10 @@ export function diskBytesMaxOf(size: Quantity, backend: Backend): number {
   return Math.floor(quantityBytes(size) * DISK_SHARE[backend])
 }
 
-/** For a Testnet that names none. Where nothing fits it is the least, and `diskProblem` refuses. */
+/**
+ * The default `epochBytes` for a disk budget. If nothing fits it is the minimum, and `diskProblem`
+ * refuses the disk.
+ */
 export function chooseEpochBytes(network: DiskFactors, diskBytesMax: number): number {
   const share = Math.floor(diskBytesMax / EPOCHS_PER_BUDGET)
   const fitting = epochBytesFitting(network, diskBytesMax)

@@ -2,7 +2,7 @@ import type { Blocker } from './hub-plan.ts'
 
 /** A step of the hub that did not succeed. */
 export interface FailedStep {
-  /** Where; null is the hub's own. */
+  /** The cluster of the step; null for the hub's own. */
   readonly cluster: string | null
   /** HTTP status of an API server's answer; null when it failed before any was asked. */
   readonly status: number | null

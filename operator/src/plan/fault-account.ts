@@ -6,25 +6,23 @@ import { msOf } from './fault-order.ts'
 import { windowOf } from './fault-plan.ts'
 import { clusterText, hitText, isCutShort, shortestMs, validatorsText } from './fault-words.ts'
 
-/**
- * What one fault of a load test did, on one machine or in clusters. Times are Unix milliseconds.
- */
+/** The observed outcome of one fault of a load test: whom it hit and when, in Unix milliseconds. */
 export interface FaultCourse {
-  /** How many validators the selector chose; undefined if it never came to that. */
+  /** The number of validators that the selector chose; undefined if the fault never began. */
   readonly selected: number | undefined
   readonly hit: number
-  /** Those that it hit, in words. */
+  /** The validators that it hit, as text for the report. */
   readonly whom: string
-  /** The shard of each of them, if all are known. */
+  /** The shard of each validator that it hit, if all are known. */
   readonly shards?: readonly number[] | undefined
   readonly startMs: number | undefined
-  /** Undefined while it lasts. */
+  /** When the fault ended; undefined while it lasts. */
   readonly endMs: number | undefined
-  /** For how long it lasted where that was shortest, if not from its start to its end. */
+  /** The fault's shortest duration in any cluster. Set only if it ended early there. */
   readonly lastedMs?: number | undefined
-  /** Clusters of which nobody knows what it did there. */
+  /** The clusters in which the fault's outcome is unknown. */
   readonly unknownIn?: readonly string[]
-  /** What else is known, such as why a validator was not hit. */
+  /** Remarks for the report, such as why a validator was not hit. */
   readonly notes: readonly string[]
 }
 
@@ -39,8 +37,9 @@ export interface FaultAccount {
 type LoadSpan = Pick<LoadResult, 'startedAt' | 'elapsedMs' | 'interrupted'>
 
 /**
- * The marks and deviations of the faults of a load test. Pure.
- * @param courses one for each fault; null for one that is gone without a trace.
+ * Turns the outcomes of a load test's faults into marks for the report's timeline, and sentences on
+ * how they deviated from the plan. Pure. @param courses one for each fault; null for one that was
+ * deleted without a trace.
  */
 export function accountOfFaults(
   faults: readonly FaultPlan[],

@@ -65,7 +65,7 @@ export function planFaultAction(observed: ObservedFault): FaultAction {
   return { kind: 'inject', work }
 }
 
-/** The fault is planned for the whole network, so that its rules name the peers elsewhere too. */
+/** The steps for this cluster, from a plan for the whole network so that rules name all peers. */
 function stepsHere(
   { metadata, spec }: Fault,
   order: FaultOrder,
@@ -94,12 +94,12 @@ export interface FaultOutcome {
   readonly undoneMs?: number
 }
 
-/** Between two attempts. */
+/** The delay before a failed step is retried. */
 const SOON_MS = 1_000
-/** A pause is asked for in pieces: a validator takes a minute at most. */
+/** The longest pause of one request. Validators allow a minute, so longer ones are renewed. */
 export const PAUSE_MS_MAX = 50_000
 
-/** What a member reports after an action, and after how long it looks again. Pure. */
+/** The report of a member after an action, and the delay until its next reconcile. Pure. */
 export function planAfterFaultAction(
   { kind, work }: Extract<FaultAction, { work: FaultWork }>,
   outcome: FaultOutcome,
@@ -128,7 +128,7 @@ export function planAfterFaultAction(
   return { report, againMs: over ? null : Math.max(0, againMs) }
 }
 
-/** A new leader has hit nobody yet: what the one before it reported stays true. */
+/** The validators that were hit, merged with what an earlier leader reported. */
 function hitsOf(
   { steps, before }: FaultWork,
   { hit }: FaultOutcome,

@@ -55,12 +55,12 @@ export function endOfFault(fault: FaultPlan, order: FaultOrder, firstHitMs = Inf
   return Math.min(firstHitMs, orderedMs + LATE_MS_MAX) + forMs
 }
 
-/** A moment with its milliseconds: faults are marked on the time line of a load. */
+/** Formats a time as RFC 3339 with milliseconds. */
 export function exactMoment(ms: number): string {
   return new Date(ms).toISOString()
 }
 
-/** The milliseconds of a moment that may be missing. */
+/** Parses an optional RFC 3339 time into Unix milliseconds. */
 export function msOf(moment: string | undefined): number | undefined {
   return moment === undefined ? undefined : Date.parse(moment)
 }

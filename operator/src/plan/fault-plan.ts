@@ -6,16 +6,18 @@ import type { FaultPlan } from '../api/fault.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { faultyMax, type Part } from './placement.ts'
 
-/** One shard at the moment of a fault. Its validators are those that began in it. */
+/**
+ * What fault planning needs to know of one shard: its size, its current proposer and its placement.
+ */
 export interface ObservedCommittee {
   readonly shard: number
-  /** Validators of the committee, running or not. */
+  /** The number of validators in the committee, running or not. */
   readonly size: number
-  /** Who may propose in the view of the moment; null when nobody could tell. */
+  /** The proposer of the current view; null if it is unknown. */
   readonly proposer: FaultTarget | null
-  /** Validators move between the shards of its network. */
+  /** Whether seats are drawn at random, so that a validator's id need not be its seat. */
   readonly hasDrawnSeats?: boolean
-  /** Where its validators run; left out on one machine. */
+  /** Which of its validators run in which cluster; absent for a local testnet. */
   readonly parts?: readonly Part[]
 }
 
@@ -31,7 +33,7 @@ export interface FaultTarget {
  */
 export type LinkRuleShape = Omit<LinkRuleOrder, 'forMs'>
 
-/** What is done to one validator, and undone when the fault is over. */
+/** A fault's action on one validator: kill it, pause it, or shape its links by rules. */
 export type FaultStep =
   | { readonly kind: 'kill'; readonly target: FaultTarget }
   | { readonly kind: 'pause'; readonly target: FaultTarget }
@@ -44,11 +46,9 @@ export type FaultStep =
 /** The steps of one fault, with a warning for each shard that it leaves without a quorum. */
 export interface FaultSteps {
   readonly steps: readonly FaultStep[]
-  /** Shards that cannot commit while the fault lasts. */
+  /** A sentence for each shard that cannot commit while the fault lasts. */
   readonly warnings: readonly string[]
-  /**
-   * Selected shards whose proposer was asked for and is unknown: each is a target that is missed.
-   */
+  /** The selected shards whose proposer is unknown, so that the fault misses it. */
   readonly unheard: readonly number[]
 }
 
@@ -60,7 +60,10 @@ export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly fo
   }
 }
 
-/** The clusters, shards and validators of a selector that the testnet does not have. */
+/**
+ * One problem for each cluster, shard or validator that a fault's selector names and the testnet
+ * lacks.
+ */
 export function problemsOfSelector(
   { selector }: Pick<FaultPlan, 'selector'>,
   committees: readonly ObservedCommittee[],

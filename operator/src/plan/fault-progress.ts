@@ -19,7 +19,7 @@ export type FaultSeen =
   | { readonly kind: 'notHanded'; readonly problem?: string | undefined }
   | { readonly kind: 'handed'; readonly report: FaultReport | undefined }
 
-/** What the hub writes about a Fault, and after how long it looks again. */
+/** The status that the hub writes for a Fault, and the delay until its next reconcile. */
 export interface FaultUpdate {
   readonly status: FaultStatus
   readonly condition: ConditionUpdate
@@ -28,7 +28,7 @@ export interface FaultUpdate {
 
 type Ordered = FaultStatus & { readonly order: FaultOrder }
 
-/** A member reports within a second or two. */
+/** The time after which a member that has not reported counts as silent. */
 const SILENT_MS = 15_000
 const UNREACHABLE = 'the cluster cannot be reached'
 const SILENT = 'no operator with the member role reports from there'

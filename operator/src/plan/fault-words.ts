@@ -3,7 +3,7 @@ import type { FaultInCluster, FaultStatus } from '../api/fault-status.ts'
 import { targetsOfNames, windowOf } from './fault-plan.ts'
 
 const SHARDS_NAMED_MAX = 6
-/** Timers and answers take a moment: a fault that is shorter by less has lasted its time. */
+/** The tolerance by which a fault may be shorter than planned and still count as complete. */
 const SHORT_BY_MS = 1_000
 
 /** Such as `1 validator`. */
@@ -11,7 +11,7 @@ export function validatorsText(count: number): string {
   return `${count} ${count === 1 ? 'validator' : 'validators'}`
 }
 
-/** That the proposers of so many shards are unknown. */
+/** The sentence that says in how many shards the proposer is unknown. */
 export function unheardText(shards: number): string {
   return `In ${shards} ${shards === 1 ? 'shard' : 'shards'} no validator told who proposes.`
 }
@@ -45,12 +45,12 @@ function rangesText(numbers: readonly number[]): string {
     .join(', ')
 }
 
-/** Whether a fault that lasted so long ended before its time. */
+/** Whether a fault that lasted `lastedMs` ended early. */
 export function isCutShort(fault: FaultPlan, lastedMs: number): boolean {
   return lastedMs < windowOf(fault).forMs - SHORT_BY_MS
 }
 
-/** For how long a fault lasted where it was cut shortest; null if it was nowhere cut short. */
+/** A fault's shortest duration in any cluster; null if it ended early in none. */
 export function shortestMs(fault: FaultPlan, clusters: readonly FaultInCluster[]): number | null {
   const lengths = clusters.flatMap(({ startTime, endTime }) =>
     startTime === undefined || endTime === undefined

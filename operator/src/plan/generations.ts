@@ -47,9 +47,7 @@ export function partsOf(desired: Testnet, found: ObservedGeneration): readonly P
   return placementOf({ ...desired, spec })
 }
 
-/**
- * A generation is the wanted one when genesis and places are: disks hold a ledger and do not move.
- */
+/** Whether a generation's genesis and placement match the Testnet. */
 export function isWanted(desired: Testnet, found: ObservedGeneration): boolean {
   if (!isSameNetwork(found.network, networkPlanFor(desired, found.network))) return false
   const places = new Set(placementOf(desired).map(placeOf))

@@ -17,7 +17,7 @@ export interface GeneratorEnd {
   readonly finishedAt: string
 }
 
-/** The ends of those pods that failed. */
+/** How each failed pod of a Job terminated. */
 export function failedGenerators(pods: readonly KubernetesObject[]): readonly GeneratorEnd[] {
   return pods.flatMap((pod) => {
     const status = (pod['status'] ?? {}) as Wire<V1PodStatus>
@@ -38,8 +38,8 @@ export function failedGenerators(pods: readonly KubernetesObject[]): readonly Ge
 }
 
 /**
- * Why a load of several pods ended without a result: the first end is the reason, the others
- * followed from it. What a generator says of itself is an error; what befell it aborted the run.
+ * The verdict and reason of a load that ended without a result, from the first pod that terminated.
+ * A generator's own failure is an Error; an outside cause makes it Aborted.
  */
 export function endOfLoad(
   ends: readonly GeneratorEnd[],
@@ -64,7 +64,7 @@ export function endOfLoad(
 
 const WORDS_CHARACTERS_MAX = 600
 
-/** The end of a log says why; that the load went on before that does not matter. */
+/** A pod's termination message without its progress lines, shortened. */
 function lastMessage(log: string): string {
   const lines = log.split('\n').filter((line) => line !== '' && !/^\d+ s of load$/.test(line))
   return lines.join('\n').slice(0, WORDS_CHARACTERS_MAX)

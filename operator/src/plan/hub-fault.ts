@@ -41,11 +41,11 @@ export type HubFaultStep =
   | ({ readonly kind: 'report'; readonly warnings: readonly string[] } & FaultUpdate)
 
 const NOBODY = 'The selector chooses no validator.'
-/** A busy shard is asked again who proposes, until a fault is so late. */
+/** How long after a fault's start time the hub keeps asking for an unknown proposer. */
 const PROPOSERS_WITHIN_MS = 8_000
 const ASK_AGAIN_MS = 250
 const RETRY_MS = 5_000
-/** A Fault may be created a little before its testnet; one that waits longer was forgotten. */
+/** Maximum wait of a Fault for its testnet to be created. */
 const TESTNET_WITHIN_MS = 600_000
 
 /** Whether nothing more happens to a Fault. */

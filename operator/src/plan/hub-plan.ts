@@ -92,7 +92,7 @@ function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSn
   return { ...plan, actions: [...plan.actions, ...changed] }
 }
 
-/** Only a network that is yet to be made is refused: one from before epochs needs no such disks. */
+/** The blocker for disks that are too small for a network that is about to be created. */
 function diskBlocker({ spec }: Testnet, { actions, disk }: Plan): Blocker | null {
   if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
   const message = diskProblem(disk, spec.storage.size, 'pods')

@@ -5,13 +5,13 @@ import { setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 
 /** Network id and neighbours of a set: what a member cluster cannot know by itself. */
 export interface HubKnowledge {
-  /** Null during a ceremony. */
+  /** The network id; null during a ceremony. */
   readonly networkId: string | null
   /** All sets of the plan: of its network, and of the other one in a resharding. */
   readonly parts: readonly ShardPlan[]
   /** Whether the set is in another cluster than the hub. */
   readonly isAbroad?: boolean
-  /** Left out, its share of f. */
+  /** The set's disruption budget; by default its part of f. */
   readonly maxUnavailable?: number | undefined
 }
 

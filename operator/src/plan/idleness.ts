@@ -1,4 +1,4 @@
-/** What one set of validators last told of its work. */
+/** The latest height and commit rate that one set of validators reported. */
 export interface WorkReport {
   /** Tells the set from the others of its testnet, older generations' among them. */
   readonly set: string
@@ -8,20 +8,19 @@ export interface WorkReport {
   readonly lastCommitTime?: string | undefined
 }
 
-/** From which report of a set to which its validators told that they executed nothing. */
+/** The time span in which a set's reports showed no executed transaction. */
 interface IdleSpan {
   readonly report: WorkReport
   readonly fromMs: number
   readonly toMs: number
 }
 
-/** What was seen of each set since somebody began to look. */
+/** The current idle span of each set. */
 export type Idleness = ReadonlyMap<string, IdleSpan>
 
 /**
- * What is seen after another look. Only what is told is evidence: silence ends a span, and a report
- * that was seen before does not make it longer, because whoever told it may be away by now. An idle
- * shard makes blocks all the same, so that its height says which report is a new one.
+ * Updates the idle spans with new reports. Silence ends a span, and only a new report extends it.
+ * An idle shard still makes blocks, so a new height identifies a new report.
  */
 export function idlenessAfter(
   before: Idleness,

@@ -1,4 +1,4 @@
-/** What a field that is not followed does, and what takes its place. */
+/** The forbidden fields of a kubeconfig, each with the reason and its alternative. */
 const REFUSED = {
   users: {
     exec: ['runs a program', 'token'],

@@ -1,7 +1,7 @@
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { Cause } from './conditions.ts'
 
-/** A validator that is away for less may be back in a moment, and the run better with it. */
+/** How long a load waits for missing validators before it begins without them. */
 export const MISSING_FOR_MS = 60_000
 
 /** A Testnet as a LoadTest that has not begun sees it. */

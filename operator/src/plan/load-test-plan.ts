@@ -11,7 +11,7 @@ export interface LoadTestSnapshot {
   readonly testnet: {
     /** What keeps a load from beginning on it. */
     readonly obstacle: Cause | null
-    /** The one that takes transactions. */
+    /** The number of the serving generation. */
     readonly generation: number
     /** That generation has the ledger of the one before. */
     readonly isInherited: boolean
@@ -25,7 +25,9 @@ export interface LoadTestSnapshot {
   readonly ahead: string | null
 }
 
-/** Another chain in the place of a testnet: only its generators can tell how it is. */
+/**
+ * A stand-in for the testnet when a LoadTest targets another chain, which the operator cannot see.
+ */
 export function observedChain(isAllowed: boolean): LoadTestSnapshot['testnet'] {
   const message =
     'spec.chain is turned off, because it lets a LoadTest use Secrets and reach any address. The chart value otherChains=true of the operator turns it on.'
@@ -40,7 +42,7 @@ export interface OpenLoadTest {
   readonly createdMs: number
 }
 
-/** Whose turn it is among them: who has begun goes on, then they go by their age. Pure. */
+/** The load test whose turn it is: one that has started, or else the oldest. Pure. */
 export function firstInLine(tests: readonly OpenLoadTest[]): string | null {
   const [first] = tests.toSorted(
     (one, other) =>
@@ -129,7 +131,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
   return hasBegun ? { kind: 'pollResult' } : awaited(job)
 }
 
-/** Machines may be on the way. Load tests behind this one wait as long. */
+/** Maximum wait for a Job's pods to start, which allows for new nodes. */
 export const KEPT_FROM_START_MS_MAX = 600_000
 export const RUNNING: Cause = { reason: 'Running', message: 'The load is running.' }
 export const CHECKING: Cause = {

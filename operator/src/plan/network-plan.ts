@@ -18,9 +18,9 @@ export interface Predecessor {
  */
 export interface NetworkPlan {
   readonly testnet: string
-  /** Counts the networks that this testnet has been, from 1. */
+  /** The number of this network among the testnet's successive networks, from 1. */
   readonly generation: number
-  /** Public seed of accounts and workload. */
+  /** The public seed from which accounts and workload are derived. */
   readonly seed: string
   readonly shards: number
   readonly validatorsPerShard: number
@@ -30,9 +30,7 @@ export interface NetworkPlan {
   /** The network whose ledger it inherits; absent if it begins with the accounts of its genesis. */
   readonly predecessor?: Predecessor | undefined
   readonly accounts: {
-    /**
-     * Of an inherited ledger: the shards of its first network, for which the accounts were made.
-     */
+    /** For an inherited ledger, the number of shards for which its accounts were first funded. */
     readonly shards?: number | undefined
     readonly perShard: number
     /** Balance of each account in decimal digits. */
@@ -54,7 +52,9 @@ export function networkPlanOf(
   return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax))
 }
 
-/** Generation 1 of a Testnet that begins with the ledger of a network funded for so many shards. */
+/**
+ * Generation 1 of a Testnet that begins with snapshots, whose accounts were funded for `shards`.
+ */
 export function seededPlanOf(testnet: Testnet, shards: number, backend: Backend): NetworkPlan {
   const seeded = (epochBytes: number): NetworkPlan => {
     const network = networkWith(testnet, 1, epochBytes)
@@ -64,7 +64,7 @@ export function seededPlanOf(testnet: Testnet, shards: number, backend: Backend)
   return seeded(chooseEpochBytes(seeded(DEFAULT_PROTOCOL.epochBytes), diskBytesMax))
 }
 
-/** The network of a Testnet as the successor of a generation that has so many accounts. */
+/** The network of a Testnet as the successor of `from`, with epochs sized for its accounts. */
 export function successorPlanOf(
   testnet: Testnet,
   generation: number,
@@ -83,7 +83,7 @@ export function successorPlanOf(
   }
 }
 
-/** What the disks of a network depend on, when its shards share so many accounts. */
+/** The inputs of a network's disk needs, with `accounts` spread evenly over its shards. */
 export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFactors {
   const { shards, validatorsPerShard, protocol } = network
   const perShard = Math.ceil(accounts / shards)
@@ -116,20 +116,20 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
   }
 }
 
-/** Whether two plans are equal apart from their generation. */
+/** Whether two network plans are equal apart from their generation number. */
 export function isSameNetwork(one: NetworkPlan, other: NetworkPlan): boolean {
   return isDeepStrictEqual({ ...one, generation: 0 }, { ...other, generation: 0 })
 }
 
 /**
- * Whether a ceremony or periodic moves decide who sits where. A set is then no committee, and the
- * network has configurations.
+ * Whether a network draws its committees at random, by a ceremony or by periodic moves, so that a
+ * validator's id need not be its seat.
  */
 export function hasDrawnSeats(network: Pick<NetworkPlan, 'protocol' | 'keys'>): boolean {
   return network.keys === 'Distributed' || hasMoves(network)
 }
 
-/** Whether validators move between shards, so that any two may come to share a committee. */
+/** Whether a network periodically moves validators between shards. */
 export function hasMoves({ protocol }: Pick<NetworkPlan, 'protocol'>): boolean {
   return protocol.reconfigureEveryMs > 0
 }

@@ -5,32 +5,29 @@ import type { ShardPlan } from './shard-plan.ts'
 
 /** The observed state of one set: the validators of one shard in one cluster. */
 export interface ObservedShard {
-  /** What the set was last told to be. */
+  /** The plan that was last applied to the set. */
   readonly plan: ShardPlan
-  /** Validators that are up and have caught up. */
+  /** The number of validators that are up and have caught up. */
   readonly readyValidators: number
-  /** Its shard was seen to commit, whoever sits there. Left out where nobody watches that. */
+  /** Whether its shard was seen to commit; absent where nobody monitors that. */
   readonly isCommitting?: boolean | undefined
-  /** Validators of a successor whose status has the standby phase `standingBy`. */
+  /** The number of a successor's validators that stand by for the ledger. */
   readonly standbyValidators?: number | undefined
-  /** What one of its other validators in standby waits for, as a sentence. */
+  /** A sentence on what keeps one of its validators from standing by. */
   readonly waitsFor?: string | undefined
-  /** Accounts in its shard's state, as a validator reported them. */
+  /** The number of accounts in its shard's state, as a validator reported it. */
   readonly accounts?: number | undefined
-  /** What the last `requestDrain` gave it. */
+  /** The drain request that the last `requestDrain` action gave the set. */
   readonly drainRequest?: DrainRequest | undefined
-  /** Its shard's latest proved drain. That of shard 0 has to outlast the request. */
+  /** Its shard's latest proved drain. Shard 0 must keep it after the request is withdrawn. */
   readonly drain?: ProvedDrain | undefined
-  /** It is being removed. */
+  /** Whether the set is being deleted. */
   readonly isGoing?: boolean
-  /**
-   * Validators of it that may be taken down at a time, as it was told last. Left out, its share of
-   * f.
-   */
+  /** The disruption budget that was last applied to the set; by default its part of f. */
   readonly maxUnavailable?: number | undefined
-  /** How many of its validators other clusters can reach, as it was told last. */
+  /** The number of its validators that other clusters can reach, as last applied. */
   readonly gateways?: number | undefined
-  /** Some of its validators are on machines that are to be emptied. */
+  /** Whether some of its validators are on nodes that are being drained. */
   readonly isDraining?: boolean
 }
 
@@ -43,47 +40,48 @@ export interface ObservedGeneration {
   readonly shards: readonly ObservedShard[]
   /** The placement that it was created with. Left out, its sets are those that were observed. */
   readonly placement?: Testnet['spec']['placement'] | undefined
-  /** Of a successor: what the last `recordAttempt` stored. */
+  /** A successor's latest attempt to take over the ledger, as `recordAttempt` stored it. */
   readonly attempt?: AttemptRecord | undefined
-  /** Of a successor in a cluster that has served: the check of its cut. */
+  /**
+   * The result of the check that a successor began with its predecessor's final state. Set only in
+   * a cluster, once the successor has served.
+   */
   readonly cut?: CutRecord | undefined
-  /** Why no request can be signed for it, as a clause such as `its root Secret was replaced`. */
+  /**
+   * Why no resharding request can be signed for it, as a clause such as `its root Secret was
+   * replaced`.
+   */
   readonly cannotReshard?: string | undefined
   /**
-   * Its removal has begun, whatever is wanted since: a set that is gone would be activated a second
-   * time.
+   * Whether its removal has begun. That is never undone, or a deleted set would be activated twice.
    */
   readonly isEnding?: boolean
 }
 
 /** The observed state of a testnet, as input to `planTestnet`. */
 export interface ObservedTestnet {
-  /** Oldest first. */
+  /** The generations that exist, oldest first. */
   readonly generations: readonly ObservedGeneration[]
   /**
-   * If generation 1 begins with snapshots of another network, which only a local testnet can: the
-   * shards for which that network's accounts were made.
+   * Set if generation 1 begins with another network's snapshots, as only a local testnet can. It
+   * has the number of shards for which that network's accounts were funded.
    */
   readonly origin?: { readonly fundedShards: number } | undefined
-  /** Since the testnet was asked for. */
+  /** Milliseconds since the testnet was created or, locally, last launched. */
   readonly ageMs: number
   /**
-   * Highest generation that was ever made, gone ones included: none is made twice. Left out, the
-   * newest one there is.
+   * The highest generation number ever used, so that none is reused; by default the newest one's.
    */
   readonly lastGeneration?: number
-  /** Grows with each edit of the Testnet. A stalled resharding is tried again when it does. */
+  /** A counter of the Testnet's edits. A stalled resharding is retried when it grows. */
   readonly revision?: number
-  /** A predecessor that the user gives up, although the check of its cut has not passed. */
+  /** The number of a predecessor that the user allows to be removed without a passed cut check. */
   readonly discarded?: number | undefined
-  /** The testnet was deleted: everything of it goes, paused or not. */
+  /** Whether the Testnet was deleted. Everything of it is then removed, even if it is paused. */
   readonly isDeleted?: boolean
-  /** For how long it was seen to commit no transaction; 0 where nobody measures it. */
+  /** Milliseconds for which it has committed no transaction; 0 where nobody measures that. */
   readonly idleMs: number
-  /**
-   * Why it was said to end, once some of it is gone: what is left has no figures that could say so
-   * again.
-   */
+  /** The recorded reason for its takedown, once some sets are gone and cannot show it again. */
   readonly ended?: string | undefined
 }
 

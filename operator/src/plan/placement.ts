@@ -5,12 +5,12 @@ export interface Placed {
   readonly spec: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard' | 'placement'>
 }
 
-/** A run of committee indexes that lives in one cluster. */
+/** A range of a shard's validators that runs in one cluster. */
 export interface Part {
   readonly shard: number
-  /** Null is the operator's own cluster, or this machine. */
+  /** The cluster's name; null for the operator's own cluster, or this machine. */
   readonly cluster: string | null
-  /** A validator's ordinal is its index in the committee, whichever cluster it is in. */
+  /** The range of the validators' indexes within their shard. */
   readonly ordinals: { readonly start: number; readonly count: number }
 }
 
@@ -20,9 +20,9 @@ export function faultyMax(validatorsPerShard: number): number {
 }
 
 /**
- * How many of so many validators of a shard in one cluster are gateways. A client believes f + 1
- * equal reports, so a whole shard has 2f + 1, of which f may fail; a shard that is spread needs all
- * of its validators to meet, and any validator that moves may be needed in its next committee.
+ * How many of a shard's `count` validators in one cluster are gateways. A whole shard has 2f + 1,
+ * since a client needs f + 1 equal reports and f may fail. A spread shard, or one with drawn seats,
+ * needs all of them.
  */
 export function gatewaysAmong(
   count: number,
@@ -47,8 +47,8 @@ export function placementOf(testnet: Placed): readonly Part[] {
 }
 
 /**
- * False if `spread: Validators` has too few clusters to keep at most f validators of a shard in
- * each. Always true for other placements, which do not ask for that.
+ * Whether `spread: Validators` has enough clusters to keep at most f validators of a shard in each.
+ * Always true for other placements, which do not ask for that.
  */
 export function survivesOneCluster(testnet: Placed): boolean {
   const { placement, validatorsPerShard } = testnet.spec

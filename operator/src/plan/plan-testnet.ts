@@ -39,25 +39,30 @@ export interface Plan {
    * ready validators, and a recreated network when all of them are ready.
    */
   readonly serving: NetworkPlan
-  /** All sets of validators of the generation that should run. */
+  /** All sets of validators of the generation that should run, one for each shard and cluster. */
   readonly shards: readonly ShardPlan[]
-  /** All sets that follow the Testnet: those, and in a resharding the other generation's. */
+  /**
+   * All sets to keep up to date: `shards`, and during a resharding those of the other generation.
+   */
   readonly sets: readonly ShardPlan[]
-  /** Null unless the ledger is to be handed to a successor, or is being handed to one. */
+  /** The state of a pending or running resharding; null if there is none. */
   readonly resharding: Resharding | null
-  /** Null unless a successor serves in a cluster. On one machine a predecessor's files stay. */
+  /**
+   * The state of the check that the serving successor began with its predecessor's final state.
+   * Null without a predecessor, and for a local testnet.
+   */
   readonly cutCheck: CutCheck | null
-  /** What the disks of the generation that should run have to hold. */
+  /** The parameters that determine the disk space that the desired generation needs. */
   readonly disk: DiskFactors
   /**
-   * What to do now. Empty when everything is as it should be, or when the next step waits for
-   * validators or, in a resharding, for time to pass.
+   * The actions to execute now. Empty when nothing needs to change, or when the next step waits for
+   * validators or for time to pass.
    */
   readonly actions: readonly Action[]
   readonly conditions: readonly PlannedCondition[]
   /** Why the testnet is being taken down, or null. */
   readonly ending: string | null
-  /** After how long it will be, where that is soon enough to be said; else null. */
+  /** Milliseconds until `ttl` or `idleAfter` takes the testnet down, if that is soon; else null. */
   readonly endsInMs: number | null
 }
 
@@ -118,7 +123,7 @@ function nextGeneration({ generations, lastGeneration = 0 }: ObservedTestnet): n
   return Math.max(generations.at(-1)?.network.generation ?? 0, lastGeneration) + 1
 }
 
-/** Of a testnet that is being taken down: only what its status names. */
+/** The course of a testnet that is being taken down: only the network that its status names. */
 function lastCourse(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
   const last = ledgersOf(observed.generations).at(0) ?? observed.generations.at(-1)
   return alone(last?.network ?? networkPlanOf(desired, nextGeneration(observed), backend))
@@ -239,7 +244,10 @@ function endingOf(desired: Testnet, observed: ObservedTestnet): string | null {
 
 const END_ANNOUNCED_MS = 30 * 60_000
 
-/** In the last quarter of its time a testnet says that it ends, but not hours before. */
+/**
+ * Milliseconds until a time limit ends the testnet, within its last quarter and half hour; else
+ * null.
+ */
 function endOf({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | null {
   const clocks = [
     { limit: spec.ttl, passedMs: ageMs },

@@ -4,9 +4,9 @@ import { type ShardPlan, type ValidatorPlan, validatorsOf } from './shard-plan.t
 export interface ObservedValidator {
   readonly validator: number
   readonly isRunning: boolean
-  /** Its folder has its activation record: without one it would not vote in the first epoch. */
+  /** Whether its folder has the activation record that lets it vote in the first epoch. */
   readonly isActivated: boolean
-  /** After a death it stays down until then, on the caller's clock. */
+  /** The earliest time of its restart after an exit, on the caller's clock. */
   readonly notBeforeMs: number
 }
 

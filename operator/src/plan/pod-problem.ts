@@ -58,16 +58,14 @@ const START_REASONS = new Set([
 ])
 const WORDS_MAX = 300
 
-/** An unscheduled pod is not reported at first: its volume may still be provisioned. */
+/** How long a pod may be unscheduled before that is reported, since its volume takes time. */
 const SCHEDULED_WITHIN_MS = 15_000
-/**
- * Nor while others of its set find theirs: a large one waits for its disks, one after the other.
- */
+/** Unscheduled pods are also not reported within this time after another one became ready. */
 const OTHERS_WITHIN_MS = 30_000
 
 /**
- * The first trouble among the pods of a set, the worst kind first; null when they are only on their
- * way. `calmMs` is how long ago more of them became ready.
+ * The worst problem among the pods of a set; null when they are only starting. `calmMs` is the time
+ * since more of them became ready.
  */
 export function podProblemOf(
   pods: readonly PodReport[],
@@ -145,7 +143,7 @@ function problemOfContainer(pod: string, container: ContainerReport): PodProblem
   }
 }
 
-/** The API server has no port left for a gateway. @param words its own */
+/** The problem that the API server has no NodePort left for a gateway. @param words its message. */
 export function nodePortsExhausted({ spec }: Shard, words: string): PodProblem {
   return {
     reason: 'NodePortsExhausted',
@@ -156,7 +154,7 @@ export function nodePortsExhausted({ spec }: Shard, words: string): PodProblem {
   }
 }
 
-/** A disk of a set may not grow. @param words the API server's own */
+/** The problem that a set's disks may not grow. @param words the API server's message. */
 export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
   const { size, className } = spec.storage
   const which =
@@ -169,7 +167,7 @@ export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
   }
 }
 
-/** The API server takes no pods of this form. @param words its own */
+/** The problem that the API server refuses a pod template. @param words its message. */
 export function podsRefused(words: string): PodProblem {
   return {
     reason: 'PodsRefused',
@@ -177,7 +175,7 @@ export function podsRefused(words: string): PodProblem {
   }
 }
 
-/** The last line that says something: what comes before it is log. */
+/** The last line of a message, shortened and ended as a sentence. */
 function short(text: string): string {
   const line = text.trim().split('\n').at(-1) ?? ''
   const cut = line.length <= WORDS_MAX ? line : `${line.slice(0, WORDS_MAX - 1)}…`

@@ -12,23 +12,17 @@ export interface ReadinessHistory {
    * since.
    */
   readonly grewMs: number | null
-  /** When its pods were looked at; null while they were not. */
+  /** When its pods were last listed; null if never. */
   readonly lookedMs: number | null
 }
 
-/**
- * A set that was made a moment ago, or that more and more validators of are ready, has nothing to
- * tell by its pods.
- */
+/** How long the pods of a new set, and of one whose ready count grows, are not listed. */
 const FRESH_MS = 5_000
 const GROWING_MS = 15_000
-/** Between two looks: a look costs an API server as much as there are pods. */
+/** Minimum time between pod listings. Their cost grows with the number of pods. */
 const PAUSE_MS = 5_000
 const PAUSE_MS_PER_VALIDATOR = 50
-/**
- * What stood still for long is looked at after half as long again, so that many sets that wait for
- * their turn cost little.
- */
+/** Maximum back-off of pod listings, which otherwise is half the time since the last change. */
 const BACK_OFF_MS_MAX = 120_000
 
 /** Updates the history with the current number of ready validators. */
@@ -44,9 +38,7 @@ export function recordReadiness(
   return { ...before, ready, changedMs: nowMs, grewMs: ready > before.ready ? nowMs : null }
 }
 
-/**
- * When to look next at the pods of a set that is not done, for what may keep them from starting.
- */
+/** When to list the pods of an unready set next, to find what keeps them from starting. */
 export function pollAtMs(
   { seenMs, changedMs, grewMs, lookedMs }: ReadinessHistory,
   validators: number,

@@ -18,7 +18,7 @@ export interface PodOnDisk {
   readonly isLeaving: boolean
   /** It reported this moment that it is ready, and so votes. */
   readonly isVoting: boolean
-  /** Under which it votes. */
+  /** The configuration under which it votes. */
   readonly configuration?: number | undefined
 }
 

@@ -1,10 +1,10 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { Testnet } from '../api/testnet.ts'
 
-/** Who is told how `shardnet validator replace` goes, and ends the waiting. */
+/** The abort signal and the progress callback of a validator's replacement. */
 export interface ReplacementFollower {
   readonly signal: AbortSignal
-  /** A sentence about what it waits for; the same may come many times. */
+  /** Called with a sentence on what the replacement waits for, possibly the same one repeatedly. */
   readonly onState: (text: string) => void
 }
 

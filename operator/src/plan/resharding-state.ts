@@ -8,7 +8,7 @@ import type { ObservedGeneration } from './observed.ts'
 export interface ReshardingProblem {
   readonly reason: 'CannotReshard' | 'DrainTimedOut' | 'TooManyAccounts'
   readonly message: string
-  /** Waiting does not help. */
+  /** Whether it cannot continue by waiting. */
   readonly isStalled: boolean
 }
 
@@ -35,11 +35,11 @@ export interface Pair {
   readonly to: ObservedGeneration
 }
 
-/** A timed-out attempt is repeated twice. */
+/** Maximum number of attempts that may time out for one revision of the Testnet. */
 const TIMEOUTS_MAX = 3
 /** How long a network serves between a timed-out attempt and the next. */
 export const REPEAT_AFTER_MS = 30_000
-/** For a cancel to be executed, proved and reported. */
+/** The time allowed for a cancel to be executed, proved and reported. */
 const CANCEL_MS = 30_000
 
 /** Such as `shard 1` or `shards 0, 2, 3 and 5 more`. */
@@ -81,7 +81,7 @@ export function standbyState(pair: Pair, problem: ReshardingProblem | null): Res
   }
 }
 
-/** Of an attempt without a proved outcome. */
+/** The state of a resharding whose attempt has no proved outcome yet. */
 export function drainingState(
   { from, to }: Pair,
   record: AttemptRecord,
@@ -117,7 +117,7 @@ export function drainingState(
   }
 }
 
-/** Of a decided attempt. */
+/** The state of a resharding whose attempt is decided. */
 export function startingState({ from, to }: Pair): Resharding {
   const waiting = shardsWithoutQuorum(to)
   const inherits = `Generation ${to.network.generation} inherits the ledger of generation ${from.network.generation}`

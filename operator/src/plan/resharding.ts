@@ -82,7 +82,7 @@ function courseOf(
   return { network: to, serving: from, kept: [from, to], actions, resharding: stateOf(pair) }
 }
 
-/** A request in the predecessor's sets counts where the record is older, or was deleted. */
+/** A successor with its attempt restored from the predecessor's sets, if its record is behind. */
 function withKnownAttempt(
   successor: ObservedGeneration,
   holder: ObservedGeneration,
@@ -101,7 +101,7 @@ function withKnownAttempt(
   return { ...successor, attempt: record }
 }
 
-/** No successor is as the Testnet asks. Others go, and at most one of them is still going. */
+/** Plans the creation of a successor, once at most one other generation is still being removed. */
 function planSuccessor({ observed, holder }: Situation, next: NetworkPlan): Course {
   const pair = { from: holder, to: { network: next, networkId: '', shards: [] } }
   const why = whyNot(holder, next)
@@ -125,7 +125,7 @@ function whyNot(holder: ObservedGeneration, successor: NetworkPlan): string | nu
   return isGiven ? 'it has already handed it to a network that is gone' : null
 }
 
-/** The successor is as the Testnet asks, and no attempt is running. */
+/** Plans a successor that matches the Testnet and has no running attempt. */
 function planStandby({ observed, holder }: Situation, successor: ObservedGeneration): Course {
   const { ageMs, revision = 0 } = observed
   const pair = { from: holder, to: successor }
@@ -143,7 +143,7 @@ function planStandby({ observed, holder }: Situation, successor: ObservedGenerat
   return courseOf(pair, stateOf, [{ kind: 'recordAttempt', network: successor.network, record }])
 }
 
-/** An attempt is recorded, and its outcome is not. */
+/** Plans a resharding whose attempt is recorded without an outcome. */
 function planAttempt(
   { desired, observed, holder, next }: Situation,
   successor: ObservedGeneration,
@@ -173,7 +173,8 @@ function planAttempt(
 }
 
 /**
- * A request is replaced only by a later one or by its cancel, and withdrawn only when it is over.
+ * The actions that give or withdraw a drain request. A request is replaced only by a later one or
+ * by its cancel, and withdrawn only when it is over.
  */
 function drainRequests(
   holder: ObservedGeneration,

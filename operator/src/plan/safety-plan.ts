@@ -71,7 +71,7 @@ export interface SafetyBudget {
 
 const MEBIBYTE = 2 ** 20
 const GIBIBYTE = 2 ** 30
-/** The logs also hold earlier runs, of which the result says nothing. */
+/** The factor from estimate to limit, since the logs also hold earlier runs. */
 const HEADROOM = 4
 
 interface CheckedWork {

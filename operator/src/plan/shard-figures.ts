@@ -1,11 +1,11 @@
 import { type Figures, NO_FIGURES } from './shard-snapshot.ts'
 
-/** What one validator told. */
+/** The figures from one validator's metrics. */
 export interface Reading {
   readonly height: number
   /** Results of executed transactions since its start. */
   readonly results: number
-  /** In its state; absent if it does not say. */
+  /** The number of accounts in its state; absent if it does not report it. */
   readonly accounts?: number
   readonly epochStartHeight?: number
   /** Present while it refuses transactions for lack of disk space. */
@@ -49,7 +49,7 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
   }
 }
 
-/** One faulty validator of four cannot raise it. */
+/** The lower median, which one faulty validator of four cannot raise. */
 function lowerMedian(numbers: readonly number[]): number | undefined {
   return numbers.toSorted((one, other) => one - other)[Math.floor((numbers.length - 1) / 2)]
 }

@@ -96,7 +96,7 @@ export function wasReached({ commits, before }: ShardSnapshot): boolean {
 
 const HANDED_OVER_MS = 90_000
 
-/** A new leader keeps what the one before it saw a moment ago, until it has seen for itself. */
+/** The condition before a new leader has its own observation: the previous one, if it is recent. */
 function undecided({ before, commits }: ShardSnapshot): ConditionUpdate {
   const was = before.conditions?.find(({ type }) => type === 'Available')
   const ageMs = (commits?.last.atMs ?? Number.NaN) - Date.parse(before.observedTime ?? '')

@@ -34,7 +34,7 @@ function labelsOf({ network, shard }: ShardPlan): Readonly<Record<string, string
   }
 }
 
-/** The hub looks at all Shards over and over. */
+/** Caches the plan of each Shard, since the hub reads all of them in every reconcile. */
 const plans = new WeakMap<Shard, ShardPlan>()
 
 /** The set that a Shard object asks for: how the member role gets back what the hub planned. */

@@ -7,17 +7,17 @@ import { type Part, placementOf } from './placement.ts'
  * StatefulSet; locally, a group of processes.
  */
 export interface ShardPlan extends Part, ValidatorPod {
-  /** Name of the set. With an ordinal behind it, the name of a validator (and of its pod). */
+  /** The set's name. With an ordinal appended, it is the name of a validator and of its pod. */
   readonly name: string
   readonly network: NetworkPlan
 }
 
-/** One validator of a set. */
+/** The name and id of one planned validator. */
 export interface ValidatorPlan {
-  /** Name of its identity, such as `demo-g1-shard-0-2`. */
+  /** The validator's name, such as `demo-g1-shard-0-2`. */
   readonly name: string
   readonly shard: number
-  /** Its index in the committee, which is its ordinal. */
+  /** Its index within its shard, which is also its pod's ordinal. */
   readonly validator: number
 }
 
@@ -41,7 +41,7 @@ export function shardPlansOf(
   })
 }
 
-/** Those of some sets that belong to one generation. */
+/** The sets that belong to one generation. */
 export function setsOfNetwork(
   sets: readonly ShardPlan[],
   { generation }: Pick<NetworkPlan, 'generation'>,
@@ -49,7 +49,7 @@ export function setsOfNetwork(
   return sets.filter(({ network }) => network.generation === generation)
 }
 
-/** The validators of a set, in the order of their ordinals. */
+/** The validators of a set (one shard's part in one cluster), in the order of their indexes. */
 export function validatorsOf(plan: ShardPlan): readonly ValidatorPlan[] {
   return Array.from({ length: plan.ordinals.count }, (_, index) => {
     const validator = plan.ordinals.start + index
@@ -66,10 +66,7 @@ export function setsMixedWith(plan: ShardPlan): readonly ShardPlan[] {
   })
 }
 
-/**
- * Where a set runs. A set that would have to move is another set: its validators' disks do not
- * move.
- */
+/** A key that identifies a set by shard, cluster and ordinals. Disks never move, so it is fixed. */
 export function placeOf(plan: Part): string {
   return `${plan.shard}/${plan.cluster ?? ''}/${plan.ordinals.start}+${plan.ordinals.count}`
 }

@@ -9,9 +9,7 @@ import type { ReshardingReport } from './shard-phase.ts'
 export interface SetReport {
   readonly ready: number
   readonly updated: number
-  /**
-   * The pods that it wants to have, by its own last look, are those of the newest specification.
-   */
+  /** Whether the StatefulSet's status reflects its latest spec. */
   readonly isCurrent: boolean
   /** Image that it wants its pods to run. */
   readonly image?: string | undefined
@@ -19,7 +17,7 @@ export interface SetReport {
   readonly revision?: string | undefined
 }
 
-/** What validators told when they were asked. */
+/** A shard's figures, computed from its validators' metrics. */
 export interface Figures {
   readonly height: number | null
   readonly lag: number | null
@@ -52,13 +50,13 @@ export interface ShardSnapshot {
   readonly figures: Figures
   /** Null while no validator was asked. */
   readonly commits: CommitWatch | null
-  /** Of the first validator that lost its disk and does not vote again yet. */
+  /** The recovery phase of the first validator that lost its disk and does not vote again yet. */
   readonly recovery: RecoveryPhase | null
   readonly gateways: NonNullable<ShardStatus['gateways']>
   readonly isDraining: boolean
   readonly resharding?: ReshardingReport
   readonly seats?: SeatsReport
   readonly before: ShardStatus
-  /** By `defaultImageOf`. */
+  /** The image to use if the Shard names none, from `defaultImageOf`. */
   readonly defaultImage: string
 }

@@ -93,15 +93,15 @@ function healthOf(snapshot: ShardSnapshot) {
 }
 
 /**
- * All validators were ready at once: from then on each of them has votes that it must not forget.
+ * Whether all validators of a set are ready. From then on each has votes that it must not forget.
  */
 export function isActivated({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
   return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
 }
 
 /**
- * Whether a budget of so many may have something to allow. Before that it is not made: the
- * cluster's own controller would count all pods of a set anew with each that comes.
+ * Whether a set's disruption budget is worth creating yet. An earlier one would make its controller
+ * recount all pods for each new one.
  */
 export function needsBudget(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
@@ -114,7 +114,7 @@ export function needsBudget(
 
 /** What the controller of a PodDisruptionBudget says of it. */
 export interface BudgetReport {
-  /** It counts by what the Shard was last told. */
+  /** Whether its status reflects the budget that the Shard asks for. */
   readonly isCurrent: boolean
   /** Pods that are ready and not on their way out. */
   readonly healthy: number
@@ -134,10 +134,7 @@ export function isInForce(
   return budget.isCurrent && budget.healthy >= (set?.ready ?? 0)
 }
 
-/**
- * The whole status of a Shard, with the generation that its children are of by now, and not only by
- * what was applied.
- */
+/** The whole status of a Shard. `observedGeneration` advances only once its budget is in force. */
 export function shardReport(
   snapshot: ShardSnapshot,
   budget: BudgetReport | null,
@@ -154,8 +151,8 @@ export function shardReport(
 }
 
 /**
- * A figure may be one faulty validator's word. One that the API server refuses is left out, or it
- * would take the whole status along, and with it the outcome of a drain.
+ * A status field with a validator's figure, or nothing if the API server would refuse it. A refusal
+ * would block the whole status, including the outcome of a drain.
  */
 function figure<Field extends 'height' | 'lag' | 'committedPerSecond' | 'p99'>(
   field: Field,

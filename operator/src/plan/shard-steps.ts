@@ -22,9 +22,9 @@ export interface ShardObservation {
    */
   readonly activations: string | null | undefined
   readonly arePodsDue: boolean
-  /** Of the Shard's object. */
+  /** The age of the Shard object. */
   readonly ageMs: number
-  /** For a Shard that names none; empty when the operator knows none either. */
+  /** The image for a Shard that names none; empty if the operator has none either. */
   readonly defaultImage: string
   /** What this reconciliation did so far. */
   readonly done: ReadonlySet<ShardStep['kind']>
@@ -94,8 +94,8 @@ export function planShard(observed: ShardObservation): ShardStep {
 type Intermediate = Exclude<ShardStep['kind'], 'setActivations' | 'wait' | 'report'>
 
 /**
- * The hub opens activations with the keys that it makes first, and says nothing of them when it
- * puts back keys that were lost.
+ * The activations to write if the Secret has none, as after restored keys, or wrong ones; else
+ * null.
  */
 function missingActivations({
   before,
@@ -112,15 +112,10 @@ function imageProblem({ shard, defaultImage }: ShardObservation): PodProblem | n
   return (shard.spec.image ?? defaultImage) === '' ? IMAGE_MISSING : null
 }
 
-/**
- * After how long a member polls, in milliseconds: validators that are on their way, and those that
- * only work.
- */
+/** The poll intervals while validators start (`SOON_MS`) and while they run (`FIGURES_MS`). */
 const SOON_MS = 5_000
 const FIGURES_MS = 30_000
-/**
- * In a rollout every validator is asked how far it is each time: a small set is asked more often.
- */
+/** The poll interval during a rollout for each validator, since every poll asks all of them. */
 const ROLLOUT_MS_PER_VALIDATOR = 250
 const PAUSE_MS_MIN = 500
 

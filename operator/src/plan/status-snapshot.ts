@@ -10,7 +10,7 @@ export interface ReportedShard {
   readonly status: ShardStatus
   /** The status is about what the Shard was last told to be. */
   readonly isReported: boolean
-  /** Since the Shard was made. */
+  /** The age of the Shard object. */
   readonly ageMs: number
 }
 
@@ -27,7 +27,7 @@ export interface StatusSnapshot {
   readonly hub: HubPlan
   /** Shards of the wanted generation. */
   readonly shards: readonly ReportedShard[]
-  /** Those of the generations before it. */
+  /** The Shards of the other generations. */
   readonly older?: readonly ReportedShard[]
   readonly faults?: readonly ActiveFault[]
   /** Without a dealer: what holds up a ceremony, or a new key. */

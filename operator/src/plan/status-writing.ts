@@ -1,8 +1,6 @@
-/**
- * How often figures may be written, so that a testnet that only works costs its API server little.
- */
+/** Minimum time between status writes in which only measurements changed. */
 const FIGURES_EVERY_MS = 30_000
-/** An observation that is so much newer ends a gap, as after a change of leader. */
+/** An `observedTime` that advances by this much is written at once, as after a change of leader. */
 const OVERDUE_MS = 45_000
 
 /** Two versions of a status, and a function that picks the fields whose changes are urgent. */

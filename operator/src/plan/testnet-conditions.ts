@@ -54,7 +54,7 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   ]
 }
 
-/** The plan counts validators that are missing as starting, whatever keeps them away. */
+/** Replaces the reason `StartingValidators` by the obstacle that keeps validators from starting. */
 function explained(condition: ConditionUpdate, obstacle: Cause | null): ConditionUpdate {
   const isOfValidators = obstacle !== null && obstacle.reason !== 'TooFewClusters'
   if (!isOfValidators || condition.reason !== 'StartingValidators') return condition
@@ -160,7 +160,9 @@ function steadyCondition(
   return { ...steady, reason: 'Changing', message }
 }
 
-/** A rollout leaves all ready most of the time, and moves all the same. */
+/**
+ * The condition `Progressing`, which is also True in a rollout that leaves all validators ready.
+ */
 function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate {
   const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
   const creation = hub.actions.find((action) => action.kind === 'createNetwork')
@@ -194,7 +196,7 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
   return { type: 'Progressing', status: 'True', reason: 'RollingOut', message }
 }
 
-/** Of a testnet that is taken down. */
+/** Whether a testnet is being taken down and has no Shards left. */
 export function isGone({ hub, shards, older = [] }: StatusSnapshot): boolean {
   return hub.plan.ending !== null && shards.length + older.length === 0
 }

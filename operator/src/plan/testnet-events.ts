@@ -72,7 +72,7 @@ function reshardedEvents({ before, after }: StatusChange): readonly PlannedEvent
   return [{ type: 'Normal', reason: 'Resharded', action: 'Reshard', note }]
 }
 
-/** A condition's Event is not enough: another problem may hide it, and a pass is no problem. */
+/** The Event for a new result of a cut's check, unless the condition `Degraded` reports it. */
 function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   const { result = 'Pending', message: note = '' } = after.cutCheck ?? {}
   if (result === 'Pending' || note === before.cutCheck?.message) return []
@@ -88,9 +88,7 @@ function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
 
 const WARNING_MS = 600_000
 
-/**
- * A ledger that goes by the clock is gone for ever: whoever needs it has some minutes to say so.
- */
+/** The warnings that `ttl` or `idleAfter` removes the ledger within ten minutes. */
 function endEvents({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): readonly PlannedEvent[] {
   if (spec.paused) return []
   const passedMs = { ttl: ageMs, idleAfter: idleMs }

@@ -11,9 +11,12 @@ import {
   type StatusSnapshot,
 } from './status-snapshot.ts'
 
-/** A member says something of a Shard long before. */
+/** The age from which a Shard without a status shows that no member runs in its cluster. */
 const UNCLAIMED_MS = 60_000
-/** A member renews `observedTime` every 30 to 40 seconds, and a change of leader takes 15 more. */
+/**
+ * The age from which a status is stale. A member renews it every 30 to 40 seconds, and a change of
+ * leader takes 15 more.
+ */
 const STALE_AFTER_MS = 90_000
 
 /** Whether the member that wrote this status has stopped observing. */
@@ -84,7 +87,7 @@ export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
   return { type: 'Available', status, reason, message }
 }
 
-/** A message has the cause of the first shard only, which the others need not share. */
+/** The text that counts the other affected shards, with the same reason and with another. */
 function othersText(first: Cause, others: readonly Cause[]): string {
   const alike = others.filter(({ reason }) => reason === first.reason).length
   const counts = [
@@ -94,7 +97,7 @@ function othersText(first: Cause, others: readonly Cause[]): string {
   return counts.length === 0 ? '' : ` (${counts.join(', ')})`
 }
 
-/** Of one shard, from its parts in all clusters. */
+/** The availability of one shard, from its parts in all clusters. */
 function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedShard[]): Cause {
   const { validatorsPerShard, predecessor } = snapshot.hub.plan.serving
   const seen = parts.filter((part) => whyUnseen(snapshot, part) === null)
@@ -129,7 +132,7 @@ function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedSha
 }
 
 export interface Obstacle extends Cause {
-  /** Left out, its reason says so. */
+  /** Whether it needs a person; if absent, the reason decides. */
   readonly isStalled?: boolean
 }
 
@@ -157,7 +160,7 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
   return fault ?? symptom ?? unchecked ?? (placement?.status === 'True' ? placement : null)
 }
 
-/** A member sees only that a validator is not ready yet, unless its pod cannot run. */
+/** Combines a member's finding with a problem of the keys, which explains an unready validator. */
 function withKeyProblem(found: Cause | null, ofKeys: Cause | undefined): Cause | null {
   if (ofKeys === undefined) return found
   if (found === null || isSymptom(found.reason) || found.reason === 'ValidatorJoining')

@@ -58,10 +58,7 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
   }
 }
 
-/**
- * Each part of a shard tells of the whole shard. A height stays true when it is old; a rate does
- * not.
- */
+/** The lowest height of all shards, and the summed rate of those with a current status. */
 function workOf(
   shards: readonly ReportedShard[],
   seen: readonly ReportedShard[],
@@ -186,8 +183,7 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
 }
 
 /**
- * When to look again although nothing happened: at the end of a testnet's time, or of a
- * condition's.
+ * The delay until a testnet is reconciled again without an event, for time limits and staleness.
  */
 export function nextPollMs(desired: Testnet, conditions: readonly Condition[]): number {
   const isSteady = conditions.some(({ type, status }) => type === 'Steady' && status === 'True')

@@ -14,7 +14,7 @@ export function placedClusters(
   return new Set([...reported, ...found.map(({ cluster }) => cluster)])
 }
 
-/** The same, and those that the testnet names: something may be on its way to them. */
+/** The clusters that hold sets of a testnet, and those that its placement names. */
 export function usedClusters(
   desired: Testnet | null,
   placed: ReadonlySet<string | null>,

@@ -9,7 +9,7 @@ const UNKNOWN = 'unknown'
 
 type Counted = Exclude<Census, { readonly problem: string }>
 
-/** Adds the facts of a look that are new or have changed. */
+/** Adds the facts of an observation that are new or have changed. */
 export function factsAfter(known: readonly ObservedFact[], sight: Sight): ObservedFact[] {
   const last = new Map(known.map(({ name, value }) => [name, value]))
   // While pods come and go, so do their machines: that is no other setup.

@@ -39,13 +39,13 @@ export const EDITS: Readonly<Record<keyof Testnet['spec'], 'Deviation' | 'Change
   idleAfter: 'Change',
 }
 
-/** Looks are ten seconds apart: after so long without one, the operator was not watching. */
+/** The time without an observation after which the operator counts as having been away. */
 export const AWAY_MS = 45_000
-/** Each field of the spec and each image can deviate, however many other events there are. */
+/** The room reserved for deviations, so that other events cannot crowd them out. */
 const DEVIATIONS_MAX = 24
 const VALUE_CHARACTERS_MAX = 200
 
-/** What is known of a run after one more look. Pure. */
+/** The record of a run after one more observation. Pure. */
 export function observe(before: Observations | undefined, sight: Sight): Observations {
   const now = exactMoment(sight.nowMs)
   const spec = specOf(sight.spec)
@@ -76,7 +76,7 @@ function specOf(spec: Testnet['spec']): Observations['spec'] {
   })
 }
 
-/** Another spelling of an amount replaces no pod. */
+/** Normalises the quantities in a value, since another spelling replaces no pod. */
 function inOneSpelling(value: unknown, name = ''): unknown {
   if (typeof value === 'object' && value !== null)
     return Object.fromEntries(
@@ -87,7 +87,7 @@ function inOneSpelling(value: unknown, name = ''): unknown {
   return isAmount && isGiven ? quantityText(value) : value
 }
 
-/** What changed between two looks. If the operator was away, that may have been at any time. */
+/** The events for what changed since the last observation, and for a gap in the observations. */
 function newsSince(
   before: Observations,
   { observer, nowMs, revision }: Sight,
@@ -115,7 +115,7 @@ function newsSince(
   ]
 }
 
-/** Of a group of fields, those that differ. */
+/** Describes a change as `from … to …`; for a flat object, only the fields that differ. */
 function changeText(old: string, value: string): string {
   const [before, after] = [old, value].map((text) => text.replace(/^\{|\}$/g, '').split(', '))
   const only = (parts: string[] = [], others: string[] = []): string =>
@@ -129,7 +129,7 @@ function changeText(old: string, value: string): string {
     : `from ${only([old])} to ${only([value])}`
 }
 
-/** A tag can come to mean another image without any edit. */
+/** The deviation that pods run a new image digest, which a tag can cause without an edit. */
 function otherImage(
   { facts, podsSeenAt, since }: Observations,
   news: readonly ObservedFact[],

@@ -4,7 +4,7 @@ import { validatorsOf } from '../shard-plan.ts'
 import type { SeenFault, SeenPod, Sight } from './sight.ts'
 
 const OUTAGES: ReadonlySet<ObservedEvent['kind']> = new Set(['Restart', 'NotReady', 'Ordered'])
-/** Kubernetes' times are whole seconds, and come from the clocks of several machines. */
+/** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
 const CLOCKS_MS = 2_000
 /** A pod shows what a Fault did to it after its probes have failed, or its successor was made. */
 const FAULT_SHOWS_WITHIN_MS = 30_000
@@ -78,7 +78,9 @@ function endOf({ createdMs, lastEnd }: SeenPod, afterMs: number) {
   return { atMs: lastEnd.atMs, text: `ended (${lastEnd.reason}) and was started again` }
 }
 
-/** A Fault's status may name its targets only after their pods show it, so each look asks again. */
+/**
+ * Attributes an outage to the Fault that caused it, whose status may name its targets only later.
+ */
 function attributed(event: ObservedEvent, faults: readonly SeenFault[]): ObservedEvent {
   if (event.kind !== 'Restart' && event.kind !== 'NotReady') return event
   const [shard = -1, validator = -1] = event.subject.split('-').slice(-2).map(Number)

@@ -6,9 +6,9 @@ import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { ShardPlan } from '../shard-plan.ts'
 
-/** One look of the operator at a testnet under load. */
+/** One observation of a testnet under load. */
 export interface Sight {
-  /** Identifies the process that looks. */
+  /** Identifies the observing operator process. */
   readonly observer: string
   readonly nowMs: number
   readonly spec: Testnet['spec']
@@ -19,7 +19,7 @@ export interface Sight {
   readonly sets: readonly { readonly plan: ShardPlan; readonly status: ShardStatus }[]
   /** The clusters of these Shards; the hub's own has an empty name unless a Cluster names it. */
   readonly clusters: readonly ClusterPrice[]
-  /** By the name of the cluster; null where this look leaves the pods out. */
+  /** The pods by cluster name; null if this observation did not list them. */
   readonly censuses: ReadonlyMap<string, Census> | null
   readonly faults: readonly SeenFault[]
 }
@@ -59,7 +59,7 @@ export interface SeenFault {
   readonly isPlanned: boolean
 }
 
-/** At most so many characters; texts that differ only in what is cut off still differ. */
+/** Shortens a text to `charactersMax`, with a hash so that different texts stay different. */
 export function bounded(text: string, charactersMax: number): string {
   if (text.length <= charactersMax) return text
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 8)

@@ -88,7 +88,7 @@ function gapsOf(seen: Observations | undefined, startMs: number, endMs: number):
   ]
 }
 
-/** By the Clusters' own prices; null where none has one. */
+/** The cost of a run by the Clusters' own prices; null if none has one. */
 function costOf(
   { elapsedMs, counts, counting, configuration }: LoadResult,
   clusters: readonly ClusterPrice[],
