@@ -13,7 +13,7 @@ import {
 } from '@shardnet/operator/api'
 import { changesNetwork } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from './input-error.ts'
-import { impossibleIn, loadInputOf, type LoadPlace, placeOf } from './load-input.ts'
+import { impossibleIn, loadInputOf, type LoadPlace, loadPlaceOfDocument } from './load-input.ts'
 import { localPlace } from './place.ts'
 import type { PriceFlags } from './price-flags.ts'
 import { latencyLimitsOf } from './slo.ts'
@@ -70,9 +70,10 @@ export function readRun(
 ): RunDocuments {
   const problems = [...otherProblems]
   const base = readFileOrDefault(file, problems)
-  const testnet = withTestnetFlags(base.testnet, flags, problems)
-  const loadTest = withLoadFlags(base.loadTest, flags, problems)
-  if (loadTest !== null) problems.push(...impossible(loadTest, testnet && placeOf(testnet)))
+  const testnet = applyTestnetFlags(base.testnet, flags, problems)
+  const loadTest = applyLoadFlags(base.loadTest, flags, problems)
+  if (loadTest !== null)
+    problems.push(...impossible(loadTest, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest?.spec.chain !== undefined)
     problems.push('spec.chain: expected none here, got one: `shardnet load FILE` loads that chain')
   if (loadTest?.spec.search !== undefined)
@@ -93,7 +94,7 @@ export function readChange(
   flags: DocumentFlags,
   problems: string[],
 ): Testnet | null {
-  const changed = withTestnetFlags(known, flags, problems)
+  const changed = applyTestnetFlags(known, flags, problems)
   if (changed?.spec.reshard !== 'Recreate' || flags.reshard !== undefined) return changed
   const spec = { ...changed.spec, reshard: 'Live' } as const
   return changesNetwork(known, changed) ? { ...changed, spec } : changed
@@ -111,7 +112,7 @@ export function readLoad(
     problems.push(flagProblem('--budget', 'none with a search, which no budget ends', flags.budget))
   if (flags.search === true && faults.length > 0)
     problems.push(flagProblem('spec.faults', 'none with --search', String(faults.length)))
-  const loadTest = withLoadFlags(base, flags, problems)
+  const loadTest = applyLoadFlags(base, flags, problems)
   if (problems.length > 0 || loadTest === null) throw new InputError(problems)
   return loadTest
 }
@@ -130,7 +131,11 @@ function readFileOrDefault(file: string | undefined, problems: string[]): RunDoc
   }
 }
 
-function withTestnetFlags(base: Testnet, flags: DocumentFlags, problems: string[]): Testnet | null {
+function applyTestnetFlags(
+  base: Testnet,
+  flags: DocumentFlags,
+  problems: string[],
+): Testnet | null {
   const checked = checkedWith(
     {
       ...base,
@@ -171,7 +176,7 @@ function protocolWith(protocol: Testnet['spec']['protocol'], every: string | und
   return every === 'off' ? others : { ...others, reconfiguration: { every } }
 }
 
-function withLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {
+function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {
   const workload = workloadWith(base.spec.workload, flags)
   const arrivals = arrivalsWith(base.spec.arrivals, flags, workload.profile === 'trace')
   const { p50MaxMs, p99MaxMs } = latencyLimitsOf(flags.slo, problems)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
  */
 export function folderBytes(folder: string): number {
   let total = 0
-  for (const name of entriesOf(folder)) {
+  for (const name of fileNamesIn(folder)) {
     const path = join(folder, name)
     const stat = lstatSync(path, { throwIfNoEntry: false })
     if (stat === undefined) continue
@@ -15,7 +15,7 @@ export function folderBytes(folder: string): number {
   return total
 }
 
-function entriesOf(folder: string): readonly string[] {
+function fileNamesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder)
   } catch (error) {

@@ -7,10 +7,10 @@ const program = createProgram(() => undefined)
 const texts = [program, ...allCommands(program)].map((command) => {
   let text = ''
   command.configureOutput({ writeOut: (part) => (text += part) }).outputHelp()
-  return [wordsOf(command).join(' '), text]
+  return [commandPath(command).join(' '), text]
 })
 process.stdout.write(JSON.stringify(Object.fromEntries(texts)))
 
-function wordsOf(command: Command): readonly string[] {
-  return command.parent === null ? [] : [...wordsOf(command.parent), command.name()]
+function commandPath(command: Command): readonly string[] {
+  return command.parent === null ? [] : [...commandPath(command.parent), command.name()]
 }

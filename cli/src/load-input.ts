@@ -48,7 +48,7 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
 }
 
 /** The limits for workloads that a Testnet document implies. */
-export function placeOf({ spec }: Testnet): LoadPlace {
+export function loadPlaceOfDocument({ spec }: Testnet): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = spec.protocol
   const { accountsPerShard } = spec.genesis
   const balance = Number(spec.genesis.balance)

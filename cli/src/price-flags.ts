@@ -13,7 +13,7 @@ const AMOUNT = /^\d{1,9}(\.\d{1,6})?$/
  * Price and budget of a run; undefined when neither is given.
  * @throws {InputError} with every problem.
  */
-export function pricesOf(flags: PriceFlags): RunPrices | undefined {
+export function parsePrices(flags: PriceFlags): RunPrices | undefined {
   const problems: string[] = []
   const amount = (flag: string, text: string | undefined): number | null => {
     if (text === undefined) return null

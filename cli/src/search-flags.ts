@@ -41,8 +41,8 @@ export function searchOf(flags: SearchFlags): SearchRequest | null {
     return null
   }
   const limits = latencyLimitsOf(flags.slo ?? `p99=${P99_MAX}`, problems)
-  const rateMin = rateOf('--rate', flags.rate, DEFAULTS.rateMin, problems)
-  const rateMax = rateOf('--rate-max', flags.rateMax, DEFAULTS.rateMax, problems)
+  const rateMin = parseRate('--rate', flags.rate, DEFAULTS.rateMin, problems)
+  const rateMax = parseRate('--rate-max', flags.rateMax, DEFAULTS.rateMax, problems)
   if (rateMin >= rateMax)
     problems.push(`--rate-max: expected more than the first rate ${rateMin}, got ${rateMax}`)
   if (flags.duration !== undefined)
@@ -76,7 +76,7 @@ export function searchOfDocument(
   return flags.overload === false ? { ...request, hasOverload: false } : request
 }
 
-function rateOf(
+function parseRate(
   flag: string,
   text: string | undefined,
   otherwise: number,

@@ -15,7 +15,9 @@ import { resolveTyped } from './place.ts'
  * @throws {InputError} when those differ, or one is the path of something else.
  */
 export function testnetName(place: LocalPlace, ...typed: readonly (string | undefined)[]): string {
-  const meant = new Set(typed.flatMap((text) => (text === undefined ? [] : nameOf(place, text))))
+  const meant = new Set(
+    typed.flatMap((text) => (text === undefined ? [] : parseTestnetName(place, text))),
+  )
   if (meant.size > 1)
     throw new InputError([flagProblem('TESTNET', 'one testnet', [...meant].join(' and '))])
   const [name] = meant
@@ -45,7 +47,7 @@ export function withTestnetName<Flags extends { readonly name?: string }>(
   place: LocalPlace,
   flags: Flags,
 ): Flags {
-  return flags.name === undefined ? flags : { ...flags, name: nameOf(place, flags.name) }
+  return flags.name === undefined ? flags : { ...flags, name: parseTestnetName(place, flags.name) }
 }
 
 /** Whether the text spells a testnet that exists on this machine. */
@@ -53,7 +55,7 @@ export function isLocalTestnet(place: LocalPlace, typed: string): boolean {
   return listTestnets(place).includes(findName(place, typed) ?? '')
 }
 
-function nameOf(place: LocalPlace, typed: string): string {
+function parseTestnetName(place: LocalPlace, typed: string): string {
   const name = findName(place, typed)
   if (name !== null) return name
   const expected = 'the name or folder of a testnet'

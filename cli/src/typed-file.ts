@@ -48,7 +48,7 @@ function readUpTo(file: string, name: string, bytesMax: number, mayBeGzip: boole
     if (bytes.length > bytesMax) throw refuse(smaller)
     return bytes
   } catch (error) {
-    const code = codeOf(error)
+    const code = systemErrorCode(error)
     if (TOO_LONG.has(code)) throw refuse(smaller)
     if (UNREADABLE.has(code)) throw refuse('a readable file')
     if (!code.startsWith('Z_')) throw error
@@ -74,14 +74,14 @@ function readStandardInput(): Buffer {
       chunks.push(Buffer.from(chunk.subarray(0, count)))
       total += count
     } catch (error) {
-      if (codeOf(error) !== 'EAGAIN') throw error
+      if (systemErrorCode(error) !== 'EAGAIN') throw error
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS)
     }
   }
   return Buffer.concat(chunks)
 }
 
-function codeOf(error: unknown): string {
+function systemErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : ''
 }
 

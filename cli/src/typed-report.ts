@@ -22,7 +22,7 @@ export function parseReports(
 ): readonly NamedResult[] {
   const files = resultFilesOf(typed)
   if (files.length === 0) problems.push(flagProblem(label, EXPECTED, JSON.stringify(typed)))
-  return files.flatMap((file) => readResult(label, file, problems))
+  return files.flatMap((file) => parseResultFile(label, file, problems))
 }
 
 /**
@@ -81,7 +81,7 @@ function resultFileAt(path: string): string | null {
   return existsSync(file) ? file : null
 }
 
-function readResult(label: string, file: string, problems: string[]): readonly NamedResult[] {
+function parseResultFile(label: string, file: string, problems: string[]): readonly NamedResult[] {
   try {
     const checked = LoadResult.safeParse(JSON.parse(readTyped(file, label)))
     if (checked.success) return [{ name: file, result: checked.data }]

@@ -7,7 +7,7 @@ import { flagProblem } from './input-error.ts'
  * The address of a URL in one form: `host:port` for plain HTTP, as statuses have it, and else the
  * whole URL. Null when the text is none.
  */
-export function addressOf(typed: string): string | null {
+export function normalisedAddress(typed: string): string | null {
   const text = rpcUrlOf(typed)
   if (text === null) return null
   const { href, host, hostname, port } = new URL(text)
@@ -19,7 +19,7 @@ export function parseTargets(typed: readonly string[], problems: string[]): read
   const addresses = typed
     .flatMap((text) => text.split(','))
     .flatMap((text) => {
-      const address = addressOf(text)
+      const address = normalisedAddress(text)
       if (address !== null) return address
       const expected =
         'an address such as http://10.0.0.7:8545 or https://host/path, without a user'

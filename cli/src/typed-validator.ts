@@ -13,7 +13,7 @@ import {
 import { isSameSeat } from '@shardnet/protocol/routing'
 import { flagProblem, InputError } from './input-error.ts'
 import { testnetName } from './testnet-name.ts'
-import { addressOf } from './typed-url.ts'
+import { normalisedAddress } from './typed-url.ts'
 
 /** A parsed VALIDATOR argument. The form `0/2` leaves testnet and generation unset. */
 export interface TypedValidator {
@@ -47,7 +47,7 @@ export async function parseValidator(
   const [, testnet, ...numbers] = NAME.exec(typed) ?? []
   const [generation = 0, shard = 0, validator = 0] = numbers.map(Number)
   if (testnet !== undefined) return { testnet, generation, shard, validator }
-  return /:\d/.test(typed) ? listenerAt(place, addressOf(typed)) : null
+  return /:\d/.test(typed) ? listenerAt(place, normalisedAddress(typed)) : null
 }
 
 /**

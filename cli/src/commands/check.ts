@@ -14,11 +14,11 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
     .option('--name <TESTNET>', 'the same as the argument')
     .description('check the safety of a running testnet, or of disks copied from a cluster')
     .action(async (typed: string | undefined, { name }: { name?: string }) =>
-      end(await check(typed, name)),
+      end(await runCheck(typed, name)),
     )
 }
 
-async function check(typed: string | undefined, name: string | undefined): Promise<ExitCode> {
+async function runCheck(typed: string | undefined, name: string | undefined): Promise<ExitCode> {
   const { statusOf } = await import('@shardnet/operator/local')
   const { localPlace, resolveTyped } = await import('../place.ts')
   const { copiedFiles } = await import('../run/copied-files.ts')

@@ -59,7 +59,7 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const { root } = testnetFolder(place.home, name)
   const bytes = folderBytes(root)
   process.stdout.write(`Testnet ${name} is down: ${processes} processes ended.\n`)
-  const code = flags.check === true ? await check(name) : exitCode.passed
+  const code = flags.check === true ? await checkStopped(name) : exitCode.passed
   // After a check that did not pass, the files are the evidence.
   if (flags.removeData === true && code === exitCode.passed) {
     const { kept } = await takeDown(place, name, true)
@@ -73,7 +73,7 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   return code
 }
 
-async function check(name: string): Promise<ExitCode> {
+async function checkStopped(name: string): Promise<ExitCode> {
   const { statusOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { checkSafety } = await import('../run/safety.ts')

@@ -41,7 +41,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
     const command = fault.command(action).description(summary)
     for (const [flag, value] of own) command.option(flag, value)
     withName(withSelector(command, action)).action(async (flags: FaultFlags & NamedFlags) =>
-      end(await put(action, flags)),
+      end(await injectFromFlags(action, flags)),
     )
   }
   withName(
@@ -49,9 +49,9 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
       .command('apply')
       .argument('<FILE>', 'YAML file with Faults')
       .description('inject the faults of a file'),
-  ).action(async (file: string, flags: NamedFlags) => end(await apply(file, flags)))
+  ).action(async (file: string, flags: NamedFlags) => end(await applyFaultFile(file, flags)))
   withName(fault.command('ls').description('list the faults of a testnet')).action(
-    async (flags: NamedFlags) => end(await list(flags)),
+    async (flags: NamedFlags) => end(await listFaults(flags)),
   )
   withName(
     fault
@@ -90,16 +90,16 @@ function withSelector(command: Command, action: string): Command {
     : common
 }
 
-async function put(action: string, flags: FaultFlags & NamedFlags): Promise<ExitCode> {
+async function injectFromFlags(action: string, flags: FaultFlags & NamedFlags): Promise<ExitCode> {
   const { faultsOfFlags } = await import('../fault-flags.ts')
   const { putFaults } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   mustHaveOutput(flags)
   const { name, faults } = await faultsOfFlags(localPlace(), action, flags)
-  return show(await putFaults(localPlace(), name, faults), flags)
+  return printFaults(await putFaults(localPlace(), name, faults), flags)
 }
 
-async function apply(file: string, flags: NamedFlags): Promise<ExitCode> {
+async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode> {
   const { parseFaults } = await import('@shardnet/operator/api')
   const { putFaults } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
@@ -116,14 +116,14 @@ async function apply(file: string, flags: NamedFlags): Promise<ExitCode> {
     const plans = faults.map(({ plan }) => plan)
     all.push(...(await putFaults(localPlace(), name, plans)))
   }
-  return show(all, flags)
+  return printFaults(all, flags)
 }
 
-async function list(flags: NamedFlags): Promise<ExitCode> {
+async function listFaults(flags: NamedFlags): Promise<ExitCode> {
   const { faultsOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
-  return show(await faultsOf(localPlace(), testnetName(localPlace(), flags.name)), flags)
+  return printFaults(await faultsOf(localPlace(), testnetName(localPlace(), flags.name)), flags)
 }
 
 async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCode> {
@@ -131,7 +131,7 @@ async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCod
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
   const name = testnetName(localPlace(), flags.name)
-  return show(await clearFaults(localPlace(), name, id ?? null), flags)
+  return printFaults(await clearFaults(localPlace(), name, id ?? null), flags)
 }
 
 /**
@@ -141,7 +141,10 @@ function mustHaveOutput(flags: NamedFlags): void {
   refuse(placeProblemsOf(flags))
 }
 
-async function show(faults: readonly FaultStatus[], { json }: NamedFlags): Promise<ExitCode> {
+async function printFaults(
+  faults: readonly FaultStatus[],
+  { json }: NamedFlags,
+): Promise<ExitCode> {
   const { faultText } = await import('@shardnet/operator/api')
   const { clockText, tableText } = await import('../view/format.ts')
   if (json !== undefined) {

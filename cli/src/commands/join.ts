@@ -56,7 +56,7 @@ async function join(name: string, flags: JoinFlags): Promise<ExitCode> {
     problems.push(`--server: expected a URL such as https://10.0.0.1:6443, got ${server}`)
   if (!/^[1-9]\d{0,4}$/.test(flags.timeout))
     problems.push(`--timeout: expected whole seconds of at least 1, got ${flags.timeout}`)
-  const cluster = clusterOf(name, flags, problems)
+  const cluster = clusterDocument(name, flags, problems)
   if (cluster === null || context === undefined || problems.length > 0)
     throw new InputError(problems)
   const { joinCluster } = await import('@shardnet/operator/run')
@@ -81,7 +81,7 @@ function isServer(text: string): boolean {
   return URL.canParse(text) && new URL(text).protocol === 'https:'
 }
 
-function clusterOf(name: string, flags: JoinFlags, problems: string[]) {
+function clusterDocument(name: string, flags: JoinFlags, problems: string[]) {
   const { cloud, region, capacity, pricePerHour } = flags
   const validators = /^\d{1,15}$/.test(capacity ?? '') ? Number(capacity) : capacity
   const checked = checkDocument({

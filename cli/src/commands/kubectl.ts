@@ -27,21 +27,24 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
       .argument('<TESTNET>', 'name of the Testnet')
       .description(description)
   add('status', 'print its state, its shards and where clients find it').action(
-    async (name: string, flags: ClusterFlags) => end(await status(await nameOf(name), flags)),
+    async (name: string, flags: ClusterFlags) =>
+      end(await status(await resolveTestnetName(name), flags)),
   )
   add('logs', 'print the latest logs of its validators')
     .option('--shard <N>', 'only this shard; where validators move, by id and not by seat')
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
-    .action(async (name: string, flags: LogFlags) => end(await logs(await nameOf(name), flags)))
+    .action(async (name: string, flags: LogFlags) =>
+      end(await logs(await resolveTestnetName(name), flags)),
+    )
   add('open', 'forward a local port to its RPC and live page')
     .option('--port <PORT>', 'local port', '8080')
     .action(async (name: string, flags: ClusterFlags & { readonly port: string }) =>
-      end(await open(await nameOf(name), flags)),
+      end(await open(await resolveTestnetName(name), flags)),
     )
 }
 
-async function nameOf(typed: string): Promise<string> {
+async function resolveTestnetName(typed: string): Promise<string> {
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
   return testnetName(localPlace(), typed)
@@ -55,7 +58,7 @@ const DETAILS = `{{with .status}}{{range .conditions}}{{printf "%-12s %-8s %s\\n
 async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   const testnet = `testnets.shardnet.dev/${name}`
   const shards = ['get', 'shards.shardnet.dev', `--selector=shardnet.dev/testnet=${name}`]
-  const hasShards = (await answerTo([...shards, '--output=name'], flags)) !== ''
+  const hasShards = (await kubectlOutput([...shards, '--output=name'], flags)) !== ''
   // A member has Shards, and no Testnet.
   const isMember = hasShards && (await testnetField(name, '.metadata.name', flags)) === ''
   const ofHub = [
@@ -84,7 +87,7 @@ async function logs(
     problems.push(`--shard: expected the number of a shard, got ${shard}`)
   refuse(problems)
   if ((await validatorsHere(name, shard, flags)) === null) return exitCode.platformFailed
-  const words = ['logs', selectorOf(name, shard), '--prefix', '--tail=20']
+  const words = ['logs', validatorSelectorFlag(name, shard), '--prefix', '--tail=20']
   words.push(`--max-log-requests=${PODS_MAX}`, `--follow=${follow}`)
   const lines: string[] = []
   const code = await kubectl(words, flags, (line) => {
@@ -113,7 +116,7 @@ async function open(
   return kubectl(['port-forward', target, `${flags.port}:8080`], flags)
 }
 
-function selectorOf(name: string, shard: string | undefined): string {
+function validatorSelectorFlag(name: string, shard: string | undefined): string {
   const ofShard = shard === undefined ? '' : `,shardnet.dev/shard=${shard}`
   return `--selector=shardnet.dev/testnet=${name},app.kubernetes.io/component=validator${ofShard}`
 }
@@ -131,8 +134,13 @@ async function validatorsHere(
   shard: string | undefined,
   flags: ClusterFlags,
 ): Promise<readonly string[] | null> {
-  const words = ['get', 'pods', selectorOf(name, shard), `--output=jsonpath=${NAME_AND_READY}`]
-  const pods = await answerTo(words, flags, 'inherit')
+  const words = [
+    'get',
+    'pods',
+    validatorSelectorFlag(name, shard),
+    `--output=jsonpath=${NAME_AND_READY}`,
+  ]
+  const pods = await kubectlOutput(words, flags, 'inherit')
   if (pods !== '') return pods?.split('\n') ?? null
   const whose = shard === undefined ? `testnet ${name}` : `shard ${shard} of testnet ${name}`
   const clusters = (await testnetField(name, '.status.clusters[*].name', flags)) ?? ''
@@ -146,23 +154,23 @@ async function validatorsHere(
 /** Reads a field of a Testnet by JSONPath. Empty if either is missing; null if kubectl fails. */
 function testnetField(name: string, path: string, flags: ClusterFlags): Promise<string | null> {
   const words = ['get', `testnets.shardnet.dev/${name}`, '--ignore-not-found']
-  return answerTo([...words, `--output=jsonpath={${path}}`], flags)
+  return kubectlOutput([...words, `--output=jsonpath={${path}}`], flags)
 }
 
 /** What kubectl prints; null if it fails. */
-async function answerTo(
+async function kubectlOutput(
   words: readonly string[],
   flags: ClusterFlags,
   errors: 'inherit' | 'ignore' = 'ignore',
 ): Promise<string | null> {
-  const child = spawn('kubectl', [...words, ...placeOf(flags)], {
+  const child = spawn('kubectl', [...words, ...clusterArguments(flags)], {
     stdio: ['inherit', 'pipe', errors],
   })
   const [answer, [code]] = await Promise.all([text(child.stdout), once(child, 'close')])
   return code === 0 ? answer.trim() : null
 }
 
-function placeOf(flags: ClusterFlags): readonly string[] {
+function clusterArguments(flags: ClusterFlags): readonly string[] {
   return Object.entries(clusterChoiceOf(flags)).flatMap(([flag, value]) =>
     value === undefined ? [] : [`--${flag}=${value}`],
   )
@@ -175,7 +183,7 @@ async function kubectl(
   onLine?: (line: string) => void,
 ): Promise<ExitCode> {
   const { watchInterrupts } = await import('../run/interrupt.ts')
-  const child = spawn('kubectl', [...words, ...placeOf(flags)], {
+  const child = spawn('kubectl', [...words, ...clusterArguments(flags)], {
     stdio: ['inherit', onLine === undefined ? 'inherit' : 'pipe', 'inherit'],
   })
   if (onLine !== undefined && child.stdout !== null) {

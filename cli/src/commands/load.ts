@@ -9,7 +9,7 @@ import { withLoadFlags, withOutputFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readLoad } from '../flags.ts'
 import { flagProblem, refuse } from '../input-error.ts'
-import { type PriceFlags, pricesOf } from '../price-flags.ts'
+import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import type { TestnetAccess } from '../run/testnet-access.ts'
 import type { SearchOnTestnet } from '../run/search.ts'
 import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
@@ -101,7 +101,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
 /** @param read the LoadTest of FILE, if one was given. */
 async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCode> {
   const typed = searchOf(flags)
-  const prices = pricesOf(flags)
+  const prices = parsePrices(flags)
   const { rate: _, ...others } = flags
   const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
@@ -122,7 +122,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
     view.say('Shutting down; press Ctrl-C again to exit at once.'),
   )
   try {
-    const { access, status } = await placeOf(loadTest, flags, interrupt.signal, view)
+    const { access, status } = await resolveTestnetAccess(loadTest, flags, interrupt.signal, view)
     const files = await reportFilesFor(flags.out)
     const request = {
       access,
@@ -173,7 +173,7 @@ async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
  * The testnet that takes the load: by its addresses, or by its name on this machine.
  * @throws {InputError} when it cannot be told which; LocalError when it does not run.
  */
-async function placeOf(
+async function resolveTestnetAccess(
   { spec }: LoadTest,
   { target, name }: LoadFlags,
   signal: AbortSignal,

@@ -3,7 +3,7 @@ import { withLoadFlags, withModeFlag, withOutputFlags, withTestnetFlags } from '
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
 import { bytesText, shardsText } from '../view/format.ts'
-import { type PriceFlags, pricesOf } from '../price-flags.ts'
+import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
@@ -35,7 +35,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const mode = parseMode(flags.mode, problems)
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
   const { testnet, loadTest } = documents
-  const prices = pricesOf(flags)
+  const prices = parsePrices(flags)
   const { shards, validatorsPerShard } = testnet.spec
   stream.write(
     `shardnet ${softwareVersion()}: ${shardsText(shards)} x ${validatorsPerShard} validators\n`,

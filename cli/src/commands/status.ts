@@ -46,7 +46,7 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
       seatText(each),
       String(each.configuration ?? '–'),
     ),
-    stateText(each),
+    validatorStateText(each),
     ...[each.height, each.epoch, each.restarts, each.pid].map((value) => String(value ?? '–')),
     each.httpAddress,
     each.lastEnd ?? '',
@@ -78,7 +78,7 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
 
 const STANDBY_WORDS = { connecting: 'connecting', standingBy: 'standby', inheriting: 'inheriting' }
 
-function stateText({ state, notReady, drain, standby }: ObservedValidator): string {
+function validatorStateText({ state, notReady, drain, standby }: ObservedValidator): string {
   if (standby !== null) return STANDBY_WORDS[standby.phase]
   if (drain !== null && drain.round !== 'open') return `drain: ${drain.round}`
   return notReady === null ? state : `not ready: ${notReady}`

@@ -33,7 +33,7 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
     .description('prove the result of a recent transaction')
     .argument('<ID>', '64 hexadecimal characters, as the command send prints them')
     .action(async (id: string, flags: VerifyFlags) =>
-      end(await (await load()).runTransaction(id, flags)),
+      end(await (await load()).runVerifyTransaction(id, flags)),
     )
   verify
     .command('randomness')

@@ -9,7 +9,7 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readLoad } from '../flags.ts'
 import { InputError } from '../input-error.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
-import { type PriceFlags, pricesOf } from '../price-flags.ts'
+import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
 import { openRunView, type RunView } from '../view/run-view.ts'
 import { trialText } from '../view/search-text.ts'
@@ -45,7 +45,7 @@ export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode>
   try {
     return await (flags.refund === true
       ? refund(target, flags)
-      : measure({ ...target, ...load }, flags, view))
+      : measureChain({ ...target, ...load }, flags, view))
   } catch (error) {
     if (error instanceof ChainInputError) throw new InputError(error.problems.map(chainProblemText))
     if (!isInterruption(error, interrupt.signal)) throw error
@@ -58,7 +58,7 @@ export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode>
 }
 
 function loadOf(base: LoadTest, flags: Flags) {
-  const [typed, prices] = [searchOf(flags), pricesOf(flags)]
+  const [typed, prices] = [searchOf(flags), parsePrices(flags)]
   const { profile: _, rate, ...others } = flags
   const rated = typed === null && rate !== undefined ? { ...others, rate } : others
   const { spec } = readLoad(base, rated, placeProblemsOf(flags))
@@ -83,7 +83,7 @@ async function refund(target: Target, { json }: Flags): Promise<ExitCode> {
   return money?.problem ? exitCode.platformFailed : exitCode.passed
 }
 
-async function measure(
+async function measureChain(
   load: Target & ReturnType<typeof loadOf>,
   flags: Flags,
   view: RunView,

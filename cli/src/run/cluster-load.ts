@@ -19,7 +19,7 @@ import { isInterruption, watchInterrupts } from './interrupt.ts'
  * Ctrl-C deletes the LoadTest, which ends its load and undoes its faults.
  */
 export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Promise<ExitCode> {
-  const cluster = clusterOf(loadTest, flags)
+  const cluster = connectCluster(loadTest, flags)
   const view = await openRunView(textStream(flags.json))
   const interrupt = watchInterrupts(() =>
     view.say('Stopping the run; press Ctrl-C again to exit at once and leave it as it is.'),
@@ -44,10 +44,10 @@ export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Pro
       return exitCode.interrupted
     }
     view.close()
-    if ('problem' in ended) return failure(ended.problem)
+    if ('problem' in ended) return printFailure(ended.problem)
     if (ended.result !== undefined)
       return await present(await readResult(cluster, ended.result), flags)
-    const code = failure(`LoadTest ${name} left no result. ${ended.verdict}: ${ended.message}`)
+    const code = printFailure(`LoadTest ${name} left no result. ${ended.verdict}: ${ended.message}`)
     // A result may be too large to be stored.
     return ended.verdict === 'Failed' ? exitCode.failed : code
   } finally {
@@ -57,7 +57,7 @@ export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Pro
 }
 
 /** As for kubectl, a manifest's namespace wins over the context's and must agree with the flag. */
-function clusterOf({ metadata }: LoadTest, flags: ReportFlags): UserCluster {
+function connectCluster({ metadata }: LoadTest, flags: ReportFlags): UserCluster {
   const { namespace = metadata.namespace } = flags
   if (metadata.namespace !== undefined && namespace !== metadata.namespace) {
     const expected = `${metadata.namespace}, the namespace in the file`
@@ -66,7 +66,7 @@ function clusterOf({ metadata }: LoadTest, flags: ReportFlags): UserCluster {
   return new UserCluster({ ...clusterChoiceOf(flags), namespace })
 }
 
-function failure(text: string): ExitCode {
+function printFailure(text: string): ExitCode {
   process.stderr.write(`shardnet: ${text}\n`)
   return exitCode.platformFailed
 }

@@ -46,7 +46,7 @@ export function answerCommittees(flags: CommitteeFlags): ExitCode {
     ['Any captured', `${anyLog10 === -Infinity ? '' : 'at most '}${probabilityText(anyLog10)}`],
   ]
   const lines = [
-    ...(isJudged ? [verdictOf(flags, found, keepsRisk === true)] : []),
+    ...(isJudged ? [riskSentence(flags, found, keepsRisk === true)] : []),
     tableText(rows),
     'This holds for one random assignment of seats, which the faulty validators cannot choose.',
   ]
@@ -58,7 +58,7 @@ export function answerCommittees(flags: CommitteeFlags): ExitCode {
   return keepsRisk === false ? exitCode.failed : exitCode.passed
 }
 
-function verdictOf(flags: CommitteeFlags, size: number | null, keepsRisk: boolean): string {
+function riskSentence(flags: CommitteeFlags, size: number | null, keepsRisk: boolean): string {
   const goal = `a risk of ${flags.risk ?? DEFAULT_RISK} with ${flags.faulty} faulty validators`
   if (size === null) return `No committee of up to ${VALIDATORS_PER_SHARD_MAX} keeps ${goal}.`
   if (flags.validators === undefined)

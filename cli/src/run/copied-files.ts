@@ -15,7 +15,7 @@ import { localPlace } from '../place.ts'
  */
 export async function copiedFiles(folder: string): Promise<AuditInput> {
   const names = await readdir(folder)
-  const newest = await generationOf(folder, 'genesis.json', names)
+  const newest = await readCopiedGeneration(folder, 'genesis.json', names)
   if (newest.validators.length === 0) {
     const expected = `copies of disks of network ${newest.networkId}, named as their claims`
     throw new InputError([`DIR: expected ${expected}, got none in ${folder}`])
@@ -23,7 +23,7 @@ export async function copiedFiles(folder: string): Promise<AuditInput> {
   const others = await Promise.all(
     names
       .filter((name) => /^genesis-.*\.json$/.test(name))
-      .map((name) => generationOf(folder, name, names)),
+      .map((name) => readCopiedGeneration(folder, name, names)),
   )
   const before = ({ genesis }: typeof newest): (typeof newest)[] => {
     const found = others.find(({ networkId }) => networkId === genesis.predecessor)
@@ -36,7 +36,7 @@ export async function copiedFiles(folder: string): Promise<AuditInput> {
   return { ...newest, accountsFile: file, predecessors: before(newest) }
 }
 
-async function generationOf(folder: string, genesisName: string, names: readonly string[]) {
+async function readCopiedGeneration(folder: string, genesisName: string, names: readonly string[]) {
   const genesisFile = join(folder, genesisName)
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const networkId = networkIdOf(genesis)

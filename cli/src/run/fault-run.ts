@@ -62,7 +62,7 @@ export class FaultRun {
       const known = await faultsOf(localPlace(), this.#testnet)
       for (const id of ids) await clearFaults(localPlace(), this.#testnet, id)
       const courses = this.#faults.map((_, index) =>
-        courseOf(known.find(({ id }) => id === ids[index])),
+        localFaultCourse(known.find(({ id }) => id === ids[index])),
       )
       // A used-up budget also keeps later faults from beginning.
       const load = {
@@ -90,11 +90,11 @@ export function unplannedMarksOf(
     ({ endedAtMs }) => (endedAtMs ?? Infinity) >= Date.parse(load.startedAt),
   )
   const faults = during.map(({ fault }) => fault)
-  const { marks } = accountOfFaults(faults, during.map(courseOf), load)
+  const { marks } = accountOfFaults(faults, during.map(localFaultCourse), load)
   return marks.map((mark) => ({ ...mark, unplanned: true }))
 }
 
-function courseOf(status: FaultStatus | undefined): FaultCourse {
+function localFaultCourse(status: FaultStatus | undefined): FaultCourse {
   const { selected, targets = [], state, appliedAtMs, endedAtMs, notes = [] } = status ?? {}
   return {
     ...{ selected, hit: targets.length, whom: targets.join(', ') },

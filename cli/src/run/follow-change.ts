@@ -58,7 +58,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
       if (step.number > knownSteps) tell(step, step.atMs)
     knownSteps = status.steps.at(-1)?.number ?? 0
     const reason =
-      failure ?? problemText(status) ?? (await outages.stalledText(status, isHandedOver))
+      failure ?? notReshardedText(status) ?? (await outages.stalledText(status, isHandedOver))
     if (reason !== null || status.resharding === null) {
       say(reason ?? doneText(status, isHandedOver))
       return { isDone: reason === null, status }
@@ -105,7 +105,7 @@ function replacedText({ document }: TestnetStatus): string {
   return `Another command has replaced this change: the testnet is to have ${layoutText(document.spec)}.`
 }
 
-function problemText(status: TestnetStatus): string | null {
+function notReshardedText(status: TestnetStatus): string | null {
   const problem = status.resharding?.problem ?? null
   return problem === null ? null : `Not resharded. ${problem}${takeBackText(status)}`
 }

@@ -43,13 +43,15 @@ export function readSeeded(
   const networkId = parseHash('--genesis', flags.genesis, problems)
   refuse(problems)
   const { genesis, files } = readFiles(flags.snapshot ?? [], networkId)
-  const document = documentOf(manifest, flags, genesis)
-  const origin = checked(FLAG, () => readOrigin(files, networkId))
-  const { accounts, cells } = checked(FLAG, () => checkOrigin(origin, document.spec.shards))
+  const document = seededDocument(manifest, flags, genesis)
+  const origin = withSnapshotAdvice(FLAG, () => readOrigin(files, networkId))
+  const { accounts, cells } = withSnapshotAdvice(FLAG, () =>
+    checkOrigin(origin, document.spec.shards),
+  )
   const { blocks, delivered, refunded } = origin.cut
   const summary =
     `Ledger of network ${networkId}: accounts ${accounts}, cells ${cells}. ` +
-    `Money in flight delivered: ${sumOf(delivered)}; deposits of open deals returned: ${sumOf(refunded)}.`
+    `Money in flight delivered: ${totalAmount(delivered)}; deposits of open deals returned: ${totalAmount(refunded)}.`
   const fundedShards = genesis.accounts.shards
   return { document, origin: { networkId, blocks, fundedShards, files }, summary }
 }
@@ -58,7 +60,10 @@ export function readSeeded(
 function readFiles(names: readonly string[], networkId: Hash) {
   const all = names.map((name) => {
     const bytes = readTypedBytes(name, FLAG)
-    return { bytes, ...checked(`${FLAG}: ${name}`, () => describeExport(bytes, networkId)) }
+    return {
+      bytes,
+      ...withSnapshotAdvice(`${FLAG}: ${name}`, () => describeExport(bytes, networkId)),
+    }
   })
   const genesis = all[0]?.genesis
   if (genesis === undefined)
@@ -75,7 +80,11 @@ function readFiles(names: readonly string[], networkId: Hash) {
   return { genesis, files: all.toSorted((a, b) => a.shard - b.shard).map(({ bytes }) => bytes) }
 }
 
-function documentOf(manifest: string | undefined, flags: OriginFlags, source: Genesis): Testnet {
+function seededDocument(
+  manifest: string | undefined,
+  flags: OriginFlags,
+  source: Genesis,
+): Testnet {
   const { seed, accounts, shards, validatorsPerShard } = source
   const genesis = { seed, accountsPerShard: accounts.perShard, balance: accounts.balance }
   // `epochBytes` is chosen anew, to fit the disks.
@@ -102,7 +111,7 @@ function documentOf(manifest: string | undefined, flags: OriginFlags, source: Ge
   return document
 }
 
-function checked<Result>(label: string, check: () => Result): Result {
+function withSnapshotAdvice<Result>(label: string, check: () => Result): Result {
   try {
     return check()
   } catch (error) {
@@ -115,6 +124,6 @@ function checked<Result>(label: string, check: () => Result): Result {
   }
 }
 
-function sumOf(payments: readonly Payee[]): number {
+function totalAmount(payments: readonly Payee[]): number {
   return payments.reduce((sum, { amount }) => sum + amount, 0)
 }

@@ -38,15 +38,17 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
   const { network, accountsFile } = upNetworkOf(status)
   const all = [...status.validators, ...status.otherValidators]
   const { data } = loadTokenSecrets(testnetFolder(place.home, name))
-  const generations = ledgerOf(status).flatMap(({ network: { generation }, genesisFile }) => {
-    const own = all.filter((one) => one.generation === generation)
-    const validators = own.map((one) => ({
-      ...one,
-      address: one.httpAddress,
-      token: tokenOf(data, one),
-    }))
-    return own.length === 0 ? [] : { generation, genesisFile, validators }
-  })
+  const generations = generationsOfLedger(status).flatMap(
+    ({ network: { generation }, genesisFile }) => {
+      const own = all.filter((one) => one.generation === generation)
+      const validators = own.map((one) => ({
+        ...one,
+        address: one.httpAddress,
+        token: tokenOf(data, one),
+      }))
+      return own.length === 0 ? [] : { generation, genesisFile, validators }
+    },
+  )
   const stopped = auditInputOf(status).predecessors?.filter(({ generation = 0 }) =>
     generations.every((running) => generation < running.generation),
   )
@@ -70,7 +72,7 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
 }
 
 /** The generations that had the ledger of the one that serves, or may get it. */
-function ledgerOf(status: TestnetStatus): TestnetStatus['generations'] {
+function generationsOfLedger(status: TestnetStatus): TestnetStatus['generations'] {
   const firstOf = ({ generation, predecessor }: NonNullable<TestnetStatus['network']>): number => {
     const before = status.generations.find(
       ({ network }) => network.generation === predecessor?.generation,
@@ -87,7 +89,7 @@ function ledgerOf(status: TestnetStatus): TestnetStatus['generations'] {
 /** The history of a testnet's ledger, for the audit. */
 function auditInputOf(status: TestnetStatus): AuditInput {
   const { network: serving, accountsFile } = upNetworkOf(status)
-  const history = ledgerOf(status).map(({ network, genesisFile, validators }) => {
+  const history = generationsOfLedger(status).map(({ network, genesisFile, validators }) => {
     const { generation } = network
     const hasServed = generation <= serving.generation
     // A successor's validator that was never started has no folder.

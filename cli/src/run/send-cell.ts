@@ -26,8 +26,8 @@ export function parseCellOperation(
   const { cell: typed = '' } = flags
   if (typed === '') found.push('--cell: expected a name, or a key of 64 hexadecimal characters')
   const named = flags.from === undefined ? undefined : parseAccount('--from', flags.from, found)
-  const value = valueOf('--value', flags.value, kind !== 'get', found)
-  const expected = valueOf('--expect', flags.expect, kind === 'compareAndSet', found)
+  const value = parseCellValue('--value', flags.value, kind !== 'get', found)
+  const expected = parseCellValue('--expect', flags.expect, kind === 'compareAndSet', found)
   if (kind !== 'get' && (flags.value === '' || flags.value === '0x'))
     found.push('--value: expected at least one byte; an empty value stands for no cell')
   return (testnet, { book, fee }, problems) => {
@@ -54,7 +54,7 @@ export function parseCellOperation(
 const NOTHING = new Uint8Array(0)
 
 /** The bytes of a value flag: UTF-8 text, or hexadecimal digits behind 0x. */
-function valueOf(
+function parseCellValue(
   flag: string,
   text: string | undefined,
   isNeeded: boolean,

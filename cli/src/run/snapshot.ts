@@ -45,8 +45,9 @@ export async function runExport(
   const { bytes, facts, skipped } = await newestOf(validator, flags, problems)
   for (const sentence of skipped) process.stderr.write(`Skipped ${sentence}.\n`)
   writeTyped(file, file.endsWith('.gz') ? gzipSync(bytes) : bytes)
-  if (file === '-') return report(facts, 'Written to standard output', flags, process.stderr)
-  return report(facts, `Written to ${resolveTyped(file)}`, flags)
+  if (file === '-')
+    return printSnapshotFacts(facts, 'Written to standard output', flags, process.stderr)
+  return printSnapshotFacts(facts, `Written to ${resolveTyped(file)}`, flags)
 }
 
 /** `shardnet snapshot verify`. */
@@ -59,7 +60,7 @@ export async function runVerify(typed: string, flags: SnapshotFlags): Promise<Ex
       ? await newestOf(typed, flags, [])
       : { bytes: readTypedBytes(typed), skipped: [] }
     if (skipped[0] !== undefined) throw new SnapshotError('damaged', skipped[0])
-    return report(verifySnapshot(bytes, networkId), 'It is valid.', flags)
+    return printSnapshotFacts(verifySnapshot(bytes, networkId), 'It is valid.', flags)
   } catch (error) {
     // A newer format may be valid: this program cannot check it.
     if (!(error instanceof SnapshotError) || error.code === 'newerFormat') throw error
@@ -97,7 +98,7 @@ export async function runImport(
   const facts = await importSnapshot(readTypedBytes(file), { dataDirectory, networkId, shard })
   const next =
     'Start the validator, without init. It votes only after the other validators of its shard have ended an epoch, for which a quorum of them must still have their logs.'
-  return report(facts, `Imported into ${dataDirectory}\n${next}`, flags)
+  return printSnapshotFacts(facts, `Imported into ${dataDirectory}\n${next}`, flags)
 }
 
 /**
@@ -177,7 +178,7 @@ function outputProblemsOf(file: string, flags: SnapshotFlags): string[] {
   return [flagProblem('--json', 'another file than the snapshot', JSON.stringify(file))]
 }
 
-function report(
+function printSnapshotFacts(
   facts: ReturnType<typeof verifySnapshot>,
   ending: string,
   { json }: SnapshotFlags,

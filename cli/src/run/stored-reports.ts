@@ -22,7 +22,7 @@ export async function listReports(): Promise<readonly StoredReport[]> {
   return Promise.all(
     names.map(async (name) => {
       const folder = join(home, name)
-      return { name, folder, bytes: folderBytes(folder), result: await readResult(folder) }
+      return { name, folder, bytes: folderBytes(folder), result: await readStoredResult(folder) }
     }),
   )
 }
@@ -33,7 +33,7 @@ export function isReport(folder: string): boolean {
   return existsSync(file) && isReportFile(file)
 }
 
-async function readResult(folder: string): Promise<LoadResult | null> {
+async function readStoredResult(folder: string): Promise<LoadResult | null> {
   const { LoadResult } = await import('@shardnet/load-generator')
   try {
     const parsed = LoadResult.safeParse(

@@ -52,12 +52,12 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   await mustServe(status)
   mustNotBePredecessor(status, networkId)
   const options = { networkId: networkId ?? upNetworkOf(status).networkId, timeoutMs, bls }
-  const testnet = await connect(addressesOf(status), options)
+  const testnet = await connect(rpcAddresses(status), options)
   return { testnet, timeoutMs, words: ['--name', status.name] }
 }
 
 /** The RPC addresses: running validators first, and a successor's too, to follow a resharding. */
-function addressesOf({ validators, otherValidators }: TestnetStatus): readonly string[] {
+function rpcAddresses({ validators, otherValidators }: TestnetStatus): readonly string[] {
   const isDown = ({ state }: (typeof validators)[number]) => Number(state !== 'running')
   const serving = validators.toSorted((a, b) => isDown(a) - isDown(b))
   return [...serving, ...otherValidators].map(({ httpAddress }) => httpAddress)

@@ -6,7 +6,7 @@ import type { TestnetStatus } from '@shardnet/operator/local'
 import { InputError, refuse } from '../input-error.ts'
 import { type LoadPlace } from '../load-input.ts'
 import { localPlace } from '../place.ts'
-import { addressOf, parseTargets } from '../typed-url.ts'
+import { normalisedAddress, parseTargets } from '../typed-url.ts'
 import { loadNetworkOf, targetsOf } from './load-network.ts'
 
 /** What the load generator needs to load a testnet, local or remote. */
@@ -102,7 +102,7 @@ async function missingAddresses(given: readonly string[], signal: AbortSignal): 
       continue
     const reply = await client.call('shardnet_getEndpoints', { shard }, { signal }).catch(orNull)
     const others = reply?.addresses.filter((_, validator) => !seats.includes(validator)) ?? []
-    missing.push(...others.flatMap((address) => addressOf(address ?? '') ?? []))
+    missing.push(...others.flatMap((address) => normalisedAddress(address ?? '') ?? []))
   }
   return missing
 }

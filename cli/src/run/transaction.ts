@@ -35,7 +35,7 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   const options = { timeoutMs, signal: over.signal }
   const found = await Promise.any([
     testnet.decision({ id }, options),
-    search(testnet, id, options, known),
+    pollTransaction(testnet, id, options, known),
   ])
     .catch(nullIfUnanswered)
     .finally(() => over.abort())
@@ -58,7 +58,7 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   return say(text, { status: 'unknown', reason }, false)
 }
 
-async function search(
+async function pollTransaction(
   testnet: Testnet,
   id: string,
   { timeoutMs, signal: over }: { readonly timeoutMs: number; readonly signal: AbortSignal },

@@ -7,7 +7,7 @@ import { textStream, writeJson } from '../output.ts'
 import { AccountBook, cellKeyOf, parseAccount } from '../typed-account.ts'
 import { parseHash } from '../typed-hash.ts'
 import { parseDuration, parseWhole } from '../typed-number.ts'
-import { valueText } from '../view/outcome-text.ts'
+import { cellValueText } from '../view/outcome-text.ts'
 import { openTarget, type Target, type TargetFlags } from './target.ts'
 
 /** The flags of `shardnet verify`, as unparsed text. */
@@ -59,13 +59,13 @@ export function runCell(typed: string, flags: VerifyFlags): Promise<ExitCode> {
     const proved = await testnet.proveCell(cell, { ageMsMax, timeoutMs })
     if (proved.kind === 'invalid') return proved
     const value = hexOf(proved.value)
-    const text = `Cell ${cell}: ${value === '' ? 'does not exist' : valueText(value)}`
+    const text = `Cell ${cell}: ${value === '' ? 'does not exist' : cellValueText(value)}`
     return { ...proved, text, fact: { cell, value } }
   })
 }
 
 /** `shardnet verify transaction`. */
-export function runTransaction(typed: string, flags: VerifyFlags): Promise<ExitCode> {
+export function runVerifyTransaction(typed: string, flags: VerifyFlags): Promise<ExitCode> {
   const problems: string[] = []
   const id = parseHash('ID', typed, problems)
   return verify(flags, problems, async ({ testnet, timeoutMs }) => {
@@ -74,7 +74,7 @@ export function runTransaction(typed: string, flags: VerifyFlags): Promise<ExitC
       return ['noProof', 'pruned'].includes(proved.code) ? { ...proved, hint: UNPROVED_ID } : proved
     const { result, isConclusive } = proved
     const read = proved.read && hexOf(proved.read)
-    const value = read === null ? '' : `, read ${valueText(read)}`
+    const value = read === null ? '' : `, read ${cellValueText(read)}`
     const doubt = isConclusive ? '' : ' for one copy of it; another copy may have had an effect'
     const text = `Transaction ${id}: ${result}${value}${doubt}`
     return { ...proved, text, fact: { id, result, read, isConclusive } }

@@ -60,7 +60,7 @@ export function logText(entry: LogEntry, sourceWidth = 0): string {
   const { source, timeMs, level, message, fields } = entry
   const pairs = Object.entries(fields)
     .filter(([name, value]) => !isInSource(source, name, value))
-    .map(([name, value]) => `${shortened(name, VALUE_CHARACTERS_MAX)}=${valueText(name, value)}`)
+    .map(([name, value]) => `${shortened(name, VALUE_CHARACTERS_MAX)}=${logFieldText(name, value)}`)
   const more = pairs.length > FIELDS_SHOWN ? [`(+${pairs.length - FIELDS_SHOWN})`] : []
   const columns = [
     (timeMs === null ? '' : new Date(timeMs).toISOString()).padEnd(TIME_WIDTH),
@@ -85,7 +85,7 @@ function isInSource(source: string, name: string, value: unknown): boolean {
   return own !== undefined && value === Number(own)
 }
 
-function valueText(name: string, value: unknown): string {
+function logFieldText(name: string, value: unknown): string {
   const cause: unknown = name === 'err' ? Reflect.get(Object(value), 'message') : undefined
   if (typeof cause === 'string') return JSON.stringify(shortened(cause, MESSAGE_CHARACTERS_MAX))
   const isWord = typeof value === 'string' && /^[^\s"=]+$/.test(value)

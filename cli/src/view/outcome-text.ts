@@ -10,7 +10,7 @@ const PENDING_WORDS = {
 /** What is known of a transaction; `unseen` completes "the credit in shard N". */
 export function transactionLines(state: TransactionState, unseen = ON_ITS_WAY): string[] {
   return [
-    `Transaction ${state.id}: ${stateText(state, unseen)}`,
+    `Transaction ${state.id}: ${transactionStateText(state, unseen)}`,
     ...state.earlierIds.map((id) => `It replaces ${id}, which had no effect.`),
   ]
 }
@@ -20,26 +20,26 @@ export function dealLines(deal: DealState, payers: readonly string[]): string[] 
   const locks = deal.locks.map((lock, index) =>
     lock === null
       ? `Lock of ${payers[index]}: NOT_SENT`
-      : `Lock of ${payers[index]}, ${lock.id}: ${stateText(lock, ON_ITS_WAY)}`,
+      : `Lock of ${payers[index]}, ${lock.id}: ${transactionStateText(lock, ON_ITS_WAY)}`,
   )
   return [...locks, `Deal ${deal.id}: ${decisionText(deal)}`]
 }
 
 /** A value as people see it: in quotes when it is printable, else as digits behind 0x. */
-export function valueText(hex: string): string {
+export function cellValueText(hex: string): string {
   if (hex === '') return 'nothing'
   const text = Buffer.from(hex, 'hex').toString('latin1')
   return /^[ -~]+$/.test(text) ? JSON.stringify(text) : `0x${hex}`
 }
 
-function stateText(state: TransactionState, unseen: string): string {
+function transactionStateText(state: TransactionState, unseen: string): string {
   const { status, result, height, shard, read, credits } = state
   if (status === 'signed' || status === 'accepted' || status === 'paused')
     return `PENDING in shard ${shard}; ${PENDING_WORDS[status]}`
   if (status === 'refused' || status === 'dropped') return `${result}; ${status} without effect`
   const place = `${result} in block ${height} of shard ${shard}`
   if (status === 'inconclusive') return `${place} for one copy; another may have had an effect`
-  return `${place}${read === null ? '' : `, read ${valueText(read)}`}${creditsText(credits, unseen)}`
+  return `${place}${read === null ? '' : `, read ${cellValueText(read)}`}${creditsText(credits, unseen)}`
 }
 
 function decisionText({ decision, height, shard, deadline, locks, credits }: DealState): string {

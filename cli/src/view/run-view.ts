@@ -66,7 +66,7 @@ function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
       if (now - saidAt < LINE_EVERY_MS && progress.isPaused === wasPaused) return
       wasPaused = progress.isPaused
       saidAt = now
-      say(lineOf(progress, totalMs, hasShards))
+      say(progressText(progress, totalMs, hasShards))
     },
     close: () => undefined,
   }
@@ -80,7 +80,7 @@ export function elapsedText(elapsedMs: number, totalMs: number): string {
 }
 
 /** All figures in one line. */
-function lineOf(progress: LoadProgress, totalMs: number, hasShards: boolean): string {
+function progressText(progress: LoadProgress, totalMs: number, hasShards: boolean): string {
   const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms } = progress
   const parts = [
     elapsedText(elapsedMs, totalMs),

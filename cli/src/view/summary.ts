@@ -77,7 +77,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
           ],
         ]),
     ...scenarioRows(result),
-    ...(result.chain === undefined ? [['Safety', safetyText(safety)]] : chainRows(result)),
+    ...(result.chain === undefined ? [['Safety', safetyRowText(safety)]] : chainRows(result)),
     ...factsText(safety.facts).generations.map((line) => ['', line]),
   ]
   const rows = all.filter(([title = '']) => !isStaged || !ROWS_OF_ONE_STAGE.has(title))
@@ -173,7 +173,7 @@ function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdi
   return reasons.length === 0 ? word : `${word}: ${reasons.join('; ')}`
 }
 
-function safetyText(safety: LoadResult['safety']): string {
+function safetyRowText(safety: LoadResult['safety']): string {
   switch (safety.kind) {
     case 'passed':
       return `passed (${factsText(safety.facts).totals})`
