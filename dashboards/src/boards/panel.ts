@@ -86,12 +86,12 @@ export function plot(text: PanelText, ...queries: readonly Query[]): Builder<Pan
   if (bound !== undefined)
     builder
       .description(`${text.description} At the dashed line it is ${bound} s or more.`)
-      .mappings([beyond(bound)])
+      .mappings([overflowMapping(bound)])
       .thresholds(thresholdsOf([[bound, 'red']]))
       .thresholdsStyle(
         new GraphThresholdsStyleConfigBuilder().mode(GraphThresholdsStyleMode.Dashed),
       )
-  for (const target of targetsOf(queries)) builder.withTarget(target)
+  for (const target of grafanaTargets(queries)) builder.withTarget(target)
   return builder
 }
 
@@ -115,7 +115,10 @@ export function stat(text: TileText, query: Query, steps: Steps = []): Builder<P
     .orientation(VizOrientation.Auto)
     .reduceOptions(new ReduceDataOptionsBuilder().calcs(['last']).values(false))
     .noValue(absent)
-    .mappings([...(names ? [named(names)] : []), ...(bound === undefined ? [] : [beyond(bound)])])
+    .mappings([
+      ...(names ? [valueNamesMapping(names)] : []),
+      ...(bound === undefined ? [] : [overflowMapping(bound)]),
+    ])
     .thresholds(thresholdsOf(steps))
     .withTarget(
       new DataqueryBuilder().expr(query.expression).legendFormat(query.legend).instant().refId('A'),
@@ -128,12 +131,12 @@ function thresholdsOf(steps: Steps): ThresholdsConfigBuilder {
     .steps([{ value: null, color: NEUTRAL }, ...steps.map(([value, color]) => ({ value, color }))])
 }
 
-function named(names: Names): ValueMapping {
+function valueNamesMapping(names: Names): ValueMapping {
   const entries = names.map(([text, color], index) => [index, { text, color, index }])
   return { type: MappingType.ValueToText, options: Object.fromEntries(entries) }
 }
 
-function beyond(seconds: number): ValueMapping {
+function overflowMapping(seconds: number): ValueMapping {
   const result = { text: `> ${seconds} s`, color: 'red' }
   return { type: MappingType.RangeToText, options: { from: seconds, to: null, result } }
 }
@@ -148,8 +151,8 @@ export function states(text: PanelText, query: Query, names: Names): Builder<Pan
     .height(PLOT_HEIGHT)
     .span(COLUMNS / 2)
     .mergeValues(true)
-    .mappings([named(names)])
-  for (const target of targetsOf([query])) builder.withTarget(target)
+    .mappings([valueNamesMapping(names)])
+  for (const target of grafanaTargets([query])) builder.withTarget(target)
   return builder
 }
 
@@ -175,7 +178,7 @@ export function table(text: PanelText, query: Query): Builder<Panel> {
     .withTarget(target)
 }
 
-function targetsOf(queries: readonly Query[]): readonly Builder<Dataquery>[] {
+function grafanaTargets(queries: readonly Query[]): readonly Builder<Dataquery>[] {
   return queries.map(({ expression, legend }, index) =>
     new DataqueryBuilder().expr(expression).legendFormat(legend).range().refId(letterAt(index)),
   )

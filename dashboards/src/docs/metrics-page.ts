@@ -49,7 +49,7 @@ function exporterSection({ title, text, metrics }: Exporter): string {
 
 function metricRow(definition: MetricDefinition): readonly string[] {
   const { name, kind, isLean, help } = definition
-  const labels = labelsOf(definition)
+  const labels = labelsText(definition)
   const meaning = [
     help,
     ...(labels === '' ? [] : [`By ${labels}.`]),
@@ -58,7 +58,7 @@ function metricRow(definition: MetricDefinition): readonly string[] {
   return [`\`${name}\``, isLean === true ? `${kind}, lean` : kind, meaning.join(' ')]
 }
 
-function labelsOf(definition: MetricDefinition): string {
+function labelsText(definition: MetricDefinition): string {
   const closed = Object.entries(definition.labels ?? {}).map(
     ([name, values]) => `\`${name}\`: ${values.join(', ')}`,
   )

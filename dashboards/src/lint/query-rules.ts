@@ -55,7 +55,7 @@ export function unknownLabelProblems(queries: readonly LintedQuery[]): readonly 
  */
 export function selectorProblems(queries: readonly LintedQuery[]): readonly string[] {
   return overSelectors(queries, ({ metric, matchers }) => {
-    const missing = labelsOf(metric).filter(
+    const missing = requiredLabels(metric).filter(
       (label) =>
         !matchers.some((matcher) => matcher.label === label && matcher.value === `$${label}`),
     )
@@ -102,7 +102,7 @@ export function generationProblems(queries: readonly LintedQuery[]): readonly st
   })
 }
 
-function labelsOf(metric: string): readonly string[] {
+function requiredLabels(metric: string): readonly string[] {
   const level = levelOf(metric)
   if (level !== undefined) return levelLabels[level]
   return scrapeLabelsOf(exportedSeries.get(metric)?.name ?? metric)

@@ -42,18 +42,18 @@ export function analysePromql(expression: string): Analysis {
   tree.iterate({
     enter({ node }) {
       if (node.type.isError) errors.push(text.slice(Math.max(0, node.from - 20), node.to + 20))
-      if (node.name === 'VectorSelector') selectors.push(selectorOf(node, text, durations))
+      if (node.name === 'VectorSelector') selectors.push(parseSelector(node, text, durations))
     },
   })
   return { selectors, errors }
 }
 
-function selectorOf(node: SyntaxNode, text: string, durations: string[]): Selector {
+function parseSelector(node: SyntaxNode, text: string, durations: string[]): Selector {
   const name = node.getChild('Identifier')
   const matchers = node.getChild('LabelMatchers')?.getChildren('UnquotedLabelMatcher') ?? []
   const range = node.parent?.name === 'MatrixSelector' ? rangeOf(node.parent, text) : null
   return {
-    metric: name === null ? '' : textOf(name, text),
+    metric: name === null ? '' : sourceOfNode(name, text),
     matchers: matchers.map((matcher) => matcherOf(matcher, text)),
     range: range === STAND_IN ? (durations.shift() ?? range) : range,
     function: functionOf(node, text),
@@ -63,7 +63,7 @@ function selectorOf(node: SyntaxNode, text: string, durations: string[]): Select
 function matcherOf(node: SyntaxNode, text: string): Matcher {
   const part = (name: string): string => {
     const child = node.getChild(name)
-    return child === null ? '' : textOf(child, text)
+    return child === null ? '' : sourceOfNode(child, text)
   }
   return {
     label: part('LabelName'),
@@ -73,18 +73,18 @@ function matcherOf(node: SyntaxNode, text: string): Matcher {
 }
 
 function rangeOf(matrix: SyntaxNode, text: string): string {
-  const inner = textOf(matrix, text)
+  const inner = sourceOfNode(matrix, text)
   return inner.slice(inner.lastIndexOf('[') + 1, inner.lastIndexOf(']'))
 }
 
 function functionOf(node: SyntaxNode, text: string): string | null {
   for (let at = node.parent; at !== null; at = at.parent) {
     const identifier = at.name === 'FunctionCall' ? at.getChild('FunctionIdentifier') : null
-    if (identifier !== null) return textOf(identifier, text)
+    if (identifier !== null) return sourceOfNode(identifier, text)
   }
   return null
 }
 
-function textOf(node: SyntaxNode, text: string): string {
+function sourceOfNode(node: SyntaxNode, text: string): string {
   return text.slice(node.from, node.to)
 }

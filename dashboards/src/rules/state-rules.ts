@@ -8,7 +8,7 @@ export const MEMORY = '1d'
 const HUB = state.testnets.name
 
 /** A series of the hub, under the job of the validators that it is compared with. */
-function reported(metric: string, level: Level, ...more: readonly string[]): string {
+function hubSeries(metric: string, level: Level, ...more: readonly string[]): string {
   const series = `max ${byLevel('by', level, ...more)} (${metric})`
   return `label_replace(${series}, "job", "shardnet-validator", "", "")`
 }
@@ -24,7 +24,7 @@ function remembered<Name extends string>(
   ...more: readonly string[]
 ) {
   const kept = `${record} unless on (cluster) ${HUB} and on (cluster) last_over_time(${HUB}[${MEMORY}])`
-  return { record, expression: `${reported(metric, level, ...more, 'cluster')} or ${kept}` }
+  return { record, expression: `${hubSeries(metric, level, ...more, 'cluster')} or ${kept}` }
 }
 
 const KEPT = 'It keeps its value for a day if the hub stops reporting.'
@@ -41,7 +41,7 @@ export function stateRules() {
       record: 'shard:shardnet_ready_validators:max',
       unit: 'short',
       help: 'Validators of a shard that the operator knows to be ready.',
-      expression: reported(state.readyValidators.name, 'shard'),
+      expression: hubSeries(state.readyValidators.name, 'shard'),
     },
     phase: {
       ...remembered('testnet:shardnet_lifecycle:phase', state.phase.name, 'testnet'),
@@ -52,13 +52,13 @@ export function stateRules() {
       record: 'testnet:shardnet_age:seconds',
       unit: 's',
       help: 'Time since the testnet was created.',
-      expression: `time() - ${reported(state.created.name, 'testnet')}`,
+      expression: `time() - ${hubSeries(state.created.name, 'testnet')}`,
     },
     verdict: {
       record: 'testnet:shardnet_verdict:code',
       unit: 'none',
       help: `The verdict of the latest load test: ${VERDICTS.map((name, code) => `${code} ${name}`).join(', ')}.`,
-      expression: reported(
+      expression: hubSeries(
         VERDICTS.map((name, code) => `${code} * ${state.verdict.name}{verdict="${name}"}`).join(
           ' or ',
         ),
