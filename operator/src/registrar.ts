@@ -92,7 +92,7 @@ export class Registrar {
   }
 
   async #carryOut(step: RegistrationStep, context: RegistrarContext): Promise<Outcome> {
-    if (step.kind === 'refuse') return refused(step.reason)
+    if (step.kind === 'refuse') return refusedOutcome(step.reason)
     if (step.kind === 'registered')
       return {
         isRefused: false,
@@ -100,9 +100,9 @@ export class Registrar {
       }
     const { request } = step
     if (context.ownerSeed === null)
-      return refused("the secret with the owner's key is lost or was replaced")
+      return refusedOutcome("the secret with the owner's key is lost or was replaced")
     if (!(await context.admit(request.id, request.claim.peerKey)))
-      return refused('its disk has had other keys, and only a new disk gets new ones')
+      return refusedOutcome('its disk has had other keys, and only a new disk gets new ones')
     const { networkId, configurations } = this.#trust
     // A request never expires, and the next member may be about to show that it has lost its keys.
     const { shard } = configurations.seatOf(request.id, configurations.newest)
@@ -110,13 +110,14 @@ export class Registrar {
       return waitsFor(`a quorum of shard ${shard} to answer`)
     const transaction = new AccountSigner(networkId, context.ownerSeed, 0).registerRequest(request)
     const codes = await Promise.all(
-      this.#inTurn(this.#membersOf(0), context).map((one) => submit(one, transaction)),
+      this.#inTurn(this.#membersOf(0), context).map((one) => submitRegistration(one, transaction)),
     )
     // Nothing proves a code, so one faulty member must not decide what the user is told.
     const isSaid = (code: string): boolean => codes.filter((one) => one === code).length > 1
     if (isSaid('NONCE_USED')) return waitsFor('the next configuration')
     if (isSaid('RESHARDING')) return waitsFor('the end of a resharding')
-    if (isSaid('MALFORMED')) return refused('shard 0 says that it takes no more registrations')
+    if (isSaid('MALFORMED'))
+      return refusedOutcome('shard 0 says that it takes no more registrations')
     return waitsFor('shard 0 to commit their registration')
   }
 
@@ -141,7 +142,10 @@ export class Registrar {
 }
 
 /** The code of a refusal, or null. */
-async function submit(client: RpcClient, transaction: Uint8Array): Promise<string | null> {
+async function submitRegistration(
+  client: RpcClient,
+  transaction: Uint8Array,
+): Promise<string | null> {
   try {
     await client.sendTransaction(transaction, { timeoutMs: ANSWER_MS, answerBytesMax: 4_096 })
     return null
@@ -155,6 +159,6 @@ function waitsFor(what: string): Outcome {
   return { isRefused: false, message: `its new keys wait for ${what}` }
 }
 
-function refused(reason: string): Outcome {
+function refusedOutcome(reason: string): Outcome {
   return { isRefused: true, message: `its new keys are not registered: ${reason}` }
 }

@@ -20,19 +20,19 @@ export function brokenRules(
   return rules
     .filter(({ broken }) => broken.before === undefined)
     .flatMap((rule) =>
-      placesOf(value, rule.at).flatMap(({ keys, self }) => {
+      valuesAtPath(value, rule.at).flatMap(({ keys, self }) => {
         if (
           known.some((problem) => isRead(rule, keys, problem)) ||
           evaluated(rule.cel, self) === true
         )
           return []
         const blamed = [...keys, ...namesIn(rule.field ?? '')]
-        return [problemIn(document, blamed, expectationOf(rule, self))]
+        return [problemIn(document, blamed, ruleExpectation(rule, self))]
       }),
     )
 }
 
-function expectationOf({ message, bound }: Rule, self: unknown): string {
+function ruleExpectation({ message, bound }: Rule, self: unknown): string {
   const text = typeof message === 'string' ? message : String(evaluated(message.cel, self))
   return bound === undefined ? text : `${bound[0]} ${String(evaluated(bound[1], self))}: ${text}`
 }
@@ -63,13 +63,13 @@ interface Place {
 }
 
 /** Where a rule applies: nowhere when the field is missing, once for each entry of a list. */
-function placesOf(value: unknown, at: readonly string[], keys: Keys = []): readonly Place[] {
+function valuesAtPath(value: unknown, at: readonly string[], keys: Keys = []): readonly Place[] {
   const [name, ...rest] = at
   if (value === undefined) return []
   if (name === undefined) return [{ keys, self: value }]
   if (Array.isArray(value))
-    return value.flatMap((entry, index) => placesOf(entry, rest, [...keys, index]))
-  return placesOf(valueAt(value, [name]), rest, [...keys, name])
+    return value.flatMap((entry, index) => valuesAtPath(entry, rest, [...keys, index]))
+  return valuesAtPath(valueAt(value, [name]), rest, [...keys, name])
 }
 
 function isRead({ cel }: Rule, place: Keys, { keys }: FieldProblem): boolean {

@@ -23,10 +23,10 @@ const documents = new WeakMap<ServedObject, Document | null>()
  * for us, such as one that was stored under an older schema. Fields of Kubernetes itself are left
  * behind.
  */
-export function documentOf(object: ServedObject): Document | null {
+export function servedDocument(object: ServedObject): Document | null {
   const known = documents.get(object)
   if (known !== undefined) return known
-  const found = checked(object)
+  const found = checkServed(object)
   const document = hasProblems(found) ? null : found
   documents.set(object, document)
   return document
@@ -34,12 +34,12 @@ export function documentOf(object: ServedObject): Document | null {
 
 /** What is wrong with an object that is no document, one line each. */
 export function problemsOfObject(object: ServedObject): readonly string[] {
-  const found = checked(object)
+  const found = checkServed(object)
   if (!hasProblems(found)) return []
   return found.map((problem) => `${problem.path}: ${refusalText(problem)}`)
 }
 
-function checked(object: ServedObject): ReturnType<typeof checkDocument> {
+function checkServed(object: ServedObject): ReturnType<typeof checkDocument> {
   const { apiVersion, kind, metadata } = object
   const { name, labels, annotations } = metadata
   const document = {
@@ -56,7 +56,7 @@ function checked(object: ServedObject): ReturnType<typeof checkDocument> {
 }
 
 /** The status of an object; empty when there is none yet or when it is of another form. */
-export function statusOf<Status extends object>(
+export function servedStatus<Status extends object>(
   schema: z.ZodType<Status>,
   object: ServedObject,
 ): Partial<Status> {

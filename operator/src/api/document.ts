@@ -11,7 +11,7 @@ import { Cluster } from './cluster.ts'
 import { Fault } from './fault.ts'
 import { API_VERSION } from './field.ts'
 import { Arrivals, LoadTest } from './load-test.ts'
-import { type FieldProblem, problemAt, problemsOf } from './problem.ts'
+import { type FieldProblem, problemAt, problemsOfZodError } from './problem.ts'
 import { rulesOfKind } from './rules.ts'
 import { Shard } from './shard.ts'
 import { Testnet } from './testnet.ts'
@@ -72,7 +72,7 @@ export function checkDocument(
   const { success, data, error } = asWritten.success
     ? asWritten
     : schemaOfKind[kind].safeParse(given)
-  const wrong = success ? [] : problemsOf(error, given)
+  const wrong = success ? [] : problemsOfZodError(error, given)
   const whole = success ? data : withDefaults(servedSchema(kind), given)
   const problems = [
     ...wrong,

@@ -23,7 +23,9 @@ export const kubectlTags: Tags = [
   }),
   // Both names, for whoever writes `!!int` or `!!float` before a number.
   ...['int', 'float'].flatMap((name) =>
-    [BASED, DECIMAL, FRACTION].map((test) => scalar(name, test, (text) => numberOf(text) ?? text)),
+    [BASED, DECIMAL, FRACTION].map((test) =>
+      scalar(name, test, (text) => parseKubectlNumber(text) ?? text),
+    ),
   ),
   'merge',
 ]
@@ -33,7 +35,7 @@ function scalar(name: string, test: RegExp, resolve: ScalarTag['resolve']): Scal
 }
 
 /** Parses a number as kubectl does; null if it has too many digits for kubectl. */
-function numberOf(text: string): number | null {
+function parseKubectlNumber(text: string): number | null {
   const [, sign, digits = ''] = /^([-+]?)(.*)$/.exec(text.replaceAll('_', '').toLowerCase()) ?? []
   // A zero in front means base 8, unless a digit follows that base 8 does not have.
   const literal = digits.replace(/^0(?=[0-7]+$)/, '0o')

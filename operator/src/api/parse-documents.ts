@@ -173,7 +173,7 @@ function parseObject(
     lines.linePos(nearestTo(yaml, [...place, ...path]).offset).line
   const found = checkDocument(value)
   if (!hasProblems(found)) return { document: found, source, line: lineOf([]), lineOf }
-  const document = nameOf(value)
+  const document = kindAndName(value)
   const problems = found.map(({ keys, path, expected, got }) => {
     const written = writtenOtherwise(nearestTo(yaml, [...place, ...keys]).node)
     return { source, line: lineOf(keys), document, path, expected, got: `${got}${written}` }
@@ -188,7 +188,7 @@ function writtenOtherwise(node: unknown): string {
   return isAsWritten ? '' : `, as kubectl reads ${node.source} without quotes`
 }
 
-function nameOf(value: unknown): string {
+function kindAndName(value: unknown): string {
   const kind = valueAt(value, ['kind'])
   if (!isKind(kind)) return ''
   const name = valueAt(value, ['metadata', 'name'])

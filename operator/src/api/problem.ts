@@ -21,11 +21,11 @@ export function problemIn(
   keys: readonly PropertyKey[],
   expected: string,
 ): FieldProblem {
-  return problemAt(keys, expected, described(valueAt(value, keys)))
+  return problemAt(keys, expected, quotedValue(valueAt(value, keys)))
 }
 
 /** Every problem that a schema found with a value, in the words of `expected` and `got`. */
-export function problemsOf(error: z.ZodError, value: unknown): readonly FieldProblem[] {
+export function problemsOfZodError(error: z.ZodError, value: unknown): readonly FieldProblem[] {
   return error.issues.flatMap((issue) => problemsOfIssue(issue, value))
 }
 
@@ -35,7 +35,7 @@ function problemsOfIssue(issue: z.core.$ZodIssue, value: unknown): readonly Fiel
       return problemIn(value, [...issue.path, key], NO_SUCH_FIELD)
     })
   }
-  return [problemIn(value, issue.path, expectationOf(issue))]
+  return [problemIn(value, issue.path, issueExpectation(issue))]
 }
 
 const NOUN_OF: Readonly<Record<string, string>> = {
@@ -51,7 +51,7 @@ const NOUN_OF: Readonly<Record<string, string>> = {
 /** Zod's own messages start with these words; a message of ours is the expectation itself. */
 const GENERIC_MESSAGE = /^(Invalid|Too small|Too big|Unrecognized)/
 
-function expectationOf(issue: z.core.$ZodIssue): string {
+function issueExpectation(issue: z.core.$ZodIssue): string {
   if (issue.message !== '' && !GENERIC_MESSAGE.test(issue.message))
     return issue.message.replace(/^expected /, '')
   switch (issue.code) {
@@ -102,7 +102,7 @@ export function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
 
 const SHOWN_CHARACTERS_MAX = 60
 
-function described(value: unknown): string {
+function quotedValue(value: unknown): string {
   if (value === undefined) return 'nothing'
   const text = JSON.stringify(value) ?? typeof value
   return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`

@@ -106,7 +106,7 @@ export class ApiClient {
         request.signal === undefined ? timeout : AbortSignal.any([timeout, request.signal])
       const response = await this.#send(request, signal)
       status = response.statusCode ?? 0
-      const body = await textOf(response)
+      const body = await readBody(response)
       if (status >= 400) throw errorOfResponse(status, body, response.headers['retry-after'])
       return body
     } catch (error) {
@@ -125,9 +125,9 @@ export class ApiClient {
       const response = await this.#send(request, signal)
       status = response.statusCode ?? 0
       if (status >= 400) {
-        throw errorOfResponse(status, await textOf(response), response.headers['retry-after'])
+        throw errorOfResponse(status, await readBody(response), response.headers['retry-after'])
       }
-      for await (const line of linesOf(response)) yield line
+      for await (const line of readLines(response)) yield line
     } catch (error) {
       throw asApiError(error, this.#access.server)
     } finally {
@@ -167,7 +167,7 @@ export class ApiClient {
   }
 }
 
-async function textOf(response: IncomingMessage): Promise<string> {
+async function readBody(response: IncomingMessage): Promise<string> {
   const parts: Buffer[] = []
   let length = 0
   for await (const part of response as AsyncIterable<Buffer>) {
@@ -181,7 +181,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
   return Buffer.concat(parts).toString('utf8')
 }
 
-async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
+async function* readLines(response: IncomingMessage): AsyncGenerator<string> {
   response.setEncoding('utf8')
   let rest = ''
   for await (const part of response as AsyncIterable<string>) {

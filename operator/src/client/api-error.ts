@@ -64,7 +64,7 @@ export function errorOfResponse(
   body: string,
   retryAfter: string | undefined,
 ): ApiError {
-  const parsed = statusOf(body)
+  const parsed = parseStatusBody(body)
   const seconds = Number(retryAfter)
   return new ApiError({
     status,
@@ -74,7 +74,7 @@ export function errorOfResponse(
   })
 }
 
-function statusOf(body: string): { readonly reason?: string; readonly message?: string } {
+function parseStatusBody(body: string): { readonly reason?: string; readonly message?: string } {
   try {
     const parsed: unknown = JSON.parse(body)
     return typeof parsed === 'object' && parsed !== null ? parsed : {}

@@ -1,5 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { keyOf, type KubernetesObject, type ObjectMetadata } from '../objects/kubernetes-object.ts'
+import {
+  objectKey,
+  type KubernetesObject,
+  type ObjectMetadata,
+} from '../objects/kubernetes-object.ts'
 import { errorMessage } from '../error-message.ts'
 import type { ApiClient } from './api-client.ts'
 import { ApiError, isApiError } from './api-error.ts'
@@ -106,11 +110,11 @@ export class Informer {
   note(object: KubernetesObject): void {
     const { project = (each) => each, onChange, resource } = this.#options
     const reported = project(completed(object, resource))
-    const known = this.#list.get(keyOf(reported))
+    const known = this.#list.get(objectKey(reported))
     const isPlanned = reported.metadata.resourceVersion === undefined
     const kept = isPlanned && known !== undefined ? changed(known, reported) : reported
     if (isPlanned) this.#list.remove(reported)
-    if (this.#list.put(kept)) onChange(keyOf(kept), kept)
+    if (this.#list.put(kept)) onChange(objectKey(kept), kept)
   }
 
   /** Whether objects of that namespace are cached. */
@@ -146,7 +150,7 @@ export class Informer {
   }
 
   #reportAll(): void {
-    for (const object of this.#list.all()) this.#options.onChange(keyOf(object), object)
+    for (const object of this.#list.all()) this.#options.onChange(objectKey(object), object)
   }
 
   async #follow(): Promise<void> {
@@ -216,7 +220,7 @@ export class Informer {
     const changes = this.#list.replace(found, version)
     this.#isSynced = true
     for (const resolve of this.#synced.splice(0)) resolve()
-    for (const object of changes) this.#options.onChange(keyOf(object), object)
+    for (const object of changes) this.#options.onChange(objectKey(object), object)
     return version
   }
 
@@ -276,7 +280,7 @@ export class Informer {
     if (isDeleted) this.#list.remove(kept, object.metadata.resourceVersion)
     const isChanged = isDeleted || this.#list.put(kept)
     this.#failures = 0
-    if (isChanged) this.#options.onChange(keyOf(kept), kept)
+    if (isChanged) this.#options.onChange(objectKey(kept), kept)
     return version
   }
 

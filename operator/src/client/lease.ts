@@ -84,8 +84,12 @@ export class Lease {
     this.#renewedAt = Number.NEGATIVE_INFINITY
     try {
       const found = await this.#read()
-      if (found === null || specOf(found).holderIdentity !== this.#options.identity) return
-      await this.#write(found, { ...specOf(found), holderIdentity: '', leaseDurationSeconds: 1 })
+      if (found === null || leaseSpecOf(found).holderIdentity !== this.#options.identity) return
+      await this.#write(found, {
+        ...leaseSpecOf(found),
+        holderIdentity: '',
+        leaseDurationSeconds: 1,
+      })
     } catch (error) {
       this.#options.onError(error)
     }
@@ -123,7 +127,7 @@ export class Lease {
 
   /** The lease as we hold it now; null when somebody else does. */
   async #take(found: KubernetesObject): Promise<KubernetesObject | null> {
-    const spec = specOf(found)
+    const spec = leaseSpecOf(found)
     const { identity } = this.#options
     const isOurs = spec.holderIdentity === identity
     if (!isOurs && !this.#isFree(found, spec)) return null
@@ -199,7 +203,7 @@ export class Lease {
   }
 }
 
-function specOf(object: KubernetesObject): LeaseSpec {
+function leaseSpecOf(object: KubernetesObject): LeaseSpec {
   return object['spec'] ?? {}
 }
 

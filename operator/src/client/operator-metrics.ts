@@ -44,7 +44,7 @@ export class OperatorMetrics {
 
   /** Counts one request to an API server. */
   countCall(verb: Verb, status: number): void {
-    this.handles.apiCalls.inc({ verb, code: codeOf(status) })
+    this.handles.apiCalls.inc({ verb, code: statusCodeLabel(status) })
   }
 
   /** Starts reporting the age of these watches. `member` is empty for our own cluster. */
@@ -73,7 +73,7 @@ export function isWatchedKind(kind: string): kind is Kind {
   return operatorCatalogue.watchAge.labels.kind.some((each) => each === kind)
 }
 
-function codeOf(status: number): Code {
+function statusCodeLabel(status: number): Code {
   if (status === 0) return 'none'
   return COUNTED_CODES.find((code) => code === String(status)) ?? 'other'
 }

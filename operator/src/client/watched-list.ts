@@ -1,4 +1,4 @@
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 
 /** Maximum number of remembered deletions, far more than happen during one request. */
 const DELETED_MAX = 1_024
@@ -23,21 +23,22 @@ export class WatchedList {
    */
   put(object: KubernetesObject): boolean {
     if (versionOf(object) <= (this.#deleted.get(object.metadata.uid) ?? -1n)) return false
-    const known = this.#objects.get(keyOf(object))
+    const known = this.#objects.get(objectKey(object))
     if (known !== undefined && known.metadata.uid === object.metadata.uid) {
       if (known.metadata.resourceVersion === object.metadata.resourceVersion) return false
       if (versionOf(known) > versionOf(object)) return false
     } else if (known !== undefined && versionOf(object) > versionOf(known))
       this.remove(known, object.metadata.resourceVersion)
-    this.#objects.set(keyOf(object), object)
+    this.#objects.set(objectKey(object), object)
     return true
   }
 
   /** Removes an object. @param version of the deletion; absent in a dry run. */
   remove(object: KubernetesObject, version?: string): void {
-    this.#objects.delete(keyOf(object))
+    this.#objects.delete(objectKey(object))
     const { uid } = object.metadata
-    if (version !== undefined && uid !== undefined) this.#deleted.set(uid, numberOf(version))
+    if (version !== undefined && uid !== undefined)
+      this.#deleted.set(uid, parseResourceVersion(version))
     if (this.#deleted.size > DELETED_MAX) this.#deleted.delete(this.#deleted.keys().next().value)
   }
 
@@ -47,17 +48,17 @@ export class WatchedList {
    */
   removeAt(key: string, version: string): KubernetesObject | undefined {
     const known = this.#objects.get(key)
-    if (known === undefined || versionOf(known) > numberOf(version)) return undefined
+    if (known === undefined || versionOf(known) > parseResourceVersion(version)) return undefined
     this.remove(known, version)
     return known
   }
 
   /** Replaces the cache with a complete list. Returns the added, changed and deleted objects. */
   replace(found: readonly KubernetesObject[], version?: string): readonly KubernetesObject[] {
-    const fresh = new Map(found.map((object) => [keyOf(object), object]))
+    const fresh = new Map(found.map((object) => [objectKey(object), object]))
     const gone = [...this.#objects].filter(([key]) => !fresh.has(key)).map(([, object]) => object)
     const changed = found.filter((object) => {
-      const known = this.#objects.get(keyOf(object))
+      const known = this.#objects.get(objectKey(object))
       return known?.metadata.resourceVersion !== object.metadata.resourceVersion
     })
     // Also those whose name another object has now.
@@ -72,9 +73,9 @@ export class WatchedList {
 
 /** The `resourceVersion` as a number, which grows within one collection of one API server. */
 function versionOf({ metadata }: KubernetesObject): bigint {
-  return numberOf(metadata.resourceVersion ?? '')
+  return parseResourceVersion(metadata.resourceVersion ?? '')
 }
 
-function numberOf(version: string): bigint {
+function parseResourceVersion(version: string): bigint {
   return /^[0-9]+$/.test(version) ? BigInt(version) : 0n
 }

@@ -41,7 +41,7 @@ export function invalidDocuments(kind: Document['kind']): readonly InvalidDocume
   const schema = schemaOf(kind)
   const spec = schema.properties?.['spec'] ?? {}
   const found = wrongsOf(spec, ['spec'], kind)
-  return [...found, ...brokenRules(kind)]
+  return [...found, ...ruleBreakingDocuments(kind)]
 }
 
 /** A minimal valid document of a kind. */
@@ -60,7 +60,7 @@ function documentWith(kind: Document['kind'], spec: unknown): UncheckedDocument 
   return { apiVersion: API_VERSION, kind, metadata: { name: 'invalid' }, spec }
 }
 
-function brokenRules(kind: Document['kind']): readonly InvalidDocument[] {
+function ruleBreakingDocuments(kind: Document['kind']): readonly InvalidDocument[] {
   return rulesOfKind[kind].map(({ at, field = '', message, broken, cel }) => {
     const path = `${pathText(at.map((part) => (part === '[]' ? 0 : part)))}${field}`
     const object = documentWith(kind, broken.spec)

@@ -1,4 +1,4 @@
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { windowOf } from '../plan/fault-plan.ts'
@@ -10,9 +10,9 @@ export function activeFaults(
   faults: readonly KubernetesObject[],
 ): readonly ActiveFault[] {
   return faults.flatMap((object) => {
-    const fault = object.metadata.namespace === metadata.namespace ? documentOf(object) : null
+    const fault = object.metadata.namespace === metadata.namespace ? servedDocument(object) : null
     if (fault?.kind !== 'Fault' || fault.spec.testnet !== metadata.name) return []
-    const { state, startTime, testnetUid = metadata.uid } = statusOf(FaultStatus, object)
+    const { state, startTime, testnetUid = metadata.uid } = servedStatus(FaultStatus, object)
     const endMs = Date.parse(startTime ?? '') + windowOf(fault.spec).forMs
     if (state !== 'Active' || testnetUid !== metadata.uid || Number.isNaN(endMs)) return []
     return [{ name: fault.metadata.name, action: fault.spec.action, endMs }]

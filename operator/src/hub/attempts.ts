@@ -29,7 +29,7 @@ export class Attempts {
 
   /** The distinct failures that need a person; transient errors are left out. */
   get blockers(): readonly Blocker[] {
-    const blockers = this.#failures.filter(({ error }) => !isTransient(error)).map(blockerOf)
+    const blockers = this.#failures.filter(({ error }) => !isTransient(error)).map(blockerOfFailure)
     return blockers.filter(
       ({ message }, index) => blockers.findIndex((each) => each.message === message) === index,
     )
@@ -50,7 +50,7 @@ function isTransient(error: Error): boolean {
   return error instanceof ApiError && error.isTransient
 }
 
-function blockerOf({ cluster, error }: Failure): Blocker {
+function blockerOfFailure({ cluster, error }: Failure): Blocker {
   const status = error instanceof ApiError ? error.status : null
   return failureBlocker({ cluster, status, message: error.message })
 }

@@ -1,4 +1,4 @@
-import { documentOf } from '../api/cluster-object.ts'
+import { servedDocument } from '../api/cluster-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import type { HubPlan, ObservedCluster } from '../plan/hub-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
@@ -23,7 +23,7 @@ export class CapacityTracker {
 
   #othersIn(key: string, cluster: KnownCluster): number {
     const [namespace = ''] = key.split('/')
-    const counts = validatorsIn(namespace, cluster)
+    const counts = validatorCountsByTestnet(namespace, cluster)
     for (const [testnet, taken] of this.#taken) {
       if (!testnet.startsWith(`${namespace}/`)) continue
       counts.set(testnet, Math.max(counts.get(testnet) ?? 0, taken.get(cluster.name) ?? 0))
@@ -49,10 +49,13 @@ export class CapacityTracker {
 }
 
 /** Validators of each testnet that are in a cluster, by the testnet's key. */
-function validatorsIn(namespace: string, { name, member }: KnownCluster): Map<string, number> {
+function validatorCountsByTestnet(
+  namespace: string,
+  { name, member }: KnownCluster,
+): Map<string, number> {
   const counts = new Map<string, number>()
   for (const object of member?.shards.all() ?? []) {
-    const shard = object.metadata.namespace === namespace ? documentOf(object) : null
+    const shard = object.metadata.namespace === namespace ? servedDocument(object) : null
     if (shard?.kind !== 'Shard' || (shard.spec.cluster ?? null) !== name) continue
     const key = `${namespace}/${object.metadata.labels?.[LABEL.testnet] ?? ''}`
     counts.set(key, (counts.get(key) ?? 0) + shard.spec.ordinals.count)

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { ClusterStatus, ShardStatus } from '../api/testnet-status.ts'
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import {
   mergeConditions,
   momentText,
@@ -146,7 +146,7 @@ export class ClusterController {
     update: ConditionUpdate,
   ): Promise<void> {
     const { writer, events } = this.#options
-    const before = statusOf(ClusterStatus, object)
+    const before = servedStatus(ClusterStatus, object)
     const { generation = 0 } = object.metadata
     const old = before.conditions ?? []
     const nowMs = Date.now()
@@ -157,7 +157,7 @@ export class ClusterController {
     // Of a cluster that was not listed yet, what was known of it before is all that anybody knows.
     const validators =
       member?.shards.isSynced === true
-        ? member.shards.all().reduce((sum, shard) => sum + countOf(shard), 0)
+        ? member.shards.all().reduce((sum, shard) => sum + validatorCountOf(shard), 0)
         : before.validators
     const isDue = isSeenTimeOld && update.status === 'True'
     if (changed.length === 0 && validators === before.validators && !isDue) return
@@ -183,7 +183,7 @@ export function areClustersKnown(
   return informers.clusters
     .all()
     .filter((each) => each.metadata.namespace === metadata.namespace && !hasLeft(each))
-    .every((each) => members.wasAsked(keyOf(each)))
+    .every((each) => members.wasAsked(objectKey(each)))
 }
 
 function inUse(
@@ -206,7 +206,7 @@ function inUse(
 
 /** The condition of a reachable cluster. It is False if all of its Shards' statuses are stale. */
 function reached({ shards }: MemberCluster): ConditionUpdate {
-  const statuses = shards.all().map((shard) => statusOf(ShardStatus, shard))
+  const statuses = shards.all().map((shard) => servedStatus(ShardStatus, shard))
   const observed = statuses.filter(({ observedTime }) => observedTime !== undefined)
   if (observed.length > 0 && observed.every((status) => isStale(status, Date.now()))) {
     const message =
@@ -221,7 +221,7 @@ function unreachable(message: string): ConditionUpdate {
   return { type: 'Ready', status: 'False', reason: 'Unreachable', message }
 }
 
-function countOf(shard: KubernetesObject): number {
+function validatorCountOf(shard: KubernetesObject): number {
   const spec = shard['spec'] as { readonly ordinals?: { readonly count?: number } } | undefined
   return spec?.ordinals?.count ?? 0
 }

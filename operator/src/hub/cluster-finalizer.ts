@@ -1,4 +1,4 @@
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
@@ -33,12 +33,12 @@ export function testnetsUsing(
 }
 
 function isUsedBy(testnet: KubernetesObject, name: string, shards: KindInformers | null): boolean {
-  const document = documentOf(testnet)
+  const document = servedDocument(testnet)
   const desired = document?.kind === 'Testnet' ? document : null
   const found = (shards?.all() ?? []).flatMap((object): readonly ShardPlan[] => {
-    const shard = uidOf(object) === testnet.metadata.uid ? documentOf(object) : null
+    const shard = uidOf(object) === testnet.metadata.uid ? servedDocument(object) : null
     return shard?.kind === 'Shard' ? [shardPlanOf(shard)] : []
   })
-  const placed = placedClusters(statusOf(TestnetStatus, testnet), found)
+  const placed = placedClusters(servedStatus(TestnetStatus, testnet), found)
   return usedClusters(desired, placed).has(name)
 }

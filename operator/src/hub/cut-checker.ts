@@ -71,7 +71,7 @@ export class CutChecker {
       const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
       const plan = {
         ...{ name, serving, labels: { [LABEL.cut]: String(serving) } },
-        pod: podOf(desired.spec, isHere),
+        pod: cutCheckPodFields(desired.spec, isHere),
         networks: loaded.ledger().filter(({ network }) => generations.has(network.generation)),
         budget: cutBudgetOf(sets, from.network, desired.spec.storage.size),
       }
@@ -87,7 +87,7 @@ export class CutChecker {
  * The pod fields of a cut's check. It may run on the validators' nodes, without their resources or
  * anti-affinity. Node constraints are dropped in a cluster that has no validators.
  */
-function podOf(spec: PodFields, hasValidatorsHere: boolean): PodFields {
+function cutCheckPodFields(spec: PodFields, hasValidatorsHere: boolean): PodFields {
   const { imagePullSecrets, priorityClassName, nodeSelector, tolerations, podMetadata } = spec
   const { nodeAffinity } = spec.affinity ?? {}
   // A quota may ask for a limit. The audit has one thread, beside those of its signature checks.

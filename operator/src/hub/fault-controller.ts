@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import type { Fault } from '../api/fault.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
@@ -7,7 +7,7 @@ import type { ClusterSession } from '../client/cluster-session.ts'
 import { specRefused } from '../client/refusal-events.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { changedConditions, mergeConditions } from '../plan/conditions.ts'
 import { type HubFaultSnapshot, type HubFaultStep, planHubFault } from '../plan/hub-fault.ts'
 import { areClustersKnown } from './cluster-controller.ts'
@@ -44,15 +44,17 @@ export class HubFaultController {
   /** All Faults, and those that members still have of Faults that are gone. */
   keys(): readonly string[] {
     return [
-      ...new Set([...this.#options.informers.faults.all(), ...this.#handover.copies()].map(keyOf)),
+      ...new Set(
+        [...this.#options.informers.faults.all(), ...this.#handover.copies()].map(objectKey),
+      ),
     ]
   }
 
   async reconcile(key: string): Promise<number | null> {
     const object = this.#options.informers.faults.get(key)
     const isLiving = object !== undefined && object.metadata.deletionTimestamp === undefined
-    const fault = isLiving && !isHanded(object) ? documentOf(object) : null
-    if (isLiving && documentOf(object) === null)
+    const fault = isLiving && !isHanded(object) ? servedDocument(object) : null
+    if (isLiving && servedDocument(object) === null)
       await this.#options.events.report(object, specRefused(object))
     if (object === undefined || fault?.kind !== 'Fault') {
       await this.#handover.reconcile(key, null)
@@ -70,7 +72,7 @@ export class HubFaultController {
     const testnet = this.#options.informers.testnets.get(`${namespace}/${fault.spec.testnet}`)
     const snapshot: HubFaultSnapshot = {
       fault,
-      status: statusOf(FaultStatus, object),
+      status: servedStatus(FaultStatus, object),
       createdMs: Date.parse(creationTimestamp),
       nowMs: Date.now(),
       testnet: testnet === undefined ? null : faultedTestnetOf(testnet, this.#options),
@@ -88,7 +90,7 @@ export class HubFaultController {
     const owner = ownerReferences?.find(({ kind }) => kind === 'LoadTest')
     const loadTest = owner && this.#options.loadTests.get(`${namespace}/${owner.name}`)
     if (loadTest === undefined || loadTest.metadata.uid !== owner?.uid) return false
-    return statusOf(LoadTestStatus, loadTest).verdict !== undefined
+    return servedStatus(LoadTestStatus, loadTest).verdict !== undefined
   }
 
   /** Writes what has changed, and returns the Fault as it is then. */
@@ -98,7 +100,7 @@ export class HubFaultController {
   ): Promise<KubernetesObject> {
     const { session, informers, events } = this.#options
     const { generation = 0 } = object.metadata
-    const { local: _, ...before } = statusOf(FaultStatus, object)
+    const { local: _, ...before } = servedStatus(FaultStatus, object)
     const { local: __, conditions: old = [], ...ours } = status
     const conditions = mergeConditions(old, [condition], generation, Date.now())
     const after = { ...ours, observedGeneration: generation, conditions }

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import { isApiError } from '../client/api-error.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { errorMessage } from '../error-message.ts'
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { FAULT_UID, testnetLabels } from '../objects/labels.ts'
 import type { FaultSeen } from '../plan/fault-progress.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
@@ -46,12 +46,12 @@ export class FaultHandover {
     const { namespace = '', uid } = fault.metadata
     const member = cluster === '' ? this.#members.own : this.#members.get(`${namespace}/${cluster}`)
     if (member?.isReachable !== true) return { kind: 'unreachable' }
-    if (!isAbroad(member)) return { kind: 'handed', report: statusOf(FaultStatus, fault).local }
-    const copy = member.faults.get(keyOf(fault))
+    if (!isAbroad(member)) return { kind: 'handed', report: servedStatus(FaultStatus, fault).local }
+    const copy = member.faults.get(objectKey(fault))
     const isOurs = copy !== undefined && copy.metadata.annotations?.[FAULT_UID] === uid
-    const { order, local } = isOurs ? statusOf(FaultStatus, copy) : ({} as FaultStatus)
+    const { order, local } = isOurs ? servedStatus(FaultStatus, copy) : ({} as FaultStatus)
     if (order !== undefined) return { kind: 'handed', report: local }
-    return { kind: 'notHanded', problem: this.#refusals.get(keyOf(fault))?.get(cluster) }
+    return { kind: 'notHanded', problem: this.#refusals.get(objectKey(fault))?.get(cluster) }
   }
 
   /**
@@ -59,7 +59,7 @@ export class FaultHandover {
    * @param fault null if it is gone, or going.
    */
   async reconcile(key: string, fault: KubernetesObject | null): Promise<void> {
-    const { clusters = [] } = fault === null ? {} : statusOf(FaultStatus, fault)
+    const { clusters = [] } = fault === null ? {} : servedStatus(FaultStatus, fault)
     const open = new Set(clusters.flatMap(({ name, state }) => (state === 'Ended' ? [] : name)))
     const refusals = new Map<string | null, string>()
     const members = this.#abroad(key.slice(0, key.indexOf('/') + 1))
@@ -90,7 +90,7 @@ export class FaultHandover {
 
   /** The remote members whose Cluster's `namespace/name` starts with `prefix`. */
   #abroad(prefix: string): readonly Abroad[] {
-    const keys = this.#clusters.all().map(keyOf)
+    const keys = this.#clusters.all().map(objectKey)
     return keys
       .filter((key) => key.startsWith(prefix))
       .map((key) => this.#members.get(key))
@@ -103,13 +103,18 @@ async function hand(
   fault: KubernetesObject,
   found: KubernetesObject | undefined,
 ): Promise<void> {
-  const copy = found ?? (await writer.apply(copyOf(fault), null))
-  const { order, testnetUid } = statusOf(FaultStatus, fault)
-  if (isDeepStrictEqual(statusOf(FaultStatus, copy).order, order)) return
+  const copy = found ?? (await writer.apply(faultCopyForMember(fault), null))
+  const { order, testnetUid } = servedStatus(FaultStatus, fault)
+  if (isDeepStrictEqual(servedStatus(FaultStatus, copy).order, order)) return
   faults.note(await writer.applyStatus(copy, { order, testnetUid }))
 }
 
-function copyOf({ apiVersion, kind, metadata, spec }: KubernetesObject): KubernetesObject {
+function faultCopyForMember({
+  apiVersion,
+  kind,
+  metadata,
+  spec,
+}: KubernetesObject): KubernetesObject {
   const { name, namespace = '', uid = '' } = metadata
   const labels = testnetLabels((spec as { readonly testnet: string }).testnet)
   const annotations = { [FAULT_UID]: uid }

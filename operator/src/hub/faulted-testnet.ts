@@ -1,5 +1,5 @@
 import { RpcClient } from '@shardnet/client/rpc'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { Placement } from '../api/testnet.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import { PLACEMENT_ANNOTATION } from '../objects/genesis-config-map.ts'
@@ -21,9 +21,9 @@ export function faultedTestnetOf(
   sources: TestnetSources,
 ): FaultedTestnet | null {
   const { namespace = '', uid = '', creationTimestamp = '', deletionTimestamp } = object.metadata
-  const desired = documentOf(object)
+  const desired = servedDocument(object)
   if (desired?.kind !== 'Testnet' || deletionTimestamp !== undefined) return null
-  const { generation = 0 } = statusOf(TestnetStatus, object)
+  const { generation = 0 } = servedStatus(TestnetStatus, object)
   const network = servingParts(object, sources)[0]?.plan.network ?? null
   // In a resharding the specification describes the successor.
   const name = genesisName({ testnet: desired.metadata.name, generation }, 0)
@@ -35,7 +35,7 @@ export function faultedTestnetOf(
 }
 
 function servingParts(testnet: KubernetesObject, sources: TestnetSources): readonly PartFound[] {
-  const { generation = 0 } = statusOf(TestnetStatus, testnet)
+  const { generation = 0 } = servedStatus(TestnetStatus, testnet)
   return partsFrom(sources, generation, shardsEverywhere(testnet, sources))
 }
 

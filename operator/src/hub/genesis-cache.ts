@@ -36,7 +36,7 @@ export class GenesisCache {
       )
     }
     if (published !== undefined) return published
-    const key = keyOf(network, snapshot)
+    const key = genesisCacheKey(network, snapshot)
     const known = this.#cached.get(key)
     if (known !== undefined) return known
     const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, snapshot.object)
@@ -53,7 +53,7 @@ export class GenesisCache {
   }
 
   forget(network: NetworkPlan, snapshot: TestnetSnapshot): void {
-    this.#cached.delete(keyOf(network, snapshot))
+    this.#cached.delete(genesisCacheKey(network, snapshot))
   }
 }
 
@@ -62,7 +62,7 @@ function hasHeldCeremony({ keys, generation }: NetworkPlan, { shards }: TestnetS
   return keys !== undefined && own.some(({ spec }) => spec.networkId !== undefined)
 }
 
-function keyOf(network: NetworkPlan, { object }: TestnetSnapshot): string {
+function genesisCacheKey(network: NetworkPlan, { object }: TestnetSnapshot): string {
   // With the plan: a generation that was never recorded may be planned anew under the same number.
   return `${object.metadata.uid}/${JSON.stringify(network)}`
 }

@@ -1,4 +1,4 @@
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
@@ -29,9 +29,9 @@ export function hubFacts(sources: Sources, loadTests: readonly KubernetesObject[
 
 function chainsOf(loadTests: readonly KubernetesObject[]): NonNullable<StateFacts['chains']> {
   const named = loadTests.flatMap((object) => {
-    const loadTest = documentOf(object)
+    const loadTest = servedDocument(object)
     if (loadTest?.kind !== 'LoadTest' || loadTest.spec.chain === undefined) return []
-    const chain = { ...identityOf(object), name: loadTest.spec.testnet, createdMs: 0 }
+    const chain = { ...objectFacts(object), name: loadTest.spec.testnet, createdMs: 0 }
     return [[`${chain.namespace}/${chain.name}`, chain] as const]
   })
   return [...new Map(named).values()].map((chain) => ({
@@ -46,9 +46,9 @@ function latestVerdict(
   loadTests: readonly KubernetesObject[],
 ): string | undefined {
   const statuses = loadTests.flatMap((object) => {
-    const loadTest = object.metadata.namespace === testnet.namespace ? documentOf(object) : null
+    const loadTest = object.metadata.namespace === testnet.namespace ? servedDocument(object) : null
     const isOfIt = loadTest?.kind === 'LoadTest' && loadTest.spec.testnet === testnet.name
-    return isOfIt ? [statusOf(LoadTestStatus, object)] : []
+    return isOfIt ? [servedStatus(LoadTestStatus, object)] : []
   })
   if (statuses.some(({ generators, verdict }) => generators !== undefined && verdict === undefined))
     return undefined
@@ -59,7 +59,7 @@ function latestVerdict(
     .at(-1)?.verdict
 }
 
-function identityOf({ metadata: { namespace = '', name, creationTimestamp } }: KubernetesObject) {
+function objectFacts({ metadata: { namespace = '', name, creationTimestamp } }: KubernetesObject) {
   return { namespace, name, createdMs: Date.parse(creationTimestamp ?? '') }
 }
 
@@ -67,15 +67,15 @@ const priceOf = (text: string | undefined): number | null =>
   text === undefined ? null : Number(text)
 
 function clusterFacts(object: KubernetesObject): ClusterFacts | null {
-  const cluster = documentOf(object)
+  const cluster = servedDocument(object)
   if (cluster?.kind !== 'Cluster') return null
-  return { ...identityOf(object), pricePerHour: priceOf(cluster.spec.pricePerHour) }
+  return { ...objectFacts(object), pricePerHour: priceOf(cluster.spec.pricePerHour) }
 }
 
 function testnetFacts(object: KubernetesObject, sources: Sources): TestnetFacts | null {
-  const desired = documentOf(object)
+  const desired = servedDocument(object)
   if (desired?.kind !== 'Testnet') return null
-  const status = statusOf(TestnetStatus, object)
+  const status = servedStatus(TestnetStatus, object)
   const { generation = 1 } = status
   const parts = shardsEverywhere(object, sources).filter(
     ({ plan }) => plan.network.generation === generation,
@@ -95,7 +95,7 @@ function testnetFacts(object: KubernetesObject, sources: Sources): TestnetFacts 
     (parts.some((part) => part.member.isReachable && part.status.activated !== true) ||
       (parts.length === 0 && !isAnyAway))
   return {
-    ...identityOf(object),
+    ...objectFacts(object),
     phase: hasEnded ? 'ended' : isStarting ? 'starting' : 'started',
     pricePerHour: priceOf(status.costPerHour),
     conditions: status.conditions ?? [],

@@ -1,4 +1,4 @@
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { NodePorts } from '../objects/network-policy.ts'
 import { LABEL } from '../objects/labels.ts'
 import { ClusterController } from './cluster-controller.ts'
@@ -96,7 +96,7 @@ export class HubRole implements Role {
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'testnet', reconcile })
-    return new Controlled(queue, reconcile, () => informers.testnets.all().map(keyOf))
+    return new Controlled(queue, reconcile, () => informers.testnets.all().map(objectKey))
   }
 
   #controlClusters(options: HubRoleOptions, informers: HubInformers): Controlled {
@@ -113,7 +113,7 @@ export class HubRole implements Role {
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'cluster', reconcile })
-    return new Controlled(queue, reconcile, () => informers.clusters.all().map(keyOf))
+    return new Controlled(queue, reconcile, () => informers.clusters.all().map(objectKey))
   }
 
   begin(): void {
@@ -163,15 +163,16 @@ function controlLoadTests(
   const controller = new LoadTestController({ ...options, ...sources, jobs, loadFaults, witness })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
-  const role = new Controlled(queue, reconcile, () => loadTests.all().map(keyOf))
+  const role = new Controlled(queue, reconcile, () => loadTests.all().map(objectKey))
   loadTests.onChange((key) => {
     role.add(key)
     // The end of one is the beginning of the next.
-    for (const each of loadTests.all()) role.add(keyOf(each))
+    for (const each of loadTests.all()) role.add(objectKey(each))
   })
   const addOfTestnet = (namespace: string | undefined, name: string | undefined): void => {
     for (const each of loadTests.all())
-      if (testnetOf(each) === name && each.metadata.namespace === namespace) role.add(keyOf(each))
+      if (testnetOf(each) === name && each.metadata.namespace === namespace)
+        role.add(objectKey(each))
   }
   // Generators have to know a successor before the pause, and it shows in the testnet's status.
   informers.testnets.onChange((_key, { metadata }) =>

@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { AttemptRecord, CutRecord } from '../api/resharding.ts'
 import type { Shard } from '../api/shard.ts'
@@ -21,7 +21,7 @@ import type { HubSnapshot, ObservedCluster } from '../plan/hub-plan.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedGeneration, ObservedShard, ObservedTestnet } from '../plan/observed.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
-import { placeOf, type ShardPlan } from '../plan/shard-plan.ts'
+import { placementKey, type ShardPlan } from '../plan/shard-plan.ts'
 import { placementOf } from '../plan/placement.ts'
 import { placedClusters } from '../plan/used-clusters.ts'
 import type { IdleWatch } from './idle-watch.ts'
@@ -87,11 +87,11 @@ export function snapshotOf(
   sources: HubSources,
   nowMs: number,
 ): TestnetSnapshot {
-  const before = statusOf(TestnetStatus, object)
+  const before = servedStatus(TestnetStatus, object)
   const isDeleted = object.metadata.deletionTimestamp !== undefined
   const abandoned = abandonedBy(object)
   const clusters = clustersOf(object, sources).filter(({ name }) => !abandoned.has(name ?? ''))
-  const all = shardsOf(object, clusters)
+  const all = findShards(object, clusters)
   const uid = object.metadata.uid ?? ''
   const shards = all.filter((each) => uidOf(each.object) === uid)
   const plans = shards.map(({ plan }) => plan)
@@ -101,7 +101,7 @@ export function snapshotOf(
   const records = new Map(recorded.map(([{ generation }, record]) => [generation, record]))
   const networks = [...plans.map(({ network }) => network), ...recorded.map(([network]) => network)]
   const observed = {
-    generations: generationsOf(networks, shards, records),
+    generations: observedGenerations(networks, shards, records),
     revision: object.metadata.generation ?? 0,
     ageMs: nowMs - createdMs,
     ...idleOf({ uid, desired, shards, ended: before.ended }, sources.idle),
@@ -129,9 +129,9 @@ function idleOf(
 ): Pick<ObservedTestnet, 'idleMs' | 'ended'> {
   const there = shards.filter(({ object }) => object.metadata.deletionTimestamp === undefined)
   const newest = Math.max(0, ...shards.map(({ plan }) => plan.network.generation))
-  const wanted = placementOf(desired).map((part) => `${newest}/${placeOf(part)}`)
+  const wanted = placementOf(desired).map((part) => `${newest}/${placementKey(part)}`)
   const reports = there.map(({ plan, status }) => {
-    return { set: `${plan.network.generation}/${placeOf(plan)}`, ...status }
+    return { set: `${plan.network.generation}/${placementKey(plan)}`, ...status }
   })
   const idleMs = watch.idleMs(uid, { reports, wanted })
   const sets = new Set(reports.map(({ set }) => set))
@@ -198,7 +198,7 @@ export function shardsEverywhere(
   sources: Omit<HubSources, 'idle'>,
 ): readonly FoundShard[] {
   const uid = testnet.metadata.uid ?? ''
-  return shardsOf(testnet, clustersOf(testnet, sources)).filter(
+  return findShards(testnet, clustersOf(testnet, sources)).filter(
     ({ object }) => uidOf(object) === uid,
   )
 }
@@ -216,7 +216,7 @@ export function partsFrom(
     })
 }
 
-function shardsOf(
+function findShards(
   { metadata }: KubernetesObject,
   clusters: readonly KnownCluster[],
 ): readonly FoundShard[] {
@@ -225,18 +225,18 @@ function shardsOf(
     return member.shards.all().flatMap((object): readonly FoundShard[] => {
       if (object.metadata.namespace !== metadata.namespace) return []
       if (object.metadata.labels?.[LABEL.testnet] !== metadata.name) return []
-      const shard = documentOf(object)
+      const shard = servedDocument(object)
       if (shard?.kind !== 'Shard') return []
       const plan = shardPlanOf(shard)
       // The hub's own cluster may have a name too; each Shard is counted where it says it is.
       if (plan.cluster !== name) return []
-      return [{ object, member, spec: shard.spec, plan, status: statusOf(ShardStatus, object) }]
+      return [{ object, member, spec: shard.spec, plan, status: servedStatus(ShardStatus, object) }]
     })
   })
 }
 
 /** A generation is there while its genesis or any of its Shards is. */
-function generationsOf(
+function observedGenerations(
   networks: readonly NetworkPlan[],
   shards: readonly FoundShard[],
   records: TestnetSnapshot['records'],
@@ -337,5 +337,5 @@ function progressOf({ object, plan, status }: FoundShard) {
   const isWaiting = plan.network.predecessor !== undefined && !activated && readyValidators === 0
   const isSettled =
     isReported && (isWaiting || (updatedValidators === count && readyValidators >= count))
-  return { place: placeOf(plan), generation: plan.network.generation, isSettled }
+  return { place: placementKey(plan), generation: plan.network.generation, isSettled }
 }

@@ -99,7 +99,10 @@ export class KeyCoordinator {
 
   async #holdCeremony(round: Round, ids: readonly ValidatorId[]): Promise<void> {
     const reports = await this.#reportsOf(round, ids)
-    const step = planCeremony(parseDraft(textOf(round)), (id) => reports.get(seatName(id)) ?? null)
+    const step = planCeremony(
+      parseDraft(publishedGenesisText(round)),
+      (id) => reports.get(seatName(id)) ?? null,
+    )
     if (step.kind !== 'wait') {
       const document = step.kind === 'publishRegistry' ? step.draft : step.genesis
       const published = ceremonyDocument(round.published.network, document)
@@ -128,19 +131,19 @@ export class KeyCoordinator {
     const root = await readRoot(own.session.client, round.snapshot.object)
     const { generation } = round.published.network
     const isOwner = ownerProblem(round.snapshot, generation, root?.secret ?? null) === undefined
-    this.#registrar ??= new Registrar(parseUnprovenGenesis(textOf(round)))
+    this.#registrar ??= new Registrar(parseUnprovenGenesis(publishedGenesisText(round)))
     const claims = await this.#registrar.step({
       ids,
       addressOf: (id) => this.#addressOf(round, id),
       ownerSeed: root && isOwner ? ownerSeedOf(root.secret).reveal() : null,
-      admit: (id, peerKey) => admitKey(own, podOf(round, id), peerKey),
+      admit: (id, peerKey) => admitKey(own, validatorPodName(round, id), peerKey),
     })
     const claim = claims.find(({ isRefused }) => isRefused) ?? claims[0]
     const reason = claim?.isRefused === true ? 'KeyRefused' : 'KeyRegistering'
     this.problem =
       claim === undefined
         ? null
-        : { reason, message: `${podOf(round, claim.id).name}: ${claim.message}.` }
+        : { reason, message: `${validatorPodName(round, claim.id).name}: ${claim.message}.` }
   }
 
   /** Fetches the ceremony reports of the validators that give one, by validator id. */
@@ -160,20 +163,20 @@ export class KeyCoordinator {
     const [of, atMs] = [round.published.networkId ?? 'registry', performance.now()]
     if (of === this.#refreshed.of && atMs - this.#refreshed.atMs < REFRESH_AGAIN_MS) return
     this.#refreshed = { of, atMs }
-    await forEach(ids, (id) => refreshMounts(this.#options.own, podOf(round, id)))
+    await forEach(ids, (id) => refreshMounts(this.#options.own, validatorPodName(round, id)))
   }
 
   #addressOf(round: Round, id: ValidatorId): string {
-    const { name, namespace } = podOf(round, id)
+    const { name, namespace } = validatorPodName(round, id)
     return this.#options.addressOf?.(name) ?? `${validatorHost(name, namespace)}:${PORTS.http}`
   }
 }
 
-function textOf({ published }: Round): string {
+function publishedGenesisText({ published }: Round): string {
   return gunzipSync(published.genesis).toString()
 }
 
-function podOf({ snapshot, published }: Round, { shard, validator }: ValidatorId) {
+function validatorPodName({ snapshot, published }: Round, { shard, validator }: ValidatorId) {
   const { namespace = '' } = snapshot.object.metadata
   return { namespace, name: `${shardNameOf(published.network, shard)}-${validator}` }
 }

@@ -1,5 +1,5 @@
 import { genesisIn, type NetworkGenesis } from '../objects/genesis-config-map.ts'
-import { keyOf } from '../objects/kubernetes-object.ts'
+import { objectKey } from '../objects/kubernetes-object.ts'
 import { genesisName } from '../objects/names.ts'
 import type { Cause } from '../plan/conditions.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
@@ -25,10 +25,10 @@ export class KeyCoordinators {
     const generations = hub.observed.generations.map((each) => {
       const coordinator = each.isEnding === true ? undefined : this.#update(each.network, snapshot)
       if (coordinator === undefined) return each
-      living.set(nameOf(each.network, snapshot), coordinator)
+      living.set(coordinatorKey(each.network, snapshot), coordinator)
       return { ...each, ceremony: each.ceremony && (coordinator.waitsFor ?? each.ceremony) }
     })
-    this.#testnets.set(keyOf(object), living)
+    this.#testnets.set(objectKey(object), living)
     return { ...snapshot, hub: { ...hub, observed: { ...hub.observed, generations } } }
   }
 
@@ -71,14 +71,14 @@ export class KeyCoordinators {
   }
 
   #find(network: NetworkPlan, snapshot: TestnetSnapshot): KeyCoordinator | undefined {
-    return this.#testnets.get(keyOf(snapshot.object))?.get(nameOf(network, snapshot))
+    return this.#testnets.get(objectKey(snapshot.object))?.get(coordinatorKey(network, snapshot))
   }
 
   #allOf({ object }: TestnetSnapshot): readonly KeyCoordinator[] {
-    return [...(this.#testnets.get(keyOf(object))?.values() ?? [])]
+    return [...(this.#testnets.get(objectKey(object))?.values() ?? [])]
   }
 }
 
-function nameOf({ generation }: NetworkPlan, { object }: TestnetSnapshot): string {
+function coordinatorKey({ generation }: NetworkPlan, { object }: TestnetSnapshot): string {
   return `${object.metadata.uid}/${generation}`
 }

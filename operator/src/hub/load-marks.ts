@@ -1,5 +1,5 @@
 import { type LoadResult, withDeviations, withMarks } from '@shardnet/load-generator'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -45,7 +45,7 @@ export class LoadFaults {
       const candidates: (SeenFault | undefined)[] = [this.#removed.get(key), object && { object }]
       const seen = candidates.find((each) => each !== undefined && isOwnedBy(each.object, metadata))
       if (seen === undefined) return null
-      return courseOfStatus(fault, statusOf(FaultStatus, seen.object), seen.removedMs)
+      return courseOfStatus(fault, servedStatus(FaultStatus, seen.object), seen.removedMs)
     })
     const { marks, deviations } = accountOfFaults(spec.faults, courses, result)
     return withDeviations(withMarks(result, marks), deviations)

@@ -1,5 +1,5 @@
 import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
-import { documentOf } from '../api/cluster-object.ts'
+import { servedDocument } from '../api/cluster-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { safetyJobName } from '../objects/safety-job.ts'
 import { withCutRecords } from '../plan/cut-check.ts'
@@ -34,7 +34,7 @@ async function createJob(
   { object, loadTest, testnet, loaded }: RunningTest,
   result: LoadResult,
 ) {
-  const desired = testnet === undefined ? null : documentOf(testnet)
+  const desired = testnet === undefined ? null : servedDocument(testnet)
   const serving = loaded?.serving?.network
   if (testnet === undefined || desired?.kind !== 'Testnet' || !loaded || serving === undefined)
     return notChecked('the testnet is gone')

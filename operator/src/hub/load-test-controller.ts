@@ -1,4 +1,4 @@
-import { documentOf, problemsOfObject, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, problemsOfObject, servedStatus } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import { isOwnedBy, type KubernetesObject } from '../objects/kubernetes-object.ts'
@@ -36,12 +36,12 @@ export class LoadTestController {
   async reconcile(key: string): Promise<number | null> {
     const { loadTests, informers, jobs } = this.#host
     const object = loadTests.get(key)
-    const loadTest = object === undefined ? null : documentOf(object)
+    const loadTest = object === undefined ? null : servedDocument(object)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
       this.#forget(key)
       return null
     }
-    const status: LoadTestStatus = statusOf(LoadTestStatus, object)
+    const status: LoadTestStatus = servedStatus(LoadTestStatus, object)
     if (loadTest?.kind !== 'LoadTest') return this.#refuse(object, status)
     const { namespace = '', name } = object.metadata
     const { chain } = loadTest.spec
@@ -108,10 +108,10 @@ export class LoadTestController {
   #aheadOf({ metadata }: KubernetesObject, { spec }: LoadTest): string | null {
     const open = this.#host.loadTests.all().flatMap((each): OpenLoadTest[] => {
       const { namespace, name, creationTimestamp = '', deletionTimestamp } = each.metadata
-      const document = documentOf(each)
+      const document = servedDocument(each)
       const isOurs = document?.kind === 'LoadTest' && document.spec.testnet === spec.testnet
       if (!isOurs || namespace !== metadata.namespace || deletionTimestamp !== undefined) return []
-      const { verdict, generators } = statusOf(LoadTestStatus, each)
+      const { verdict, generators } = servedStatus(LoadTestStatus, each)
       const job = this.#host.jobs.get(`${namespace}/${loadJobName(name)}`)
       // Its result may be long in coming: what counts is that nothing is sent or copied any more.
       const isOver = !document.spec.safetyCheck && job !== undefined && hasEnded(jobOf(job, each))

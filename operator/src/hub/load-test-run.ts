@@ -51,7 +51,7 @@ export interface RunningTest extends ReportedTest {
 }
 
 /** Namespace and owner of the objects that are deleted with a LoadTest, or with another owner. */
-export function contextOf({ apiVersion, kind, metadata }: KubernetesObject): BuildContext {
+export function ownedBuildContext({ apiVersion, kind, metadata }: KubernetesObject): BuildContext {
   const { name, namespace = '', uid = '' } = metadata
   return { namespace, owner: { apiVersion, kind, name, uid, controller: true } }
 }

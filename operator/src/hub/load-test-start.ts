@@ -1,12 +1,12 @@
 import { arrivalsOf, peakRate } from '@shardnet/load-generator'
-import { documentOf } from '../api/cluster-object.ts'
+import { servedDocument } from '../api/cluster-object.ts'
 import { loadFaults } from '../objects/load-faults.ts'
 import { loadObjects } from '../objects/load-job.ts'
 import { imageInCluster } from '../plan/cluster-image.ts'
 import { momentText } from '../plan/conditions.ts'
 import { RUNNING, STARTING } from '../plan/load-test-plan.ts'
 import {
-  contextOf,
+  ownedBuildContext,
   type LoadTestHost,
   POLL_FAST_MS,
   POLL_MS,
@@ -17,7 +17,7 @@ import { reportProgress } from './load-test-status.ts'
 /** Creates the Job of the load generators and what it mounts. */
 export async function createJob(host: LoadTestHost, test: RunningTest): Promise<number> {
   const { object, loadTest, testnet, loaded } = test
-  const desired = testnet === undefined ? null : documentOf(testnet)
+  const desired = testnet === undefined ? null : servedDocument(testnet)
   const serving = loaded?.serving ?? null
   const spec = desired?.kind === 'Testnet' ? desired.spec : null
   if (loadTest.spec.chain === undefined && (serving === null || spec === null)) return POLL_MS
@@ -26,7 +26,7 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
   // Whoever names a private image has named the Secrets for its registry.
   const imagePullSecrets = spec?.imagePullSecrets
   const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
-  for (const each of loadObjects(pulled, serving, image, contextOf(object))) {
+  for (const each of loadObjects(pulled, serving, image, ownedBuildContext(object))) {
     const isJob = each.kind === 'Job'
     const written = await host.writer.apply(each, isJob ? null : undefined)
     if (isJob) host.jobs.note(written)
@@ -51,7 +51,7 @@ export async function withdrawJob(host: LoadTestHost, test: RunningTest): Promis
 
 /** All generators have started the load together: the times of its faults count from here. */
 export async function recordStart(host: LoadTestHost, test: RunningTest): Promise<number> {
-  for (const fault of loadFaults(test.loadTest, contextOf(test.object)))
+  for (const fault of loadFaults(test.loadTest, ownedBuildContext(test.object)))
     await host.writer.apply(fault)
   await reportProgress(host, test, RUNNING, { ...test.status, startTime: momentText(Date.now()) })
   return POLL_MS

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import {
   type Cause,
@@ -19,7 +19,7 @@ export function reportProgress(
   cause: Cause,
   status: LoadTestStatus = test.status,
 ): Promise<void> {
-  return report(host, test, status, { type: 'Succeeded', status: 'Unknown', ...cause })
+  return writeLoadTestStatus(host, test, status, { type: 'Succeeded', status: 'Unknown', ...cause })
 }
 
 /** Writes the last status of a LoadTest. `reason` is that of its conditions. */
@@ -33,7 +33,7 @@ export function reportVerdict(
   const { observations: _, ...known } = test.status
   // What was seen of a run without a result is nowhere else.
   const before = ended.result === undefined ? test.status : known
-  return report(
+  return writeLoadTestStatus(
     host,
     test,
     { ...before, ...ended, completionTime: momentText(Date.now()) },
@@ -46,7 +46,7 @@ export function reportVerdict(
   )
 }
 
-async function report(
+async function writeLoadTestStatus(
   { loadTests, writer, events }: LoadTestHost,
   test: ReportedTest,
   status: LoadTestStatus,
@@ -70,7 +70,7 @@ async function report(
   ]
   const conditions = [...mergeConditions(old, updates, generation, nowMs)]
   const after: LoadTestStatus = { ...status, observedGeneration: generation, state, conditions }
-  if (isDeepStrictEqual(sorted(after), sorted(statusOf(LoadTestStatus, object)))) return
+  if (isDeepStrictEqual(sorted(after), sorted(servedStatus(LoadTestStatus, object)))) return
   loadTests.note(await writer.applyStatus(object, after))
   for (const { status: is, reason, message } of changed) {
     const type = is === 'False' || reason === 'OutOfReach' ? 'Warning' : 'Normal'

@@ -2,15 +2,15 @@ import type { LoadResult } from '@shardnet/load-generator'
 import type { V1JobSpec } from '@kubernetes/client-node'
 import { randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import type { ClusterPrice, Observations } from '../api/observations.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import { type LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { Wire } from '../api/wire.ts'
-import { isOwnedBy, keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { isOwnedBy, objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { observe } from '../plan/witness/observe.ts'
-import { type Census, type SeenFault, valueText } from '../plan/witness/sight.ts'
+import { type Census, type SeenFault, manifestValueText } from '../plan/witness/sight.ts'
 import { witnessed } from '../plan/witness/witnessed-result.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
 import { type FoundShard, type HubInformers, shardsEverywhere } from './hub-snapshot.ts'
@@ -63,7 +63,7 @@ export class LoadWitness {
     const { template } = (job?.['spec'] ?? {}) as Partial<Wire<V1JobSpec>>
     const facts = [
       { name: 'generator image', value: template?.spec?.containers?.[0]?.image ?? 'unknown' },
-      { name: 'generator resources', value: valueText(loadTest.spec.resources) },
+      { name: 'generator resources', value: manifestValueText(loadTest.spec.resources) },
     ]
     const parts = testnet === undefined ? [] : this.#serving(testnet).map(({ plan }) => plan)
     return witnessed(result, await this.#observe(test, true), { facts, parts })
@@ -76,9 +76,9 @@ export class LoadWitness {
   async #observe(test: Watched, isLast: boolean): Promise<Observations | undefined> {
     const { testnet, object } = test
     const before = test.status.observations
-    const desired = testnet === undefined ? null : documentOf(testnet)
+    const desired = testnet === undefined ? null : servedDocument(testnet)
     if (testnet === undefined || desired?.kind !== 'Testnet') return before
-    const status = statusOf(TestnetStatus, testnet)
+    const status = servedStatus(TestnetStatus, testnet)
     const { generation: revision = 0 } = testnet.metadata
     const faults = this.#faults(test)
     const nowMs = Date.now()
@@ -101,7 +101,7 @@ export class LoadWitness {
   }
 
   #serving(testnet: KubernetesObject): readonly FoundShard[] {
-    const { generation } = statusOf(TestnetStatus, testnet)
+    const { generation } = servedStatus(TestnetStatus, testnet)
     return shardsEverywhere(testnet, this.#sources)
       .filter(({ plan }) => plan.network.generation === generation)
       .filter(({ object }) => object.metadata.deletionTimestamp === undefined)
@@ -109,7 +109,7 @@ export class LoadWitness {
 
   #cluster({ metadata }: KubernetesObject, name: string): ClusterPrice {
     const object = this.#sources.informers.clusters.get(`${metadata.namespace}/${name}`)
-    const cluster = object === undefined ? null : documentOf(object)
+    const cluster = object === undefined ? null : servedDocument(object)
     if (cluster?.kind !== 'Cluster') return { name, cloud: 'other', region: '' }
     const { cloud, region = '', pricePerHour } = cluster.spec
     return { name, cloud, region, ...(pricePerHour === undefined ? {} : { pricePerHour }) }
@@ -120,10 +120,10 @@ export class LoadWitness {
     sets: readonly FoundShard[],
     { clusters = [] }: TestnetStatus,
   ): Promise<ReadonlyMap<string, Census>> {
-    const known = this.#censuses.get(keyOf(object)) ?? new Map<ClusterSession, PodCensus>()
-    this.#censuses.set(keyOf(object), known)
+    const known = this.#censuses.get(objectKey(object)) ?? new Map<ClusterSession, PodCensus>()
+    this.#censuses.set(objectKey(object), known)
     const onRefused = (message: string): void =>
-      this.#sources.logger.info({ loadTest: keyOf(object) }, `its result says less: ${message}`)
+      this.#sources.logger.info({ loadTest: objectKey(object) }, `its result says less: ${message}`)
     const away: Census = { problem: 'its API server does not answer' }
     const taken = [...new Map(sets.map((set) => [set.plan.cluster ?? '', set]))].map(
       async ([name, { member, plan }]): Promise<readonly [string, Census]> => {
@@ -144,10 +144,10 @@ export class LoadWitness {
   #faults({ object, loadTest }: Watched): readonly SeenFault[] {
     return this.#sources.informers.faults.all().flatMap((each): readonly SeenFault[] => {
       const { name, namespace, uid = name } = each.metadata
-      const fault = namespace === object.metadata.namespace ? documentOf(each) : null
+      const fault = namespace === object.metadata.namespace ? servedDocument(each) : null
       if (fault?.kind !== 'Fault' || fault.spec.testnet !== loadTest.spec.testnet) return []
       const isPlanned = isOwnedBy(each, object.metadata)
-      return [{ name, uid, spec: fault.spec, status: statusOf(FaultStatus, each), isPlanned }]
+      return [{ name, uid, spec: fault.spec, status: servedStatus(FaultStatus, each), isPlanned }]
     })
   }
 }

@@ -1,5 +1,5 @@
 import type { Successors } from '@shardnet/load-generator/pod'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { httpHostOf, type LoadedNetwork } from '../objects/load-job.ts'
@@ -36,9 +36,9 @@ export interface LoadedTestnet {
 
 /** Reads a testnet and its Shards in all clusters from the informer caches. */
 export function loadedTestnetOf(object: KubernetesObject, sources: TestnetSources): LoadedTestnet {
-  const document = documentOf(object)
+  const document = servedDocument(object)
   const desired = document?.kind === 'Testnet' ? document : null
-  const status = statusOf(TestnetStatus, object)
+  const status = servedStatus(TestnetStatus, object)
   const { generation = 0 } = status
   const shards = shardsEverywhere(object, sources)
   const networks = new Map(shards.map(({ plan: { network } }) => [network.generation, network]))

@@ -6,12 +6,12 @@ import { LABEL } from '../objects/labels.ts'
 import { isApiError } from '../client/api-error.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { logOfLoad } from './load-pods.ts'
-import { contextOf, type LoadTestHost, type RunningTest } from './load-test-run.ts'
+import { ownedBuildContext, type LoadTestHost, type RunningTest } from './load-test-run.ts'
 
 /** A ConfigMap holds a mebibyte. */
 const CHARACTERS_MAX = 1_000_000
 
-function nameOf({ object }: RunningTest): string {
+function measuredConfigMapName({ object }: RunningTest): string {
   return `${object.metadata.name}-measured`
 }
 
@@ -23,7 +23,7 @@ export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: 
   const log = resultLines(json).join('\n')
   if (log.length > CHARACTERS_MAX) return
   const labels = { [LABEL.loadTest]: test.object.metadata.name }
-  const metadata = metadataOf(nameOf(test), labels, contextOf(test.object))
+  const metadata = metadataOf(measuredConfigMapName(test), labels, ownedBuildContext(test.object))
   const map: Manifest<V1ConfigMap> = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -49,19 +49,19 @@ export async function readMeasured(host: LoadTestHost, test: RunningTest): Promi
 export async function dropMeasured(host: LoadTestHost, test: RunningTest): Promise<void> {
   if (test.status.loadEndTime === undefined) return
   const { namespace = '' } = test.object.metadata
-  await host.writer.removeNamed(RESOURCES.configMaps, namespace, nameOf(test))
+  await host.writer.removeNamed(RESOURCES.configMaps, namespace, measuredConfigMapName(test))
 }
 
 async function keptLog({ session }: LoadTestHost, test: RunningTest): Promise<string | undefined> {
   const { metadata } = test.object
   const { namespace = '' } = metadata
-  const query = { fieldSelector: `metadata.name=${nameOf(test)}` }
+  const query = { fieldSelector: `metadata.name=${measuredConfigMapName(test)}` }
   const maps = await session.client.list<Manifest<V1ConfigMap>>(
     RESOURCES.configMaps,
     namespace,
     query,
   )
   const isKept = (map: Manifest<V1ConfigMap>) =>
-    map.metadata.name === nameOf(test) && isOwnedBy(map, metadata)
+    map.metadata.name === measuredConfigMapName(test) && isOwnedBy(map, metadata)
   return maps.find(isKept)?.data?.['log']
 }

@@ -20,7 +20,7 @@ export function followNetworks(session: ClusterSession): NetworkInformers {
 
 /** Whether a cached ConfigMap has the wanted `data`, compared by digest. */
 export function hasSameData(wanted: KubernetesObject, cached: KubernetesObject): boolean {
-  return digestOf(wanted) === cached['dataDigest']
+  return configMapDigest(wanted) === cached['dataDigest']
 }
 
 /**
@@ -30,10 +30,10 @@ export function hasSameData(wanted: KubernetesObject, cached: KubernetesObject):
 function digested(object: KubernetesObject): KubernetesObject {
   if (object.metadata.annotations?.[KEYS_ANNOTATION] !== undefined) return object
   const { binaryData: _binary, data: _data, ...rest } = object
-  return { ...rest, dataDigest: digestOf(object) }
+  return { ...rest, dataDigest: configMapDigest(object) }
 }
 
-function digestOf({ data = {} }: KubernetesObject): string {
+function configMapDigest({ data = {} }: KubernetesObject): string {
   const texts = data as Readonly<Record<string, string>>
   const keys = Object.keys(texts).sort()
   return createHash('sha256')

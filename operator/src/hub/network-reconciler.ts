@@ -18,7 +18,7 @@ import {
   type NetworkGenesis,
   PLACEMENT_ANNOTATION,
 } from '../objects/genesis-config-map.ts'
-import { keyOf, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../objects/labels.ts'
 import { addressBookName, genesisName, networkName } from '../objects/names.ts'
 import { networkPolicy, type NodePorts } from '../objects/network-policy.ts'
@@ -153,9 +153,9 @@ export class NetworkReconciler {
       snapshot,
     )
     const { networkPolicies } = member.networks
-    const found = networkPolicies.get(keyOf(policy))
+    const found = networkPolicies.get(objectKey(policy))
     if (found === undefined || driftOf(policy, found) !== null)
-      await apply(networkPolicies, member, policy)
+      await applyAtCachedVersion(networkPolicies, member, policy)
   }
 
   async #reconcileGenesis(
@@ -183,7 +183,7 @@ export class NetworkReconciler {
     )
     for (const map of maps.filter(({ metadata }) => missing.has(metadata.name))) {
       // It cannot change: another one of this name is of another network, which is gone.
-      const found = configMaps.get(keyOf(map))
+      const found = configMaps.get(objectKey(map))
       if (found !== undefined) await member.writer.remove(found)
       configMaps.note(await member.writer.apply(this.#marked(member, map, snapshot), null))
     }
@@ -208,8 +208,9 @@ export class NetworkReconciler {
     }
     for (const each of maps) {
       const map = this.#marked(member, each, snapshot)
-      const found = configMaps.get(keyOf(map))
-      if (found === undefined || !hasSameData(map, found)) await apply(configMaps, member, map)
+      const found = configMaps.get(objectKey(map))
+      if (found === undefined || !hasSameData(map, found))
+        await applyAtCachedVersion(configMaps, member, map)
     }
   }
 
@@ -331,11 +332,11 @@ export class NetworkReconciler {
 }
 
 /** Applies an object at its cached version. A conflict leads to another reconcile. */
-async function apply(
+async function applyAtCachedVersion(
   informers: KindInformers,
   { writer }: MemberCluster,
   object: KubernetesObject,
 ): Promise<void> {
-  const found = informers.get(keyOf(object))
+  const found = informers.get(objectKey(object))
   informers.note(await writer.apply(object, found?.metadata ?? null))
 }

@@ -72,7 +72,7 @@ export class PodCensus {
           this.#onRefused(refusal)
         },
       )
-      this.#machines.set(name, node && machineOf(node))
+      this.#machines.set(name, node && machineOfNode(node))
     }
     return this.#machines.get(name) ?? null
   }
@@ -112,7 +112,7 @@ function seenPod({ metadata, status }: Wire<V1Pod>): SeenPod {
   }
 }
 
-function machineOf({ metadata, status }: Wire<V1Node>): Machine {
+function machineOfNode({ metadata, status }: Wire<V1Node>): Machine {
   const { labels = {} } = metadata ?? {}
   const { cpu = '?', memory = '?' } = status?.capacity ?? {}
   // Nodes of one type differ by a few pages of memory.

@@ -5,7 +5,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 import { driftOf } from '../objects/drift.ts'
-import { keyOf, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { endpointsOf, RPC_PART, rpcService } from '../objects/rpc-service.ts'
 import type { Plan } from '../plan/plan-testnet.ts'
@@ -27,7 +27,7 @@ export async function reconcileRpcService(
   const { namespace = '' } = testnet.metadata
   const wanted = rpcService(serving, { namespace, owner: ownerOf(testnet) })
   const apply = async (): Promise<void> => {
-    const found = services.get(keyOf(wanted))
+    const found = services.get(objectKey(wanted))
     if (found !== undefined && driftOf(wanted, found) === null) return
     services.note(await writer.apply(wanted, found?.metadata ?? null))
   }
@@ -41,7 +41,7 @@ export async function reconcileRpcService(
     } catch (again) {
       // A Service of this name that is not ours belongs to somebody: it stays, and the testnet runs
       // without one.
-      if (services.get(keyOf(wanted)) !== undefined || !isApiError(again, 409)) throw again
+      if (services.get(objectKey(wanted)) !== undefined || !isApiError(again, 409)) throw again
     }
   }
 }

@@ -14,7 +14,7 @@ import { errorMessage } from '../error-message.ts'
 import { isApiError } from '../client/api-error.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import { hasEnded, jobOf, podsOfJob, problemOfJob } from './load-pods.ts'
-import { contextOf, type LoadTestHost } from './load-test-run.ts'
+import { ownedBuildContext, type LoadTestHost } from './load-test-run.ts'
 import { readRoot } from './root-secret.ts'
 
 /** What the Job of a safety check is run with. */
@@ -38,7 +38,7 @@ export async function runSafetyJob(
 ): Promise<SafetyOutcome | Cause> {
   const { name, owner, testnet, loaded } = check
   const job = host.jobs.get(`${owner.metadata.namespace ?? ''}/${name}`)
-  const observed = job === undefined ? null : await observe(host, job, owner)
+  const observed = job === undefined ? null : await observeSafetyJob(host, job, owner)
   const step = planSafety({ testnet, loaded, job: observed })
   const pods = async () => (job === undefined ? [] : podsOfJob(host.session.client, job.metadata))
   switch (step.kind) {
@@ -49,7 +49,7 @@ export async function runSafetyJob(
     case 'readOutcome':
       return outcomeIn(host, await pods())
     case 'diagnoseFailure':
-      return notChecked(failureOf(await pods(), step.failure))
+      return notChecked(jobFailureText(await pods(), step.failure))
     case 'giveUp':
       // Its pod might still start, beside the next load.
       if (job !== undefined && observed?.isOurs === true) await host.writer.remove(job)
@@ -62,7 +62,7 @@ export function notChecked(reason: string): SafetyOutcome {
   return { kind: 'notChecked', findings: [], facts: [], reason }
 }
 
-async function observe(
+async function observeSafetyJob(
   { session, failedCreates }: SafetyHost,
   job: KubernetesObject,
   owner: KubernetesObject,
@@ -94,7 +94,7 @@ export async function createSafetyJob(
     image: imageInCluster(image ?? host.defaultImage, host.defaultImage),
   }
   try {
-    for (const each of safetyObjects(plan, contextOf(owner))) {
+    for (const each of safetyObjects(plan, ownedBuildContext(owner))) {
       const isJob = each.kind === 'Job'
       const written = await host.writer.apply(each, isJob ? null : undefined)
       if (isJob) host.jobs.note(written)
@@ -119,7 +119,7 @@ async function outcomeIn(
   return parsed.data ?? notChecked('its pod ended without a complete outcome in its log')
 }
 
-function failureOf(pods: readonly KubernetesObject[], ofJob: string): string {
+function jobFailureText(pods: readonly KubernetesObject[], ofJob: string): string {
   const last = failedGenerators(pods)
     .toSorted((one, other) => one.finishedAt.localeCompare(other.finishedAt))
     .at(-1)

@@ -1,7 +1,7 @@
 import type { NodePorts } from '../objects/network-policy.ts'
-import { documentOf } from '../api/cluster-object.ts'
+import { servedDocument } from '../api/cluster-object.ts'
 import type { TestnetStatus } from '../api/testnet-status.ts'
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { conditionEvents, mergeConditions } from '../plan/conditions.ts'
 import { type HubPlan, planHub } from '../plan/hub-plan.ts'
@@ -90,13 +90,13 @@ export class TestnetController {
       this.#throttle.forget(key)
       this.#capacity.forget(key)
       this.#keys.forget(key)
-      await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), nameOf(key))
+      await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), splitObjectKey(key))
       return null
     }
     const isDeleted = object.metadata.deletionTimestamp !== undefined
     const finalizers = object.metadata.finalizers ?? []
     if (isDeleted && !finalizers.includes(FINALIZER)) return null
-    const desired = documentOf(object)
+    const desired = servedDocument(object)
     if (desired === null) await this.#options.events.report(object, specRefused(object))
     if (desired?.kind !== 'Testnet') return null
     if (!areClustersKnown(object, this.#options)) return SOON_MS
@@ -174,11 +174,11 @@ export class TestnetController {
   /** The clusters that a testnet of that key may have been in. */
   #membersOf(key: string): readonly MemberCluster[] {
     const { informers, members } = this.#options
-    const { namespace } = nameOf(key)
+    const { namespace } = splitObjectKey(key)
     return informers.clusters
       .all()
       .filter(({ metadata }) => metadata.namespace === namespace)
-      .flatMap((cluster) => members.get(keyOf(cluster)) ?? [])
+      .flatMap((cluster) => members.get(objectKey(cluster)) ?? [])
   }
 
   /**
@@ -186,7 +186,7 @@ export class TestnetController {
    * last generation number and the owner's key.
    */
   async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
-    const key = keyOf(snapshot.object)
+    const key = objectKey(snapshot.object)
     const planned = (observed: ObservedTestnet): HubPlan => {
       const clusters = this.#capacity.clustersFor(key, snapshot.clusters)
       const hub = planHub(snapshot.desired, { ...snapshot.hub, clusters, observed })
@@ -303,7 +303,7 @@ export class TestnetController {
     before: TestnetStatus,
     after: TestnetStatus,
   ): Promise<number> {
-    const key = keyOf(object)
+    const key = objectKey(object)
     const dueMs = this.#throttle.dueInMs(key, {
       before,
       after,
@@ -346,7 +346,7 @@ function isWaitingForRemovals({ plan, actions }: HubPlan, { hub }: TestnetSnapsh
   return plan.ending === null && isWaiting
 }
 
-function nameOf(key: string): { readonly namespace: string; readonly name: string } {
+function splitObjectKey(key: string): { readonly namespace: string; readonly name: string } {
   const [namespace = '', name = ''] = key.split('/')
   return { namespace, name }
 }

@@ -58,14 +58,14 @@ export function serveControl(
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy()) // A command that went away needs no answer.
     readLine(socket, (line) => {
-      void answerTo(line, answer).then((reply) => socket.end(`${JSON.stringify(reply)}\n`))
+      void answerControlLine(line, answer).then((reply) => socket.end(`${JSON.stringify(reply)}\n`))
     })
   })
   server.listen(path)
   return server
 }
 
-async function answerTo(
+async function answerControlLine(
   line: string,
   answer: (request: ControlRequest) => Promise<ControlAnswer>,
 ): Promise<ControlAnswer> {
@@ -85,7 +85,7 @@ export async function askSupervisor(
   request: Exclude<ControlRequest, FaultRequest>,
   timeoutMs = ANSWER_TIMEOUT_MS,
 ): Promise<TestnetStatus> {
-  const answer = await ask(path, request, timeoutMs)
+  const answer = await sendControlRequest(path, request, timeoutMs)
   if (answer.kind === 'status') return answer.status
   throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
 }
@@ -99,12 +99,12 @@ export async function askAboutFaults(
   path: string,
   request: FaultRequest,
 ): Promise<readonly FaultStatus[]> {
-  const answer = await ask(path, request, ANSWER_TIMEOUT_MS)
+  const answer = await sendControlRequest(path, request, ANSWER_TIMEOUT_MS)
   if (answer.kind === 'faults') return answer.faults
   throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
 }
 
-async function ask(
+async function sendControlRequest(
   path: string,
   request: ControlRequest,
   timeoutMs: number,

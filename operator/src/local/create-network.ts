@@ -126,10 +126,10 @@ export function writeAddressBook(
   sets: readonly SetState[],
   successor: readonly SetState[],
 ): Promise<void> {
-  const peers = seatsOf(sets).map(({ shard, validator, p2pPort, httpPort }) => {
+  const peers = validatorsOfSets(sets).map(({ shard, validator, p2pPort, httpPort }) => {
     return { shard, validator, address: `${LOCAL_HOST}:${p2pPort}`, rpcPort: httpPort }
   })
-  const entryPoints = seatsOf(successor)
+  const entryPoints = validatorsOfSets(successor)
     .slice(0, ENTRY_POINTS_MAX)
     .map(({ httpPort }) => `${LOCAL_HOST}:${httpPort}`)
   return writeText(
@@ -144,13 +144,13 @@ export function writePredecessorAddressBook(
   successor: Pick<NetworkPlan, 'generation'>,
   sets: readonly SetState[],
 ): Promise<void> {
-  const peers = seatsOf(sets).map(({ shard, validator, httpPort }) => {
+  const peers = validatorsOfSets(sets).map(({ shard, validator, httpPort }) => {
     return { shard, validator, address: `${LOCAL_HOST}:${httpPort}` }
   })
   return writeText(generationFiles(folder, successor).predecessorFile, formatAddressBook(peers))
 }
 
-function seatsOf(sets: readonly SetState[]) {
+function validatorsOfSets(sets: readonly SetState[]) {
   return sets.flatMap(({ object, validators }) =>
     validators.map((seat) => ({ ...seat, shard: object.spec.shard })),
   )

@@ -71,7 +71,7 @@ export class DrainDriver {
     const { transaction: last, atMs } = this.#submitted
     if (transaction === last && nowMs < atMs + SUBMIT_EVERY_MS) return
     this.#submitted = { transaction, atMs: nowMs }
-    for (const { address } of reports) void submit(address, transaction)
+    for (const { address } of reports) void submitDrainTransaction(address, transaction)
   }
 
   async #prove(address: string): Promise<void> {
@@ -107,7 +107,7 @@ export function provedOf(
   return { attempt, round, successor, ...(overfullShard === null ? {} : { overfullShard }) }
 }
 
-async function submit(address: string, transaction: string): Promise<void> {
+async function submitDrainTransaction(address: string, transaction: string): Promise<void> {
   try {
     const { RpcClient } = await import('@shardnet/client/rpc')
     await new RpcClient(address).sendTransaction(bytesOfHex(transaction), { timeoutMs: ANSWER_MS })

@@ -11,7 +11,7 @@ import { unheardText } from '../plan/fault-words.ts'
 import { errorMessage } from '../error-message.ts'
 import { FAULTS_MAX, type FaultStatus } from './fault-status.ts'
 import { LocalError } from './local-error.ts'
-import { problemText } from './problem-text.ts'
+import { problemLine } from './problem-text.ts'
 
 /** How faults reach the validators of this machine. */
 export interface FaultPorts {
@@ -64,7 +64,7 @@ export class FaultScheduler {
     const committees = await this.#ports.observe(false)
     const problems = faults.flatMap((fault) => problemsOfSelector(fault, committees))
     if (problems.length > 0)
-      throw new LocalError('unsupported', problems.map(problemText).join('\n'))
+      throw new LocalError('unsupported', problems.map(problemLine).join('\n'))
     this.#forgetOldest(faults.length)
     const entries = faults.map((fault) => this.#add(fault, askedAtMs))
     const atOnce = entries.filter(({ status }) => status.fault.at === undefined)

@@ -15,7 +15,7 @@ export function putFaults(
   name: string,
   faults: readonly FaultPlan[],
 ): Promise<readonly FaultStatus[]> {
-  return ask(place, name, { kind: 'fault', faults: [...faults] })
+  return sendFaultRequest(place, name, { kind: 'fault', faults: [...faults] })
 }
 
 /**
@@ -23,7 +23,7 @@ export function putFaults(
  * @throws {LocalError} when the testnet is not running.
  */
 export function faultsOf(place: LocalPlace, name: string): Promise<readonly FaultStatus[]> {
-  return ask(place, name, { kind: 'listFaults' })
+  return sendFaultRequest(place, name, { kind: 'listFaults' })
 }
 
 /**
@@ -35,10 +35,10 @@ export function clearFaults(
   name: string,
   id: string | null,
 ): Promise<readonly FaultStatus[]> {
-  return ask(place, name, { kind: 'clearFaults', id })
+  return sendFaultRequest(place, name, { kind: 'clearFaults', id })
 }
 
-async function ask(
+async function sendFaultRequest(
   place: LocalPlace,
   name: string,
   request: FaultRequest,

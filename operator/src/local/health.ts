@@ -5,7 +5,7 @@ import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
   isMoving,
-  membersOf,
+  currentMembers,
   type Observation,
   reconfigurationOf,
   type ReconfigurationStatus,
@@ -172,7 +172,7 @@ function rankOf({ state, reason }: Finding): number {
 
 /** Why a shard does not commit; null if it does. */
 function shardFinding(seen: Observation, shard: number): Finding | null {
-  const members = membersOf(seen, shard)
+  const members = currentMembers(seen, shard)
   const { status, answers, nowMs } = seen
   const size = (status.network ?? status.document.spec).validatorsPerShard
   const quorum = quorumOf(size)

@@ -8,7 +8,7 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
 import type { Resharding } from '../plan/resharding-state.ts'
 import { shardObject } from '../plan/shard-object.ts'
-import { placeOf, type ShardPlan } from '../plan/shard-plan.ts'
+import { placementKey, type ShardPlan } from '../plan/shard-plan.ts'
 import {
   createNetwork,
   writeAddressBook,
@@ -190,7 +190,7 @@ export class LocalBackend {
 
   async #applyShard(shard: ShardPlan): Promise<void> {
     const { state: generation, sets } = this.#generationOf(shard.network)
-    const known = sets.find((each) => placeOf(each.plan) === placeOf(shard))?.state
+    const known = sets.find((each) => placementKey(each.plan) === placementKey(shard))?.state
     const object = shardObject(shard)
     const validators = known?.validators ?? (await this.#newSeats(shard))
     const set = { object, validators }
@@ -274,7 +274,7 @@ export class LocalBackend {
 
   async #removeShard(shard: ShardPlan): Promise<void> {
     const { state: generation, sets } = this.#generationOf(shard.network)
-    const set = sets.find((each) => placeOf(each.plan) === placeOf(shard))
+    const set = sets.find((each) => placementKey(each.plan) === placementKey(shard))
     if (set === undefined) return
     generation.isEnding = true
     this.#save()

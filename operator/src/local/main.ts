@@ -22,7 +22,7 @@ for (const stream of [process.stdout, process.stderr]) stream.on('error', () => 
 /** While true the launcher's death ends the testnet: it is the other end of our channel. */
 let isAttached = true
 
-async function run(): Promise<void> {
+async function runSupervisor(): Promise<void> {
   const state = loadState(folder.stateFile)
   if (state === null)
     throw new LocalError('unknownTestnet', `There is no testnet in ${folder.root}.`)
@@ -30,7 +30,9 @@ async function run(): Promise<void> {
     { folder, cacheFolder, program: resolve(program), onEnded },
     state,
   )
-  const server = serveControl(folder.controlSocket, (request) => answer(supervisor, request))
+  const server = serveControl(folder.controlSocket, (request) =>
+    answerControlRequest(supervisor, request),
+  )
   process.on('disconnect', () => {
     if (isAttached) supervisor.end()
   })
@@ -46,7 +48,10 @@ async function run(): Promise<void> {
   }
 }
 
-async function answer(supervisor: Supervisor, request: ControlRequest): Promise<ControlAnswer> {
+async function answerControlRequest(
+  supervisor: Supervisor,
+  request: ControlRequest,
+): Promise<ControlAnswer> {
   switch (request.kind) {
     case 'status':
       break
@@ -71,7 +76,7 @@ async function answer(supervisor: Supervisor, request: ControlRequest): Promise<
 }
 
 try {
-  await run()
+  await runSupervisor()
 } catch (error) {
   const message = errorMessage(error)
   console.error(error)

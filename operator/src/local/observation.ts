@@ -49,7 +49,7 @@ export interface ReconfigurationStatus extends Omit<Seats, 'before'> {
 }
 
 /** The validators that a shard depends on now, without those that answer from another shard. */
-export function membersOf(seen: Observation, shard: number): readonly ValidatorStatus[] {
+export function currentMembers(seen: Observation, shard: number): readonly ValidatorStatus[] {
   const { status, seats, answers } = seen
   if (seats === undefined) return status.validators.filter((each) => each.shard === shard)
   const isBehind = (furthestIn(seen, shard)?.configuration ?? Infinity) < seats.configuration

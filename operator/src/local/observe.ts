@@ -56,7 +56,7 @@ export async function observeTestnet(place: LocalPlace, name: string): Promise<O
     const state = loadState(folder.stateFile)
     if (state === null) throw error
     const status = { ...stoppedStatus(folder, state), resharding: null }
-    return described({ status, supervisor: 'silent', answers: new Map(), nowMs: Date.now() })
+    return observedStatusOf({ status, supervisor: 'silent', answers: new Map(), nowMs: Date.now() })
   }
 }
 
@@ -70,16 +70,22 @@ export async function observeStatus(status: TestnetStatus): Promise<ObservedStat
   )
   await Promise.all(
     asked.map(async ({ name, httpAddress }) => {
-      const answer = await ask(httpAddress)
+      const answer = await fetchValidatorAnswer(httpAddress)
       if (answer !== null) answers.set(name, answer)
     }),
   )
   const gone = isAbandoned(status.folder) ? 'died' : 'stopped'
   const supervisor = status.supervisor === null ? gone : 'answers'
-  return described({ status, supervisor, answers, seats: await seatsOf(status, answers), nowMs })
+  return observedStatusOf({
+    status,
+    supervisor,
+    answers,
+    seats: await loadSeatsIfDrawn(status, answers),
+    nowMs,
+  })
 }
 
-async function seatsOf(
+async function loadSeatsIfDrawn(
   status: TestnetStatus,
   answers: Observation['answers'],
 ): Promise<Observation['seats']> {
@@ -96,7 +102,7 @@ function seatOf({ answers, seats }: Observation, id: ValidatorStatus): Seat {
   return { shard, validator }
 }
 
-async function ask(address: string): Promise<ValidatorAnswer | null> {
+async function fetchValidatorAnswer(address: string): Promise<ValidatorAnswer | null> {
   const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
   const client = new RpcClient(address, { timeoutMs: VALIDATOR_ANSWER_MS })
   const orNull = (error: unknown): null => {
@@ -111,7 +117,7 @@ async function ask(address: string): Promise<ValidatorAnswer | null> {
   return { ...reply, blockAtMs: block?.timeMs ?? null }
 }
 
-function described(seen: Observation): ObservedStatus {
+function observedStatusOf(seen: Observation): ObservedStatus {
   const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
     const answer = seen.answers.get(validator.name)
     const { epoch = null, votesFromEpoch = null, blockAtMs = null } = answer ?? {}

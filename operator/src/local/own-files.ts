@@ -15,7 +15,7 @@ export interface OwnFiles {
 
 /** Paths of the files in and below a folder that `own` describes. */
 export function ownFilesIn(folder: string, own: OwnFiles): readonly string[] {
-  return entriesOf(folder).flatMap((entry) => {
+  return sortedFolderEntries(folder).flatMap((entry) => {
     const path = join(folder, entry.name)
     const content = contentOf(entry, own)
     if (content !== undefined) return ownFilesIn(path, content)
@@ -30,7 +30,7 @@ export function ownFilesIn(folder: string, own: OwnFiles): readonly string[] {
  */
 export function removeOwn(folder: string, own: OwnFiles): readonly string[] {
   const kept: string[] = []
-  for (const entry of entriesOf(folder)) {
+  for (const entry of sortedFolderEntries(folder)) {
     const path = join(folder, entry.name)
     const content = contentOf(entry, own)
     if (content !== undefined) kept.push(...removeOwn(path, content))
@@ -61,7 +61,7 @@ function isOwnFile(entry: Dirent, { files, isOwn }: OwnFiles): boolean {
   return isOwn?.(join(entry.parentPath, entry.name)) ?? true
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
+function sortedFolderEntries(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).toSorted(
       (a, b) => Number(b.isDirectory()) - Number(a.isDirectory()) || (a.name < b.name ? -1 : 1),

@@ -24,7 +24,7 @@ export async function findFreePorts(
   taken: ReadonlySet<number>,
 ): Promise<number[]> {
   const width = LAST_PORT - FIRST_PORT + 1
-  const start = hashOf(text) % width
+  const start = fnv1aHash(text) % width
   const found: number[] = []
   for (let step = 0; step < width && found.length < count; step++) {
     const port = FIRST_PORT + ((start + step) % width)
@@ -80,7 +80,7 @@ function isFree(port: number): Promise<boolean> {
 }
 
 /** FNV-1a: spreads, no more. */
-function hashOf(text: string): number {
+function fnv1aHash(text: string): number {
   let hash = 0x811c9dc5
   for (const character of text) {
     hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193) >>> 0

@@ -1,6 +1,6 @@
 import { type Problem, refusalText } from '@shardnet/node/config'
 
 /** One line for one problem. */
-export function problemText(problem: Problem): string {
+export function problemLine(problem: Problem): string {
   return `${problem.path}: ${refusalText(problem)}`
 }

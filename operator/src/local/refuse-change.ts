@@ -10,7 +10,7 @@ import { hasClaim } from './claim.ts'
 import { LocalError } from './local-error.ts'
 import type { Mode } from './mode.ts'
 import { ownFilesIn } from './own-files.ts'
-import { problemText } from './problem-text.ts'
+import { problemLine } from './problem-text.ts'
 import { TESTNET_FILES } from './testnet-files.ts'
 import { generationFiles, type TestnetFolder } from './testnet-folder.ts'
 import type { GenerationState, Origin } from './testnet-state.ts'
@@ -31,7 +31,7 @@ export function refuseChange(before: Testnet, after: Testnet): void {
   const { up, removeData } = commandsFor(name)
   const anew = `Another --name keeps testnet ${name}. To remove it: ${removeData}`
   const hint = [policy === undefined ? anew : hints[policy], `To run it as it is: ${up}`]
-  throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))
+  throw new LocalError('unsupported', [...problems.map(problemLine), ...hint].join('\n'))
 }
 
 /** @throws {LocalError} when one process would hold keys that no dealer is to know. */

@@ -1,25 +1,32 @@
 import type { OwnFiles } from './own-files.ts'
 
 /** One of these names, or the temporary name under which such a file is written. */
-function named(names: RegExp): RegExp {
+function withTemporaryNames(names: RegExp): RegExp {
   return new RegExp(String.raw`^(?:${names.source})(?:(?:\.\d+\.[0-9a-f]{8})?\.new)?$`)
 }
 
 const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
 
 const CHAIN = {
-  files: named(
+  files: withTemporaryNames(
     /join|configurations|halted|inheritance|inherited\.json|link-rules\.json|validator\.key/,
   ),
   folders: [
-    [/^log$/, { files: named(/\d{8,}\.log|segment\.new|closed|lock(?:\.(?:\d+|stale)\.\w{8})?/) }],
+    [
+      /^log$/,
+      {
+        files: withTemporaryNames(
+          /\d{8,}\.log|segment\.new|closed|lock(?:\.(?:\d+|stale)\.\w{8})?/,
+        ),
+      },
+    ],
     [/^snapshot$/, { files: /^(?:\d{8,}\.state|new)$/ }],
     [/^state$/, { files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/ }],
   ],
 } as const satisfies OwnFiles
 
 const CEREMONY: OwnFiles = {
-  files: named(/validator\.key|registry/),
+  files: withTemporaryNames(/validator\.key|registry/),
   folders: [[/^[0-9a-f]{64}$/, CHAIN]],
 }
 
@@ -30,13 +37,13 @@ export const DATA_FILES: OwnFiles = {
 }
 
 const VALIDATOR: OwnFiles = {
-  files: named(/node\.json|validator\.key/),
+  files: withTemporaryNames(/node\.json|validator\.key/),
   folders: [[/^data$/, DATA_FILES]],
 }
 
 /** The folder of one generation. */
 export const GENERATION_FILES: OwnFiles = {
-  files: named(/(?:genesis|ceremony|peers|predecessor)\.json/),
+  files: withTemporaryNames(/(?:genesis|ceremony|peers|predecessor)\.json/),
   folders: [[/^shard-\d+$/, { folders: [[/^validator-\d+$/, VALIDATOR]] }]],
 }
 
@@ -45,7 +52,7 @@ export const GENERATION_FILES: OwnFiles = {
  * the last verdict.
  */
 export const TARGET_FILES: OwnFiles = {
-  files: named(/(?:validators|load|supervisor)\.json|verdict/),
+  files: withTemporaryNames(/(?:validators|load|supervisor)\.json|verdict/),
 }
 
 const SEGMENTS: OwnFiles = { files: /^\d{6,}(?:-v\d+)?(?:\.repair)?$/ }
@@ -73,17 +80,21 @@ const MONITOR: OwnFiles = {
 export const LEDGER_FILES = {
   folders: [
     [/^generation-\d+(?:\.kept-\d+)?$/, GENERATION_FILES],
-    [/^origin$/, { files: named(/shard-\d+\.snapshot/) }],
+    [/^origin$/, { files: withTemporaryNames(/shard-\d+\.snapshot/) }],
     [/^logs$/, { files: /^generation-\d+-shard-\d+-validator-\d+\.log$/ }],
   ],
 } as const satisfies OwnFiles
 
 /** A testnet's whole folder. `testnet.json` goes last, so a removal that broke off can go on. */
 export const TESTNET_FILES: OwnFiles = {
-  files: named(
+  files: withTemporaryNames(
     new RegExp(
       String.raw`${CLAIM.source}|admin\.secret|root\.secret|supervisor\.log|testnet\.json`,
     ),
   ),
-  folders: [...LEDGER_FILES.folders, [/^monitor$/, MONITOR], [/^load$/, { files: named(CLAIM) }]],
+  folders: [
+    ...LEDGER_FILES.folders,
+    [/^monitor$/, MONITOR],
+    [/^load$/, { files: withTemporaryNames(CLAIM) }],
+  ],
 }

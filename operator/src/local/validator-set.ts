@@ -282,7 +282,7 @@ export class ValidatorSet {
         generation: network.generation,
         shard,
         validator,
-        state: stateOf(seat, this.#mayLackState(seat)),
+        state: processStateOf(seat, this.#mayLackState(seat)),
         pid: seat.process?.identity.pid ?? null,
         httpAddress: httpAddressOf(seat),
         p2pAddress: `${LOCAL_HOST}:${p2pPort}`,
@@ -319,7 +319,10 @@ function httpAddressOf({ state }: SupervisedValidator): string {
   return `${LOCAL_HOST}:${state.httpPort}`
 }
 
-function stateOf(seat: SupervisedValidator, mayLackState: boolean): ValidatorStatus['state'] {
+function processStateOf(
+  seat: SupervisedValidator,
+  mayLackState: boolean,
+): ValidatorStatus['state'] {
   if (seat.pausedBy.size > 0) return 'paused'
   if (seat.probe?.report?.standby) return 'standby'
   if (seat.process !== null) return isUp(seat) && !mayLackState ? 'running' : 'starting'

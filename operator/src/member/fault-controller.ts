@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -42,11 +42,11 @@ export class FaultController {
   /** Observes a Fault and carries out what `planFaultAction` decides. */
   async reconcile(key: string): Promise<number | null> {
     const object = this.#options.faults.get(key)
-    const fault = object === undefined ? null : documentOf(object)
+    const fault = object === undefined ? null : servedDocument(object)
     if (this.#open.get(key)?.uid !== object?.metadata.uid) this.#open.delete(key)
     if (object === undefined || fault?.kind !== 'Fault') return null
     const { finalizers = [], deletionTimestamp } = object.metadata
-    const status = statusOf(FaultStatus, object)
+    const status = servedStatus(FaultStatus, object)
     const action = planFaultAction({
       ...{ fault, status, nowMs: Date.now(), parts: this.#partsOf(object, status) },
       isDeleted: deletionTimestamp !== undefined,
@@ -77,7 +77,7 @@ export class FaultController {
       const { namespace, annotations } = object.metadata
       const isOurs =
         namespace === fault.metadata.namespace && annotations?.[TESTNET_UID] === testnetUid
-      const shard = isOurs ? documentOf(object) : null
+      const shard = isOurs ? servedDocument(object) : null
       const isHit = shard?.kind === 'Shard' && shard.spec.network.generation === order.generation
       return isHit ? [shardPlanOf(shard)] : []
     })

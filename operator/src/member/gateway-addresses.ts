@@ -28,7 +28,7 @@ export async function gatewayAddresses(
     const { p2p, http } = ports.get(gatewayName(shard, validator)) ?? {}
     const machine = machines.get(name)
     if (p2p === undefined || machine === undefined) continue
-    if (!addresses.has(machine)) addresses.set(machine, await addressOf(client, machine))
+    if (!addresses.has(machine)) addresses.set(machine, await fetchNodeAddress(client, machine))
     const host = addresses.get(machine)
     if (host === undefined || host === null) continue
     const forClients = http === undefined ? {} : { http: `${host}:${http}` }
@@ -37,7 +37,7 @@ export async function gatewayAddresses(
   return found
 }
 
-async function addressOf(client: ApiClient, name: string): Promise<string | null> {
+async function fetchNodeAddress(client: ApiClient, name: string): Promise<string | null> {
   const path = objectPath(RESOURCES.nodes, { name })
   const { status } = (await client.request({ verb: 'get', path })) as Wire<V1Node>
   const of = (type: string) => status?.addresses?.find((each) => each.type === type)?.address

@@ -57,7 +57,7 @@ export async function surveyPods(
     query: { labelSelector: podsSelector(shard), includeObject: 'None', resourceVersion: '0' },
     accept: AS_TABLE,
   })) as Table
-  const lines = linesOf(table)
+  const lines = podLinesOf(table)
   const found = await Promise.all(
     suspectsAmong(lines).map((name) => client.find<Pod>(RESOURCES.pods, { namespace, name })),
   )
@@ -71,7 +71,7 @@ export async function surveyPods(
   }
 }
 
-function linesOf({ columnDefinitions = [], rows = [] }: Table): readonly PodLine[] {
+function podLinesOf({ columnDefinitions = [], rows = [] }: Table): readonly PodLine[] {
   const columns = columnDefinitions.map(({ name }) => name)
   const [nameAt, statusAt, readyAt, nodeAt] = ['Name', 'Status', 'Ready', 'Node'].map((name) =>
     columns.indexOf(name),

@@ -47,14 +47,14 @@ export class SeatWatch {
     const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations
     if (chain === undefined || chain.newest < (configuration ?? 0))
       return committee === undefined ? {} : { configuration, committee }
-    return { configuration: chain.newest, committee: membersOf(spec, chain, chain.newest) }
+    return { configuration: chain.newest, committee: committeePodNames(spec, chain, chain.newest) }
   }
 
   /** The pods of a shard's first committee: empty while unknown, and undefined with a dealer. */
   firstCommitteeOf({ spec }: Shard): readonly string[] | undefined {
     if (spec.network.keys === undefined) return undefined
     const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations
-    return chain === undefined ? [] : membersOf(spec, chain, 0)
+    return chain === undefined ? [] : committeePodNames(spec, chain, 0)
   }
 
   /** All committees of a network whose drawn seats stay; undefined with moves, or while unknown. */
@@ -62,7 +62,7 @@ export class SeatWatch {
     const chain = this.#networks.get(spec.networkId ?? '')?.trust?.configurations
     if (chain === undefined || hasMoves(spec.network)) return undefined
     const length = spec.network.shards
-    return Array.from({ length }, (_, shard) => membersOf({ ...spec, shard }, chain, 0))
+    return Array.from({ length }, (_, shard) => committeePodNames({ ...spec, shard }, chain, 0))
   }
 
   /**
@@ -93,7 +93,7 @@ export class SeatWatch {
     const { shards, validatorsPerShard } = spec.network
     const turn = followed.turn++
     const id = { shard: turn % shards, validator: Math.floor(turn / shards) % validatorsPerShard }
-    const client = this.#clientOf(validatorHost(nameOf(spec, id), namespace))
+    const client = this.#clientOf(validatorHost(podNameOfId(spec, id), namespace))
     followed.notBeforeMs = Number.POSITIVE_INFINITY
     try {
       followed.trust ??= await this.#trusts.of(spec.networkId ?? '', client)
@@ -107,12 +107,19 @@ export class SeatWatch {
   }
 }
 
-function membersOf(spec: Shard['spec'], chain: GenesisTrust['configurations'], number: number) {
+function committeePodNames(
+  spec: Shard['spec'],
+  chain: GenesisTrust['configurations'],
+  number: number,
+) {
   return Array.from({ length: spec.network.validatorsPerShard }, (_, validator) =>
-    nameOf(spec, chain.idAt({ shard: spec.shard, validator }, number)),
+    podNameOfId(spec, chain.idAt({ shard: spec.shard, validator }, number)),
   )
 }
 
-function nameOf({ testnet, network }: Shard['spec'], { shard, validator }: ValidatorId): string {
+function podNameOfId(
+  { testnet, network }: Shard['spec'],
+  { shard, validator }: ValidatorId,
+): string {
   return `${shardNameOf({ testnet, ...network }, shard)}-${validator}`
 }

@@ -14,7 +14,7 @@ export function setStatus(set: KubernetesObject): Partial<Wire<V1StatefulSetStat
 }
 
 /** What a StatefulSet says of its pods. */
-export function reportOf(set: KubernetesObject): SetReport {
+export function statefulSetReport(set: KubernetesObject): SetReport {
   const { observedGeneration = 0, readyReplicas = 0, updatedReplicas = 0 } = setStatus(set)
   const isCurrent = observedGeneration >= (set.metadata.generation ?? 0)
   const { template } = (set['spec'] ?? {}) as Partial<Wire<V1StatefulSetSpec>>
@@ -27,7 +27,7 @@ export function reportOf(set: KubernetesObject): SetReport {
 export function hasOutdatedPods(set: KubernetesObject): boolean {
   const { replicas = 0, updatedReplicas = 0 } = setStatus(set)
   // What the StatefulSet's controller has not seen yet, it would not make anew either.
-  return reportOf(set).isCurrent && replicas > updatedReplicas
+  return statefulSetReport(set).isCurrent && replicas > updatedReplicas
 }
 
 /** Reads a PodDisruptionBudget's status. It is current once it reflects `maxUnavailable`. */

@@ -1,4 +1,4 @@
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import type { Shard } from '../api/shard.ts'
 import { ShardStatus } from '../api/testnet-status.ts'
 import type { ApiClient } from '../client/api-client.ts'
@@ -8,14 +8,19 @@ import { isWatchedKind, type OperatorMetrics } from '../client/operator-metrics.
 import type { Writer } from '../client/writer.ts'
 import { budgetOwnerOf } from '../objects/disruption-budget.ts'
 import { driftOf } from '../objects/drift.ts'
-import { isOwnedBy, keyOf, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
+import {
+  isOwnedBy,
+  objectKey,
+  type KubernetesObject,
+  ownerOf,
+} from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { budgetIn, shardChildren } from '../objects/shard-children.ts'
 import { nodePortsExhausted, podsRefused, type PodProblem } from '../plan/pod-problem.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { SetReport } from '../plan/shard-snapshot.ts'
 import { defaultImageOf, needsBudget } from '../plan/shard-status.ts'
-import { reportOf } from './set-report.ts'
+import { statefulSetReport } from './set-report.ts'
 import { growDisks, growNewDisks } from './shard-disks.ts'
 
 /** Informers for the objects that a Shard owns. */
@@ -46,12 +51,12 @@ export class ShardChildren {
   }
 
   set(shard: KubernetesObject): KubernetesObject | undefined {
-    return this.#options.informers.statefulSets.get(keyOf(shard))
+    return this.#options.informers.statefulSets.get(objectKey(shard))
   }
 
   setReport(shard: KubernetesObject): SetReport | null {
     const set = this.set(shard)
-    return set === undefined ? null : reportOf(set)
+    return set === undefined ? null : statefulSetReport(set)
   }
 
   /** What a Shard runs that names no image. */
@@ -69,7 +74,7 @@ export class ShardChildren {
       .filter((each) => each.metadata.namespace === metadata.namespace)
       .filter(({ metadata: { labels = {} } }) => labels[LABEL.testnet] === spec.testnet)
       .filter((each) => each.metadata.labels?.[LABEL.generation] === `${predecessor.generation}`)
-      .flatMap((each) => statusOf(ShardStatus, each).defaultImage ?? [])
+      .flatMap((each) => servedStatus(ShardStatus, each).defaultImage ?? [])
       .at(0)
   }
 
@@ -98,7 +103,7 @@ export class ShardChildren {
       const set = this.setReport(object)
       if (isBudget && !needsBudget({ shard, set, before }, budgetIn(shard))) continue
       const informer = this.#informerOf(child)
-      const found = informer.get(keyOf(child))
+      const found = informer.get(objectKey(child))
       const isChanged = child.kind === 'StatefulSet' && this.#isChanged(object, before)
       const drift =
         found === undefined ? 'missing' : (driftOf(child, found) ?? (isChanged ? 'spec' : null))
@@ -107,7 +112,7 @@ export class ShardChildren {
       try {
         informer.note(await this.#options.writer.apply(child, found?.metadata ?? null))
         if (child.kind === 'StatefulSet')
-          this.#applied.set(keyOf(object), object.metadata.generation)
+          this.#applied.set(objectKey(object), object.metadata.generation)
       } catch (error) {
         refused = refusalOf(shard, child, error)
         continue
@@ -143,7 +148,7 @@ export class ShardChildren {
   #isChanged(object: KubernetesObject, { observedGeneration }: ShardStatus): boolean {
     const { generation } = object.metadata
     const isReported = observedGeneration === undefined || observedGeneration === generation
-    return !isReported && this.#applied.get(keyOf(object)) !== generation
+    return !isReported && this.#applied.get(objectKey(object)) !== generation
   }
 
   /** Deletes the Services of validators that are gateways no longer. */
@@ -151,10 +156,10 @@ export class ShardChildren {
     object: KubernetesObject,
     wanted: readonly KubernetesObject[],
   ): Promise<void> {
-    const keys = new Set(wanted.map(keyOf))
+    const keys = new Set(wanted.map(objectKey))
     const others = this.#options.informers.services
       .all()
-      .filter((service) => isOwnedBy(service, object.metadata) && !keys.has(keyOf(service)))
+      .filter((service) => isOwnedBy(service, object.metadata) && !keys.has(objectKey(service)))
     for (const service of others) await this.#options.writer.remove(service)
   }
 

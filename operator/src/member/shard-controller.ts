@@ -1,4 +1,4 @@
-import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import type { Shard } from '../api/shard.ts'
 import { ShardStatus } from '../api/testnet-status.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
@@ -8,7 +8,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import type { OperatorMetrics } from '../client/operator-metrics.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
-import { keyOf, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import { conditionEvents } from '../plan/conditions.ts'
 import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
@@ -93,7 +93,7 @@ export class ShardController {
       this.#children.forget(key)
       return null
     }
-    const shard = documentOf(object)
+    const shard = servedDocument(object)
     if (shard === null) await this.#options.events.report(object, specRefused(object))
     if (shard?.kind !== 'Shard') return null
     const run = await this.#begin(object, shard)
@@ -111,13 +111,13 @@ export class ShardController {
    * back mounts them anew.
    */
   async #begin(object: KubernetesObject, shard: Shard): Promise<Run> {
-    const before = statusOf(ShardStatus, object)
+    const before = servedStatus(ShardStatus, object)
     const polling = this.#pollingOf(object, shard)
     const set = this.#children.setReport(object)
     // First of all: a drain is cancelled in time although the API server refuses everything else.
     const watch = this.#watchOf(object)
     if (before.activated === true || (set?.ready ?? 0) > 0)
-      await this.#seats.follow(keyOf(object), shard)
+      await this.#seats.follow(objectKey(object), shard)
     const seats = this.#seats.seatsOf(shard, before)
     const heirs = this.#seats.firstCommitteeOf(shard)
     const resharding = watch.advance(shard, { ...before, ...seats }, set?.ready ?? 0, heirs)
@@ -138,7 +138,7 @@ export class ShardController {
   }
 
   #watchOf(object: KubernetesObject): ReshardingWatch {
-    const key = keyOf(object)
+    const key = objectKey(object)
     const { namespace = '' } = object.metadata
     const wake = (): void => this.#options.wake(key)
     const options = { namespace, trusts: this.#trusts, isDry: this.#writer.isDry, wake }
@@ -148,7 +148,7 @@ export class ShardController {
   }
 
   #pollingOf(object: KubernetesObject, { spec }: Shard): PodPolling {
-    const key = keyOf(object)
+    const key = objectKey(object)
     const polling = this.#polling.get(key) ?? new PodPolling(spec.ordinals.count)
     this.#polling.set(key, polling)
     return polling
@@ -221,8 +221,8 @@ export class ShardController {
     if (set === undefined || set.metadata.deletionTimestamp !== undefined) return
     const { session, informers, events } = this.#options
     const parts = { client: session.client, writer: this.#writer, claims: informers.claims, events }
-    const recovery = this.#recoveries.get(keyOf(object)) ?? new ShardRecovery(parts)
-    this.#recoveries.set(keyOf(object), recovery)
+    const recovery = this.#recoveries.get(objectKey(object)) ?? new ShardRecovery(parts)
+    this.#recoveries.set(objectKey(object), recovery)
     const pods = done.has('inspectPods') ? await survey() : null
     const unready = [...(pods?.machines.keys() ?? [])].filter((name) => !pods?.ready.has(name))
     const committees = this.#seats.fixedCommitteesOf(shard)
@@ -252,10 +252,10 @@ export class ShardController {
     const { client } = session
     const sources = { client, services: informers.services, polling, survey }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
-    const recovery = this.#recoveries.get(keyOf(object))
+    const recovery = this.#recoveries.get(objectKey(object))
     const asked = { ready: set?.ready ?? 0, wasReached: before.observedTime !== undefined }
     const { figures, commits } = isUp
-      ? await this.#scraper.observe(keyOf(object), shardPlanOf(shard), { ...asked, ...seats })
+      ? await this.#scraper.observe(objectKey(object), shardPlanOf(shard), { ...asked, ...seats })
       : { figures: NO_FIGURES, commits: null }
     // A part without a budget borrows one for a lost disk as it does for a drain.
     const mayBorrow = budgetIn(shard) === 0 || before.draining === true
@@ -279,7 +279,7 @@ export class ShardController {
 
   /** Writes the status where it is due, and an event for each condition that changed. */
   async #report({ object, shard, before, polling }: Run, snapshot: ShardSnapshot): Promise<number> {
-    const key = keyOf(object)
+    const key = objectKey(object)
     const { generation = 0 } = object.metadata
     const budget = this.#children.budget(object, shard)
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))

@@ -29,17 +29,21 @@ export async function gatewaysOfShard(
   const wanted = shard.spec.gateways ?? 0
   if (wanted === 0 || set === undefined) return []
   const { polling, survey } = sources
-  const of = stateOf(shard, set, sources.services)
+  const of = gatewayVersions(shard, set, sources.services)
   if (polling.gateways !== null && polling.gatewaysDueInMs(of) > 0)
     return polling.gateways.addresses
-  const addresses = await ask(shard, set, await survey(), sources)
+  const addresses = await fetchGatewayAddresses(shard, set, await survey(), sources)
   const isPartial = (addresses?.length ?? 0) < wanted
   polling.gateways = { of, atMs: performance.now(), addresses, isPartial }
   return addresses
 }
 
 /** The resource versions of the set and its gateway Services, which change when an address may. */
-function stateOf(shard: Shard, { metadata }: KubernetesObject, services: KindInformers): string {
+function gatewayVersions(
+  shard: Shard,
+  { metadata }: KubernetesObject,
+  services: KindInformers,
+): string {
   const plan = shardPlanOf(shard)
   const versions = Array.from({ length: shard.spec.gateways ?? 0 }, (_, index) => {
     const name = gatewayName(plan, plan.ordinals.start + index)
@@ -48,7 +52,7 @@ function stateOf(shard: Shard, { metadata }: KubernetesObject, services: KindInf
   return [metadata.resourceVersion, ...versions].join()
 }
 
-async function ask(
+async function fetchGatewayAddresses(
   shard: Shard,
   { metadata: { namespace } }: KubernetesObject,
   { machines }: PodSurvey,

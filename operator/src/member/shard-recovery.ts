@@ -19,7 +19,7 @@ import {
 } from '../plan/recovery.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import { setsMixedWith, validatorsOf } from '../plan/shard-plan.ts'
-import { reportOf } from './set-report.ts'
+import { statefulSetReport } from './set-report.ts'
 import { type Pod, podsOfShard } from './shard-pods.ts'
 
 export interface RecoveryOptions {
@@ -162,7 +162,7 @@ export class ShardRecovery {
 }
 
 function areAllReady({ shard, set }: ActivatedShard): boolean {
-  return reportOf(set).ready >= shard.spec.ordinals.count
+  return statefulSetReport(set).ready >= shard.spec.ordinals.count
 }
 
 function claimAddress({ object, shard, set }: ActivatedShard, validator: string) {

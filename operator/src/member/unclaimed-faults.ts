@@ -1,4 +1,4 @@
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { RoleOptions } from '../client/role.ts'
@@ -28,7 +28,7 @@ export async function noteUnclaimed(
   if (object === undefined) return null
   const { creationTimestamp = '', deletionTimestamp, annotations, generation = 0 } = object.metadata
   const isClaimed =
-    annotations?.[FAULT_UID] !== undefined || statusOf(FaultStatus, object).state !== undefined
+    annotations?.[FAULT_UID] !== undefined || servedStatus(FaultStatus, object).state !== undefined
   if (isClaimed || deletionTimestamp !== undefined) return null
   const restMs = Date.parse(creationTimestamp) + UNCLAIMED_MS - Date.now()
   if (restMs > 0) return restMs

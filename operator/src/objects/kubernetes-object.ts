@@ -59,6 +59,6 @@ export function isOwnedBy({ metadata }: KubernetesObject, owner: ObjectMetadata)
 }
 
 /** `namespace/name`. */
-export function keyOf({ metadata }: KubernetesObject): string {
+export function objectKey({ metadata }: KubernetesObject): string {
   return `${metadata.namespace ?? ''}/${metadata.name}`
 }

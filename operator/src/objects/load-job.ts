@@ -62,7 +62,7 @@ export function loadObjects(
   const job = loadJob(loadTest, loaded, image, context)
   const books =
     loaded && isRemote(loaded)
-      ? addressBookConfigMaps(loaded.network, loaded.book, context, bookNames(loadTest))
+      ? addressBookConfigMaps(loaded.network, loaded.book, context, loadBookNames(loadTest))
       : []
   if (loadTest.spec.generators === 1) return [...books, job]
   return [
@@ -84,7 +84,7 @@ export function isRemote({ book }: LoadedNetwork): boolean {
   return book.gateways.length > 0
 }
 
-function bookNames({ metadata }: LoadTest): (book: number) => string {
+function loadBookNames({ metadata }: LoadTest): (book: number) => string {
   return (book) => `${loadJobName(metadata.name)}-validators-${book}`
 }
 
@@ -103,7 +103,7 @@ function loadJob(
   const network = loaded?.network
   const { generators } = loadTest.spec
   const name = loadJobName(loadTest.metadata.name)
-  const labels = labelsOf(loadTest, network)
+  const labels = generatorLabels(loadTest, network)
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -117,13 +117,13 @@ function loadJob(
       ttlSecondsAfterFinished: KEPT_SECONDS,
       template: {
         metadata: podMetadata(loadTest.spec, labels),
-        spec: podSpec(loadTest, loaded, image, context),
+        spec: generatorPodSpec(loadTest, loaded, image, context),
       },
     },
   }
 }
 
-function podSpec(
+function generatorPodSpec(
   loadTest: LoadTest,
   loaded: LoadedNetwork | null,
   image: string,
@@ -136,7 +136,7 @@ function podSpec(
     { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
   ]
   if (loaded && isRemote(loaded))
-    volumes.push(addressBookVolume(loaded.network, bookNames(loadTest)))
+    volumes.push(addressBookVolume(loaded.network, loadBookNames(loadTest)))
   // Optional, so that without the ConfigMap the pod starts and reports what is missing.
   if (traceConfigMap !== undefined)
     volumes.push({ name: 'trace', configMap: { name: traceConfigMap, optional: true } })
@@ -169,11 +169,15 @@ function generatorService(
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: metadataOf(loadJobName(loadTest.metadata.name), labelsOf(loadTest, network), context),
+    metadata: metadataOf(
+      loadJobName(loadTest.metadata.name),
+      generatorLabels(loadTest, network),
+      context,
+    ),
     spec: {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
-      selector: selectorOf(loadTest),
+      selector: generatorSelector(loadTest),
       ports: [{ name: 'http', port: LOAD_PORT, targetPort: 'http', protocol: 'TCP' }],
     },
   }
@@ -185,11 +189,15 @@ function generatorPolicy(
   network: NetworkPlan | undefined,
   context: BuildContext,
 ): Manifest<V1NetworkPolicy> {
-  const pods: Wire<V1LabelSelector> = { matchLabels: selectorOf(loadTest) }
+  const pods: Wire<V1LabelSelector> = { matchLabels: generatorSelector(loadTest) }
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
-    metadata: metadataOf(loadJobName(loadTest.metadata.name), labelsOf(loadTest, network), context),
+    metadata: metadataOf(
+      loadJobName(loadTest.metadata.name),
+      generatorLabels(loadTest, network),
+      context,
+    ),
     spec: {
       podSelector: pods,
       policyTypes: ['Ingress'],
@@ -201,16 +209,16 @@ function generatorPolicy(
   }
 }
 
-function selectorOf({ metadata }: LoadTest): Readonly<Record<string, string>> {
+function generatorSelector({ metadata }: LoadTest): Readonly<Record<string, string>> {
   return { [LABEL.loadTest]: metadata.name, 'app.kubernetes.io/component': COMPONENT.load }
 }
 
-function labelsOf(
+function generatorLabels(
   loadTest: LoadTest,
   network: NetworkPlan | undefined,
 ): Readonly<Record<string, string>> {
   const loaded = network ? networkLabels(network) : testnetLabels(loadTest.spec.testnet)
-  return { ...loaded, ...selectorOf(loadTest) }
+  return { ...loaded, ...generatorSelector(loadTest) }
 }
 
 function container(
@@ -224,7 +232,10 @@ function container(
     image,
     args: IMAGE_PROGRAMS.load,
     env: [
-      { name: 'SHARDNET_LOAD', value: JSON.stringify(podOf(loadTest, loaded?.network, context)) },
+      {
+        name: 'SHARDNET_LOAD',
+        value: JSON.stringify(loadPodConfig(loadTest, loaded?.network, context)),
+      },
       ...(['funder', 'endpointsFrom'] as const).flatMap((field) => {
         const valueFrom = loadTest.spec.chain?.[field]
         return valueFrom === undefined ? [] : { name: CHAIN_VARIABLES[field], valueFrom }
@@ -261,7 +272,7 @@ export function httpHostOf(network: NetworkPlan): string {
   return `${hostPatternOf(network)}:${PORTS.http}`
 }
 
-function podOf(
+function loadPodConfig(
   { metadata, spec }: LoadTest,
   network: NetworkPlan | undefined,
   context: BuildContext,

@@ -65,7 +65,9 @@ export function safetyObjects(
   const metadata = metadataOf(plan.name, labels, context)
   const books = networks
     .filter(isRemote)
-    .flatMap((one) => addressBookConfigMaps(one.network, one.book, context, bookNames(plan, one)))
+    .flatMap((one) =>
+      addressBookConfigMaps(one.network, one.book, context, safetyBookNames(plan, one)),
+    )
   const data = { [DATA_SECRET_KEY]: btoa(dataSecret) }
   const secret: Manifest<V1Secret> = { apiVersion: 'v1', kind: 'Secret', metadata, data }
   const job: Manifest<V1Job> = {
@@ -77,13 +79,13 @@ export function safetyObjects(
       backoffLimit: 1,
       activeDeadlineSeconds: budget.seconds,
       ttlSecondsAfterFinished: KEPT_SECONDS,
-      template: { metadata: podMetadata(plan.pod, labels), spec: podSpec(plan) },
+      template: { metadata: podMetadata(plan.pod, labels), spec: safetyPodSpec(plan) },
     },
   }
   return [...books, secret, job]
 }
 
-function bookNames({ name }: SafetyJobPlan, { network }: LoadedNetwork) {
+function safetyBookNames({ name }: SafetyJobPlan, { network }: LoadedNetwork) {
   return (book: number) => `${name}-g${network.generation}-${book}`
 }
 
@@ -98,7 +100,7 @@ function mountsOf(plan: SafetyJobPlan): readonly Mount[] {
     const { generation } = one.network
     // Optional, because a predecessor may be removed at any moment.
     const genesis = genesisVolume(one.network, { optional: true })
-    const book = addressBookVolume(one.network, bookNames(plan, one))
+    const book = addressBookVolume(one.network, safetyBookNames(plan, one))
     return [
       {
         path: SAFETY_PATHS.genesis(generation),
@@ -127,13 +129,13 @@ function mountsOf(plan: SafetyJobPlan): readonly Mount[] {
   ]
 }
 
-function podSpec(plan: SafetyJobPlan): Wire<V1PodSpec> {
+function safetyPodSpec(plan: SafetyJobPlan): Wire<V1PodSpec> {
   const mounts = mountsOf(plan)
   const container: Wire<V1Container> = {
     name: 'safety',
     image: plan.image,
     args: IMAGE_PROGRAMS.safety,
-    env: [{ name: 'SHARDNET_SAFETY', value: JSON.stringify(podOf(plan)) }],
+    env: [{ name: 'SHARDNET_SAFETY', value: JSON.stringify(safetyPodConfig(plan)) }],
     resources: resourcesOf(plan),
     securityContext: containerSecurity(),
     terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -171,7 +173,7 @@ function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20)}Mi`
 }
 
-function podOf({ networks, serving, budget }: SafetyJobPlan): SafetyPod {
+function safetyPodConfig({ networks, serving, budget }: SafetyJobPlan): SafetyPod {
   const generations = networks.map(({ network }) => ({
     generation: network.generation,
     genesisParts: genesisParts(network),

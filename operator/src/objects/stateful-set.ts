@@ -81,14 +81,14 @@ export function statefulSet(
       selector: { matchLabels: shardSelector(shard) },
       template: {
         metadata: podMetadata(shard, shardLabels(shard)),
-        spec: podSpec(shard, { image, claims }),
+        spec: validatorPodSpec(shard, { image, claims }),
       },
       volumeClaimTemplates: claims,
     },
   }
 }
 
-function podSpec(shard: ShardPlan, parts: SetParts): Wire<V1PodSpec> {
+function validatorPodSpec(shard: ShardPlan, parts: SetParts): Wire<V1PodSpec> {
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,

@@ -1,9 +1,9 @@
 import type { Action } from './action.ts'
-import { budgetOf } from './budget.ts'
+import { disruptionBudgetOf } from './budget.ts'
 import type { ObservedShard, ObservedTestnet } from './observed.ts'
 import { faultyMax } from './placement.ts'
 import type { Plan } from './plan-testnet.ts'
-import { placeOf, type ShardPlan } from './shard-plan.ts'
+import { placementKey, type ShardPlan } from './shard-plan.ts'
 
 export type ApplyShard = Extract<Action, { readonly kind: 'applyShard' }>
 
@@ -54,21 +54,21 @@ function lendWithin(
   const isOwn = (action: Action): action is ApplyShard =>
     action.kind === 'applyShard' && action.shard.network.generation === generation
   const found = observed.generations.find(({ network }) => network.generation === generation)
-  const known = new Map(found?.shards.map((each) => [placeOf(each.plan), each]))
+  const known = new Map(found?.shards.map((each) => [placementKey(each.plan), each]))
   const settled = new Set(
     progress
       .filter((each) => each.generation === generation && each.isSettled)
       .map(({ place }) => place),
   )
-  const outdated = new Set(plan.actions.filter(isOwn).map(({ shard }) => placeOf(shard)))
+  const outdated = new Set(plan.actions.filter(isOwn).map(({ shard }) => placementKey(shard)))
   const spread = [...Map.groupBy(plan.sets, ({ shard }) => shard).values()].filter(
     (shards) => shards.length > 1,
   )
   const lent = spread.flatMap((shards) => {
     const parts = shards.map((shard): Part => {
-      const place = placeOf(shard)
+      const place = placementKey(shard)
       const here = known.get(place)
-      const rest = budgetOf(shard, shards)
+      const rest = disruptionBudgetOf(shard, shards)
       const reported = here === undefined ? 0 : (here.maxUnavailable ?? rest)
       return {
         ...{ shard, found: here, rest, reported },
@@ -79,9 +79,9 @@ function lendWithin(
     })
     return actionsOf(parts)
   })
-  const places = new Set(spread.flat().map(placeOf))
+  const places = new Set(spread.flat().map(placementKey))
   const others = plan.actions.filter(
-    (action) => !isOwn(action) || !places.has(placeOf(action.shard)),
+    (action) => !isOwn(action) || !places.has(placementKey(action.shard)),
   )
   return [...others, ...lent]
 }
@@ -162,8 +162,11 @@ export function hasBudgetFor(
 ): boolean {
   if (maxUnavailable === undefined) return true
   const others = parts
-    .filter((part) => part.shard === shard.shard && placeOf(part) !== placeOf(shard))
-    .reduce((sum, part) => sum + (reportedBudget(part, observed) ?? budgetOf(part, parts)), 0)
+    .filter((part) => part.shard === shard.shard && placementKey(part) !== placementKey(shard))
+    .reduce(
+      (sum, part) => sum + (reportedBudget(part, observed) ?? disruptionBudgetOf(part, parts)),
+      0,
+    )
   return (
     maxUnavailable > 0 && others + maxUnavailable <= faultyMax(shard.network.validatorsPerShard)
   )
@@ -173,5 +176,5 @@ function reportedBudget(shard: ShardPlan, observed: ObservedTestnet): number | u
   const { generation } = shard.network
   return observed.generations
     .find(({ network }) => network.generation === generation)
-    ?.shards.find(({ plan }) => placeOf(plan) === placeOf(shard))?.maxUnavailable
+    ?.shards.find(({ plan }) => placementKey(plan) === placementKey(shard))?.maxUnavailable
 }

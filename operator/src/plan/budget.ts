@@ -7,7 +7,7 @@ import { hasDrawnSeats } from './network-plan.ts'
  * together come to f, because clusters cannot ask each other: with more parts than f, some parts
  * get none.
  */
-export function budgetOf(part: ShardPlan, parts: readonly ShardPlan[]): number {
+export function disruptionBudgetOf(part: ShardPlan, parts: readonly ShardPlan[]): number {
   const ofShard = parts.filter(({ shard }) => shard === part.shard)
   const f = faultyMax(part.network.validatorsPerShard)
   const index = ofShard.findIndex(({ cluster }) => cluster === part.cluster)

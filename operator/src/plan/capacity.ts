@@ -1,6 +1,6 @@
 import type { ObservedTestnet } from './observed.ts'
 import type { Plan } from './plan-testnet.ts'
-import { placeOf, type ShardPlan } from './shard-plan.ts'
+import { placementKey, type ShardPlan } from './shard-plan.ts'
 
 /** How many validators a cluster takes. */
 export interface ClusterCapacity {
@@ -60,8 +60,8 @@ export function capacityBlockers(
 function isAnyNew(name: string | null, plan: Plan, { generations }: ObservedTestnet): boolean {
   const { generation } = plan.network
   const found = generations.find(({ network }) => network.generation === generation)
-  const there = new Set(found?.shards.map((shard) => placeOf(shard.plan)))
-  return plan.shards.some((shard) => shard.cluster === name && !there.has(placeOf(shard)))
+  const there = new Set(found?.shards.map((shard) => placementKey(shard.plan)))
+  return plan.shards.some((shard) => shard.cluster === name && !there.has(placementKey(shard)))
 }
 
 function olderShards(plan: Plan, { generations }: ObservedTestnet): readonly ShardPlan[] {

@@ -60,9 +60,10 @@ function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): Ceremo
     return { kind: 'wait', phase: 'entries', message, isRefused }
   }
   const refuse = (who: readonly Pick<Answer, 'id'>[], what: string): CeremonyStep =>
-    wait(`The ceremony cannot go on: ${named(who)} ${what}.`, true)
+    wait(`The ceremony cannot go on: ${validatorNamesText(who)} ${what}.`, true)
   const silent = byShard.flat().filter(({ report }) => report === null)
-  if (silent.length > 0) return wait(`The ceremony waits for the keys of ${named(silent)}.`, false)
+  if (silent.length > 0)
+    return wait(`The ceremony waits for the keys of ${validatorNamesText(silent)}.`, false)
   const committees = byShard.map((answers, shard) => {
     return { shard, members: answers.flatMap(({ report }) => report?.entry ?? []) }
   })
@@ -101,16 +102,16 @@ function planGenesis(registry: Genesis, answers: readonly Answer[]): CeremonySte
     const refusing = answers.filter(({ report }) => report?.refusal === code)
     return refusing.length === 0
       ? []
-      : [`The registry is refused by ${named(refusing)}: ${reason}.`]
+      : [`The registry is refused by ${validatorNamesText(refusing)}: ${reason}.`]
   })
   const hash = registryHashOf(registry)
   const absent = answers.filter(({ report }) => !report?.refusal && report?.registry !== hash)
-  const without = absent.length === 0 ? '' : `, so far without ${named(absent)}`
+  const without = absent.length === 0 ? '' : `, so far without ${validatorNamesText(absent)}`
   const message = [`The ceremony waits for the draw of the seats${without}.`, ...refusals].join(' ')
   return { kind: 'wait', phase: 'draw', message, isRefused: refusals.length > 0 }
 }
 
-function named(all: readonly { readonly id: ValidatorId }[]): string {
+function validatorNamesText(all: readonly { readonly id: ValidatorId }[]): string {
   const names = all.slice(0, NAMED_MAX).map(({ id }) => seatName(id))
   const more = all.length > NAMED_MAX ? ` and ${all.length - NAMED_MAX} more` : ''
   return `${all.length === 1 ? 'validator' : 'validators'} ${names.join(', ')}${more}`

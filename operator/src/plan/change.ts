@@ -10,14 +10,14 @@ import type { Testnet } from '../api/testnet.ts'
 export function problemsOfChange(before: Testnet, after: Testnet): readonly Problem[] {
   return changeRules(before.spec, after.spec).flatMap(({ at, field = '', message }) => {
     const path = [...at, ...field.split('.').slice(1)]
-    const [was, is] = differenceOf(valueAt(before, path), valueAt(after, path))
+    const [was, is] = differingTexts(valueAt(before, path), valueAt(after, path))
     if (was === is) return []
     return [{ path: path.join('.'), expected: `${was}: ${message}`, got: is }]
   })
 }
 
 /** Two values as text; of two objects, the fields that differ. */
-function differenceOf(before: unknown, after: unknown): readonly [string, string] {
+function differingTexts(before: unknown, after: unknown): readonly [string, string] {
   if (typeof before !== 'object' || typeof after !== 'object')
     return [JSON.stringify(before), JSON.stringify(after)]
   const [was, is] = [new Map(Object.entries(before ?? {})), new Map(Object.entries(after ?? {}))]

@@ -49,7 +49,7 @@ export function accountOfFaults(
   const all = faults.map((fault, index) => ({ fault, index, course: courses[index] ?? null }))
   return {
     marks: all.flatMap(({ fault, course }) =>
-      course === null ? [] : marksOf(fault, course, load),
+      course === null ? [] : faultMarks(fault, course, load),
     ),
     deviations: all.flatMap(({ fault, index, course }) => {
       const words = course === null ? GONE : deviationOf(fault, course, load)
@@ -66,7 +66,7 @@ function notesText({ notes }: FaultCourse): string {
   return texts.length === 0 ? '' : ` (${texts.join('; ')})`
 }
 
-function marksOf(fault: FaultPlan, course: FaultCourse, load: LoadSpan): readonly ResultMark[] {
+function faultMarks(fault: FaultPlan, course: FaultCourse, load: LoadSpan): readonly ResultMark[] {
   const { startMs, endMs, whom } = course
   if (startMs === undefined) return []
   const onLoadClock = (ms: number): number =>

@@ -133,7 +133,7 @@ export function planFault(
   fault: FaultPlan,
   committees: readonly ObservedCommittee[],
 ): FaultSteps {
-  const targets = targetsOf(fault, committees)
+  const targets = selectTargets(fault, committees)
   const rules = rulesOf(id, fault, othersOf(targets, committees))
   const steps = targets.map((target): FaultStep => {
     if (fault.action === 'kill' || fault.action === 'pause') return { kind: fault.action, target }
@@ -146,7 +146,7 @@ export function planFault(
   return { steps, warnings: warningsOf(fault, targets, committees), unheard }
 }
 
-function targetsOf(
+function selectTargets(
   { selector }: FaultPlan,
   committees: readonly ObservedCommittee[],
 ): readonly FaultTarget[] {

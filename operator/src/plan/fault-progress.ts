@@ -49,7 +49,7 @@ export function faultProgress(
   )
   const targets = targetsOfNames([...(before.targets ?? []), ...names])
   const count = clusters.reduce((sum, { hit }) => sum + hit, 0)
-  const state = stateOf(clusters, count)
+  const state = overallFaultState(clusters, count)
   const [startTime] = clusters.flatMap((each) => each.startTime ?? []).sort()
   const ends = state === 'Undone' ? clusters.flatMap((each) => each.endTime ?? []) : []
   const endTime = ends.sort().at(-1)
@@ -60,10 +60,14 @@ export function faultProgress(
     ...(endTime === undefined ? {} : { endTime }),
   }
   const isOpen = clusters.some((each) => each.state !== 'Ended')
-  return { status, condition: conditionOf(fault, status), againMs: isOpen ? SILENT_MS / 3 : null }
+  return {
+    status,
+    condition: faultCondition(fault, status),
+    againMs: isOpen ? SILENT_MS / 3 : null,
+  }
 }
 
-function stateOf(clusters: readonly FaultInCluster[], hit: number): string {
+function overallFaultState(clusters: readonly FaultInCluster[], hit: number): string {
   if (clusters.some(({ state }) => state === 'Unknown')) return 'Unknown'
   if (clusters.every(({ state }) => state === 'Ended')) return hit > 0 ? 'Undone' : 'Failed'
   return hit > 0 ? 'Active' : 'Injecting'
@@ -87,13 +91,13 @@ function inCluster(
   const { report } = seen
   const dueMs =
     report === undefined ? Date.parse(order.time) : endOfFault(fault, order, msOf(report.startTime))
-  const found = report === undefined ? counted : reported(counted, report)
+  const found = report === undefined ? counted : withMemberReport(counted, report)
   if (report?.over === true) return { ...found, state: 'Ended' }
   if (nowMs > dueMs + SILENT_MS) return { ...found, state: 'Unknown', problem: SILENT }
   return { ...found, state: found.hit > 0 ? 'Active' : 'Injecting' }
 }
 
-function reported(known: FaultInCluster, report: FaultReport): FaultInCluster {
+function withMemberReport(known: FaultInCluster, report: FaultReport): FaultInCluster {
   const { clusters, targets: _, over: __, problem, ...times } = report
   const hit = clusters.find(({ name }) => name === known.name)?.hit ?? 0
   return {
@@ -112,7 +116,7 @@ const VERBS: Readonly<Record<FaultPlan['action'], string>> = {
   bandwidth: 'Throttled',
 }
 
-function conditionOf(fault: FaultPlan, status: Ordered): ConditionUpdate {
+function faultCondition(fault: FaultPlan, status: Ordered): ConditionUpdate {
   const { state = '', count = 0, selected = 0, clusters = [], order } = status
   const unheard = clusters.reduce((rest, each) => rest - each.selected, selected)
   const cutMs = shortestMs(fault, clusters)

@@ -3,7 +3,7 @@ import type { Testnet } from '../api/testnet.ts'
 import { hasDrawnSeats, isSameNetwork, type NetworkPlan, networkPlanFor } from './network-plan.ts'
 import type { ObservedGeneration, ObservedShard } from './observed.ts'
 import { type Part, placementOf } from './placement.ts'
-import { placeOf } from './shard-plan.ts'
+import { placementKey } from './shard-plan.ts'
 
 export function isLiving({ isEnding = false }: ObservedGeneration): boolean {
   return !isEnding
@@ -35,7 +35,7 @@ export function ledgersOf(
 }
 
 /** Where the sets of a generation belong, whatever the Testnet says by now. */
-export function partsOf(desired: Testnet, found: ObservedGeneration): readonly Part[] {
+export function placedPartsOf(desired: Testnet, found: ObservedGeneration): readonly Part[] {
   const { network, placement } = found
   if (placement === undefined) {
     return found.shards.map(({ plan: { shard, cluster, ordinals } }) => {
@@ -50,8 +50,8 @@ export function partsOf(desired: Testnet, found: ObservedGeneration): readonly P
 /** Whether a generation's genesis and placement match the Testnet. */
 export function isWanted(desired: Testnet, found: ObservedGeneration): boolean {
   if (!isSameNetwork(found.network, networkPlanFor(desired, found.network))) return false
-  const places = new Set(placementOf(desired).map(placeOf))
-  return partsOf(desired, found).every((part) => places.has(placeOf(part)))
+  const places = new Set(placementOf(desired).map(placementKey))
+  return placedPartsOf(desired, found).every((part) => places.has(placementKey(part)))
 }
 
 export function validatorsIn({ shards, validatorsPerShard }: NetworkPlan): number {

@@ -60,24 +60,29 @@ function isFaultOver({ state }: FaultStatus): boolean {
 export function planHubFault(snapshot: HubFaultSnapshot): HubFaultStep {
   const { fault, status, createdMs, nowMs, testnet, seenIn } = snapshot
   if (isFaultOver(status)) return { kind: 'done' }
-  const obstacle = obstacleOf(snapshot)
+  const obstacle = faultObstacle(snapshot)
   if (status.order !== undefined) {
     const withdrawn = status.order.withdrawn ?? obstacle
     const order = withdrawn === null ? status.order : { ...status.order, withdrawn }
     const progress = faultProgress(fault.spec, { ...status, order }, seenIn, nowMs)
     return { kind: 'report', warnings: [], ...progress }
   }
-  if (obstacle !== null) return failure(status, `It never began, because ${obstacle}.`)
+  if (obstacle !== null) return failedFaultStep(status, `It never began, because ${obstacle}.`)
   const restMs = createdMs + windowOf(fault.spec).atMs - nowMs
-  if (testnet === null) return waiting(status, `There is no testnet "${fault.spec.testnet}" yet.`)
+  if (testnet === null)
+    return waitingFaultStep(status, `There is no testnet "${fault.spec.testnet}" yet.`)
   const bound = { ...status, testnetUid: testnet.uid }
   if (restMs > 0)
-    return waiting(bound, `It begins ${fault.spec.at ?? 'soon'} after it was created.`, restMs)
+    return waitingFaultStep(
+      bound,
+      `It begins ${fault.spec.at ?? 'soon'} after it was created.`,
+      restMs,
+    )
   return begin({ ...snapshot, status: bound }, testnet)
 }
 
 /** Why a fault cannot begin or go on. */
-function obstacleOf(snapshot: HubFaultSnapshot): string | null {
+function faultObstacle(snapshot: HubFaultSnapshot): string | null {
   const { fault, status, createdMs, nowMs, testnet } = snapshot
   const name = `testnet "${fault.spec.testnet}"`
   if (snapshot.isLoadOver) return 'its load test has ended'
@@ -94,18 +99,22 @@ function begin(snapshot: HubFaultSnapshot, testnet: FaultedTestnet): HubFaultSte
   const { fault, status, proposers, nowMs, seenIn } = snapshot
   const { network, generation, placement } = testnet
   const { selector } = fault.spec
-  if (network === null) return waiting(status, 'No validators of the testnet are known yet.')
+  if (network === null)
+    return waitingFaultStep(status, 'No validators of the testnet are known yet.')
   const committees = committeesOf(network, { placement, proposers: [...(proposers ?? [])] })
   const [problem] = problemsOfSelector(fault.spec, committees)
   if (problem !== undefined)
-    return failure(status, `${problem.path}: expected ${problem.expected}, got ${problem.got}.`)
+    return failedFaultStep(
+      status,
+      `${problem.path}: expected ${problem.expected}, got ${problem.got}.`,
+    )
   if (selector.role === 'Proposer' && proposers === null) return { kind: 'askProposers' }
   const { steps, warnings, unheard } = planFault(fault.metadata.name, fault.spec, committees)
   const dueMs = snapshot.createdMs + windowOf(fault.spec).atMs
   if (unheard.length > 0 && nowMs < dueMs + PROPOSERS_WITHIN_MS)
-    return waiting(status, unheardText(unheard.length), ASK_AGAIN_MS)
+    return waitingFaultStep(status, unheardText(unheard.length), ASK_AGAIN_MS)
   if (steps.length === 0)
-    return failure(status, unheard.length > 0 ? unheardText(unheard.length) : NOBODY)
+    return failedFaultStep(status, unheard.length > 0 ? unheardText(unheard.length) : NOBODY)
   const order: FaultOrder = {
     time: exactMoment(nowMs),
     generation,
@@ -122,7 +131,7 @@ function begin(snapshot: HubFaultSnapshot, testnet: FaultedTestnet): HubFaultSte
   return { kind: 'report', warnings, ...faultProgress(fault.spec, ordered, seenIn, nowMs) }
 }
 
-function waiting(status: FaultStatus, message: string, againMs = RETRY_MS): HubFaultStep {
+function waitingFaultStep(status: FaultStatus, message: string, againMs = RETRY_MS): HubFaultStep {
   const condition: ConditionUpdate = {
     type: 'Succeeded',
     status: 'Unknown',
@@ -133,7 +142,7 @@ function waiting(status: FaultStatus, message: string, againMs = RETRY_MS): HubF
   return { kind: 'report', status: waits, condition, warnings: [], againMs }
 }
 
-function failure(status: FaultStatus, message: string): HubFaultStep {
+function failedFaultStep(status: FaultStatus, message: string): HubFaultStep {
   const condition: ConditionUpdate = {
     type: 'Succeeded',
     status: 'False',

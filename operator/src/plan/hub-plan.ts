@@ -12,7 +12,7 @@ import { diskProblem } from './disk-budget.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
 import { type ClusterCapacity, capacityBlockers } from './capacity.ts'
-import { placeOf, setsOfNetwork, type ShardPlan } from './shard-plan.ts'
+import { placementKey, setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 import { usedClusters } from './used-clusters.ts'
 
 /** What the hub knows of a member cluster. */
@@ -78,7 +78,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
 /** A set gets gateways for a successor in another cluster, and loses them when that is removed. */
 function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSnapshot): Plan {
   if (plan.resharding === null && generations.length <= 1) return plan
-  const keyOf = (set: ShardPlan): string => `${set.name}/${placeOf(set)}`
+  const keyOf = (set: ShardPlan): string => `${set.name}/${placementKey(set)}`
   const sets = generations.flatMap(({ shards }) => shards)
   const told = new Map(sets.map(({ plan: set, gateways }) => [keyOf(set), gateways]))
   for (const action of plan.actions) {
@@ -164,7 +164,7 @@ function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Bl
   if (blocker !== null) return blocker
   const { generation } = shard.network
   const isNew = !snapshot.progress.some(
-    (each) => each.generation === generation && each.place === placeOf(shard),
+    (each) => each.generation === generation && each.place === placementKey(shard),
   )
   if (isNew) return turn.creationBlocker
   if (isLowering(action, snapshot.observed)) return null
@@ -173,7 +173,7 @@ function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Bl
   const key = `${generation}/${shard.shard}`
   const isBusy = snapshot.progress.some((each) => {
     const isPart = each.generation === generation && each.place.startsWith(`${shard.shard}/`)
-    return isPart && each.place !== placeOf(shard) && !each.isSettled
+    return isPart && each.place !== placementKey(shard) && !each.isSettled
   })
   const hasBudget = hasBudgetFor(action, setsOfNetwork(turn.sets, shard.network), snapshot.observed)
   if (isBusy || turn.started.has(key) || !hasBudget) {

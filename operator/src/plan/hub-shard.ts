@@ -1,5 +1,5 @@
 import type { Shard } from '../api/shard.ts'
-import { budgetOf, gatewaysOf } from './budget.ts'
+import { disruptionBudgetOf, gatewaysOf } from './budget.ts'
 import { shardObject } from './shard-object.ts'
 import { setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 
@@ -24,7 +24,8 @@ export function hubShard(shard: ShardPlan, knowledge: HubKnowledge): Shard {
       ...object.spec,
       ...(knowledge.networkId !== null && { networkId: knowledge.networkId }),
       maxUnavailable:
-        knowledge.maxUnavailable ?? budgetOf(shard, setsOfNetwork(knowledge.parts, shard.network)),
+        knowledge.maxUnavailable ??
+        disruptionBudgetOf(shard, setsOfNetwork(knowledge.parts, shard.network)),
       gateways: gatewaysOf(shard, knowledge.parts, knowledge.isAbroad ?? false),
     },
   }

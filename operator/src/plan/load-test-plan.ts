@@ -111,7 +111,8 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
       return waiting('It begins when the resharding has ended.', 'Resharding')
     if (testnet.obstacle !== null) return waiting(testnet.obstacle.message, testnet.obstacle.reason)
     const [first] = testnet.outOfReach
-    if (first !== undefined) return { kind: 'wait', reason: 'OutOfReach', why: beyond(first) }
+    if (first !== undefined)
+      return { kind: 'wait', reason: 'OutOfReach', why: outOfReachText(first) }
     if (job !== null) return waiting(LEFT_BEHIND)
     if (ahead !== null) return waiting(afterAnother(ahead))
     return { kind: 'createJob' }
@@ -174,7 +175,7 @@ function afterAnother(name: string): string {
   return `It begins when LoadTest ${name} has ended: both would send from the same accounts and disturb each other.`
 }
 
-function beyond(shard: number): string {
+function outOfReachText(shard: number): string {
   return (
     `Load generators run in this cluster and find too few validators of shard ${shard}: they need 2f + 1, those of other clusters by their gateways, ` +
     'which the operators there report (chart value gateways=true). The load starts by itself then.'

@@ -12,7 +12,7 @@ import {
   isLiving,
   isWanted,
   ledgersOf,
-  partsOf,
+  placedPartsOf,
   readyIn,
   succeeds,
   validatorsIn,
@@ -28,7 +28,7 @@ import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { placementOf, survivesOneCluster } from './placement.ts'
 import type { Resharding } from './resharding-state.ts'
 import { type Course, planResharding } from './resharding.ts'
-import { placeOf, shardPlansOf, type ShardPlan } from './shard-plan.ts'
+import { placementKey, shardPlansOf, type ShardPlan } from './shard-plan.ts'
 
 /** The desired network of a testnet, the next actions towards it, and its conditions. */
 export interface Plan {
@@ -81,7 +81,9 @@ export function planTestnet(
   const observed = hasSuccessor(found) ? { ...found, idleMs: 0 } : found
   const ending = endingOf(desired, observed)
   const course =
-    ending === null ? courseOf(desired, observed, backend) : lastCourse(desired, observed, backend)
+    ending === null
+      ? planCourse(desired, observed, backend)
+      : lastCourse(desired, observed, backend)
   const { network, serving, resharding } = course
   const sets = course.kept.flatMap((each) =>
     each === network && resharding === null
@@ -96,7 +98,7 @@ export function planTestnet(
     shards: sets.filter((set) => set.network.generation === network.generation),
     disk: diskOf(observed, network),
     conditions: conditionsOf(desired, observed, course, cutCheck),
-    endsInMs: endOf(desired, observed),
+    endsInMs: timeLimitInMs(desired, observed),
   }
   if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
   if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
@@ -129,7 +131,7 @@ function lastCourse(desired: Testnet, observed: ObservedTestnet, backend: Backen
   return alone(last?.network ?? networkPlanOf(desired, nextGeneration(observed), backend))
 }
 
-function courseOf(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
+function planCourse(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
   const generation = nextGeneration(observed)
   const ledgers = ledgersOf(observed.generations)
   // A genesis without sets beside a newer ledger is a late write of a former leader.
@@ -188,13 +190,13 @@ function setsOf(
   observed: ObservedTestnet,
   network: NetworkPlan,
 ): readonly ShardPlan[] {
-  const found = generationOf(observed, network)
+  const found = findGeneration(observed, network)
   if (found === undefined || isWanted(desired, found)) return shardPlansOf(desired, network)
-  return shardPlansOf(desired, network, partsOf(desired, found))
+  return shardPlansOf(desired, network, placedPartsOf(desired, found))
 }
 
 function diskOf(observed: ObservedTestnet, network: NetworkPlan): DiskFactors {
-  const self = generationOf(observed, network) ?? { network, networkId: '', shards: [] }
+  const self = findGeneration(observed, network) ?? { network, networkId: '', shards: [] }
   const sources = [self, ...observed.generations.filter((each) => succeeds(self, each))]
   return network.predecessor === undefined
     ? network
@@ -206,12 +208,12 @@ function creations(
   network: NetworkPlan,
   sets: readonly ShardPlan[],
 ): readonly Action[] {
-  const found = generationOf(observed, network)
+  const found = findGeneration(observed, network)
   const create: readonly Action[] = found === undefined ? [{ kind: 'createNetwork', network }] : []
-  const known = new Map(found?.shards.map(({ plan }) => [placeOf(plan), plan]))
+  const known = new Map(found?.shards.map(({ plan }) => [placementKey(plan), plan]))
   const apply = sets
     .filter((shard) => shard.network.generation === network.generation)
-    .filter((shard) => !isDeepStrictEqual(known.get(placeOf(shard)), shard))
+    .filter((shard) => !isDeepStrictEqual(known.get(placementKey(shard)), shard))
     .map((shard): Action => ({ kind: 'applyShard', shard }))
   return [...create, ...apply]
 }
@@ -224,7 +226,7 @@ function removals(desired: Testnet, generations: readonly ObservedGeneration[]):
   })
 }
 
-function generationOf(
+function findGeneration(
   observed: ObservedTestnet,
   network: NetworkPlan,
 ): ObservedGeneration | undefined {
@@ -248,7 +250,7 @@ const END_ANNOUNCED_MS = 30 * 60_000
  * Milliseconds until a time limit ends the testnet, within its last quarter and half hour; else
  * null.
  */
-function endOf({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | null {
+function timeLimitInMs({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | null {
   const clocks = [
     { limit: spec.ttl, passedMs: ageMs },
     { limit: spec.idleAfter, passedMs: idleMs },
@@ -267,7 +269,7 @@ function conditionsOf(
   { network, serving, resharding }: Course,
   cutCheck: CutCheck | null,
 ): readonly PlannedCondition[] {
-  const found = generationOf(observed, network)
+  const found = findGeneration(observed, network)
   const ready = found === undefined ? 0 : readyIn(found)
   const count = `${ready} of ${validatorsIn(network)} validators`
   const message =

@@ -20,8 +20,8 @@ export interface ReadinessHistory {
 const FRESH_MS = 5_000
 const GROWING_MS = 15_000
 /** Minimum time between pod listings. Their cost grows with the number of pods. */
-const PAUSE_MS = 5_000
-const PAUSE_MS_PER_VALIDATOR = 50
+const POLL_INTERVAL_MS_MIN = 5_000
+const POLL_INTERVAL_MS_PER_VALIDATOR = 50
 /** Maximum back-off of pod listings, which otherwise is half the time since the last change. */
 const BACK_OFF_MS_MAX = 120_000
 
@@ -44,7 +44,7 @@ export function pollAtMs(
   validators: number,
   hasProblem: boolean,
 ): number {
-  const pauseMs = Math.max(PAUSE_MS, PAUSE_MS_PER_VALIDATOR * validators)
+  const pauseMs = Math.max(POLL_INTERVAL_MS_MIN, POLL_INTERVAL_MS_PER_VALIDATOR * validators)
   if (lookedMs === null) return hasProblem ? 0 : restedMs(seenMs, grewMs)
   // A trouble that was told has to be taken back, whatever else grows.
   if (hasProblem) return lookedMs + pauseMs

@@ -43,7 +43,7 @@ export const REPEAT_AFTER_MS = 30_000
 const CANCEL_MS = 30_000
 
 /** Such as `shard 1` or `shards 0, 2, 3 and 5 more`. */
-function shardsText(shards: readonly number[]): string {
+function shardListText(shards: readonly number[]): string {
   const named = shards.length > 4 ? 3 : 4
   const more = shards.length > named ? ` and ${shards.length - named} more` : ''
   return `${shards.length === 1 ? 'shard' : 'shards'} ${shards.slice(0, named).join(', ')}${more}`
@@ -60,11 +60,11 @@ export function standbyWait({ from, to }: Pair): string | null {
       return late.includes(plan.shard) && waitsFor !== undefined
     })?.waitsFor
     const serves = `Generation ${from.network.generation} serves until all validators of generation ${generation} stand by`
-    return `${serves}; those of ${shardsText(late)} do not yet.${said === undefined ? '' : ` ${said}`}`
+    return `${serves}; those of ${shardListText(late)} do not yet.${said === undefined ? '' : ` ${said}`}`
   }
   const standing = shardsWithoutQuorum(from)
   if (standing.length === 0) return null
-  return `Generation ${generation} stands by. The drain waits for a quorum of ready validators in ${shardsText(standing)} of generation ${from.network.generation}.`
+  return `Generation ${generation} stands by. The drain waits for a quorum of ready validators in ${shardListText(standing)} of generation ${from.network.generation}.`
 }
 
 export function standbyState(pair: Pair, problem: ReshardingProblem | null): Resharding {
@@ -100,7 +100,7 @@ export function drainingState(
       ? 'waits for shard 0 to execute the request'
       : waitsFor.length === 0
         ? 'waits for the next round of shard 0'
-        : `waits for ${shardsText(waitsFor)}`
+        : `waits for ${shardListText(waitsFor)}`
   const message = isCancelling
     ? `${subject} is being cancelled, because the Testnet changed. It waits for shard 0 to execute the cancel.`
     : `${subject} for generation ${to.network.generation} ${waits}.`
@@ -130,7 +130,7 @@ export function startingState({ from, to }: Pair): Resharding {
     message:
       waiting.length === 0
         ? `${inherits}.`
-        : `${inherits}, and waits for a quorum of ready validators in ${shardsText(waiting)}.`,
+        : `${inherits}, and waits for a quorum of ready validators in ${shardListText(waiting)}.`,
     problem: null,
   }
 }
@@ -142,7 +142,7 @@ export function problemAfter(
 ): ReshardingProblem | null {
   const resumed = `Generation ${from.network.generation} has resumed`
   if (state === 'tooManyAccounts') {
-    const message = `${resumed}: ${shardsText(shards)} of ${to.network.shards} would have no room for its accounts or cells. Choose more shards.`
+    const message = `${resumed}: ${shardListText(shards)} of ${to.network.shards} would have no room for its accounts or cells. Choose more shards.`
     return { reason: 'TooManyAccounts', message, isStalled: true }
   }
   if (state !== 'timedOut') return null
@@ -150,7 +150,7 @@ export function problemAfter(
   const next = isStalled
     ? `That happened ${timeouts} times: the next edit of the Testnet tries again.`
     : 'It will be repeated.'
-  const message = `${resumed}: attempt ${attempt} timed out, waiting for ${shardsText(shards.length === 0 ? [0] : shards)}. ${next}`
+  const message = `${resumed}: attempt ${attempt} timed out, waiting for ${shardListText(shards.length === 0 ? [0] : shards)}. ${next}`
   return { reason: 'DrainTimedOut', message, isStalled }
 }
 

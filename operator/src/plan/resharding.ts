@@ -53,7 +53,7 @@ export function planResharding(situation: Situation): Course {
   // A successor that has served does not start again when it loses a quorum.
   const isStarting = holder.cut === undefined && shardsWithoutQuorum(holder).length > 0
   if (predecessor !== undefined && isStarting)
-    return courseOf({ from: predecessor, to: holder }, startingState)
+    return courseOfPair({ from: predecessor, to: holder }, startingState)
   const successors = living
     .filter((each) => succeeds(each, holder))
     .map((each) => withKnownAttempt(each, holder, observed))
@@ -73,7 +73,7 @@ export function planResharding(situation: Situation): Course {
   return { ...course, actions: [...actions, ...course.actions] }
 }
 
-function courseOf(
+function courseOfPair(
   pair: Pair,
   stateOf: (pair: Pair) => Resharding,
   actions: readonly Action[] = [],
@@ -105,7 +105,7 @@ function withKnownAttempt(
 function planSuccessor({ observed, holder }: Situation, next: NetworkPlan): Course {
   const pair = { from: holder, to: { network: next, networkId: '', shards: [] } }
   const why = whyNot(holder, next)
-  const course = courseOf(pair, () =>
+  const course = courseOfPair(pair, () =>
     standbyState(pair, why === null ? null : cannotReshard(holder, why)),
   )
   const others = observed.generations.filter((each) => each !== holder)
@@ -136,11 +136,13 @@ function planStandby({ observed, holder }: Situation, successor: ObservedGenerat
   const isResting = same?.state === 'timedOut' && ageMs < same.atAgeMs + REPEAT_AFTER_MS
   const stateOf = () => standbyState(pair, problem)
   if (problem?.isStalled === true || isResting || standbyWait(pair) !== null)
-    return courseOf(pair, stateOf)
+    return courseOfPair(pair, stateOf)
   const attempt = Math.max(last?.attempt ?? 0, provedDrainOf(holder, 0)?.attempt ?? 0) + 1
   const timeouts = same?.timeouts ?? 0
   const record = { attempt, state: 'running', atAgeMs: ageMs, revision, timeouts } as const
-  return courseOf(pair, stateOf, [{ kind: 'recordAttempt', network: successor.network, record }])
+  return courseOfPair(pair, stateOf, [
+    { kind: 'recordAttempt', network: successor.network, record },
+  ])
 }
 
 /** Plans a resharding whose attempt is recorded without an outcome. */
@@ -157,19 +159,19 @@ function planAttempt(
   ]
   const outcome = settled(record, networkId, provedDrainOf(holder, 0), observed.ageMs)
   if (outcome?.state === 'decided') {
-    const course = courseOf(pair, startingState, store(outcome))
+    const course = courseOfPair(pair, startingState, store(outcome))
     // The record is not written while the testnet is paused; clients move all the same.
     return shardsWithoutQuorum(successor).length > 0 ? course : { ...course, serving: network }
   }
-  if (outcome !== null) return courseOf(pair, () => standbyState(pair, null), store(outcome))
+  if (outcome !== null) return courseOfPair(pair, () => standbyState(pair, null), store(outcome))
   if (record.state === 'running' && (next === null || !isWanted(desired, successor)))
-    return courseOf(pair, stateOf, store({ ...record, state: 'cancelling' }))
+    return courseOfPair(pair, stateOf, store({ ...record, state: 'cancelling' }))
   const request = {
     attempt: record.attempt,
     successor: { generation: network.generation, networkId, shards: network.shards },
     isCancelled: record.state === 'cancelling',
   }
-  return courseOf(pair, stateOf, drainRequests(holder, request))
+  return courseOfPair(pair, stateOf, drainRequests(holder, request))
 }
 
 /**

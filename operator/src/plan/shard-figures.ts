@@ -32,7 +32,7 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
   if (readings.length === 0) return { ...NO_FIGURES, lastCommitMs: last.lastCommitMs }
   const heights = readings.map(({ height }) => height)
   const height = Math.max(...heights)
-  const rate = rateOf(before, now)
+  const rate = executedPerSecond(before, now)
   const results = Math.max(...readings.map((reading) => reading.results))
   const isFirst = before === null || before.of.size === 0
   const hasCommitted = isFirst ? results > 0 : (rate ?? 0) > 0
@@ -44,7 +44,7 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
     height,
     lag: height - Math.min(...heights),
     committedPerSecond: rate,
-    ...p99Of(before, now),
+    ...p99BetweenReadings(before, now),
     lastCommitMs: hasCommitted ? now.atMs : last.lastCommitMs,
   }
 }
@@ -54,7 +54,7 @@ function lowerMedian(numbers: readonly number[]): number | undefined {
   return numbers.toSorted((one, other) => one - other)[Math.floor((numbers.length - 1) / 2)]
 }
 
-function rateOf(before: ShardReading | null, now: ShardReading): number | null {
+function executedPerSecond(before: ShardReading | null, now: ShardReading): number | null {
   if (before === null || now.atMs <= before.atMs) return null
   const seconds = (now.atMs - before.atMs) / 1_000
   const gains = pairsOf(before, now).map(([old, fresh]) => fresh.results - old.results)
@@ -66,7 +66,7 @@ function rateOf(before: ShardReading | null, now: ShardReading): number | null {
  * The bound below which 99 % of the batches since the last reading were committed; of the slowest
  * validator.
  */
-function p99Of(
+function p99BetweenReadings(
   before: ShardReading | null,
   now: ShardReading,
 ): Pick<Figures, 'p99Ms' | 'isP99Above'> {

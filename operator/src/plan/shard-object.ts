@@ -10,7 +10,7 @@ export function shardObject(shard: ShardPlan): Shard {
   return {
     apiVersion: API_VERSION,
     kind: 'Shard',
-    metadata: { name, labels: labelsOf(shard) },
+    metadata: { name, labels: shardObjectLabels(shard) },
     spec: {
       testnet,
       shard: index,
@@ -22,7 +22,7 @@ export function shardObject(shard: ShardPlan): Shard {
   }
 }
 
-function labelsOf({ network, shard }: ShardPlan): Readonly<Record<string, string>> {
+function shardObjectLabels({ network, shard }: ShardPlan): Readonly<Record<string, string>> {
   return {
     'app.kubernetes.io/name': 'shardnet',
     'app.kubernetes.io/component': 'shard',

@@ -67,6 +67,6 @@ export function setsMixedWith(plan: ShardPlan): readonly ShardPlan[] {
 }
 
 /** A key that identifies a set by shard, cluster and ordinals. Disks never move, so it is fixed. */
-export function placeOf(plan: Part): string {
+export function placementKey(plan: Part): string {
   return `${plan.shard}/${plan.cluster ?? ''}/${plan.ordinals.start}+${plan.ordinals.count}`
 }

@@ -54,19 +54,19 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     activated: before.activated === true || isActivated(snapshot),
     ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
     ...(snapshot.isDraining ? { draining: true } : {}),
-    ...(figures.height === null ? lastHeight : figure('height', figures.height)),
-    ...(figures.lag === null ? {} : figure('lag', figures.lag)),
+    ...(figures.height === null ? lastHeight : validStatusField('height', figures.height)),
+    ...(figures.lag === null ? {} : validStatusField('lag', figures.lag)),
     ...(figures.committedPerSecond === null
       ? {}
-      : figure('committedPerSecond', twoDigits(figures.committedPerSecond))),
-    ...(figures.p99Ms === null ? {} : figure('p99', p99)),
+      : validStatusField('committedPerSecond', twoDigits(figures.committedPerSecond))),
+    ...(figures.p99Ms === null ? {} : validStatusField('p99', p99)),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
     ...(accounts === undefined ? {} : { accounts }),
     ...snapshot.seats,
     ...snapshot.resharding,
   }
-  return { phase: phaseOf(shard, status, healthOf(snapshot)), ...status }
+  return { phase: phaseOf(shard, status, shardHealthOf(snapshot)), ...status }
 }
 
 /**
@@ -78,7 +78,7 @@ function revisionOf({ shard, set, before }: ShardSnapshot): string | undefined {
   return isReached || set?.revision === before.revision ? set?.revision : undefined
 }
 
-function healthOf(snapshot: ShardSnapshot) {
+function shardHealthOf(snapshot: ShardSnapshot) {
   const { shard, set, before } = snapshot
   const isUpdated =
     set !== null &&
@@ -154,7 +154,7 @@ export function shardReport(
  * A status field with a validator's figure, or nothing if the API server would refuse it. A refusal
  * would block the whole status, including the outcome of a drain.
  */
-function figure<Field extends 'height' | 'lag' | 'committedPerSecond' | 'p99'>(
+function validStatusField<Field extends 'height' | 'lag' | 'committedPerSecond' | 'p99'>(
   field: Field,
   value: ShardStatus[Field],
 ): Partial<Pick<ShardStatus, Field>> {
@@ -170,7 +170,7 @@ function twoDigits(value: number): number {
 /** What a Shard's conditions say. */
 export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpdate[] {
   const { shard, set } = snapshot
-  const { isUpdated, isRollOut, available, problem } = healthOf(snapshot)
+  const { isUpdated, isRollOut, available, problem } = shardHealthOf(snapshot)
   const wanted = shard.spec.ordinals.count
   const isReady = isActivated(snapshot)
   const isStandby = shardStatus(snapshot).phase === 'Standby'

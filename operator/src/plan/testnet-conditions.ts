@@ -8,7 +8,7 @@ import {
 } from './conditions.ts'
 import type { Blocker } from './hub-plan.ts'
 import type { PodProblem } from './pod-problem.ts'
-import { placeOf } from './shard-plan.ts'
+import { placementKey } from './shard-plan.ts'
 import { servingShards, type StatusSnapshot } from './status-snapshot.ts'
 import { availableCondition, obstacleOf, whyUnseen } from './testnet-health.ts'
 
@@ -174,13 +174,13 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
   }
   if (planned?.status === 'True' && planned.reason !== 'StartingValidators') return planned
   const changed = new Set(
-    hub.actions.flatMap((each) => (each.kind === 'applyShard' ? [placeOf(each.shard)] : [])),
+    hub.actions.flatMap((each) => (each.kind === 'applyShard' ? [placementKey(each.shard)] : [])),
   )
   const rolling = shards.filter(
     ({ plan, status, isReported }) =>
       status.activated === true &&
       (!isReported ||
-        changed.has(placeOf(plan)) ||
+        changed.has(placementKey(plan)) ||
         // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
         status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
         (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)),

@@ -30,17 +30,17 @@ export function whyUnseen(
   { plan, status }: ReportedShard,
 ): Cause | null {
   if (clusters.find(({ name }) => name === plan.cluster)?.isReachable === false)
-    return { reason: 'ClusterUnreachable', message: `${clusterText(plan)} cannot be reached.` }
+    return { reason: 'ClusterUnreachable', message: `${clusterSubject(plan)} cannot be reached.` }
   if (!isStale(status, nowMs)) return null
-  const message = `${clusterText(plan)} has not reported since ${status.observedTime}. Check its operator.`
+  const message = `${clusterSubject(plan)} has not reported since ${status.observedTime}. Check its operator.`
   return { reason: 'StatusStale', message }
 }
 
-function clusterText({ cluster }: ShardPlan): string {
+function clusterSubject({ cluster }: ShardPlan): string {
   return cluster === null ? "The hub's own cluster" : `Cluster "${cluster}"`
 }
 
-function conditionOf({ status }: ReportedShard, wanted: string): Condition | undefined {
+function findShardCondition({ status }: ReportedShard, wanted: string): Condition | undefined {
   return status.conditions?.find(({ type }) => type === wanted)
 }
 
@@ -103,7 +103,9 @@ function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedSha
   const seen = parts.filter((part) => whyUnseen(snapshot, part) === null)
   const [unseen] = parts.flatMap((part) => whyUnseen(snapshot, part) ?? [])
   const said = (wanted: string): Cause | undefined =>
-    seen.map((part) => conditionOf(part, 'Available')).find((each) => each?.reason === wanted)
+    seen
+      .map((part) => findShardCondition(part, 'Available'))
+      .find((each) => each?.reason === wanted)
   const committing = said('Committing')
   // A whole shard's member has weighed its ready pods already.
   if (committing !== undefined && parts.length === 1) return committing
@@ -184,7 +186,7 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const rank = ({ reason }: Cause): number => SYMPTOMS.findIndex((each) => each === reason)
   const [first, ...more] = [...shards, ...others]
     .flatMap((shard) => {
-      const bad = problemOf(snapshot, shard)
+      const bad = reportedShardProblem(snapshot, shard)
       return bad === null ? [] : [{ plan: shard.plan, bad }]
     })
     .sort((one, other) => rank(one.bad) - rank(other.bad))
@@ -201,12 +203,12 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   return { reason: first.bad.reason, message }
 }
 
-function problemOf(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null {
+function reportedShardProblem(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null {
   const { plan, status, ageMs } = shard
   const unseen = whyUnseen(snapshot, shard)
   if (unseen !== null) return unseen
   if (status.conditions === undefined && ageMs >= UNCLAIMED_MS) return noMember(plan)
-  const degraded = conditionOf(shard, 'Degraded')
+  const degraded = findShardCondition(shard, 'Degraded')
   if (degraded?.status !== 'True') return null
   // Whether the whole shard has a quorum and commits, its other parts decide as well.
   const isPart = plan.ordinals.count < plan.network.validatorsPerShard
@@ -221,6 +223,6 @@ function problemOf(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null
 
 function noMember(plan: ShardPlan): Cause {
   const role = plan.cluster === null ? 'both' : 'member'
-  const message = `${clusterText(plan)} has no operator with the member role: install or upgrade the chart there with --set role=${role}.`
+  const message = `${clusterSubject(plan)} has no operator with the member role: install or upgrade the chart there with --set role=${role}.`
   return { reason: 'NoMember', message }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import { AWAY_MS } from '../plan/witness/observe.ts'
@@ -79,7 +79,7 @@ export async function followLoadTest(
     })
     if (object === undefined) continue
     if (object === null) return { problem: `LoadTest ${name} was deleted before its verdict.` }
-    const status = statusOf(LoadTestStatus, object)
+    const status = servedStatus(LoadTestStatus, object)
     if (status.verdict !== undefined) return status
     if (object['status'] === undefined && performance.now() - startMs > claimedWithinMs) {
       await deleteLoadTest(cluster, name)
@@ -95,11 +95,11 @@ export async function followLoadTest(
     }
     if (seenUntil !== last.seenUntil) Object.assign(last, { seenUntil, seenMs: performance.now() })
     const isSilent = seenUntil !== '' && performance.now() - last.seenMs > AWAY_MS
-    say(isSilent ? `The operator has not reported since ${seenUntil}.` : stateText(status))
+    say(isSilent ? `The operator has not reported since ${seenUntil}.` : loadTestStateText(status))
   }
 }
 
-function stateText({ state, conditions }: LoadTestStatus): string {
+function loadTestStateText({ state, conditions }: LoadTestStatus): string {
   const finished = conditions?.find(({ type }) => type === 'Finished')
   if (state === undefined || finished === undefined) return 'Waiting for the operator.'
   return finished.reason === 'Running' ? state : `${state}. ${finished.message}`

@@ -48,7 +48,7 @@ export async function printPlan({ config, access, logger }: DryRunOptions): Prom
   try {
     await session.synced()
     for (const role of roles) await role.once()
-    const texts = await Promise.all(writes.map((write) => textOf(write, access.server)))
+    const texts = await Promise.all(writes.map((write) => plannedWriteText(write, access.server)))
     const shown = texts.filter((text) => text !== '')
     return shown.length === 0 ? 'Nothing to do.\n' : `${shown.join('\n')}\n`
   } finally {
@@ -57,7 +57,10 @@ export async function printPlan({ config, access, logger }: DryRunOptions): Prom
   }
 }
 
-async function textOf({ verb, object, client }: PlannedWrite, ownServer: string): Promise<string> {
+async function plannedWriteText(
+  { verb, object, client }: PlannedWrite,
+  ownServer: string,
+): Promise<string> {
   const { namespace = '', name } = object.metadata
   const place = client.server === ownServer ? '' : ` at ${client.server}`
   const title = `${verb} ${object.kind} ${namespace}/${name}${place}`

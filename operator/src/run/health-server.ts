@@ -19,7 +19,7 @@ export class HealthServer {
 
   static async start(port: number, health: Health): Promise<HealthServer> {
     const server = createServer((request, response) => {
-      void answer(request.url ?? '/', health, response)
+      void answerHttpRequest(request.url ?? '/', health, response)
     })
     server.requestTimeout = 10_000
     server.maxConnections = 64
@@ -40,12 +40,16 @@ export class HealthServer {
   }
 }
 
-async function answer(url: string, health: Health, response: ServerResponse): Promise<void> {
+async function answerHttpRequest(
+  url: string,
+  health: Health,
+  response: ServerResponse,
+): Promise<void> {
   switch (url.split('?', 1)[0] ?? '') {
     case '/livez':
-      return send(response, health.notLive())
+      return sendProbeResult(response, health.notLive())
     case '/readyz':
-      return send(response, health.notReady())
+      return sendProbeResult(response, health.notReady())
     case '/metrics':
       response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
       response.end(await health.metrics())
@@ -55,7 +59,7 @@ async function answer(url: string, health: Health, response: ServerResponse): Pr
   }
 }
 
-function send(response: ServerResponse, problem: string | null): void {
+function sendProbeResult(response: ServerResponse, problem: string | null): void {
   const text = { 'content-type': 'text/plain; charset=utf-8' }
   if (problem === null) response.writeHead(200, text).end('ok\n')
   else response.writeHead(503, text).end(`${problem}\n`)

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import type { Cluster } from '../api/cluster.ts'
 import { ClusterStatus } from '../api/testnet-status.ts'
 import { clusterObjects, HUB_ACCOUNT, type HubAccess } from '../objects/cluster-access.ts'
@@ -54,13 +54,14 @@ export async function joinCluster(
     )
   const access = await hubAccessIn(member, namespace, request)
   const client = new ApiClient(hub.access)
-  for (const object of clusterObjects(cluster, access, namespace)) await apply(client, object, hub)
+  for (const object of clusterObjects(cluster, access, namespace))
+    await applyInHub(client, object, hub)
   say(`The hub (context ${hub.context}) now has the credentials for ${access.server}.`)
   const endMs = performance.now() + request.timeoutMs
   const path = objectPath(RESOURCES.clusters, { namespace, name })
   for (;;) {
     const object = (await client.request({ verb: 'get', path })) as KubernetesObject
-    const { conditions = [] } = statusOf(ClusterStatus, object)
+    const { conditions = [] } = servedStatus(ClusterStatus, object)
     const ready = conditions.find(({ type }) => type === 'Ready')
     const isNew = ready?.observedGeneration === object.metadata.generation
     if (isNew && ready?.status === 'True') return { isReached: true, words: ready.message }
@@ -122,7 +123,7 @@ async function tokenSecret(
   }
 }
 
-async function apply(
+async function applyInHub(
   client: ApiClient,
   object: KubernetesObject,
   { context }: ContextAccess,

@@ -2,7 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
-import { documentOf } from '../api/cluster-object.ts'
+import { servedDocument } from '../api/cluster-object.ts'
 import type { Wire } from '../api/wire.ts'
 import { isApiError } from '../client/api-error.ts'
 import { RESOURCES } from '../client/resource.ts'
@@ -118,7 +118,7 @@ async function replaceableSpec(cluster: UserCluster, testnet: string, name: stri
     new ClusterError(`${name} keeps its keys: Testnet ${testnet} ${reason}.`)
   const object = await cluster.find(RESOURCES.testnets, testnet)
   if (object === null) throw refused(`is not in ${cluster.place}`)
-  const document = documentOf(object)
+  const document = servedDocument(object)
   if (document?.kind !== 'Testnet') throw refused('is not valid')
   const selector = `${LABEL.testnet}=${testnet}`
   const shards = await cluster.list(RESOURCES.shards, selector)

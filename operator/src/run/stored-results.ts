@@ -1,5 +1,5 @@
 import { LoadResult } from '@shardnet/load-generator'
-import { statusOf } from '../api/cluster-object.ts'
+import { servedStatus } from '../api/cluster-object.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import {
   resultIn,
@@ -32,7 +32,7 @@ export async function findResult(
   const loadTest = await cluster.find(RESOURCES.loadTests, name)
   // An earlier run of its name must not pass for this one.
   if (loadTest !== null) {
-    const { result, verdict, message, state = 'not begun' } = statusOf(LoadTestStatus, loadTest)
+    const { result, verdict, message, state = 'not begun' } = servedStatus(LoadTestStatus, loadTest)
     if (result !== undefined) return { name: result }
     const why =
       verdict === undefined

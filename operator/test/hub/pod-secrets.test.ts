@@ -5,7 +5,7 @@ import { dataSecretOf, tokenOf } from '@shardnet/node/config'
 import { intrude } from '@shardnet/node/intruder'
 import { startPodPorts } from '@shardnet/node/pod-ports'
 import { must } from '@shardnet/protocol/primitives'
-import { documentOf } from '../../src/api/cluster-object.ts'
+import { servedDocument } from '../../src/api/cluster-object.ts'
 import { shardChildren } from '../../src/objects/shard-children.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { waitUntil } from '../wait-until.ts'
@@ -31,7 +31,7 @@ function filesOf(hub: FakeApiServer, { secret, projected }: V1Volume): Record<st
 }
 
 function podOf(hub: FakeApiServer, shard: number): V1PodSpec {
-  const object = documentOf(must(hub.get(`${OWN}/shards/demo-g1-shard-${shard}`), 'a Shard'))
+  const object = servedDocument(must(hub.get(`${OWN}/shards/demo-g1-shard-${shard}`), 'a Shard'))
   assert.equal(object?.kind, 'Shard')
   const children = shardChildren(object, 'image', { namespace: 'default', owner: null })
   const set = children.find(({ kind }) => kind === 'StatefulSet')?.['spec'] as V1StatefulSetSpec

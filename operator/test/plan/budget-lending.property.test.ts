@@ -5,7 +5,7 @@ import type { Testnet } from '../../src/api/index.ts'
 import { hubShard } from '../../src/plan/hub-shard.ts'
 import { type HubSnapshot, planHub } from '../../src/plan/hub-plan.ts'
 import { faultyMax, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
-import { placeOf, type ShardPlan } from '../../src/plan/shard-plan.ts'
+import { placementKey, type ShardPlan } from '../../src/plan/shard-plan.ts'
 import { clustersOf } from './hub-snapshot.ts'
 import { testnetWith } from './model.ts'
 
@@ -99,7 +99,9 @@ class SpreadShard {
     const [action] = planHub(this.#desired, this.#snapshot()).actions
     if (action?.kind !== 'applyShard') return
     const { shard, maxUnavailable } = action
-    const place = this.places.find(({ plan }) => placeOf(plan) === placeOf(shard)) as Place
+    const place = this.places.find(
+      ({ plan }) => placementKey(plan) === placementKey(shard),
+    ) as Place
     if (place.plan.image !== shard.image) place.outdated = shard.ordinals.count
     place.plan = shard
     place.reported = maxUnavailable ?? place.reported
@@ -113,7 +115,7 @@ class SpreadShard {
       return { plan, readyValidators, maxUnavailable: reported, isDraining }
     })
     const progress = this.places.map(({ plan, isSeen, outdated, away }) => ({
-      place: placeOf(plan),
+      place: placementKey(plan),
       generation: network.generation,
       isSettled: isSeen && outdated === 0 && away === 0,
     }))

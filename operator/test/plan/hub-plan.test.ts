@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import type { Testnet } from '../../src/api/index.ts'
 import type { Action } from '../../src/plan/action.ts'
-import { budgetOf, gatewaysOf } from '../../src/plan/budget.ts'
+import { disruptionBudgetOf, gatewaysOf } from '../../src/plan/budget.ts'
 import { type ObservedCluster, planHub } from '../../src/plan/hub-plan.ts'
 import {
   faultyMax,
@@ -218,7 +218,7 @@ test('the budgets of all parts of a shard come to at most f, and gateways meet w
       const f = faultyMax(testnet.spec.validatorsPerShard)
       for (const shard of shards) {
         const parts = shards.filter((each) => each.shard === shard.shard)
-        const sum = parts.reduce((total, part) => total + budgetOf(part, shards), 0)
+        const sum = parts.reduce((total, part) => total + disruptionBudgetOf(part, shards), 0)
         assert.ok(sum <= f)
         if (parts.length === 1) assert.equal(sum, f)
         const gateways = gatewaysOf(shard, shards, false)

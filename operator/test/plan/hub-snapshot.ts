@@ -2,7 +2,7 @@ import type { Testnet } from '../../src/api/index.ts'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import type { HubSnapshot, ObservedCluster } from '../../src/plan/hub-plan.ts'
 import type { ObservedTestnet } from '../../src/plan/observed.ts'
-import { placeOf } from '../../src/plan/shard-plan.ts'
+import { placementKey } from '../../src/plan/shard-plan.ts'
 
 /** The conditions of a Shard that commits. */
 export const COMMITTING = [
@@ -37,7 +37,7 @@ export function hubSnapshot(
 ): HubSnapshot {
   const progress = observed.generations.flatMap(({ network, shards }) =>
     shards.map(({ plan, readyValidators }) => ({
-      place: placeOf(plan),
+      place: placementKey(plan),
       generation: network.generation,
       isSettled: readyValidators >= plan.ordinals.count,
     })),

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { Testnet } from '../../src/api/index.ts'
 import { type ObservedGeneration, type ObservedTestnet, type Plan } from '../../src/plan/index.ts'
-import { placeOf } from '../../src/plan/shard-plan.ts'
+import { placementKey } from '../../src/plan/shard-plan.ts'
 
 /**
  * A model without processes: does what a plan says, at once. `readyShare` is the part of validators
@@ -27,7 +27,7 @@ export function carriedOut(plan: Plan, before: ObservedTestnet, readyShare = 1):
       case 'applyShard': {
         if (here === undefined) throw new Error('a shard needs its network')
         const { shard, maxUnavailable } = action
-        here.shards = here.shards.filter((each) => placeOf(each.plan) !== placeOf(shard))
+        here.shards = here.shards.filter((each) => placementKey(each.plan) !== placementKey(shard))
         here.shards.push({
           plan: shard,
           readyValidators: Math.floor(shard.ordinals.count * readyShare),
@@ -41,7 +41,9 @@ export function carriedOut(plan: Plan, before: ObservedTestnet, readyShare = 1):
       case 'removeShard':
         if (here === undefined) break
         here.isEnding = true
-        here.shards = here.shards.filter((each) => placeOf(each.plan) !== placeOf(action.shard))
+        here.shards = here.shards.filter(
+          (each) => placementKey(each.plan) !== placementKey(action.shard),
+        )
         break
       case 'removeNetwork':
         if (here !== undefined && here.shards.length > 0) throw new Error('its shards go first')

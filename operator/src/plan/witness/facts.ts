@@ -1,7 +1,13 @@
 import type { ResultFact } from '@shardnet/load-generator'
 import { type ClusterPrice, OBSERVED_MAX, type ObservedFact } from '../../api/observations.ts'
 import { exactMoment } from '../fault-order.ts'
-import { bounded, type Census, clusterText, type Sight, valueText } from './sight.ts'
+import {
+  bounded,
+  type Census,
+  witnessedClusterName,
+  type Sight,
+  manifestValueText,
+} from './sight.ts'
 
 /** The name of the fact with the digests that the validators' pods report. */
 export const DIGEST = 'image digest'
@@ -35,7 +41,7 @@ function setFacts({ sets, clusters, spec }: Sight): readonly ResultFact[] {
   const [first] = sets
   if (first === undefined) return []
   const each = (of: (set: Sight['sets'][number]) => unknown) =>
-    distinct(sets.map(of).map(valueText))
+    distinct(sets.map(of).map(manifestValueText))
   const facts = {
     image: each(({ plan, status }) => plan.image ?? status.defaultImage ?? UNKNOWN),
     clusters: clusters.map(placeText).join('; '),
@@ -57,14 +63,16 @@ function setFacts({ sets, clusters, spec }: Sight): readonly ResultFact[] {
 }
 
 function placeText({ name, cloud, region }: ClusterPrice): string {
-  return name === '' ? clusterText(name) : `${name} (${cloud}, ${region || 'no region named'})`
+  return name === ''
+    ? witnessedClusterName(name)
+    : `${name} (${cloud}, ${region || 'no region named'})`
 }
 
 function shareText(cluster: string, sets: Sight['sets']): string {
   const here = sets.filter(({ plan }) => (plan.cluster ?? '') === cluster)
   const validators = here.reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
   const shards = here.length === 1 ? `shard ${here[0]?.plan.shard}` : `${here.length} shards`
-  return `${validators} validators of ${shards} in ${clusterText(cluster)}`
+  return `${validators} validators of ${shards} in ${witnessedClusterName(cluster)}`
 }
 
 function podFacts({ censuses, clusters }: Sight): readonly ResultFact[] {
@@ -104,7 +112,9 @@ function isWhole({ censuses, sets }: Sight): boolean {
 
 function byCluster(clusters: readonly ClusterPrice[], of: (each: ClusterPrice) => string): string {
   return clusters
-    .map((each) => (clusters.length === 1 ? of(each) : `${clusterText(each.name)}: ${of(each)}`))
+    .map((each) =>
+      clusters.length === 1 ? of(each) : `${witnessedClusterName(each.name)}: ${of(each)}`,
+    )
     .join('; ')
 }
 

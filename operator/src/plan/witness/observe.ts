@@ -10,7 +10,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { exactMoment } from '../fault-order.ts'
 import { DIGEST, factsAfter } from './facts.ts'
 import { outagesAfter } from './outages.ts'
-import { bounded, clusterText, type Sight, valueText } from './sight.ts'
+import { bounded, witnessedClusterName, type Sight, manifestValueText } from './sight.ts'
 
 /**
  * What an edit of each field is to a run. A deviation replaces the validators' pods under the
@@ -48,7 +48,7 @@ const VALUE_CHARACTERS_MAX = 200
 /** The record of a run after one more observation. Pure. */
 export function observe(before: Observations | undefined, sight: Sight): Observations {
   const now = exactMoment(sight.nowMs)
-  const spec = specOf(sight.spec)
+  const spec = specFieldTexts(sight.spec)
   const { generation = 0 } = sight.status
   const generationSince = before?.generation === generation ? before.generationSince : now
   const facts = factsAfter(before?.facts ?? [], sight)
@@ -68,11 +68,11 @@ export function observe(before: Observations | undefined, sight: Sight): Observa
   }
 }
 
-function specOf(spec: Testnet['spec']): Observations['spec'] {
+function specFieldTexts(spec: Testnet['spec']): Observations['spec'] {
   return Object.keys(EDITS).map((name) => {
     const given: unknown = Reflect.get(spec, name)
     const value = name === 'resources' || name === 'storage' ? inOneSpelling(given) : given
-    return { name, value: bounded(valueText(value), OBSERVED_MAX.value) }
+    return { name, value: bounded(manifestValueText(value), OBSERVED_MAX.value) }
   })
 }
 
@@ -186,7 +186,7 @@ function rollout({ status, nowMs }: Sight): readonly ObservedEvent[] {
 function unseenClusters({ censuses, nowMs }: Sight): readonly ObservedEvent[] {
   return [...(censuses ?? [])].flatMap(([name, census]): readonly ObservedEvent[] => {
     if (!('problem' in census)) return []
-    const text = `The operator did not see the pods of ${clusterText(name)}: ${census.problem}`
+    const text = `The operator did not see the pods of ${witnessedClusterName(name)}: ${census.problem}`
     return [{ kind: 'Unseen', subject: `cluster ${name}`, from: exactMoment(nowMs), text }]
   })
 }

@@ -59,7 +59,7 @@ function outageOf(
   const open = last !== undefined && isOpen(last) ? last : null
   const afterMs = Math.max(sinceMs, Date.parse(last?.until ?? '') || 0)
   const changedMs = pod?.changedMs ?? nowMs
-  const end = pod === undefined ? null : endOf(pod, afterMs)
+  const end = pod === undefined ? null : lastPodExit(pod, afterMs)
   if (open === null && pod?.isReady === true && (pod.changedMs ?? 0) <= afterMs) return null
   const fromMs = Math.max(afterMs, Math.min(changedMs, end?.atMs ?? changedMs))
   const from = open?.from ?? exactMoment(fromMs)
@@ -72,7 +72,7 @@ function outageOf(
   return { kind: 'NotReady', subject, from, ...until, text: `${subject} ${state}` }
 }
 
-function endOf({ createdMs, lastEnd }: SeenPod, afterMs: number) {
+function lastPodExit({ createdMs, lastEnd }: SeenPod, afterMs: number) {
   if (createdMs > afterMs) return { atMs: createdMs, text: 'lost its pod and got a new one' }
   if (lastEnd === null || lastEnd.atMs <= afterMs) return null
   return { atMs: lastEnd.atMs, text: `ended (${lastEnd.reason}) and was started again` }

@@ -67,16 +67,18 @@ export function bounded(text: string, charactersMax: number): string {
 }
 
 /** A value of a manifest on one line, the same in whatever order its fields came. */
-export function valueText(value: unknown): string {
+export function manifestValueText(value: unknown): string {
   if (value === undefined) return 'none'
-  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`
+  if (Array.isArray(value)) return `[${value.map(manifestValueText).join(', ')}]`
   if (typeof value === 'string') return value
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
-  const fields = Object.entries(value).map(([name, inner]) => `${name}: ${valueText(inner)}`)
+  const fields = Object.entries(value).map(
+    ([name, inner]) => `${name}: ${manifestValueText(inner)}`,
+  )
   return fields.length === 0 ? 'none' : `{${fields.sort().join(', ')}}`
 }
 
 /** The name of a cluster for people. */
-export function clusterText(name: string): string {
+export function witnessedClusterName(name: string): string {
   return name === '' ? 'the hub’s cluster' : name
 }

@@ -17,7 +17,7 @@ import { partOf } from '../fault-plan.ts'
 import type { Part } from '../placement.ts'
 import { factsUntil } from './facts.ts'
 import { AWAY_MS } from './observe.ts'
-import { clusterText } from './sight.ts'
+import { witnessedClusterName } from './sight.ts'
 
 const MARK_OF: Readonly<Record<ObservedEvent['kind'], ResultMark['kind']>> = {
   Deviation: 'note',
@@ -124,7 +124,8 @@ function costOf(
   const notes = [
     'Each Cluster counts with its whole spec.pricePerHour for the whole run, whatever else runs there.',
     ...unpriced.map(
-      ({ name }) => `The price of ${clusterText(name)} is unknown, and not in these figures.`,
+      ({ name }) =>
+        `The price of ${witnessedClusterName(name)} is unknown, and not in these figures.`,
     ),
   ]
   return cost && { ...cost, notes: [...notes, ...cost.notes] }
