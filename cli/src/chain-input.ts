@@ -92,8 +92,9 @@ function parseSpec(
 }
 
 /**
- * Checks that FILE is readable. @throws {InputError} that omits the argument, which may be a key or
- * a URL passed without its flag.
+ * Checks that FILE is readable.
+ * @throws {InputError} that omits the argument, which may be a key or a URL passed without its
+ * flag.
  */
 export function mustBeReadable(file: string | undefined): void {
   const problems: string[] = []

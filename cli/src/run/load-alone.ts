@@ -4,8 +4,8 @@ import { join } from 'node:path'
 
 /**
  * Runs `load` under the load lock of a local testnet, since two loads would spend from the same
- * accounts. A remote testnet (null) is not locked. @throws {LocalError} `alreadyRunning`, with the
- * process that holds the lock.
+ * accounts. A remote testnet (null) is not locked.
+ * @throws {LocalError} `alreadyRunning`, with the process that holds the lock.
  */
 export async function loadAlone<T>(
   testnet: Pick<TestnetStatus, 'name' | 'folder'> | null,

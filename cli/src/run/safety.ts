@@ -25,7 +25,8 @@ export function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
 
 /**
  * The same without stopping the testnet, on copies that its validators serve. These are kept if
- * there is a finding, because the validators prune theirs. Predecessors are read from their folders.
+ * there is a finding, because the validators prune theirs. Predecessors are read from their
+ * folders.
  * @throws {LocalError} when it does not run.
  */
 export async function checkRunning(place: LocalPlace, status: TestnetStatus): Promise<SafetyCheck> {
