@@ -80,7 +80,8 @@ export class OperatorConfigError extends Error {
 
 /**
  * Reads the operator's configuration from `SHARDNET_*` variables and from flags, keyed by field
- * name. Flags take precedence. @throws {OperatorConfigError} with all problems.
+ * name. Flags take precedence.
+ * @throws {OperatorConfigError} with all problems.
  */
 export function operatorConfig(
   environment: Readonly<Record<string, string | undefined>>,

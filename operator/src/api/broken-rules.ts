@@ -8,8 +8,8 @@ type Keys = readonly PropertyKey[]
 
 /**
  * The problems of a document under the CEL rules, except transition rules. A rule that reads a
- * field with a known problem is skipped. @param document with its defaults, which an API server
- * also fills in before it evaluates a rule.
+ * field with a known problem is skipped.
+ * @param document with its defaults, which an API server also fills in before it evaluates a rule.
  */
 export function brokenRules(
   rules: readonly Rule[],

@@ -10,8 +10,8 @@ const OWN_LABELS = [
 ]
 
 /**
- * The CEL rules for the pod fields of any kind. @param within wraps an example into the kind's
- * spec.
+ * The CEL rules for the pod fields of any kind.
+ * @param within wraps an example into the kind's spec.
  */
 export function podRules(within: (spec: object) => object): readonly Rule[] {
   return [

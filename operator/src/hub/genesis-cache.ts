@@ -24,8 +24,8 @@ export class GenesisCache {
   }
 
   /**
-   * The published or cached genesis of a network, or else a newly built one. @throws RangeError if
-   * the genesis of a ceremony is lost.
+   * The published or cached genesis of a network, or else a newly built one.
+   * @throws RangeError if the genesis of a ceremony is lost.
    */
   async of(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
     const published = this.#keys.publishedOf(network, snapshot)

@@ -204,8 +204,8 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Fetches the supervisor's status; null while it is not listening yet. @throws {LocalError} when
-   * it failed or has exited.
+   * Fetches the supervisor's status; null while it is not listening yet.
+   * @throws {LocalError} when it failed or has exited.
    */
   async status(): Promise<TestnetStatus | null> {
     if (this.#failure !== null) throw new LocalError('launchFailed', this.#failure)
@@ -225,8 +225,8 @@ export class LaunchedTestnet {
 
   /**
    * Waits until every serving validator accepts clients or only awaits the registration of its new
-   * keys. A resharding may still be under way. @throws {LocalError} when a validator cannot start,
-   * with its reason.
+   * keys. A resharding may still be under way.
+   * @throws {LocalError} when a validator cannot start, with its reason.
    */
   async waitUntilReady(
     signal: AbortSignal,
@@ -252,8 +252,8 @@ export class LaunchedTestnet {
 
   /**
    * Waits until every shard has committed a block since the launch. An empty block of a shard that
-   * lacks disk space counts, and the result then has the reason `DiskLow`. @throws {LocalError}
-   * when a shard cannot commit, or does not within minutes.
+   * lacks disk space counts, and the result then has the reason `DiskLow`.
+   * @throws {LocalError} when a shard cannot commit, or does not within minutes.
    */
   async waitUntilCommitting(signal: AbortSignal): Promise<ObservedStatus> {
     const first = await this.waitUntilReady(signal)
@@ -294,8 +294,9 @@ export class LaunchedTestnet {
 }
 
 /**
- * Throws if the supervisor reports a problem or a validator is crash-looping. @param first the
- * status when the wait began; restarts before it do not count. @throws {LocalError} `launchFailed`
+ * Throws if the supervisor reports a problem or a validator is crash-looping.
+ * @param first the status when the wait began; restarts before it do not count.
+ * @throws {LocalError} `launchFailed`
  */
 export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void {
   if (status.problem !== null) throw new LocalError('launchFailed', status.problem)

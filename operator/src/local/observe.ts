@@ -44,8 +44,8 @@ const SUPERVISOR_ANSWER_MS = 15_000
 
 /**
  * Queries the supervisor and the validators of a local testnet, with timeouts of seconds, and
- * returns its status and health. @throws {LocalError} when there is no such testnet, or its state
- * is damaged.
+ * returns its status and health.
+ * @throws {LocalError} when there is no such testnet, or its state is damaged.
  */
 export async function observeTestnet(place: LocalPlace, name: string): Promise<ObservedStatus> {
   const folder = knownFolder(place, name)

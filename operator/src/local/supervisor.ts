@@ -68,8 +68,8 @@ export class Supervisor {
   }
 
   /**
-   * Starts supervising, after stopping processes that an earlier supervisor left behind. @throws
-   * {LocalError} when another program uses a port of this testnet.
+   * Starts supervising, after stopping processes that an earlier supervisor left behind.
+   * @throws {LocalError} when another program uses a port of this testnet.
    */
   async start(): Promise<void> {
     await endProcesses(processesIn(this.#state), ORPHAN_GRACE_MS)

@@ -90,8 +90,8 @@ export async function statusOf(
 }
 
 /**
- * The stored Testnet document of a local testnet; null when there is none of that name. @throws
- * {LocalError} when its state is damaged.
+ * The stored Testnet document of a local testnet; null when there is none of that name.
+ * @throws {LocalError} when its state is damaged.
  */
 export function documentOf(place: LocalPlace, name: string): Testnet | null {
   if (!testnetNames(place.home).includes(name)) return null

@@ -38,8 +38,8 @@ export interface Runner {
   /** Prepares for validators that will be started soon. */
   warmUp(): void
   /**
-   * Starts a validator. The folder of `logFile` must exist. @throws {LocalError} when no process
-   * can be started.
+   * Starts a validator. The folder of `logFile` must exist.
+   * @throws {LocalError} when no process can be started.
    */
   start(files: { configFile: string; logFile: string }, listener: RunListener): ValidatorRun
   /** Stops the runner's shared process, if it has one and no validator runs in it. */

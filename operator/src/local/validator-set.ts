@@ -246,8 +246,8 @@ export class ValidatorSet {
   }
 
   /**
-   * Suspends a validator for the fault `by`, until all such faults have resumed it. @throws
-   * {LocalError} when it does not run.
+   * Suspends a validator for the fault `by`, until all such faults have resumed it.
+   * @throws {LocalError} when it does not run.
    */
   pause(by: string, validator: number): ProcessIdentity {
     const seat = this.#seatOf(validator)

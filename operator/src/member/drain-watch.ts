@@ -25,7 +25,8 @@ export class Trusts {
 
   /**
    * Fetches and caches a network's verified genesis; null if this validator sent a wrong one. It is
-   * asked only after all earlier ones have failed. @throws RpcCallError
+   * asked only after all earlier ones have failed.
+   * @throws RpcCallError
    */
   of(networkId: string, client: Client): Promise<GenesisTrust | null> {
     const earlier = this.#known.get(networkId)

@@ -43,8 +43,8 @@ interface PodLine {
 }
 
 /**
- * Summarises a set's pods from the API server's cache, which may be slightly stale. @throws
- * ApiError
+ * Summarises a set's pods from the API server's cache, which may be slightly stale.
+ * @throws ApiError
  */
 export async function surveyPods(
   client: ApiClient,

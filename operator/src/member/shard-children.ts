@@ -171,8 +171,8 @@ export class ShardChildren {
 }
 
 /**
- * Turns an API error for one child into a problem that lets the others proceed. @throws any other
- * error
+ * Turns an API error for one child into a problem that lets the others proceed.
+ * @throws any other error
  */
 function refusalOf(shard: Shard, { kind }: KubernetesObject, error: unknown): PodProblem {
   if (isWithoutNodePort(error)) return nodePortsExhausted(shard, error.message)

@@ -40,8 +40,8 @@ export function goldenTestnet(spec: object = {}): Testnet {
 }
 
 /**
- * The Kubernetes objects of the first shard of an example testnet, in the order of creation. @param
- * spec fields that replace those of the example.
+ * The Kubernetes objects of the first shard of an example testnet, in the order of creation.
+ * @param spec fields that replace those of the example.
  */
 export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
   const testnet = goldenTestnet(spec)

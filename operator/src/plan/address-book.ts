@@ -29,7 +29,8 @@ export interface PartFound {
 }
 
 /**
- * Builds an address book. @param port `address` for the gateways' peer ports, `http` for their RPC.
+ * Builds an address book.
+ * @param port `address` for the gateways' peer ports, `http` for their RPC.
  */
 export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'http'): AddressBook {
   const remote = parts.filter(({ isHere }) => !isHere)

@@ -59,7 +59,9 @@ export function planCutCheck(
   return { generation: serving, result, message, held: isHeld ? { from, to } : null }
 }
 
-/** Milliseconds until the check of a held predecessor should run; infinite once it has an answer. */
+/**
+ * Milliseconds until the check of a held predecessor should run; infinite once it has an answer.
+ */
 export function cutCheckDueInMs(record: CutRecord | undefined, nowMs: number): number {
   if (record === undefined || record.result === 'Pending') return 0
   if (record.result !== 'NotChecked') return Number.POSITIVE_INFINITY

@@ -38,8 +38,8 @@ type LoadSpan = Pick<LoadResult, 'startedAt' | 'elapsedMs' | 'interrupted'>
 
 /**
  * Turns the outcomes of a load test's faults into marks for the report's timeline, and sentences on
- * how they deviated from the plan. Pure. @param courses one for each fault; null for one that was
- * deleted without a trace.
+ * how they deviated from the plan. Pure.
+ * @param courses one for each fault; null for one that was deleted without a trace.
  */
 export function accountOfFaults(
   faults: readonly FaultPlan[],

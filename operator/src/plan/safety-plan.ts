@@ -16,7 +16,9 @@ export interface SafetySnapshot {
     NonNullable<LoadTestSnapshot['testnet']>,
     'generation' | 'isInherited'
   > | null
-  /** The generation whose ledger is to be checked; null when a load's Job, which names it, is gone. */
+  /**
+   * The generation whose ledger is to be checked; null when a load's Job, which names it, is gone.
+   */
   readonly loaded: number | null
   /** The Job of the check's name. */
   readonly job: ObservedJob | null

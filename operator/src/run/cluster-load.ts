@@ -57,7 +57,8 @@ export interface Follower {
 /**
  * Polls a LoadTest until it has a verdict, through outages of the API server or the operator. It
  * deletes a LoadTest that no operator picks up, so that it cannot start unexpectedly later.
- * @returns its last status, or why there is none. @throws the signal's `AbortError`.
+ * @returns its last status, or why there is none.
+ * @throws the signal's `AbortError`.
  */
 export async function followLoadTest(
   cluster: UserCluster,

@@ -20,8 +20,8 @@ export async function listResults(cluster: UserCluster): Promise<readonly Stored
 
 /**
  * Resolves a name to a stored result: the result of that name, that of the LoadTest of that name,
- * or else the newest of the LoadTests that had this name or were generated from it. @returns the
- * result's name, or the reason why there is none.
+ * or else the newest of the LoadTests that had this name or were generated from it.
+ * @returns the result's name, or the reason why there is none.
  */
 export async function findResult(
   cluster: UserCluster,
@@ -45,8 +45,8 @@ export async function findResult(
 }
 
 /**
- * Reads a load test's result from its ConfigMap. @throws {ClusterError} when it is gone, or has a
- * format that this version cannot read.
+ * Reads a load test's result from its ConfigMap.
+ * @throws {ClusterError} when it is gone, or has a format that this version cannot read.
  */
 export async function readResult(cluster: UserCluster, name: string): Promise<LoadResult> {
   const map = await cluster.find(RESOURCES.configMaps, name)

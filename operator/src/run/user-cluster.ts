@@ -17,8 +17,8 @@ export class UserCluster {
   readonly #client: ApiClient
 
   /**
-   * Connects by the chosen kubeconfig and context. @throws {AccessError} without a usable
-   * kubeconfig, or for an unknown context.
+   * Connects by the chosen kubeconfig and context.
+   * @throws {AccessError} without a usable kubeconfig, or for an unknown context.
    */
   constructor(choice: ClusterChoice) {
     const { access, context, namespace } = contextAccess(choice)

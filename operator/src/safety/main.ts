@@ -4,9 +4,9 @@ import { checkMounted } from './check-mounted.ts'
 import { SafetyPod } from './safety-pod.ts'
 
 /*
- * The program of the safety check after a LoadTest or a resharding. It prints its outcome for people
- * and for the operator, and exits with 0 whatever it found: another exit code says that it could
- * not run.
+ * The program of the safety check after a LoadTest or a resharding. It prints its outcome for
+ * people and for the operator, and exits with 0 whatever it found: another exit code says that it
+ * could not run.
  */
 const VARIABLE = 'SHARDNET_SAFETY'
 
