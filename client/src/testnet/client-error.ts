@@ -40,14 +40,20 @@ export interface ErrorDetails {
   readonly cause?: unknown
 }
 
-/** Every failure of `connect` and of a `Testnet`. Its message has no text of a validator's. */
+/**
+ * The error that `connect` and every method of a `Testnet` throw. Its message never contains text
+ * that a validator chose.
+ */
 export class ClientError extends Error {
   override readonly name = 'ClientError'
   readonly code: ClientErrorCode
   readonly problems: readonly Problem[]
-  /** The last known state; null if nothing was signed. Unless that is final, it may yet execute. */
+  /**
+   * The transaction's last known state; null if nothing was signed. Unless that state is final, the
+   * transaction may still execute.
+   */
   readonly transaction: TransactionState | null
-  /** The same of a deal, with all of its locks. */
+  /** The deal's last known state, with all of its locks; null if the call made no deal. */
   readonly deal: DealState | null
 
   constructor(code: ClientErrorCode, message: string, details: ErrorDetails = {}) {

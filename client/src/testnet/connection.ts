@@ -12,7 +12,7 @@ import { ClientError } from './client-error.ts'
 import { type AddressMap, Directory } from './directory.ts'
 import { Network } from './network.ts'
 
-/** The addresses of the largest committee, each of the greatest length. */
+/** Maximum size of an answer with endpoints: the largest committee with the longest addresses. */
 const ENDPOINTS_BYTES_MAX = 262_144
 const STAGGER_MS = 1_000
 
@@ -27,7 +27,10 @@ export interface ConnectionOptions {
   readonly bls: Pick<Trust, 'verifyAggregate'> | undefined
 }
 
-/** The network of a testnet that serves. Another takes its place only on the proof of its own. */
+/**
+ * Tracks the network that currently serves a testnet. It switches to a successor only when the
+ * present network has certified the handover.
+ */
 export class Connection {
   readonly #options: ConnectionOptions
   readonly #predecessors = new Set<string>()
@@ -101,7 +104,10 @@ export class Connection {
     })
   }
 
-  /** The proof comes first, so nobody makes us download a genesis of their choice. */
+  /**
+   * Switches to a successor. The proof is verified first, so nobody makes us download a genesis of
+   * their choice.
+   */
   async #succeed(
     old: Network,
     url: string,

@@ -16,25 +16,30 @@ const DEADLINE_HEIGHTS = 800
 
 /** An atomic transfer among several parties in any shards: all payers pay, or nobody does. */
 export interface DealOrder<Payer = AddressLike> {
-  /** 2 to 16 different accounts. The first one's shard decides. */
+  /** The payers: 2 to 16 different accounts. The first one's shard decides the deal. */
   readonly payers: readonly Party<Payer>[]
-  /** 1 to 16, with the same sum. */
+  /** The payees: 1 to 16, whose amounts have the same sum as the payers'. */
   readonly payees: readonly Party[]
-  /** The last height of that shard at which it may settle; by default 800 above the present one. */
+  /**
+   * The last height of the first payer's shard at which the deal may settle; by default 800 above
+   * the present one.
+   */
   readonly deadline?: number | undefined
 }
 
-/** The terms that every payer signs. It is plain JSON, to be sent to the other payers. */
+/**
+ * The terms of a deal, which every payer signs. It is plain JSON, to be sent to the other payers.
+ */
 export interface DealProposal {
-  /** 64 hexadecimal digits, the hash of the rest. */
+  /** The deal's id: the hash of the other fields, as 64 hexadecimal digits. */
   readonly id: string
   readonly networkId: string
   readonly payers: readonly { readonly account: string; readonly amount: number }[]
   readonly payees: readonly { readonly account: string; readonly amount: number }[]
   readonly deadline: number
-  /** The first payer must not use it for anything else. */
+  /** The nonce of the first payer's lock, which that payer must not use for anything else. */
   readonly firstNonce: number
-  /** Hexadecimal text. */
+  /** The payload that the terms include, as hexadecimal text. */
   readonly payload: string
 }
 
@@ -47,7 +52,7 @@ export function parseDealParties(order: DealOrder, problems: Problem[]): Parties
   const payees = parseParties('payees', order.payees, [1, PAYEES_MAX], problems)
   // What follows would only repeat the problems of the lists.
   if (problems.length > before) return { payers, payees }
-  const [paid, received] = [sumOf(payers), sumOf(payees)]
+  const [paid, received] = [totalAmountOf(payers), totalAmountOf(payees)]
   if (paid > Number.MAX_SAFE_INTEGER) problems.push(problemOf('payers', 'a sum below 2^53', paid))
   else if (paid !== received)
     problems.push(problemOf('payees', `the sum of the payers, ${paid}`, received))
@@ -116,6 +121,6 @@ export function parseProposal(proposal: DealProposal, problems: Problem[]): Deal
   return terms
 }
 
-function sumOf(parties: readonly Payee[]): number {
+function totalAmountOf(parties: readonly Payee[]): number {
   return parties.reduce((sum, { amount }) => sum + amount, 0)
 }

@@ -27,9 +27,11 @@ import type { DealDecision, DealState, TransactionState } from './states.ts'
 
 const RETRY_MS = 200
 
-/** A deal whose payers' keys are all here. */
+/**
+ * An order for a deal (an atomic transfer of several parties) that includes the keys of all payers.
+ */
 export interface WholeDeal extends DealOrder<Account> {
-  /** Of each lock; by default the least, 100. */
+  /** The fee of each payer's lock transaction; by default the minimum, 100. */
   readonly fee?: number | undefined
 }
 
@@ -79,7 +81,9 @@ export function parseLock(
   }
 }
 
-/** A deal's id begins with the slot of its first payer, whose shard decides. */
+/**
+ * Waits for a deal's decision. Its id begins with the slot of its first payer, whose shard decides.
+ */
 export async function awaitDecision(
   context: Context,
   network: Network,
@@ -162,7 +166,7 @@ export async function settle(
   return current()
 }
 
-/** The decision tells what became of the money, also where a lock's own outcome is lost. */
+/** Ignores a lock's unknown outcome, since the decision tells what became of the money. */
 function unlessResharded(error: unknown): void {
   if (Reflect.get(Object(error), 'code') !== 'unknownOutcome') throw error
 }

@@ -49,7 +49,10 @@ export async function deliver(context: Context, copy: Copy, notify: Notify): Pro
   return ending
 }
 
-/** Goes on for ever unless f + 1 refuse: one that accepts may be cut off, or lie. */
+/**
+ * Offers the transaction to one validator after the other. It goes on unless f + 1 refuse it, since
+ * one that accepts may be cut off, or lie.
+ */
 async function submit(
   { signal, progress }: Context,
   { survey, bytes }: Copy,
@@ -129,8 +132,9 @@ async function watch(context: Context, copy: Copy, notify: Notify): Promise<Fina
 }
 
 /**
- * The tag says when to ask for the id, and no more: whoever has the payer's key, which is public
- * for a funded account, can give another transaction the same tag.
+ * Asks one validator what became of a transaction. The tag only says when to ask for the id:
+ * whoever has the payer's key, which is public for a funded account, can give another transaction
+ * the same tag.
  */
 async function verdictAt(
   validator: Validator,

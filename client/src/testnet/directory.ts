@@ -15,7 +15,7 @@ interface Claims {
   readonly entryPoints: readonly string[]
 }
 
-/** Beside the caller's own URLs: so many are remembered, and so many asked or tried at a time. */
+/** Maximum number of URLs that are remembered beside the caller's own. */
 const STRANGERS_MAX = 8
 const DRAWN = 2
 /** The hosts that mean this machine, as a `URL` writes them; also IPv4 ones within IPv6. */
@@ -60,7 +60,9 @@ export class Directory {
     }
   }
 
-  /** What it has said stays: the validators that it named may well be there. */
+  /**
+   * Records that a URL did not answer. The addresses that it named are kept, as they may be valid.
+   */
   noteSilence(url: string): void {
     if (this.#claims.has(url)) this.#silent.add(url)
   }

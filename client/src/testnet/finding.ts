@@ -13,7 +13,9 @@ import { proveTransaction } from './proving.ts'
 import { signedState } from './sending.ts'
 import type { TransactionState } from './states.ts'
 
-/** A receipt has the transaction itself, and with it the shard, the tag and the payees. */
+/**
+ * Follows a transaction from its id alone. Its receipt supplies the shard, the tag and the payees.
+ */
 export async function find(
   context: Context,
   id: Hash,

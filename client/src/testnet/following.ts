@@ -10,7 +10,7 @@ const UNSETTLED: ReadonlySet<string> = new Set(['AHEAD', 'UNKNOWN'])
 /** Results that use no nonce, so that another copy may have had an effect. */
 export const INCONCLUSIVE: ReadonlySet<string> = new Set(['EXPIRED', 'STALE', 'STOPPED'])
 
-/** A resharding is decided only when no money is under way. */
+/** The status of a credit after a resharding, which is decided only when no money is under way. */
 const DELIVERED = { status: 'delivered', height: null } as const
 
 /** Takes each new state of a transaction. */

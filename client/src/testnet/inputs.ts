@@ -8,27 +8,28 @@ const FEE_MAX = 2 ** 32 - 1
 
 /** An account with its key. It stays the same across reshardings. */
 export interface Account {
-  /** 64 hexadecimal digits. */
+  /** The account's address, as 64 hexadecimal digits. */
   readonly address: string
   /** The first two bytes of the address, which decide its shard. */
   readonly slot: number
   readonly key: SigningKey
 }
 
-/** 32 bytes, as such or as 64 hexadecimal digits. */
+/** An address, a cell key or an id: 32 bytes, or 64 hexadecimal digits. */
 export type Key = string | Uint8Array
-/** An address, or anything that has one. */
+/** An address, or an object with an `address` field, such as an account. */
 export type AddressLike = Key | { readonly address: Key }
 
-/** Who pays or gets an amount. */
+/** A payer or a payee of a deal, with its amount. */
 export interface Party<Who = AddressLike> {
   readonly account: Who
-  /** From 1 to 2^53 - 1. */
+  /** The amount that it pays or receives, from 1 to 2^53 - 1. */
   readonly amount: number | bigint
 }
 
 /**
- * The account of a key. It exists once somebody has paid it.
+ * Creates the `Account` (address and signing key) for a secret. The account exists on the ledger
+ * once somebody has paid it.
  * @param secret 32 random bytes, or a key that signs by itself.
  * @param slot by default the first two bytes of the public key.
  * @throws ClientError for a secret of another length, or a slot above 65,535.
@@ -42,12 +43,18 @@ export function accountOf(secret: Key | SigningKey, slot?: number): Account {
   return { address: hexOf(addressOf(own, key.publicKey)), slot: own, key }
 }
 
-/** The key of a named cell in an account's slot, so in its shard after any resharding too. */
+/**
+ * Derives the key of a named cell. It lies in the account's slot, and so in the account's shard
+ * even after a resharding.
+ */
 export function cellOf(account: Pick<Account, 'slot'>, name: string): string {
   return hexOf(cellKeyOf(account.slot, new TextEncoder().encode(name)))
 }
 
-/** These parsers add to `problems`, and then return a value that nobody may use. */
+/**
+ * Parses 32 bytes. Like the parsers below, it adds errors to `problems` and then returns a
+ * placeholder.
+ */
 export function parseKey(path: string, given: unknown, problems: Problem[]): Uint8Array {
   const key: unknown = Reflect.get(Object(given), 'address') ?? given
   if (key instanceof Uint8Array && key.length === ADDRESS_BYTES) return key
@@ -99,14 +106,14 @@ export function parseParties(
   }))
 }
 
-/** An address alone is the usual mistake. */
+/** Checks that a payer has a signing key. Passing only an address is the usual mistake. */
 export function checkPayer(path: string, given: unknown, problems: Problem[]): void {
   if (typeof Reflect.get(Object(Reflect.get(Object(given), 'key')), 'sign') !== 'function')
     problems.push(problemOf(path, 'an account with its key', 'none'))
 }
 
-/** @throws ClientError for anything but 32 bytes. */
-export function keyOf(path: string, given: AddressLike): Uint8Array {
+/** Parses an address, a cell key or an id. @throws ClientError for anything but 32 bytes. */
+export function requireKey(path: string, given: AddressLike): Uint8Array {
   const problems: Problem[] = []
   const key = parseKey(path, given, problems)
   refuseProblems(problems)

@@ -7,7 +7,7 @@ import type { GenesisTrust } from '../proofs/commit-proof.ts'
 import type { Directory } from './directory.ts'
 import { type Access, Validator } from './validator.ts'
 
-/** Between two questions for new configurations where validators do not move. */
+/** Interval between polls for new configurations in a network whose validators do not move. */
 const KEYS_CHECK_MS = 60_000
 /** By how much the local clock may be ahead of the validators' clocks. */
 const CLOCK_SKEW_MS_MAX = 60_000
@@ -38,7 +38,7 @@ export class Network {
     this.#access = { ...access, networkId: this.id }
   }
 
-  /** f + 1: among so many validators of a shard, one is honest. */
+  /** The number of equal answers that are needed, f + 1, so that one of them is honest. */
   get needed(): number {
     return faultyMaxOf(this.genesis.validatorsPerShard) + 1
   }
@@ -47,7 +47,7 @@ export class Network {
     return shardOfKey(key, this.genesis.shards)
   }
 
-  /** The newest one that is proved. */
+  /** The number of the newest configuration that has been proved. */
   get configuration(): number {
     return this.trust.configurations.newest
   }
@@ -59,8 +59,8 @@ export class Network {
   }
 
   /**
-   * Under the newest configuration. If the shard has yet to apply it, at most f of these are not
-   * there, so f + 1 honest ones are. A member that stays is the same object as before.
+   * A shard's committee under the newest configuration. If the shard has yet to apply that, at most
+   * f of these are not there, so f + 1 honest ones are. A member that stays keeps its object.
    */
   committee(shard: number): readonly Validator[] {
     const { configuration, trust } = this

@@ -3,7 +3,7 @@ import { NONCE_WINDOW } from '@shardnet/protocol/wire'
 /** An account's window of nonces, as one validator reports it. */
 export interface NonceWindow {
   readonly nonceBase: number
-  /** Bit i: `nonceBase + i` is used. */
+  /** The used nonces of the window: bit i is set if `nonceBase + i` is used. */
   readonly nonceBitmap: bigint
 }
 
@@ -63,7 +63,7 @@ export class Nonces {
     this.#taken.add(nonce)
   }
 
-  /** For a nonce that is not known to be used. Of two transactions with it, one executes. */
+  /** Frees a nonce that is not known to be used. Of two transactions with it, only one executes. */
   release(nonce: number): void {
     this.#taken.delete(nonce)
   }

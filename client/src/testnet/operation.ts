@@ -4,16 +4,19 @@ import type { DealState, TransactionState } from './states.ts'
 
 const TIMEOUT_MS = 60_000
 
-/** What ends a call early. Either way it throws a `ClientError` with all that is known. */
+/**
+ * The abort signal and the timeout of a call. If either fires, the call throws a `ClientError` with
+ * the last known state.
+ */
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined
-  /** For the whole call; a minute by default. */
+  /** Timeout of the whole call, in milliseconds; a minute by default. */
   readonly timeoutMs?: number | undefined
 }
 
 /** What one call knows so far, for its error. */
 export interface Progress {
-  /** Completes "waited for". */
+  /** What the call is waiting for, as words that complete "timed out while waiting for". */
   waitsFor: string
   /** Why f + 1 validators do not take the transaction for now. */
   refusal?: string | undefined

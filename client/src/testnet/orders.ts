@@ -16,21 +16,24 @@ import type { Order } from './sending.ts'
 export interface TransferOrder {
   readonly from: Account
   readonly to: AddressLike
-  /** From 1 to 2^53 - 1. */
+  /** The amount to pay, from 1 to 2^53 - 1. */
   readonly amount: number | bigint
-  /** 1 by default. A fee above the payer's balance takes the whole balance. */
+  /** The fee, 1 by default. A fee above the payer's balance takes the whole balance. */
   readonly fee?: number | undefined
 }
 
 /** The value of a cell, at most 128 bytes; text stands for its UTF-8. Empty: there is no cell. */
 export type CellValue = string | Uint8Array
 
-/** An operation on a cell of the payer's shard, in the order of all others on that cell. */
+/**
+ * A `get`, `put` or `compareAndSet` on a cell (a key-value register) of the payer's shard. It is
+ * ordered with all other operations on that cell.
+ */
 export type CellOrder = {
   readonly from: Account
-  /** See `cellOf`. */
+  /** The cell's key, as `cellOf` derives it. */
   readonly cell: Key
-  /** By default 1 for a `get`, and else 100, which a new cell costs. */
+  /** The fee: by default 1 for a `get`, and otherwise 100, which is the cost of a new cell. */
   readonly fee?: number | undefined
 } & (
   | { readonly kind: 'get' }

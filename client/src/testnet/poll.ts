@@ -8,7 +8,7 @@ import type { Network } from './network.ts'
 import type { Progress } from './operation.ts'
 import type { Validator } from './validator.ts'
 
-/** Between two requests to one validator; a large committee is asked less often. */
+/** The pause between two requests to one validator. A large committee is polled less often. */
 const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
 const LOOK_EVERY_MS = 1_000
 /** How long a question that wants many answers waits for the slow ones. */
@@ -40,7 +40,7 @@ export interface Heard<Answer> {
 export interface Question<Answer, Result> {
   readonly network: Network
   readonly shard: number
-  /** Completes "waited for". */
+  /** What is asked for, as words that complete "timed out while waiting for". */
   readonly subject: string
   /**
    * What happens when fewer than f + 1 answer: `fail`, or `wait` for them, or `outlive`, which also
@@ -56,7 +56,7 @@ export interface Question<Answer, Result> {
   readonly believesNobody?: boolean
   /** Null for a validator that has nothing to say yet. */
   ask(validator: Validator, signal: AbortSignal): Promise<Answer | null>
-  /** Undefined to go on. */
+  /** Returns the result once the answers suffice, or undefined to keep polling. */
   decide(heard: Heard<Answer>): Result | undefined
 }
 

@@ -12,9 +12,11 @@ import { firstOf, pause, shuffled } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { type Context, locate, poll } from './poll.ts'
-import { type AccountState, type Agreed, textOf } from './reading.ts'
+import { type AccountState, type Agreed, comparisonKeyOf } from './reading.ts'
 
-/** Until another validator, or another shard, is asked beside one that has not answered. */
+/**
+ * The wait before another validator, or another shard, is asked beside one that has not answered.
+ */
 const STAGGER_MS = { validator: 1_500, shard: 100 }
 
 /** An answer that is not what was wanted, as the failure of an attempt. */
@@ -56,7 +58,8 @@ export async function proveState<Fact, Value extends AccountState | Uint8Array |
   const prove = async (source: ProofSource) => {
     const proved = await prover.verify(key, network.trust, { ...source, ageMsMax })
     if (proved.kind === 'invalid') throw new Unproved(proved)
-    const isSame = agreed !== null && textOf(prover.valueOf(proved)) === textOf(agreed.value)
+    const isSame =
+      agreed !== null && comparisonKeyOf(prover.valueOf(proved)) === comparisonKeyOf(agreed.value)
     if (isSame || proved.header.executed.height >= floor) return proved
     throw new Unproved(invalid('tooOld', 'the validator is behind its shard'))
   }
@@ -69,7 +72,9 @@ export async function proveState<Fact, Value extends AccountState | Uint8Array |
   return attempt()
 }
 
-/** An id does not show its shard, so without one all are asked. */
+/**
+ * Proves a transaction's result. An id does not show its shard, so without `only` all are asked.
+ */
 export async function proveTransaction(
   context: Context,
   id: Hash,

@@ -5,12 +5,15 @@ import { followConfigurations, type Proved } from '../proofs/light-client.ts'
 import type { Network } from './network.ts'
 import { type Context, locate, poll } from './poll.ts'
 
-/** The distributed randomness of one configuration, and the seats that follow from it. */
+/**
+ * The random value that the validators generated for one configuration, and the committees that
+ * follow from it.
+ */
 export interface RandomnessFact {
   readonly configuration: number
-  /** 32 bytes as hexadecimal text. */
+  /** The random value: 32 bytes as hexadecimal text. */
   readonly randomness: string
-  /** By shard and seat, validator ids such as `1/3`. */
+  /** The id of the validator in each seat, such as `1/3`, by shard and seat. */
   readonly committees: readonly (readonly string[])[]
 }
 

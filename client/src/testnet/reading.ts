@@ -24,7 +24,7 @@ export interface Agreed<Value> {
 export interface Survey {
   readonly network: Network
   readonly shard: number
-  /** An honest validator has executed it. */
+  /** A height that an honest validator has executed. */
   readonly height: number
   /** One from each validator that knows the account, at least f + 1. */
   readonly windows: readonly NonceWindow[]
@@ -58,8 +58,8 @@ export function readCell(context: Context, key: Uint8Array): Promise<Agreed<Uint
   })
 }
 
-/** Equal for equal accounts, and for equal values of cells. */
-export function textOf(value: AccountState | Uint8Array | null): string {
+/** A text for comparing states: it is equal for equal accounts, and for equal values of cells. */
+export function comparisonKeyOf(value: AccountState | Uint8Array | null): string {
   if (value === null || value instanceof Uint8Array) return value === null ? '-' : hexOf(value)
   return `${value.balance} ${value.nonceBase} ${value.nonceBitmap}`
 }
@@ -99,7 +99,7 @@ async function read<Value extends AccountState | Uint8Array | null>(
           vouchedOf(heights, network.needed),
         ))
         const fresh = live.filter(({ height }) => height >= least)
-        const group = agreeing(fresh, network.needed, ({ value }) => textOf(value))
+        const group = agreeing(fresh, network.needed, ({ value }) => comparisonKeyOf(value))
         return group?.reduce((a, b) => (b.height < a.height ? b : a))
       },
     })

@@ -11,7 +11,7 @@ import type { Context } from './poll.ts'
 import { type Survey, survey } from './reading.ts'
 import type { TransactionState } from './states.ts'
 
-/** A transaction is valid for between this many heights and twice as many. */
+/** A transaction is valid for a random number of heights, from this to twice this. */
 const VALID_HEIGHTS = 2_000
 const SALT_BYTES = 8
 const RETRY_MS = 200
@@ -56,7 +56,7 @@ class Sending {
   readonly #order: Order
   readonly #report: Report
   #state: TransactionState | null = null
-  /** Held, and not known to be used. */
+  /** The nonce that this send holds, while it is not known to be used. */
   #nonce: number | null = null
   #collisions = 0
 
@@ -77,7 +77,7 @@ class Sending {
     }
   }
 
-  /** Null if there has to be another. */
+  /** Signs and delivers one copy. Returns null if another attempt is needed. */
   async #attempt(): Promise<TransactionState | null> {
     const { bound, nonces } = this.#order
     const found = await this.#survey()
@@ -134,7 +134,9 @@ class Sending {
     return this.#order.bound?.nonce === undefined ? null : dropped
   }
 
-  /** A successor inherits the nonces, so one that is free there was not used before. */
+  /**
+   * Checks that a nonce is free in the successor, which inherits nonces: then it was never used.
+   */
   async #mustBeUnused(nonce: number): Promise<void> {
     for (; ; await pause(RETRY_MS, this.#context.signal)) {
       const found = await this.#survey()

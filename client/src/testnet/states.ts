@@ -1,5 +1,5 @@
 /**
- * Where a transaction stands. All but the first two are the word of f + 1 validators.
+ * The status of a transaction. All but the first two are confirmed by f + 1 validators.
  * - `signed`: it may have reached a validator.
  * - `accepted`: one validator says that it has it.
  * - `paused`: its shard has stopped for a resharding.
@@ -17,12 +17,13 @@ export type TransactionStatus =
   | 'dropped'
   | 'inconclusive'
 
-/** The money of a transfer or a deal on its way into one other shard. */
+/** The status of the money that a transfer or a deal pays to the payees in one other shard. */
 export interface Credit {
   readonly shard: number
-  /** Of the transaction's payees, those in that shard. */
+  /** The number of the transaction's payees in that shard. */
   readonly payees: number
   /**
+   * What became of the money.
    * - `pending`: the money is not known to have arrived.
    * - `credited`: every one of these payees has it.
    * - `forfeited`: the shard is full, and its fee account got the money of a payee without account.
@@ -30,59 +31,74 @@ export interface Credit {
    *   which.
    */
   readonly status: 'pending' | 'credited' | 'forfeited' | 'delivered'
-  /** Null while `pending`, and if `delivered`. */
+  /** The height at which the money arrived in that shard; null if `pending` or `delivered`. */
   readonly height: number | null
 }
 
-/** All that is known of a transaction. It is plain JSON, which `follow` takes again. */
+/**
+ * All that the client knows of a transaction. It is plain JSON, and can be passed to `follow`
+ * later.
+ */
 export interface TransactionState {
   /** 64 hexadecimal digits. */
   readonly id: string
   readonly networkId: string
-  /** The payer's. */
+  /** The payer's shard. */
   readonly shard: number
-  /** Null if `follow` was given only an id. */
+  /** The payer's nonce; null if `follow` was given only an id. */
   readonly nonce: number | null
-  /** Its name in commit events; null likewise. */
+  /** The short tag that identifies it in commit events; null if `follow` was given only an id. */
   readonly tag: string | null
-  /** No block up to this height can have it; null likewise. */
+  /**
+   * The shard's height when it was signed, so no block up to there has it; null if `follow` was
+   * given only an id.
+   */
   readonly signedAtHeight: number | null
   readonly status: TransactionStatus
   /** `OK`, another result such as `INSUFFICIENT`, or a refusal; null while there is none. */
   readonly result: string | null
-  /** Of the block that executed it. */
+  /** The height of the block that executed it; null until then. */
   readonly height: number | null
   readonly blockHash: string | null
-  /** What a `get` read, as hexadecimal text, empty if there is no such cell; else null. */
+  /**
+   * The value that a `get` read, as hexadecimal text, and empty if there is no such cell. Null for
+   * other transactions.
+   */
   readonly read: string | null
-  /** One for each other shard with a payee; none after a result other than `OK`. */
+  /**
+   * The status of the payment in each other shard with a payee; empty after a result other than
+   * `OK`.
+   */
   readonly credits: readonly Credit[]
-  /** Of the dropped transactions that this one replaces, oldest first. */
+  /** The ids of the dropped transactions that this one replaces, oldest first. */
   readonly earlierIds: readonly string[]
 }
 
 /** How a deal ended, as f + 1 validators of the first payer's shard report it. */
 export interface DealDecision {
-  /** `TIMED_OUT` comes before the deadline in a resharding, or if newer deals displaced it. */
+  /**
+   * How the deal ended. It can be `TIMED_OUT` before its deadline, in a resharding or if newer
+   * deals displaced it.
+   */
   readonly decision: 'SETTLED' | 'REFUSED' | 'TIMED_OUT'
   readonly height: number
 }
 
-/** All that is known of a deal. */
+/** All that the client knows of a deal: its decision, its payers' locks and its credits. */
 export interface DealState {
   /** 64 hexadecimal digits. */
   readonly id: string
-  /** The first payer's, of which `deadline` and `height` are. */
+  /** The first payer's shard, to which `deadline` and `height` refer. */
   readonly shard: number
   readonly deadline: number
-  /** Null while it is open, and for good if the first lock was refused. */
+  /** How the deal ended. Null while it is open, and permanently if the first lock was refused. */
   readonly decision: DealDecision['decision'] | null
   readonly height: number | null
-  /** By payer; null for one that was not signed. */
+  /** The state of each payer's lock transaction; null for one that was not signed. */
   readonly locks: readonly (TransactionState | null)[]
   /**
-   * Of a settled deal, one for each other shard with a payee, and one for its own shard unless the
-   * payees there were `credited`.
+   * The status of a settled deal's payments: one for each other shard with a payee, and one for its
+   * own shard unless the payees there were `credited`.
    */
   readonly credits: readonly Credit[]
 }

@@ -20,7 +20,7 @@ import {
   accountOf,
   type AddressLike,
   type Key,
-  keyOf,
+  requireKey,
   parseKey,
   parseWhole,
 } from './inputs.ts'
@@ -42,29 +42,32 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly networkId?: string | undefined
   /**
-   * Turns a `host:port` that a validator names into a URL that can be reached from here. Null
-   * passes it over; calls to that validator are then forwarded by another.
+   * Turns a `host:port` that a validator names into a URL that can be reached from here. Return
+   * null to skip the address; another validator then forwards the calls.
    */
   readonly mapAddress?: AddressMap | undefined
-  /** In place of the global `fetch`, for instance to add a header for a proxy. */
+  /** The `fetch` to use instead of the global one, for instance to add a header for a proxy. */
   readonly fetch?: typeof fetch | undefined
-  /** In place of BLS in JavaScript, which is slow for a long chain of configurations. */
+  /**
+   * A BLS verifier to use instead of the one in JavaScript, which is slow for a long chain of
+   * configurations.
+   */
   readonly bls?: ConnectionOptions['bls']
 }
 
-/** Options of a call that sends. */
+/** Options of a call that sends a transaction or a deal. */
 export interface SendOptions<State = TransactionState> extends CallOptions {
-  /** Gets every new state, the first one before anything is sent. */
+  /** Is called with every new state, the first time before anything is sent. */
   readonly onProgress?: ((state: State) => void) | undefined
 }
 
 /** Options of the proof of an account or a cell. */
 export interface ProofOptions extends CallOptions {
-  /** Greatest age of the block that proves it, by the local clock; a minute by default. */
+  /** Maximum age of the block that proves the value, by the local clock; a minute by default. */
   readonly ageMsMax?: number | undefined
 }
 
-/** The layout of a network, from its genesis. */
+/** The id, the size and the funded accounts of a network, from its genesis. */
 export interface Layout {
   /** The hash of the genesis. A resharding changes it. */
   readonly networkId: string
@@ -72,12 +75,14 @@ export interface Layout {
   readonly validatorsPerShard: number
   /** f, the number of faulty validators that a shard tolerates. */
   readonly faultyMax: number
-  /** The accounts that the first generation funded. */
+  /**
+   * The number of accounts that the first generation funded: `perShard` in each of its `shards`.
+   */
   readonly accounts: { readonly shards: number; readonly perShard: number }
 }
 
 /**
- * Finds a whole testnet from the URL of any of its validators, or from several.
+ * Connects to a testnet, and discovers all its validators from the URL of one or several.
  * @param url http or https, with a path or without; or `host:port`.
  * @throws ClientError
  * @example
@@ -109,8 +114,8 @@ export function connect(
 }
 
 /**
- * A whole testnet, across reshardings. What it reports is the signed word of f + 1 validators of a
- * shard, or proved. Nothing runs between calls, so there is nothing to close.
+ * The client of a whole testnet, which follows it across reshardings. What it reports is signed by
+ * f + 1 validators of a shard, or proved. Nothing runs between calls, so there is nothing to close.
  * Every method throws only `ClientError`.
  */
 export class Testnet {
@@ -122,7 +127,7 @@ export class Testnet {
     this.#connection = connection
   }
 
-  /** Of the network that serves, as far as the calls so far have shown. */
+  /** The layout of the network that currently serves the testnet, as last seen by this client. */
   get layout(): Layout {
     const { id, genesis, needed } = this.#connection.network
     const { shards, validatorsPerShard } = genesis
@@ -130,14 +135,14 @@ export class Testnet {
     return { networkId: id, shards, validatorsPerShard, faultyMax: needed - 1, accounts }
   }
 
-  /** The shard that has an address or a cell. */
+  /** The shard that owns an address or a cell key. */
   shardOf(key: AddressLike): number {
-    return this.#connection.network.shardOf(keyOf('key', key))
+    return this.#connection.network.shardOf(requireKey('key', key))
   }
 
   /**
-   * The account that commands call `shard/index`, also after a resharding has moved it. Its key
-   * comes from the public seed, so anybody can spend its money.
+   * The funded account that commands call `shard/index`, even after a resharding has moved it. Its
+   * key derives from the public seed, so anybody can spend its money.
    */
   fundedAccount(shard: number, index: number): Account {
     const { seed, accounts } = this.#connection.network.genesis
@@ -148,7 +153,10 @@ export class Testnet {
     return accountOf(accountSeed(seed, shard, index), accountSlot(shard, accounts.shards, index))
   }
 
-  /** Pays, and waits for the result and for the credit. A result other than `OK` is no error. */
+  /**
+   * Sends a transfer, and waits for its result and for the payee's credit. A result other than `OK`
+   * is returned, not thrown.
+   */
   transfer(order: TransferOrder, options: SendOptions = {}): Promise<TransactionState> {
     return this.#send(() => parseTransfer(order), options)
   }
@@ -159,8 +167,8 @@ export class Testnet {
   }
 
   /**
-   * Goes on waiting for a transaction, and sends nothing. With the `transaction` of an error it
-   * also waits for the credits; with an id and a shard alone, only for the result.
+   * Resumes waiting for a transaction without sending anything. Given the `transaction` of an
+   * error, it also waits for the credits; given only an id and a shard, just for the result.
    */
   follow(
     known: Pick<TransactionState, 'id' | 'shard'> & Partial<TransactionState>,
@@ -180,12 +188,12 @@ export class Testnet {
   }
 
   /**
-   * As {@link follow}, credits included, for an executed transaction of which only the id is known.
-   * If no validator has a proof of it, the answer says why.
+   * Finds an executed transaction by its id alone, and waits for its credits. If no validator has a
+   * proof of it, the answer says why.
    */
   find(id: Key, options: SendOptions = {}): Promise<TransactionState | ProofProblem> {
     return this.#run(options, (context) =>
-      find(context, hashOfBytes(keyOf('id', id)), reportTo(context, options)),
+      find(context, hashOfBytes(requireKey('id', id)), reportTo(context, options)),
     )
   }
 
@@ -194,17 +202,23 @@ export class Testnet {
     return (await this.account(address, options))?.balance ?? 0n
   }
 
-  /** An account; null if it does not exist. It is never older than what this client has seen. */
+  /**
+   * Reads an account; null if it does not exist. The state is never older than one that this client
+   * has seen before.
+   */
   account(address: AddressLike, options: CallOptions = {}): Promise<AccountState | null> {
     return this.#run(
       options,
-      async (context) => (await readAccount(context, keyOf('address', address))).value,
+      async (context) => (await readAccount(context, requireKey('address', address))).value,
     )
   }
 
   /** The value of a cell; empty if it does not exist. */
   cell(key: Key, options: CallOptions = {}): Promise<Uint8Array> {
-    return this.#run(options, async (context) => (await readCell(context, keyOf('key', key))).value)
+    return this.#run(
+      options,
+      async (context) => (await readCell(context, requireKey('key', key))).value,
+    )
   }
 
   /** Proves an account, or that it does not exist, by a commit certificate and a Merkle proof. */
@@ -213,7 +227,7 @@ export class Testnet {
     options: ProofOptions = {},
   ): Promise<Proved<{ readonly account: AccountState | null }> | ProofProblem> {
     return this.#run(options, (context) => {
-      const how = { key: keyOf('address', address), ageMsMax: options.ageMsMax }
+      const how = { key: requireKey('address', address), ageMsMax: options.ageMsMax }
       return proveState(context, {
         ...how,
         read: readAccount,
@@ -223,13 +237,15 @@ export class Testnet {
     })
   }
 
-  /** As {@link proveAccount}, for a cell. */
+  /**
+   * Proves a cell's value, or that it does not exist, by a commit certificate and a Merkle proof.
+   */
   proveCell(
     key: Key,
     options: ProofOptions = {},
   ): Promise<Proved<{ readonly value: Uint8Array }> | ProofProblem> {
     return this.#run(options, (context) => {
-      const how = { key: keyOf('key', key), ageMsMax: options.ageMsMax }
+      const how = { key: requireKey('key', key), ageMsMax: options.ageMsMax }
       return proveState(context, {
         ...how,
         read: readCell,
@@ -246,7 +262,7 @@ export class Testnet {
   ): Promise<Proved<TransactionFact> | ProofProblem> {
     return this.#run(options, (context) => {
       const isKey = typeof transaction === 'string' || transaction instanceof Uint8Array
-      const id = hashOfBytes(keyOf('id', isKey ? transaction : transaction.id))
+      const id = hashOfBytes(requireKey('id', isKey ? transaction : transaction.id))
       return proveTransaction(context, id, isKey ? undefined : transaction.shard)
     })
   }
@@ -264,7 +280,10 @@ export class Testnet {
     })
   }
 
-  /** Makes a deal of payers whose keys are all here, and waits for its decision and its credits. */
+  /**
+   * Sends the locks of all payers of a deal, whose keys it needs, and waits for the decision and
+   * the credits.
+   */
   deal(order: WholeDeal, options: SendOptions<DealState> = {}): Promise<DealState> {
     return this.#run(options, (context) =>
       settle(context, order, this.#noncesOf, (state) => {
@@ -274,12 +293,17 @@ export class Testnet {
     )
   }
 
-  /** The terms of a deal whose payers each {@link lock} by themselves. Sends nothing. */
+  /**
+   * Prepares the terms of a deal whose payers each call {@link lock} themselves. It sends nothing.
+   */
   proposeDeal(order: DealOrder, options: CallOptions = {}): Promise<DealProposal> {
     return this.#run(options, (context) => propose(context, order, this.#noncesOf))
   }
 
-  /** Moves one payer's amount into a deal's escrow. The first payer should be first. */
+  /**
+   * Moves one payer's amount into a deal's escrow. The deal's first payer should lock before the
+   * others.
+   */
   lock(
     proposal: DealProposal,
     payer: Account,
@@ -297,7 +321,7 @@ export class Testnet {
       const { network } = this.#connection
       if ((deal.networkId ?? network.id) !== network.id)
         throw unknownOutcome('the deal is of another network')
-      return awaitDecision(context, network, hexOf(keyOf('id', deal.id)))
+      return awaitDecision(context, network, hexOf(requireKey('id', deal.id)))
     })
   }
 

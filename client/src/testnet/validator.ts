@@ -13,9 +13,9 @@ import { firstOf, lingering } from '../waiting.ts'
 import type { Directory } from './directory.ts'
 import { randomBytes } from './inputs.ts'
 
-/** Until another route is tried beside one that is new, or one that has worked. */
+/** The wait before a second route is tried, while the first is new or is known to have worked. */
 const STAGGER_MS = { new: 500, known: 3_000 }
-/** A proof of a state has 20 KB as text; a receipt holds a whole batch with results and reads. */
+/** Maximum size of an answer. A state proof has 20 KB as text; a receipt holds a whole batch. */
 const ANSWER_BYTES_MAX = { usual: 65_536, receipt: 8 * 1_048_576 }
 
 type Call = { [M in RpcMethod]: readonly [method: M, params: RpcParams<M>] }[RpcMethod]
