@@ -12,7 +12,7 @@ export class FairSlots<Holder extends object> {
   readonly #owners = new Map<Holder, string>()
   readonly #counts = new Map<string, number>()
 
-  /** @param evict hears who lost its place, after it did. */
+  /** @param evict is called with each holder after its eviction. */
   constructor(countMax: number, evict: (holder: Holder) => void) {
     this.#countMax = countMax
     this.#evict = evict
@@ -44,7 +44,7 @@ export class FairSlots<Holder extends object> {
     this.#evict(loser)
   }
 
-  /** The holder did something. */
+  /** Records that a holder was active, which makes it the last of its owner's to be evicted. */
   touch(holder: Holder): void {
     const owner = this.#owners.get(holder)
     if (owner === undefined) return
@@ -61,7 +61,7 @@ export class FairSlots<Holder extends object> {
     else this.#counts.delete(owner)
   }
 
-  /** The newcomer itself only where there is no place at all. */
+  /** Chooses whom to evict. It is the newcomer itself only if there is no other holder. */
   #loserTo(newcomer: Holder): Holder {
     let loser = newcomer
     let most = 0

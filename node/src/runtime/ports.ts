@@ -58,7 +58,10 @@ export interface LogPort {
 export interface TransportPort {
   /** Sends a frame to these members, and may lose it. They never include this validator. */
   send(members: readonly number[], purpose: Purpose, frame: Uint8Array): void
-  /** Called for each own batch. Returns the state of the uplink, or null if it is not measured. */
+  /**
+   * Returns the measured rate and backlog of the outbound link, or null if they are not known. It
+   * is called for each own batch.
+   */
   measureUplink(): Uplink | null
 }
 
@@ -73,7 +76,10 @@ export interface SignaturePort {
   verifyNow(key: string, message: Uint8Array, signature: Uint8Array): boolean
 }
 
-/** How the machine computes. */
+/**
+ * The computations that the runtime takes from its machine: the replica's step, hash functions and
+ * the processor budget.
+ */
 export interface ProcessorPort {
   /**
    * The protocol's `step`. The simulator wraps it to charge its cost, and to crash the validator
@@ -89,10 +95,13 @@ export interface ProcessorPort {
 
 /** The processor time that a validator may spend on frequent blocks at light load. */
 export interface ProcessorBudget {
-  /** So many validators share the machine that even the usual pause would fill its cores. */
+  /**
+   * Whether the machine runs too many validators for its cores, even at the usual block interval.
+   */
   readonly isCrowded: boolean
   /**
-   * Milliseconds in which the budget earns the processor time that was used since the last call.
+   * Returns the processor time used since the last call, as the milliseconds that the budget needs
+   * to earn it.
    */
   takeSpentMs(): number
 }

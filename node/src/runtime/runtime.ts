@@ -39,16 +39,19 @@ export interface RuntimeOptions {
   readonly hasDirectPath: boolean
 }
 
-/** What the runtime leaves to the rest of the validator. The optional methods are for metrics. */
+/**
+ * The callbacks by which the runtime informs the rest of the validator. The optional ones are for
+ * metrics.
+ */
 export interface RuntimeListener {
-  /** Records are durable and in the index. The replica learns it next. */
+  /** Is called when records are durable and in the index, before the replica learns it. */
   onLogged(records: readonly LogRecord[]): void
   onCommitted(effect: CommitEffect): void
-  /** A block is executed, which also happens during `catchUp`. The replica learns it next. */
+  /** Is called for each executed block, also during `catchUp`, before the replica learns it. */
   onExecuted(execution: Execution): void
-  /** A member asks for something that the log may have. */
+  /** Is called when a member requests data that the log may have. */
   onRequest(effect: EffectOf<'serve'>): void
-  /** The replica is too far behind, and needs a snapshot from its peers. */
+  /** Is called when the replica is too far behind, and needs a snapshot from its peers. */
   onStateNeeded(): void
   onReconfiguration(effect: EffectOf<'needConfiguration' | 'leave'>): void
   /** The validator must stop: a port failed, an assertion failed, or the replica halted. */
@@ -59,7 +62,9 @@ export interface RuntimeListener {
   onPacked?(count: number): void
   onBatchChecked?(answer: CheckAnswer): void
   onTransactionsChecked?(valid: number, invalid: number): void
-  /** A batch or parcel of this validator is executed, so long after it was packed. */
+  /**
+   * Is called when a batch or parcel of this validator is executed, `ageMs` after it was packed.
+   */
   onOwnBatchExecuted?(ageMs: number): void
 }
 

@@ -1,23 +1,26 @@
 import { mustHold } from '@shardnet/protocol/primitives'
 
 /**
- * Words of one row: key offset, signature offset, message offset, message length; offsets and
- * length in bytes of the arena.
+ * The number of 32-bit words that locate one signature in a `SignatureJob`: key offset, signature
+ * offset, message offset and message length, in bytes.
  */
 export const ROW_WORDS = 4
 
-/** Signatures to check: each row's is over `prefix ‖ message`, and its parts lie in `bytes`. */
+/**
+ * A set of signatures to verify. Each row locates a key, a signature and a message in `bytes`; the
+ * signature is over `prefix ‖ message`.
+ */
 export type SignatureJob = {
   readonly prefix: Uint8Array
   readonly bytes: Uint8Array
   readonly rows: Uint32Array
   /**
-   * `each`, the default, finds exactly the wrong rows. `all` is for bytes that one wrong row
-   * spoils: it then refuses every row and searches for none, so that a forged batch costs no more
-   * than an honest one.
+   * How verdicts are given. `each`, the default, finds exactly the invalid rows. `all` refuses
+   * every row if one is invalid and searches for none, so a forged batch costs no more than an
+   * honest one.
    */
   readonly verdict?: 'each' | 'all'
-  /** Latency counts: a pool may check a small job on the calling thread. */
+  /** Whether latency matters, so that a pool may check a small job on the calling thread. */
   readonly isUrgent?: boolean
 }
 

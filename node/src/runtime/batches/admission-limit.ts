@@ -6,11 +6,13 @@ import { RetrySchedule } from './retry-schedule.ts'
  * before they try another validator.
  */
 const WORK_MS = 1_500
-/** Held whatever the pace: what a validator at rest can take at once. */
+/** Minimum capacity at any rate: what a validator at rest can take at once. */
 const COUNT_MIN = 2_048
-/** Over how long the pace is averaged. */
+/** The time over which the rate is averaged. */
 const PACE_MS = 4_000
-/** Over how long what it can do at most is averaged: known only while it turns clients away. */
+/**
+ * The time over which the maximum rate is averaged. It is measured only while clients are refused.
+ */
 const CAPACITY_MS = 1_000
 /**
  * What a validator is assumed to manage before it has shown it, in transactions per millisecond.
@@ -30,7 +32,7 @@ export class AdmissionLimit {
   readonly #countMax: number
   /** Transactions per millisecond. */
   #pace = 0
-  /** The same, of the times at which more came than could be taken; null before the first. */
+  /** The rate while more came than could be taken; null before the first such time. */
   #capacity: number | null = null
   #atMs: number | null = null
   #left = 0

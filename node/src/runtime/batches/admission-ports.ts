@@ -31,7 +31,7 @@ export interface AdmissionPorts {
    * for an unknown account.
    */
   checkNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
-  /** So many signatures were checked; for metrics. */
+  /** Counts checked signatures, for metrics. */
   checked(valid: number, invalid: number): void
   /** The signatures cannot be checked any more. */
   fatal(error: unknown): void

@@ -24,20 +24,24 @@ import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
 import { type Awaited, BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
-import { isNextOf, keptOf, placesOf, type Unchecked } from './unchecked.ts'
+import { isNextOf, withoutRefused, queuePlacesOf, type Unchecked } from './unchecked.ts'
 import { UnderWay } from './under-way.ts'
 
-/** Growth of the age at which a batch leaves, for each of our batches that is under way. */
+/**
+ * The factor by which a batch's wait before it is sent grows, for each own batch that is not
+ * executed yet.
+ */
 export const AGE_GROWTH = 1.5
 
 /**
- * Time for a quorum of slow machines to check and log a batch, so that a proposer may name it.
+ * Milliseconds by which a batch is sent before the next block is due, so that a quorum of slow
+ * machines can check and log it in time.
  */
 export const LEAD_MS = 100
 
 /**
- * What may wait while the backlog is full: enough for clients to take turns. More would wait so
- * long that their clients send copies to other validators.
+ * Capacity of the queue while the backlog is full: enough for clients to take turns. With more,
+ * transactions would wait until their clients send copies to other validators.
  */
 const PLACES_BEHIND_BACKLOG = 256
 
@@ -56,7 +60,7 @@ export class AdmissionQueue {
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
   readonly #limit: AdmissionLimit
-  /** Checked and not yet in a batch. */
+  /** The number of transactions that are checked and not yet in a batch. */
   #checked = 0
   #placesChecked = 0
   /** When the block was due that our last batch was for. */
@@ -134,11 +138,11 @@ export class AdmissionQueue {
       else if (!isRequest) {
         if (run !== null && isNextOf(run, reference, length)) run.count++
         else taken.push((run = { submission, reference, start, length, count: 1 }))
-        capacity -= placesOf(length)
+        capacity -= queuePlacesOf(length)
       }
       start += length
     }
-    for (const kept of keptOf(submission, taken)) queue.add(kept)
+    for (const kept of withoutRefused(submission, taken)) queue.add(kept)
     if (this.#ports.parcelCapacity() > 0) this.#check.startNow()
     else this.#check.start()
     if (index === count) return { kind: 'taken' }
@@ -247,12 +251,15 @@ export class AdmissionQueue {
     return { places, placesShared, placesMax, placesChecked: places - this.#placesFree() }
   }
 
-  /** For checked transactions. */
+  /** The free places for checked transactions. */
   #placesFree(): number {
     return Math.min(this.#limit.count, this.#backlogFree()) - this.#placesChecked
   }
 
-  /** The replica alone would take a minute's work of a slow machine. */
+  /**
+   * The free room in the backlog. The replica's own limit would be a minute's work of a slow
+   * machine.
+   */
   #backlogFree(): number {
     // A stopped shard must get to what waits, in order to refuse it.
     if (isStopped(this.#ports.drain())) return Infinity
@@ -323,7 +330,7 @@ export class AdmissionQueue {
     for (let from = 0; from < run.count;) {
       this.#makeSpace(length, nowMs)
       const count = Math.min(run.count - from, Math.floor(this.#packer.freeBytes / length))
-      const [reference, places] = [run.reference + from, count * placesOf(length)]
+      const [reference, places] = [run.reference + from, count * queuePlacesOf(length)]
       const awaited = { listener: submission.listener, reference, count, places }
       this.#packer.add(bytes.subarray(from * length, (from + count) * length), awaited, nowMs)
       this.#enter(awaited)

@@ -20,7 +20,7 @@ export interface CheckAnswer {
   readonly signatures: number
 }
 
-/** All unordered batches of a committee of 512. A body that was forgotten is checked again. */
+/** Maximum bodies remembered as valid: all unordered batches of a committee of 512. */
 const BODIES_MAX = 4_096
 
 type CheckedBytes = Pick<Extract<Effect, { kind: 'checkBatch' }>, 'signed' | 'body'>
@@ -39,7 +39,7 @@ export function checkBatchFormat(
   return checkParcelFormat({ body, count: header.count }, rules)
 }
 
-/** Checks the static rules of so many transactions; returns their signature rows. */
+/** Checks the static rules of `count` transactions, and returns their signature rows. */
 function checkParcelFormat(
   { body, count }: ParcelBytes,
   rules: FormRules,

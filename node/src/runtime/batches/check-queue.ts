@@ -1,5 +1,5 @@
 import type { ClientConnection } from './submission.ts'
-import { countOf, placesOf, sliceOf, type Unchecked } from './unchecked.ts'
+import { countOf, queuePlacesOf, sliceOf, type Unchecked } from './unchecked.ts'
 
 /** The capacity of the queue in places. A transaction takes a place for each KiB that it begins. */
 export interface CheckCapacity {
@@ -88,7 +88,7 @@ export class CheckQueue {
     const { client } = run.submission
     const part = this.#parts.get(client) ?? { waiting: [], places: 0 }
     part.waiting.push(run)
-    part.places += run.count * placesOf(run.length)
+    part.places += run.count * queuePlacesOf(run.length)
     this.#parts.set(client, part)
     this.#waiting += run.count
   }
@@ -123,7 +123,7 @@ export class CheckQueue {
     this.#checking -= count
     const part = this.#parts.get(client)
     if (part === undefined) return
-    part.places -= count * placesOf(length)
+    part.places -= count * queuePlacesOf(length)
     if (part.places === 0) this.#parts.delete(client)
   }
 
@@ -148,7 +148,7 @@ export class CheckQueue {
   }
 }
 
-/** Removes so many transactions from the front; the last run may be cut in two. */
+/** Removes at most `countMax` transactions from the front; the last run may be cut in two. */
 function takeFirst(runs: Unchecked[], countMax: number): Unchecked[] {
   let left = countMax
   for (const [index, run] of runs.entries()) {

@@ -29,7 +29,7 @@ export function isOwnerRequest(bytes: Uint8Array, offset: number): boolean {
  */
 export class OwnerRequests {
   readonly #networkId: Uint8Array
-  /** Taken and not yet executed. Whatever is replayed, two and one for each validator at most. */
+  /** The requests that are taken and not yet executed: at most two, plus one for each validator. */
   readonly #pending = new Set<string>()
 
   constructor(networkId: Hash) {
@@ -41,20 +41,20 @@ export class OwnerRequests {
     const isRegister = bytes[offsetOf.kind] === transactionKind.register
     const early = isRegister ? null : reshardRefusalOf(bytes, state)
     if (early !== null) return early
-    if (this.#pending.has(keyOf(bytes))) return refusalCode.NONCE_TAKEN
+    if (this.#pending.has(requestKeyOf(bytes))) return refusalCode.NONCE_TAKEN
     const key = hexOf(bytes.subarray(offsetOf.payerKey, offsetOf.nonce))
     const signed = joinBytes([this.#networkId, bytes.subarray(0, -SIGNATURE_BYTES)])
     if (!state.signatures.verifyNow(key, signed, bytes.subarray(-SIGNATURE_BYTES)))
       return refusalCode.BAD_SIGNATURE
     // Only now, because a claim costs a pairing.
     const refusal = isRegister ? registerRefusalOf(bytes, state) : null
-    if (refusal === null) this.#pending.add(keyOf(bytes))
+    if (refusal === null) this.#pending.add(requestKeyOf(bytes))
     return refusal
   }
 
   /** A request that was taken is executed. */
   release(bytes: Uint8Array): void {
-    this.#pending.delete(keyOf(bytes))
+    this.#pending.delete(requestKeyOf(bytes))
   }
 }
 
@@ -72,7 +72,7 @@ function registerRefusalOf(bytes: Uint8Array, state: State): RefusalCode | null 
   return result === resultCode.declined ? refusalCode.BAD_SIGNATURE : refusalCode.MALFORMED
 }
 
-function keyOf(bytes: Uint8Array): string {
+function requestKeyOf(bytes: Uint8Array): string {
   if (bytes[offsetOf.kind] === transactionKind.register)
     return `register ${seatName(registerRequestAt(arenaOf(bytes), 0).id)}`
   const { attempt, successor } = reshardRequestAt(arenaOf(bytes), 0)

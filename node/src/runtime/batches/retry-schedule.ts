@@ -1,7 +1,7 @@
 import type { ClientConnection } from './submission.ts'
 import { FairSlots } from '../fair-slots.ts'
 
-/** As many as the RPC port has connections by default. */
+/** Maximum number of reservations: as many as the RPC port has connections by default. */
 const RESERVATIONS_MAX = 1_024
 /** How long a reservation may still count after it ended, or after its connection closed. */
 const SWEEP_MS = 50
@@ -18,8 +18,8 @@ export class RetrySchedule {
   #swept = { atMs: -Infinity, size: 0 }
 
   /**
-   * Gives a connection a place. Returns when its earlier turns end, and its part of the pace as one
-   * in so many `parts`.
+   * Gives a connection a place. Returns when its earlier turns end, and `parts`, of which it gets
+   * one of the admission rate.
    */
   enter(client: ClientConnection, nowMs: number): { endMs: number; parts: number } {
     this.#sweep(nowMs)

@@ -19,9 +19,12 @@ const ROWS_PER_JOB_MAX = 2_048
 const UNAUTHENTICATED_ROWS_PER_JOB_MAX = 256
 /** How long to wait for more transactions before those that are there are checked. */
 const GATHER_MS = 4
-/** From so many on they are not worth waiting for: each costs little more than in a larger job. */
+/**
+ * The number of waiting signatures that is checked without waiting for more, since a larger job is
+ * hardly cheaper for each.
+ */
 const GATHERED_ROWS = 64
-/** What a check takes on a busy machine. */
+/** The estimated duration of a check on a busy machine. */
 const CHECK_MS = 20
 
 /** Where transactions go from a check. */
@@ -38,7 +41,7 @@ export interface SignatureCheckPorts {
   accept(run: Unchecked, bytes: Uint8Array): void
   /** A job is done. */
   checked(valid: number, invalid: number): void
-  /** The pool broke. */
+  /** Is called when the signature pool has failed. */
   fatal(error: unknown): void
 }
 
@@ -78,7 +81,7 @@ export class SignatureCheck {
     })
   }
 
-  /** The same without waiting for more, for the direct path. */
+  /** As `start`, without waiting for more transactions. The direct path uses it. */
   startNow(): void {
     if (!this.#isClosed && this.queue.waiting > 0) this.#begin(true)
     this.start()

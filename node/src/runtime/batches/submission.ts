@@ -12,10 +12,12 @@ export interface SubmitListener {
   onAcknowledged(firstReference: number, count: number): void
 }
 
-/** Whoever asks: one object for each connection. */
+/**
+ * A client's connection, by which the queue tells clients apart: one object for each connection.
+ */
 export interface ClientConnection {
   readonly isOpen: boolean
-  /** The address that pays for it (`ownerOf`). */
+  /** The IP address, or IPv6 /64, whose rate limits this connection counts against (`ownerOf`). */
   readonly owner: string
 }
 
@@ -23,7 +25,7 @@ export interface ClientConnection {
  * Transactions of one client. Each that was taken gets exactly one of onRefused and onAcknowledged.
  */
 export interface Submission {
-  /** Has its part of the queue's capacity and time. */
+  /** The connection whose share of the queue's capacity and time it uses. */
   readonly client: ClientConnection
   /**
    * `count` whole transactions back to back, cut by their own length fields; the array belongs to
@@ -37,8 +39,8 @@ export interface Submission {
 }
 
 /**
- * Whether all transactions of a submission were taken; when 'full' only the first `taken` ones
- * were, and nothing is reported of the rest.
+ * Whether the queue accepted all transactions of a submission. If it is `full`, it accepted only
+ * the first `taken`, and reports nothing more of the rest.
  */
 export type SubmitAnswer =
   | { readonly kind: 'taken' }

@@ -16,8 +16,8 @@ export interface Unchecked {
   readonly count: number
 }
 
-/** Places in the queue for a transaction of so many bytes: one for each KiB that it begins. */
-export function placesOf(bytes: number): number {
+/** The places that a transaction of this length takes in the queue: one for each KiB begun. */
+export function queuePlacesOf(bytes: number): number {
   return Math.ceil(bytes / PLACE_BYTES)
 }
 
@@ -54,8 +54,11 @@ export function isNextOf(run: Unchecked, reference: number, length: number): boo
   return run.length === length && run.reference + run.count === reference
 }
 
-/** What was refused does not stay in memory for the sake of a transaction beside it. */
-export function keptOf(submission: Submission, taken: readonly Unchecked[]): readonly Unchecked[] {
+/** Copies the accepted transactions out of a submission, so that refused ones leave memory. */
+export function withoutRefused(
+  submission: Submission,
+  taken: readonly Unchecked[],
+): readonly Unchecked[] {
   const byteLength = byteLengthOf(taken)
   if (byteLength === submission.bytes.length) return taken
   const kept = { ...submission, bytes: new Uint8Array(byteLength) }

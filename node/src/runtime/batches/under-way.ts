@@ -7,7 +7,9 @@ export interface Placed {
   readonly index: number
 }
 
-/** May be under way however slow the shard is, so that its rate can be measured again. */
+/**
+ * Transactions that may be in flight however slow the shard is, so that its rate can be measured.
+ */
 const BACKLOG_MIN = 2_048
 
 interface Sent {
@@ -19,8 +21,8 @@ interface Sent {
 }
 
 /**
- * The batches and parcels that the replica has, until a block has executed them. Clients are
- * answered from here: when their batch is on our disk, or their parcel in a final block.
+ * Tracks own batches and parcels from when the replica gets them until a block has executed them.
+ * It acknowledges to clients when their batch is on our disk, or their parcel in a final block.
  */
 export class UnderWay {
   /** Batches that are not yet on disk, in order. */
@@ -29,7 +31,7 @@ export class UnderWay {
   readonly #logged = new Map<Hash, Sent>()
   /** Parcels that no final block has, by number. */
   readonly #parcels = new Map<number, PackedBatch>()
-  /** The others, by the digest of a proposer's batch. */
+  /** Parcels that a final block has, by the digest of the proposer's batch. */
   readonly #ordered = new Map<Hash, readonly Placed[]>()
   #nextParcel = 1
   /** Transactions in the batches. */
@@ -43,7 +45,10 @@ export class UnderWay {
     return this.#unlogged.length + this.#logged.size
   }
 
-  /** How many more transactions would be executed within so long; negative if too many wait. */
+  /**
+   * How many more transactions the shard can execute in `ms`, at its measured rate; negative if too
+   * many wait.
+   */
   capacityWithin(ms: number): number {
     return Math.max(BACKLOG_MIN, Math.round(this.#executedPerMs * ms)) - this.#backlog
   }
@@ -54,7 +59,7 @@ export class UnderWay {
     this.#unlogged.push({ packed, sinceMs: this.#sinceMs, backlog: this.#backlog })
   }
 
-  /** Returns its number. */
+  /** Records a parcel, and returns its number. */
   addParcel(packed: PackedBatch): number {
     this.#parcels.set(this.#nextParcel, packed)
     return this.#nextParcel++

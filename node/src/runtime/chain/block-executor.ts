@@ -23,7 +23,7 @@ import {
 /** What a bundle takes in memory beside its messages. */
 const BUNDLE_PROOF_BYTES = 2_048
 
-/** A final block with its execution. */
+/** A committed block together with the results of executing it. */
 export interface Execution {
   readonly hash: Hash
   readonly proposal: Proposal

@@ -18,9 +18,9 @@ export interface IndexedBlock {
 /** The log of one epoch. */
 export interface LogPart {
   readonly epoch: number
-  /** Of the block that the epoch begins with; the part has the blocks above it. */
+  /** The height of the block that the epoch begins with; the part has the blocks above it. */
   readonly height: number
-  /** Of its epoch start, which begins a segment; 0 in the first epoch. */
+  /** The log position of its epoch start, which begins a segment; 0 in the first epoch. */
   readonly position: number
   /** Proves that block; null in the first epoch. */
   readonly link: EpochLink | null
@@ -40,7 +40,10 @@ export class ChainIndex {
   readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0, link: null }]
   #moved: Moved | null = null
 
-  /** @param tableHash has a secret, because members can choose among their digests. */
+  /**
+   * Creates an empty index.
+   * @param tableHash has a secret, because members can choose among their digests.
+   */
   constructor(tableHash: KeyedHash) {
     this.#batches = new PositionTable(tableHash)
     this.#imports = new PositionTable(tableHash)
@@ -48,7 +51,7 @@ export class ChainIndex {
     this.#commitCertificates = new PositionTable(tableHash)
   }
 
-  /** Notes a record that is on disk at a position. */
+  /** Indexes a record that is on disk at this position of the log. */
   add(record: LogRecord, position: number): void {
     switch (record.kind) {
       case 'batch':
@@ -92,12 +95,18 @@ export class ChainIndex {
     if (block.height === this.height + 1) this.#final.push(block.hash)
   }
 
-  /** Ascending and without a gap; the last one's epoch start is durable. */
+  /**
+   * The epochs that the log holds, ascending and without a gap. The last one's epoch start is
+   * durable.
+   */
   get parts(): readonly LogPart[] {
     return this.#parts
   }
 
-  /** The last record, if the log ends with a move: it has no block then, and fits no checkpoint. */
+  /**
+   * The record of a move to another seat, if the log ends with one. The log then has no block, and
+   * fits no checkpoint.
+   */
   get moved(): Moved | null {
     return this.#moved
   }
@@ -106,7 +115,7 @@ export class ChainIndex {
     return must(this.#parts[0], 'a log has a part')
   }
 
-  /** Of the first block that the log has, or will have. */
+  /** The height of the first block that the log has, or will have. */
   get lowestHeight(): number {
     return this.first.height + 1
   }

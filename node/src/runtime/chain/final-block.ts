@@ -31,7 +31,7 @@ export type CommitEffect = Extract<Effect, { kind: 'commit' }>
 export interface CommitNotice {
   readonly height: number
   readonly blockHash: Hash
-  /** Canonical CommitEvent. */
+  /** The block's commit event (its results), in canonical bytes. */
   readonly event: Uint8Array
   /** SHA-256 of `event`. */
   readonly digest: Hash
@@ -104,9 +104,9 @@ export function executeFinal(
 }
 
 /**
- * The replica's input for an executed block. No author answers for STOPPED, which it could not
- * foresee, nor for what a stopped shard orders: each member has its own copy of the owner's
- * request.
+ * Builds the input that tells the replica of an executed block, with each batch's count of
+ * transactions without effect. That count leaves out STOPPED, which an author could not foresee,
+ * and all that a stopped shard orders, since each member has its own copy of the owner's request.
  */
 export function executedInputOf({
   height,

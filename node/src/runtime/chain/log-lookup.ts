@@ -20,7 +20,7 @@ import type { ChainIndex } from './chain-index.ts'
 export type Lookup<Result> = Generator<number, Result, Uint8Array>
 
 /**
- * Bytes of blocks in one answer: who asked reads and hashes them at once, and votes wait meanwhile.
+ * Maximum bytes of blocks in one answer. The receiver hashes them at once, while its votes wait.
  */
 const REPLY_BYTES_MAX = 262_144
 /** Blocks without a commit certificate may exceed that, as far as a frame holds them. */

@@ -8,8 +8,8 @@ export function secondsSinceArrival({ blocks }: Replica, hash: Hash, nowMs: numb
 }
 
 /**
- * When the next block may be proposed, on the monotonic clock: so long after the newest
- * one came as the shard rests between blocks.
+ * When the next block may be proposed, on the monotonic clock: one block interval, as currently
+ * stretched, after the newest proposal arrived.
  */
 export function blockDueAtMs(replica: Replica): number {
   const { blocks, tree, tip, parameters, pacemaker } = replica

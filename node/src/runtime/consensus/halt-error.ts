@@ -2,8 +2,8 @@ import { hexOf, ByteWriter } from '@shardnet/protocol/primitives'
 import { writeCertificate, type Certificate } from '@shardnet/protocol/wire'
 
 /**
- * The protocol found that more than f members are Byzantine, or that two kernels disagree. The
- * message carries the certificates that prove it, as hexadecimal text of their canonical bytes.
+ * The error with which a validator halts for safety: more than f members are Byzantine, or two
+ * kernels disagree. The message carries the certificates that prove it, as hexadecimal text.
  */
 export class HaltError extends Error {
   override readonly name = 'HaltError'
@@ -11,12 +11,12 @@ export class HaltError extends Error {
   readonly reason: string
 
   constructor(reason: string, certificates: readonly Certificate[]) {
-    super([reason, ...certificates.map(textOf)].join('\n  certificate '))
+    super([reason, ...certificates.map(certificateHexOf)].join('\n  certificate '))
     this.reason = reason
   }
 }
 
-function textOf(certificate: Certificate): string {
+function certificateHexOf(certificate: Certificate): string {
   const writer = new ByteWriter(256)
   writeCertificate(writer, certificate)
   return hexOf(writer.finish())

@@ -1,8 +1,8 @@
 import { BUSY_PAUSE_MS_MIN, type Input } from '@shardnet/protocol/consensus'
 
-/** The pause between blocks is so many times what one of them costs. */
+/** The pause between blocks, as a multiple of the time that one block costs. */
 const REST_PER_COST = 16
-/** At light load the pause is the median of what so many blocks took of the processor budget. */
+/** The number of blocks whose median processor time sets the pause at light load. */
 const SAMPLED_BLOCKS = 15
 /** Longest pause that costs lead to: above it the latency would be that of the pauses. */
 const PAUSE_MS_MAX = 300
@@ -19,8 +19,8 @@ interface Spending {
 }
 
 /**
- * A block costs the same however little is in it. So the pause between blocks grows with what they
- * cost here: a slow machine, or one that many validators share, makes fewer and larger ones, and a
+ * Computes the pause between blocks from the processor time that they cost here. A block costs the
+ * same however little is in it, so a slow or crowded machine makes fewer and larger ones, and a
  * fast one makes them as often as the genesis allows.
  */
 export class Pace {
@@ -35,8 +35,8 @@ export class Pace {
   }
 
   /**
-   * Consensus had the thread for so long with a message of this member. Time in which others had
-   * the core counts: it is what makes blocks late.
+   * Records the milliseconds that consensus spent on a message of this member. It is elapsed time,
+   * including waits for a core, since that is what makes blocks late.
    */
   spend(member: number, ms: number): void {
     const spending = this.#members.get(member) ?? { sinceBlockMs: 0, perBlockMs: 0 }
@@ -45,7 +45,8 @@ export class Pace {
   }
 
   /**
-   * A block is final; the processor budget takes `spentMs` to earn what was used since the last.
+   * Records a committed block. `spentMs` is the time in which the processor budget earns what was
+   * used since the block before.
    */
   onBlock(spentMs: number): void {
     if (this.#spentMs.push(spentMs) > SAMPLED_BLOCKS) this.#spentMs.shift()
@@ -65,16 +66,16 @@ export class Pace {
     return costs.reduce((sum, costMs) => sum + Math.min(costMs, most), 0)
   }
 
-  /** The shard's block interval as a multiple of the genesis', 1 or more. */
+  /** The factor by which to lengthen the block interval of the genesis, 1 or more. */
   get stretch(): number {
     const pauseMs = Math.max(BUSY_PAUSE_MS_MIN, this.#costMs * REST_PER_COST)
     return this.#stretchOf(Math.min(pauseMs, PAUSE_MS_MAX))
   }
 
   /**
-   * The same at light load, where latency is bought with processor time up to a budget. That time
-   * includes what clients and faulty members cause, so the pause is no longer than the usual one,
-   * except on a crowded machine.
+   * The factor for the block interval at light load, where blocks come as often as the processor
+   * budget allows. The time used includes what clients and faulty members cause, so the factor is
+   * at most `stretch`, except on a crowded machine.
    */
   lightStretch(isCrowded: boolean): number {
     const sorted = this.#spentMs.toSorted((a, b) => a - b)
@@ -88,8 +89,8 @@ export class Pace {
 }
 
 /**
- * Whether an input is part of agreeing on a block; what transactions and their batches cost does
- * not fall with the number of blocks.
+ * Whether an input is a message of agreeing on a block: a proposal, vote, partial or certificate.
+ * Only these cost less when blocks are fewer.
  */
 export function isOfBlock(input: Input): input is Extract<Input, { kind: 'message' }> {
   return (

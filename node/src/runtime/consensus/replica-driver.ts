@@ -121,7 +121,7 @@ export class ReplicaDriver {
     this.#listener.run(effect)
   }
 
-  /** After each final block. */
+  /** Updates the pause between blocks, after each final block. */
   #setPace(): void {
     const { direct, nowMs } = this.replica
     const { budget } = this.#ports.processor
