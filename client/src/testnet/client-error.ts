@@ -4,8 +4,8 @@ import type { DealState, TransactionState } from './states.ts'
  * Why a call of the client has no result.
  * - `badInput`: see `problems`.
  * - `unreachable`: fewer validators answer than are needed.
- * - `noRecentBlock`: the validators that answer may be a former committee, or their shard stands
- *   still.
+ * - `noRecentBlock`: the validators that answer may be a former committee, or their shard is
+ *   stalled.
  * - `wrongNetwork`: the validators are not of the network that was named.
  * - `noAccount`: a payer has no account.
  * - `timeout` and `aborted`: `timeoutMs` or `signal` ended it.

@@ -40,7 +40,7 @@ export interface Credit {
  * later.
  */
 export interface TransactionState {
-  /** 64 hexadecimal digits. */
+  /** The transaction's id, as 64 hexadecimal digits. */
   readonly id: string
   readonly networkId: string
   /** The payer's shard. */
@@ -86,7 +86,7 @@ export interface DealDecision {
 
 /** All that the client knows of a deal: its decision, its payers' locks and its credits. */
 export interface DealState {
-  /** 64 hexadecimal digits. */
+  /** The deal's id, as 64 hexadecimal digits. */
   readonly id: string
   /** The first payer's shard, to which `deadline` and `height` refer. */
   readonly shard: number
