@@ -46,7 +46,8 @@ const FREE_SPACE_SHARE = 0.5
 /**
  * Checks the safety of a testnet without stopping it: copies the log and the snapshots of every
  * validator that answers, and audits the copies up to a common end. It passes only with f + 1
- * copies of each shard that lead to all that was committed when it began, and with every cut compared.
+ * copies of each shard that lead to all that was committed when it began, and with every cut
+ * compared.
  * @throws ConfigError if a genesis or the account table is invalid.
  */
 export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
