@@ -17,9 +17,9 @@ import type { Workload } from './workload/workload.ts'
  * the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly once.
  */
 export interface Driver {
-  /** For the live view, where the tally hears of a commit only once it cannot be taken back. */
+  /** Commits that a reorganisation may still undo, for the live view. The tally gets them later. */
   readonly provisional?: Pick<Tally, 'committed' | 'latency'>
-  /** Of the newest block, on a chain that has gas. */
+  /** The gas figures of the newest block, on a chain that has gas. */
   readonly gas?: BlockGas | undefined
   /** Connects, and signs what has to be signed before the clock starts. */
   prepare(): Promise<void>
@@ -133,15 +133,15 @@ export interface BlockGas {
 /** Transactions that were sent and have no final status. */
 export interface InFlight {
   readonly count: number
-  /** Of these, the ones that a validator holds durably and no block has ordered. */
+  /** Those in flight that a validator holds durably and no block has ordered. */
   readonly acknowledged: number
-  /** Of these, the ones that are debited and wait for a credit in another shard. */
+  /** Those in flight that are debited and wait for a credit in another shard. */
   readonly receipts: number
 }
 
 /** What a driver reports at the end of a run, beside the tally. */
 export interface DriverEnd {
-  /** Of a chain that is not shardnet's. */
+  /** What was observed of an EVM or CometBFT chain; absent for a testnet. */
   readonly chain?: ChainObservation | undefined
   /** The confirmed height of each shard when the driver had connected. */
   readonly heightsFirst: readonly number[]

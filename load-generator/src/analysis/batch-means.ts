@@ -12,7 +12,7 @@ const BATCHES_MIN = 10
 
 /** How a window was cut into batches. */
 export interface Batching {
-  /** Observations of each batch. */
+  /** The number of observations in each batch. */
   readonly size: number
   readonly count: number
   readonly lag1Autocorrelation: number | null

@@ -1,6 +1,6 @@
 import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 
-/** Blocks that come quicker are noise that the slices average by themselves. */
+/** The block interval from which blocks count as slow; the slices average out shorter ones. */
 const SLOW_BLOCKS_MS_MIN = 200
 
 /** Whether commits come in bursts so far apart that figures need {@link averagedOverBlock}. */
@@ -9,10 +9,9 @@ export function areBlocksSlow(blockIntervalMs: number): boolean {
 }
 
 /**
- * Rate and backlog as their moving averages over the preceding block interval. Slow blocks make a
- * comb of the one and a sawtooth of the other, which the tests would take for noise or a trend,
- * and a window would gain or lose a whole block at each end. A longer stall stays visible.
- * Latencies are not changed.
+ * Smooths rate and backlog by a moving average over one block interval. With slow blocks both
+ * oscillate, which the tests would take for noise or a trend, and a window would gain or lose a
+ * whole block at each end. A longer stall stays visible. Latencies are not changed.
  */
 export function averagedOverBlock(columns: SliceColumns, blockIntervalMs: number): SliceColumns {
   const width = (blockIntervalMs * STEPS_PER_SLICE) / columns.sliceMs
@@ -20,7 +19,7 @@ export function averagedOverBlock(columns: SliceColumns, blockIntervalMs: number
   return { ...columns, committed, backlog: movingAverage(columns.backlog, width) }
 }
 
-/** Each value as the mean of the last `width`, a fraction included; zeros precede the first. */
+/** The moving average over the last `width` values, which may be fractional; padded with zeros. */
 export function movingAverage(values: readonly number[], width: number): readonly number[] {
   if (width <= 1) return values
   const sums = [0]

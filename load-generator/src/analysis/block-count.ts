@@ -1,13 +1,12 @@
 import type { Counting } from '../result/counting-shape.ts'
 import type { SliceColumns } from '../counting/slices.ts'
 
-/** Clocks of machines in good order differ by less. */
+/** The largest difference that is expected between the clocks of two machines. */
 const CLOCKS_DIFFER_MS_MAX = 1_000
 
 /**
- * How long ago a block was proposed, by the clock of its proposer and our own, which may be a
- * little behind. Null for a block of the future: a clock was set back, and the chain's times stand
- * still until it gets there.
+ * The time since a block was proposed, by its proposer's clock and ours. Null if the block's time
+ * is over a second in the future, as happens after a clock was set back.
  */
 export function busyMsOf(proposedMs: number, nowMs: number): number | null {
   const busyMs = nowMs - proposedMs

@@ -29,10 +29,10 @@ export interface BottleneckFacts {
   readonly isDense?: boolean
   /** The resources are of one stage among several; the generator's figures are of them all. */
   readonly isOneOfStages?: boolean
-  /** Largest lateness that 99 % of the sends stayed below, and the limit for it. */
+  /** The 99th percentile of how late transactions were sent; its limit follows. */
   readonly latenessP99Ms: number | null
   readonly latenessLimitMs: number
-  /** Part of the schedule that never left. */
+  /** The fraction of scheduled transactions that were never sent. */
   readonly unsentShare: number
   readonly unsentLimit: number
 }
@@ -40,8 +40,8 @@ export interface BottleneckFacts {
 type Load = Bottleneck['loads'][number] & { readonly kind: ResourceKind }
 
 /**
- * Names the resource that was full, by rules: the generator first, because everything behind it is
- * its doing; then the one furthest above its limit; the processor before what suffers from it.
+ * Names the saturated resource. The generator comes first, because its delays distort all other
+ * figures; then the CPU, which slows every thread; then whatever is furthest above its limit.
  */
 export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   const { resources, isDense = false } = facts
@@ -54,7 +54,7 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   const cpu = full.find(({ kind }) => kind === 'cpu')
   if (generator !== undefined && fullness(generator) > 1) {
     const text = cpu === undefined ? generator.text : `${generator.text}, and ${cpu.text}`
-    return named({ ...generator, text }, loads)
+    return bottleneckAt({ ...generator, text }, loads)
   }
   if (resources === null || resources.validators === 0) {
     const text = 'No validator’s metrics could be read.'
@@ -69,15 +69,15 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
       const text = `The processor was full, ${percent(share)} of it checking signatures.`
       return { kind: 'signatures', text, loads }
     }
-    return named(cpu, loads)
+    return bottleneckAt(cpu, loads)
   }
-  if (full[0] !== undefined) return named(full[0], loads)
+  if (full[0] !== undefined) return bottleneckAt(full[0], loads)
   if (first === undefined) return { kind: 'unknown', text: 'Nothing was measured.', loads }
   const text = `Nothing was full; the closest was ${NAMES[first.kind]}: ${first.text}.`
   return { kind: 'none', text, loads }
 }
 
-function named(load: Load, loads: Load[]): Bottleneck {
+function bottleneckAt(load: Load, loads: Load[]): Bottleneck {
   return { kind: load.kind, text: `Full: ${NAMES[load.kind]}; ${load.text}.`, loads }
 }
 
@@ -142,7 +142,7 @@ function eventLoopLoad({ eventLoopDelayP99Ms }: Resources): Load {
   return { kind: 'eventLoop', load, limit: LIMITS.eventLoop, text }
 }
 
-/** The process counts its helper threads too, so this is an upper bound. */
+/** The load of the dense mode's shared main thread; an upper bound, as helper threads count too. */
 function sharedThreadLoad({ cpuSeconds, signatureSeconds }: Resources, seconds: number): Load {
   const load = Math.max(0, cpuSeconds - signatureSeconds) / seconds
   const text = `all validators share it in the dense mode, and their process used ${load.toFixed(2)} cores beside its signature worker`

@@ -6,9 +6,9 @@ import type { LoadResult } from '../result/result.ts'
 import { meanOf } from './moments.ts'
 
 const FULL_SHARE = 0.95
-/** Fewer blocks, or less growth, show no trend of the base fee. */
+/** The minimum number of blocks and growth factor for a trend of the base fee. */
 const TREND = { blocks: 5, factor: 1.02 }
-/** Shares from which a part counts as the limit. */
+/** The fractions at which full blocks, a rising fee or a full pool count as the bottleneck. */
 const LIMITS = { fullBlocks: 0.8, raisingBlocks: 0.5, turnedAway: 0.02 }
 const SLOW_ANSWER_MS_MIN = 500
 
@@ -21,7 +21,7 @@ export function isFull({
   return transactions > 0 && (used >= FULL_SHARE * limit || limit - used < used / transactions)
 }
 
-/** Null without blocks. Pure. */
+/** Summarises the gas use and base fee of a run's blocks; null without blocks. */
 export function gasOf(
   blocks: readonly BlockSample[],
   blockMs: number | null,
@@ -79,9 +79,7 @@ export function baseFeeText({ baseFee, usedShare }: Gas): string {
 
 type Load = Bottleneck['loads'][number]
 
-/**
- * What held a chain's rate down, as far as a client sees. Causes come before their effects. Pure.
- */
+/** Finds the bottleneck of an EVM or CometBFT chain from what its RPC shows. */
 export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
   const loads = [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]
   const { generator, steadyState, counts } = result

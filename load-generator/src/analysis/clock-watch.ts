@@ -1,4 +1,4 @@
-/** A moment at which the wall clock ran away from the time that passed. */
+/** A jump of the wall clock against the monotonic clock. */
 export interface ClockJump {
   readonly atMs: number
   readonly byMs: number
@@ -16,7 +16,9 @@ export class ClockWatch {
   readonly jumps: ClockJump[] = []
   #offsetMs: number | null = null
 
-  /** Both clocks now; `elapsedMs` never goes back and stands still while the machine sleeps. */
+  /**
+   * Takes a reading of both clocks. `elapsedMs` is monotonic and stops while the machine sleeps.
+   */
   observe(elapsedMs: number, wallMs: number): void {
     const offsetMs = wallMs - elapsedMs
     const byMs = offsetMs - (this.#offsetMs ?? offsetMs)

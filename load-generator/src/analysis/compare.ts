@@ -199,7 +199,7 @@ function comparedMetric(
   const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
   const outcome = isBound ? 'cannotTell' : outcomeOf(effect, metric.isMoreBetter, tolerance)
   const range = Number.isFinite(interval)
-    ? `${signed(effect.low)} to ${signed(effect.high)}`
+    ? `${signedPercentText(effect.low)} to ${signedPercentText(effect.high)}`
     : 'no interval from one run'
   return [
     {
@@ -209,7 +209,7 @@ function comparedMetric(
       // JSON has no infinity: an unbounded change is reported as the largest number.
       effect: { ...effect, low: bounded(effect.low), high: bounded(effect.high) },
       outcome,
-      text: `${signed(effect.value)} (${range})`,
+      text: `${signedPercentText(effect.value)} (${range})`,
     },
   ]
 }
@@ -335,7 +335,7 @@ function bounded(share: number): number {
   return Math.max(-EFFECT_MAX, Math.min(EFFECT_MAX, share))
 }
 
-function signed(share: number): string {
+function signedPercentText(share: number): string {
   if (Math.abs(share) >= EFFECT_MAX) return share > 0 ? 'anything above' : 'anything below'
   return `${share >= 0 ? '+' : ''}${(100 * share).toFixed(1)} %`
 }

@@ -1,13 +1,13 @@
 import type { Counting } from '../result/counting-shape.ts'
 import type { Resources } from '../result/resources-shape.ts'
 
-/** What a rate is divided by. */
+/** The totals from which the rate per validator, core, signature check and byte is computed. */
 export interface CountingFacts {
   readonly committedPerSecond: number
   readonly validators: number
   readonly style2018: Counting['style2018']
   readonly clientBytes: number
-  /** Committed in the whole run: what `clientBytes` belong to. */
+  /** The transactions committed in the whole run, the same period as `clientBytes`. */
   readonly committed: number
   readonly resources: Resources | null
 }

@@ -1,11 +1,11 @@
 import type { Tally } from '../counting/tally.ts'
 
-/** Part of the schedule that may stay behind for a verdict on rate and latency. */
+/** The largest fraction of the schedule that may be unsent if rate and latency are to be judged. */
 export const UNSENT_SHARE_MAX = 0.01
 /** When transactions leave later than this, the generator or its machine was the limit. */
 export const LATENESS_P99_MAX_MS = 100
 
-/** Part of the schedule that never left, although the testnet would have taken it. */
+/** The fraction of scheduled transactions that were never sent, apart from those of a pause. */
 function unsentShareOf({ scheduled, sent, unsentInPause }: Tally): number {
   return scheduled > 0 ? (scheduled - sent - unsentInPause) / scheduled : 0
 }

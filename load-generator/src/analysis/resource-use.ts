@@ -2,7 +2,7 @@ import type { Reading, ValidatorReading } from '../resources/reading.ts'
 import { bucketsBetween, quantileOf } from '../resources/scrape.ts'
 import type { Resources } from '../result/resources-shape.ts'
 
-/** A validator at both ends of a stretch of the run. */
+/** Two readings of one validator, at the start and the end of a period. */
 interface Pair {
   readonly before: ValidatorReading
   readonly after: ValidatorReading

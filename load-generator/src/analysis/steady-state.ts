@@ -9,16 +9,16 @@ import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slic
 import { trendOf } from './trend-test.ts'
 import { truncationOf } from './truncation.ts'
 
-/** A trend is significant below this p-value … */
+/** A trend counts only if its p-value is below this, or its Kendall's τ reaches `TAU_MIN`. */
 const P_VALUE_MAX = 0.01
 /**
- * … or when three pairs of values in four agree on it: a backlog that wanders off remembers so much
- * that the test alone would call any trend insignificant.
+ * The Kendall's τ at which a trend counts whatever its p-value: three pairs of values in four
+ * agree. A drifting backlog is so autocorrelated that the test alone would dismiss any trend.
  */
 const TAU_MIN = 0.5
-/** … and when the backlog grows by more than this part of what is offered. */
+/** The smallest trend of the backlog that matters, as a fraction of the offered rate. */
 const BACKLOG_SHARE_MAX = 0.02
-/** … or the rate changes by more than this part of itself over the window. */
+/** The smallest change of the rate over the window that matters, as a fraction of the rate. */
 const RATE_CHANGE_MAX = 0.05
 /** Standard deviations that a change exceeds by chance with the probability `P_VALUE_MAX`. */
 const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
@@ -30,12 +30,12 @@ export const BLOCKS_MIN = 12
 /** Blocks that a run should span, with room for its warm-up. */
 const BLOCKS_ADVISED = 20
 
-/** How long a run has to last with blocks so far apart, in whole seconds as milliseconds. */
+/** The advised length of a run at this block interval, rounded up to whole seconds. */
 export function advisedRunMs(blockIntervalMs: number): number {
   return Math.ceil((BLOCKS_ADVISED * blockIntervalMs) / 1_000) * 1_000
 }
 
-/** Part of a run that may always be warm-up. */
+/** The fraction of a run that is left out of the trend test when no warm-up end is found. */
 const SURE_WARM_UP_SHARE = 0.2
 
 const METHOD =
@@ -44,9 +44,9 @@ const METHOD =
 /** The input of the tests. */
 export interface SteadyStateRequest {
   readonly columns: SliceColumns
-  /** Somebody said how long the warm-up is; null for the test to find it. */
+  /** The requested length of the warm-up; null to detect it from the measurements. */
   readonly warmUpMs: number | null
-  /** The test ends the warm-up no earlier. */
+  /** The earliest time at which a detected warm-up may end. */
   readonly warmUpMsMin?: number
   /** Mean time between blocks; where they are slow, `columns` are averaged over it. */
   readonly blockIntervalMs?: number | null
@@ -58,7 +58,7 @@ export interface SteadyStateRequest {
 interface Settled {
   readonly firstSlice: number
   readonly seconds: number
-  /** Per second. */
+  /** The committed rate of each slice, per second. */
   readonly rates: readonly number[]
   readonly offered: readonly number[]
   readonly backlog: readonly number[]
@@ -101,13 +101,13 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   return settledState(request, { settled: after(firstSlice), examined, isAtLimit })
 }
 
-/** Zero where blocks are quick. */
+/** The block interval if blocks are slow, else zero. */
 function slowBlockMsOf({ blockIntervalMs = null }: SteadyStateRequest): number {
   return blockIntervalMs !== null && areBlocksSlow(blockIntervalMs) ? blockIntervalMs : 0
 }
 
 interface Stretches {
-  /** Where figures come from. */
+  /** The stretch that the figures are taken from. */
   readonly settled: Settled
   /** The stretch that is tested for trends. */
   readonly examined: Settled
@@ -134,7 +134,9 @@ function settledState(
     isAtLimit,
     generatorReasons,
   })
-  const doubts = hasFewBlocks ? [fewBlocks(blockMs)] : doubtsOf(settled, committedPerSecond)
+  const doubts = hasFewBlocks
+    ? [fewBlocks(blockMs)]
+    : tooShortFindingsOf(settled, committedPerSecond)
   const all = findings.length > 0 ? findings : doubts
   const latency = mergedLatency(columns, settled.firstSlice).summary()
   return {
@@ -179,7 +181,7 @@ function findingsOf(tested: Tested): readonly Finding[] {
     const share = (100 * Math.abs(backlogTrend.perSecond)) / meanOf(settled.offered)
     findings.push({
       cause: grows ? 'backlogGrows' : 'backlogShrinks',
-      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${figure(Math.abs(backlogTrend.perSecond))} transactions/s, ${share.toFixed(0)} % of what is offered`,
+      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s, ${share.toFixed(0)} % of what is offered`,
     })
   }
   if (rateTrend?.isSignificant === true) {
@@ -201,7 +203,10 @@ function findingsOf(tested: Tested): readonly Finding[] {
 }
 
 /** Why the state is unknown. */
-function doubtsOf(settled: Settled, rate: SteadyState['committedPerSecond']): readonly Finding[] {
+function tooShortFindingsOf(
+  settled: Settled,
+  rate: SteadyState['committedPerSecond'],
+): readonly Finding[] {
   if (settled.rates.length < SLICES_MIN || rate === null) {
     const reason = `too short: ${settled.rates.length} observations after the warm-up, ${SLICES_MIN} are needed`
     return [{ cause: 'tooShort', reason }]
@@ -300,6 +305,6 @@ function quantileEstimate(batches: readonly (number | null)[], value: number) {
   return estimate === null ? null : { ...estimate, low: Math.max(0, estimate.low) }
 }
 
-function figure(value: number): string {
+function roundedText(value: number): string {
   return value >= 100 ? Math.round(value).toLocaleString('en-US') : value.toPrecision(2)
 }

@@ -64,9 +64,7 @@ export function trendOf(values: readonly number[]): TrendFound | null {
   }
 }
 
-/**
- * Variance of Kendall's score when nothing depends on anything, with equal values accounted for.
- */
+/** The variance of Kendall's score for independent observations, corrected for ties. */
 function tiedVariance(values: readonly number[]): number {
   const count = values.length
   const groups = new Map<number, number>()

@@ -11,13 +11,13 @@ export const Amount = z
   .regex(/^\d+((\.\d{1,18})?ether|(\.\d{1,9})?gwei|wei)$/, { error: `expected ${FORM}` })
   .meta({ patternErrorMessage: FORM })
 
-/** Of a text that the schema {@link Amount} let through. */
+/** Converts a validated {@link Amount} such as `30gwei` to wei. */
 export function weiOf(amount: string): bigint {
   const [, whole = '', fraction = '', unit] = /^(\d+)\.?(\d*)(\w+)$/.exec(amount) ?? []
   return BigInt(whole + fraction.padEnd(DECIMALS[unit as keyof typeof DECIMALS], '0'))
 }
 
-/** As an {@link Amount}, rounded up: a sum that an error asks for can be typed back. */
+/** Formats wei as an {@link Amount}, rounded up so that a required sum can be typed back. */
 export function amountText(wei: bigint): string {
   if (wei < 0n) return `-${amountText(-wei)}`
   const unit = wei >= 10n ** 15n ? 'ether' : wei >= 10n ** 6n ? 'gwei' : 'wei'

@@ -6,7 +6,7 @@ import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-cha
 import { timeText } from '../report/figures.ts'
 import { ChainInputError, type ChainInputs, type ChainSpec, endpointUrlOf } from './spec.ts'
 
-/** A running chain that is not shardnet's, and who is told of the work on it. */
+/** A running EVM or CometBFT chain to load, with a callback for progress messages. */
 export interface ChainTarget {
   readonly spec: ChainSpec
   readonly inputs: ChainInputs

@@ -13,7 +13,7 @@ import { WHOLE } from '../workload/share.ts'
 import { amountText, weiOf } from './amount.ts'
 import { chainOf, type ChainTarget, withNetwork } from './connect.ts'
 import { type ChainLoadOptions, runSession } from './session.ts'
-import { mustCover, mustSpanBlocks, searchFor, trialAt, volumeOf } from './sizing.ts'
+import { mustCover, mustSpanBlocks, searchFor, trialArrivalsAt, volumeOf } from './sizing.ts'
 import { ChainInputError, problemsOfChain } from './spec.ts'
 import { sharePlan, type Team } from './team.ts'
 
@@ -48,7 +48,11 @@ export async function runChainPart(
     if (secret !== null) return runFunded(options, network, secret, team)
     const search = options.search && searchFor(options.search, network)
     if (signed !== null)
-      mustCover(signed.length, search === null ? arrivals : trialAt(search.rateMin, search), seed)
+      mustCover(
+        signed.length,
+        search === null ? arrivals : trialArrivalsAt(search.rateMin, search),
+        seed,
+      )
     const source = signed === null ? kvstoreSource(KVSTORE_BYTES) : fileSource(signed)
     await team.rendezvous.present()
     return runSession(options, { network, source, senders: null }, search, team)
@@ -89,7 +93,7 @@ async function runFunded(
     const source = new evm.Senders(network, key, await sharePlan(team, null), team.share)
     return runSession(options, { network, source, senders: source.facts }, null, team)
   }
-  const prices = await evm.pricesOf(network, key, spec)
+  const prices = await evm.readGasPrices(network, key, spec)
   const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
   const volume = volumeOf(options.arrivals, search, team.share.of)
   const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)

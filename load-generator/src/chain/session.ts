@@ -23,7 +23,7 @@ import { searchCriteria, searchPlanOf, type SearchRequest } from '../search/sear
 import { WorkloadSpec, workloadOf } from '../workload/workload.ts'
 import type { ChainTarget } from './connect.ts'
 import type { ChainSearch } from './sizing.ts'
-import { profileOf } from './spec.ts'
+import { chainProfileOf } from './spec.ts'
 import type { Team } from './team.ts'
 
 /** A load on a chain that is not shardnet's. A `search` takes the place of `arrivals`. */
@@ -32,7 +32,7 @@ export interface ChainLoadOptions
     ChainTarget,
     Omit<OpenLoopOptions, 'network' | 'targets' | 'workload'>,
     Pick<KneeSearchOptions, 'onTrialStart' | 'onTrial' | 'onPhase'> {
-  /** Of the arrivals. */
+  /** The seed of the arrival times. */
   readonly seed: number
   readonly search: ChainSearch | null
 }
@@ -46,7 +46,9 @@ export interface Session {
 
 type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> & Partial<Pick<ChainTarget, 'say'>>
 
-/** To the engine a chain is one shard, and of a workload it reads only the seed. */
+/**
+ * Describes a chain to the engine: as a network of one shard, with a workload that is only a seed.
+ */
 export function engineOptionsOf(
   { spec, seed }: Described,
   { network: { chainId, identities }, senders }: Session,
@@ -62,7 +64,7 @@ export function engineOptionsOf(
   return { network, targets: [], workload: workloadOf(WorkloadSpec.parse({ seed })) }
 }
 
-/** @param onObstacle throws {@link LoadError} by default. */
+/** Creates the driver for a session. @param onObstacle throws {@link LoadError} by default. */
 export function driverOf(
   { spec, say }: Described,
   session: Session,
@@ -76,7 +78,7 @@ export function driverOf(
       return { name, client: network.identities[index]?.client ?? 'unknown' }
     }),
     finality: confirmations > 0 ? `${confirmations} confirmations` : tag,
-    profile: profileOf(spec),
+    profile: chainProfileOf(spec),
     call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
   }
   return (context) => new ChainDriver({ network, source, setting, onObstacle, say }, context)
@@ -86,7 +88,7 @@ function fail(reason: string): void {
   throw new LoadError('accounts', reason)
 }
 
-/** Follows the schedule, or else the search. Null for a generator that is not the first. */
+/** Runs the search if there is one, else the schedule. Null for all generators but the first. */
 export async function runSession(
   options: ChainLoadOptions,
   session: Session,
@@ -112,7 +114,7 @@ export async function runSession(
   return rendezvous.finish(requestOf(engine, whole), measured)
 }
 
-/** What keeps a trial from beginning ends the search, with the trials that it has. */
+/** Runs a search. If a trial cannot begin, the search ends with the trials so far. */
 async function runTrials(options: ChainLoadOptions, session: Session, request: SearchRequest) {
   const stop = new AbortController()
   const missed: { readonly rate: number; readonly limit: LoadResult['bottleneck'] }[] = []

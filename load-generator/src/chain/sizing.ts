@@ -10,11 +10,11 @@ import { type Arrivals, countMaxOf, peakRate, scheduleMs } from '../workload/arr
 import { ChainInputError } from './spec.ts'
 
 const OBJECTIVE = { blocks: 5, msMin: 1_000 }
-/** More than one generator sends. */
+/** The highest default rate of a search; it is more than one generator can send. */
 const RATE_MAX = 20_000
-/** Nothing counts while finality lags, and a warm-up may be a fifth of a run. */
+/** The finality lags that a run adds to its length, so that one lag fits into the warm-up. */
 const LAGS_PER_RUN = 5
-/** Timing a few blocks is not exact. */
+/** The fraction of the needed run length that is accepted, since block timing is inexact. */
 const TIMING_TOLERANCE = 0.9
 
 /** A search, and which of its settings are defaults that a chain's own may replace. */
@@ -53,12 +53,12 @@ export function volumeOf(
   search: SearchRequest | null,
   generators: number,
 ): Volume {
-  const largest = search === null ? arrivals : trialAt(search.rateMax, search)
+  const largest = search === null ? arrivals : trialArrivalsAt(search.rateMax, search)
   const runs = search === null ? 1 : searchPlanOf(search).search.trialsMax
   return { peakRate: peakRate(largest), count: countMaxOf(largest), runs, generators }
 }
 
-export function trialAt(rate: number, { trialMs: forMs }: SearchRequest): Arrivals {
+export function trialArrivalsAt(rate: number, { trialMs: forMs }: SearchRequest): Arrivals {
   return { process: 'poisson', schedule: [{ rate, forMs }] }
 }
 

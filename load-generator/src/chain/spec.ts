@@ -73,7 +73,7 @@ export type ChainSpec = z.infer<typeof ChainSpec>
 export class ChainInputError extends Error {
   override readonly name = 'ChainInputError'
   /**
-   * The invalid inputs. A path is a {@link ChainSpec} field, `endpoints`, `funder`, `file` or
+   * The invalid inputs. A path is a {@link ChainSpec} field, or `endpoints`, `funder`, `file` or
    * `duration`.
    */
   readonly problems: readonly LoadProblem[]
@@ -99,7 +99,7 @@ export interface ChainInputs {
   readonly file?: string | undefined
 }
 
-export function profileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['profile']> {
+export function chainProfileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['profile']> {
   return profile ?? chainProfiles[kind][0]
 }
 
@@ -125,12 +125,12 @@ export function problemsOfChain(
   inputs: ChainInputs,
   spends = true,
 ): LoadProblem[] {
-  const [{ kind }, profile] = [spec, profileOf(spec)]
+  const [{ kind }, profile] = [spec, chainProfileOf(spec)]
   if (!chainProfiles[kind].some((each) => each === profile))
     return [{ path: 'profile', expected: `one of ${chainProfiles[kind].join(', ')}`, got: profile }]
   const given = { ...spec, ...inputs }
   const urls = inputs.endpoints.map(endpointUrlOf)
-  const isRemote = urls.some((url) => url !== null && !isLoopback(url))
+  const isRemote = urls.some((url) => url !== null && !isLoopbackUrl(url))
   const isFunded = kind === 'evm' && profile !== 'signed'
   const needs = (applies: boolean, path: keyof typeof given, expected: string) =>
     applies && given[path] === undefined ? [{ path, expected, got: 'none' }] : []
@@ -170,6 +170,6 @@ function endpointProblems(urls: readonly (URL | null)[], { quorum = 1 }: ChainSp
     : problems
 }
 
-function isLoopback({ hostname }: URL): boolean {
+function isLoopbackUrl({ hostname }: URL): boolean {
   return /^(?:127(?:\.\d+){3}|localhost|\[::1\])$/.test(hostname)
 }

@@ -1,8 +1,8 @@
 import type { FinalStatus } from './final-status.ts'
 
 /**
- * The results of a transaction that met a testnet without time or room for it. Of the deals that
- * were REFUSED, only those count that found no room.
+ * The results that mean that the testnet lacked time or capacity for a transaction. A REFUSED deal
+ * counts only if its shard was busy.
  */
 export const overdueResults = [
   'expired',
@@ -18,9 +18,9 @@ type OverdueResult = (typeof overdueResults)[number]
 export interface OverdueGroup {
   readonly result: OverdueResult
   readonly count: number
-  /** The latest among them. */
+  /** The latest scheduled time in the group. */
   readonly scheduledMs: number
-  /** The earliest among them. */
+  /** The earliest time at which a transaction of the group ended. */
   readonly endedMs: number
 }
 

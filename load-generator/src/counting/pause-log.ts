@@ -4,7 +4,7 @@ import type { FinalStatus } from './final-status.ts'
 export interface PauseRecord {
   /** The stage that it interrupted or ended. */
   readonly stage: number
-  /** The last commit before it. */
+  /** The time of the last commit before the pause. */
   fromMs: number
   /** When a shard was confirmed to have stopped. */
   stoppedMs: number
@@ -12,11 +12,11 @@ export interface PauseRecord {
   drainedMs: number | null
   /** When the sending went on; null if it did not. */
   resumedMs: number | null
-  /** By the payer's shard: the first commit after that. */
+  /** The time of the first commit after sending resumed, by the payer's shard. */
   readonly firstCommitsMs: (number | null)[]
   /** Arrivals that waited for its end. */
   waited: number
-  /** Of what was scheduled before its end and committed after it. */
+  /** The longest latency of a transaction that was scheduled before sending resumed. */
   latencyMaxMs: number
   expired: number
   dealsTimedOut: number
@@ -80,7 +80,7 @@ export class PauseLog {
     for (const theirs of records) {
       const ours = [...unmatched].find((each) => isSamePause(each, theirs))
       if (ours === undefined) this.all.push(structuredClone(theirs))
-      else if (unmatched.delete(ours)) mergeInto(ours, theirs)
+      else if (unmatched.delete(ours)) mergePause(ours, theirs)
     }
     this.all.sort((a, b) => a.stage - b.stage || a.stoppedMs - b.stoppedMs)
   }
@@ -92,7 +92,7 @@ function isSamePause(a: PauseRecord, b: PauseRecord): boolean {
   return a.stoppedMs <= (b.resumedMs ?? Infinity) && b.stoppedMs <= (a.resumedMs ?? Infinity)
 }
 
-function mergeInto(ours: PauseRecord, theirs: PauseRecord): void {
+function mergePause(ours: PauseRecord, theirs: PauseRecord): void {
   ours.stoppedMs = Math.min(ours.stoppedMs, theirs.stoppedMs)
   ours.fromMs = Math.min(ours.stoppedMs, Math.max(ours.fromMs, theirs.fromMs))
   ours.drainedMs = earliestOf(ours.drainedMs, theirs.drainedMs)
@@ -103,7 +103,7 @@ function mergeInto(ours: PauseRecord, theirs: PauseRecord): void {
   for (const name of ['waited', 'expired', 'dealsTimedOut'] as const) ours[name] += theirs[name]
 }
 
-/** Null if neither is known. */
+/** The earlier of two times; null if neither is known. */
 function earliestOf(a: number | null, b: number | null): number | null {
   return a === null || b === null ? (a ?? b) : Math.min(a, b)
 }

@@ -8,7 +8,7 @@ const ROWS_MAX = 3_600
 /** What is counted in each interval. */
 export type SeriesCounter = 'offered' | 'sent' | 'committed' | 'failed'
 
-/** A series as data. */
+/** A `Series` serialised as JSON data. */
 export interface SeriesRecord {
   readonly intervalMs: number
   readonly rows: readonly {
@@ -29,7 +29,7 @@ interface Row {
   failed: number
   inFlight: number
   heights: readonly number[]
-  /** Of the transactions *scheduled* in this interval. */
+  /** The latencies of the transactions that were *scheduled* in this interval. */
   readonly latency: LatencyHistogram
 }
 
@@ -54,7 +54,7 @@ export class Series {
     this.#rowAt(scheduledMs).latency.recordMs(latencyMs)
   }
 
-  /** How things stand now; the last word of an interval stays. */
+  /** Records the number in flight and the heights; the last sample of an interval is kept. */
   gauge(timeMs: number, inFlight: number, heights: readonly number[]): void {
     const row = this.#rowAt(timeMs)
     row.inFlight = inFlight
@@ -127,7 +127,7 @@ export class Series {
     for (let i = 0; i < this.#rows.length; i += 2) {
       const first = must(this.#rows[i], 'rows are dense')
       const second = this.#rows[i + 1]
-      if (second !== undefined) mergeInto(first, second)
+      if (second !== undefined) mergeLaterRow(first, second)
       merged.push(first)
     }
     this.#rows = merged
@@ -147,7 +147,7 @@ function backlogOf(rows: readonly Row[]): number[] {
   })
 }
 
-function mergeInto(row: Row, later: Row): void {
+function mergeLaterRow(row: Row, later: Row): void {
   addCounts(row, later)
   row.inFlight = later.inFlight
   row.heights = later.heights

@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 
-/** Observations of a slice: the five of MSER-5. */
+/** The observations in each slice: five, as MSER-5 requires. */
 export const STEPS_PER_SLICE = 5
 /** Slices kept before neighbours are merged. */
 const SLICES_MAX = 128
@@ -24,12 +24,12 @@ interface Slice {
   readonly offered: Float64Array
   readonly committed: Float64Array
   readonly ended: Float64Array
-  /** Of the transactions *scheduled* in this slice. */
+  /** The latencies of the transactions that were *scheduled* in this slice. */
   readonly latency: LatencyHistogram
   readonly blocks: BlockSums[]
 }
 
-/** Slices as data, without the blocks: everybody who watches the chains sees the same ones. */
+/** `Slices` serialised as JSON data, without the blocks, which all generators see alike. */
 export interface SlicesRecord {
   readonly sliceMs: number
   readonly slices: readonly {
@@ -43,14 +43,14 @@ export interface SlicesRecord {
 /** The finished observations of a run. */
 export interface SliceColumns {
   readonly sliceMs: number
-  /** By step, five per slice; only slices that are over. */
+  /** Scheduled transactions in each step, five steps to a slice; only of finished slices. */
   readonly offered: readonly number[]
   readonly committed: readonly number[]
   /** Scheduled and without a final status, at the end of each step. */
   readonly backlog: readonly number[]
-  /** By slice. */
+  /** The latency histogram of each slice. */
   readonly latency: readonly LatencyHistogram[]
-  /** By slice, then by shard. */
+  /** The sums over blocks, by slice and then by shard. */
   readonly blocks: readonly (readonly BlockSums[])[]
 }
 
@@ -74,7 +74,7 @@ export class Slices {
     this.#endMs = endMs
   }
 
-  /** An arrival before time zero has waited for this network: only its commit is observed. */
+  /** Counts a scheduled transaction, unless it was scheduled before this stage began. */
   offered(timeMs: number): void {
     if (timeMs < 0 || timeMs >= this.#endMs) return
     const slice = this.#at(timeMs)
@@ -91,14 +91,14 @@ export class Slices {
       this.#at(scheduledMs).latency.recordMs(nowMs - scheduledMs)
   }
 
-  /** Another final status than committed. */
+  /** Counts a transaction that ended without committing. */
   ended(nowMs: number): void {
     if (nowMs >= this.#endMs) return
     const slice = this.#at(nowMs)
     bump(slice.ended, this.#stepOf(nowMs))
   }
 
-  /** A block with that many entries, committed that long after it was proposed. */
+  /** Counts a block with `entries` entries that committed `busyMs` after its proposal. */
   block(timeMs: number, shard: number, entries: number, busyMs: number): void {
     if (timeMs >= this.#endMs || entries === 0) return
     const sums = this.#at(timeMs).blocks[shard]

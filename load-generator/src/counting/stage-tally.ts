@@ -26,9 +26,9 @@ export class StageTally {
   readonly successor: Successor | null
   /** When the sending to this network began. */
   fromMs: number
-  /** Confirmed when the network had ended for good; null while it has not. */
+  /** The final height of each shard once the network has drained; null before that. */
   heightsLast: readonly number[] | null = null
-  /** Their times count from `fromMs`, so that a late stage is sliced as finely as the first. */
+  /** The stage's slices. Their times count from `fromMs`, so a late stage is sliced as finely. */
   readonly slices: Slices
   readonly sentByShard: number[]
   readonly committedByShard: number[]
@@ -63,7 +63,7 @@ export class StageTally {
     }
   }
 
-  /** Generators go on at nearly the same moment; from the latest, all slices are complete. */
+  /** Merges another generator's tally of this stage, which then begins at the later start. */
   add(record: StageRecord): void {
     this.fromMs = Math.max(this.fromMs, record.fromMs)
     this.heightsLast ??= record.heightsLast

@@ -122,8 +122,8 @@ export class Tally {
   record(): TallyRecord {
     return {
       window: this.#window,
-      counts: named(counters, (name) => this[name]),
-      byCode: named(codeCounters, (name) => Object.fromEntries(this[name])),
+      counts: recordByName(counters, (name) => this[name]),
+      byCode: recordByName(codeCounters, (name) => Object.fromEntries(this[name])),
       latency: this.latency.record(),
       lateness: this.lateness.record(),
       series: this.series.record(),
@@ -256,7 +256,7 @@ function increment(counts: Map<string, number>, key: string, by = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + by)
 }
 
-function named<const Name extends string, Value>(
+function recordByName<const Name extends string, Value>(
   names: readonly Name[],
   valueOf: (name: Name) => Value,
 ): Readonly<Record<Name, Value>> {

@@ -19,7 +19,7 @@ export const DRAIN_MS_MAX = 60_000
 export const SLOW_DRAIN_MS_MAX = 240_000
 /** The default wait for the end of a pause: longer than an operator lets a drain take. */
 export const PAUSE_MS_MAX = 180_000
-/** Readings of metrics: often enough for the ends of any window, seldom enough to cost nothing. */
+/** How often the validators' metrics are read during a run. */
 const READINGS_PER_RUN = 12
 const READ_EVERY_MS_MIN = 2_000
 

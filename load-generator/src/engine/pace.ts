@@ -8,13 +8,13 @@ import type { Share } from '../workload/share.ts'
 export interface Pace extends DueArrivals {
   /** When the next transaction is due; infinite where no schedule says so. */
   nextMs(): number
-  /** Nothing more will be sent. */
+  /** Whether nothing more will be sent. */
   isOver(nowMs: number): boolean
   /** Takes all that is overdue; nothing where no schedule says when a transaction is due. */
   takeOverdue(nowMs: number): readonly number[]
 }
 
-/** Overdue arrivals may still leave for so long after the schedule's end. */
+/** How long after the schedule's end overdue transactions may still be sent. */
 const OVERDUE_MS = 500
 
 /** Open loop: the schedule goes on whatever the testnet does. */
@@ -23,13 +23,13 @@ export function openPace(arrivals: Arrivals, seed: number): Pace {
   return paceOf(clock, arrivals, () => clock.nextMs === Number.POSITIVE_INFINITY)
 }
 
-/** The same of the part that one of several generators sends. */
+/** The open-loop pace of the part that one of several generators sends. */
 export function partPace(arrivals: Arrivals, part: SchedulePart): Pace {
   const clock = new PartClock(part)
   return paceOf(clock, arrivals, (nowMs) => clock.isOver(nowMs))
 }
 
-/** The same where generators take the arrivals in turn. */
+/** The open-loop pace of one of several generators that take the arrivals in turn. */
 export function turnPace(arrivals: Arrivals, seed: number, { index, of }: Share): Pace {
   const all = new ArrivalClock(arrivals, seed)
   const skip = (count: number): number => {
@@ -64,7 +64,7 @@ function paceOf(clock: Clock, arrivals: Arrivals, isOver: (nowMs: number) => boo
 
 type Clock = Pick<ArrivalClock, 'nextMs' | 'take'>
 
-/** The schedule's end stands at infinity, which is never due. */
+/** Takes the clock's next arrival, or `NOTHING_DUE` at the end of the schedule. */
 function takeFinite(clock: Clock): number {
   return clock.nextMs === Number.POSITIVE_INFINITY ? NOTHING_DUE : clock.take()
 }

@@ -12,7 +12,7 @@ import type { MetricsWatch } from '../resources/metrics-watch.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
 import type { Pace } from './pace.ts'
 
-/** After a pause, what has waited may leave beyond the schedule's end: as long again, and this. */
+/** The time to catch up after a pause, in addition to the pause's own length. */
 const CATCH_UP_MS = 10_000
 
 /** What a pause watch works with. */

@@ -32,7 +32,7 @@ export interface EngineOptions extends MeasureOptions {
 /** A run that follows a schedule. */
 export interface OpenLoopOptions extends EngineOptions {
   readonly arrivals: Arrivals
-  /** Left out of the figures. By default the steady-state test finds the end of the warm-up. */
+  /** The warm-up, which the figures leave out. By default the steady-state test detects it. */
   readonly warmUpMs?: number
   /** `before` signs everything before the clock starts, `ahead` (the default) only if it must. */
   readonly signs?: 'ahead' | 'before'
@@ -40,9 +40,9 @@ export interface OpenLoopOptions extends EngineOptions {
 
 /** A run that keeps a fixed number of transactions in flight. */
 export interface ClosedLoopOptions extends EngineOptions {
-  /** Signed before the clock starts. */
+  /** The number of transactions to sign before the clock starts. */
   readonly transactions: number
-  /** As many are kept signed while the run goes on, so that it lasts `forMsMax` at any rate. */
+  /** Whether signing goes on during the run, so that it lasts `forMsMax` at any rate. */
   readonly signsMore?: boolean
   readonly inFlightMax: number
   readonly warmUpMs: number

@@ -29,7 +29,7 @@ export class Barrier {
     if (this.#there.size === this.#of) this.#resolve()
   }
 
-  /** One that had come has gone. */
+  /** Fails the barrier because a generator that had arrived has exited. */
   leave(index: number): void {
     this.giveUp(`generator ${index} of ${this.#of} ended before the start`)
   }

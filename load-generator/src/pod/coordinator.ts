@@ -76,7 +76,7 @@ export class Coordinator implements Rendezvous {
     return this.#let(response, barrier, index)
   }
 
-  /** Waits with one that came; when it goes before all are there, nobody goes on. */
+  /** Answers a generator once all have arrived. If it disconnects earlier, the run is aborted. */
   async #let(response: ServerResponse, barrier: Barrier, index: number): Promise<void> {
     response.once('close', () => {
       if (response.writableFinished) return
@@ -101,7 +101,7 @@ export class Coordinator implements Rendezvous {
     return say(response, 200, 'taken')
   }
 
-  /** The others have numbers from 1 on, and know the run. */
+  /** The index (from 1) of the generator that sent a request; null if it is not of this run. */
   #indexOf({ headers }: IncomingMessage): number | null {
     const { run, of } = this.#options
     const index = Number(headers['shardnet-generator'])

@@ -44,7 +44,7 @@ import { PodServer } from './pod-server.ts'
 import { resultLines } from './result-lines.ts'
 import { tracedLoad } from './traced-load.ts'
 
-/** A pod that is gone has no verdict to show; Prometheus looks every 15 seconds. */
+/** How long a finished pod waits for a last scrape; Prometheus scrapes every 15 seconds. */
 const END_SHOWN_WITHIN_MS = 20_000
 
 /**
@@ -114,7 +114,7 @@ async function runOnTestnet(
   return rendezvous.finish(requestOf(options, openPlan(options)), measured)
 }
 
-/** A search is one generator's, and makes its own arrivals. */
+/** The options of a search, which one generator runs with its own arrivals. */
 function searchOf(options: LoadOptions, spec: SearchSpec): RunSearchOptions {
   const request = searchRequestOf(spec)
   return {
@@ -129,7 +129,7 @@ function onTrial({ number, rate, outcome, reason }: Trial): void {
   process.stdout.write(`trial ${number}: ${rate}/s ${outcome}: ${reason}\n`)
 }
 
-/** Jobs number their pods. */
+/** This pod's index among the generators, which its Job assigns. */
 function indexOf({ generators }: LoadPod): number {
   const text = process.env['JOB_COMPLETION_INDEX'] ?? '0'
   const index = Number(text)
@@ -184,12 +184,12 @@ try {
   await main()
   process.exit(exitCode.ok)
 } catch (error) {
-  const [code, text] = endOf(error)
+  const [code, text] = exitCodeAndMessageOf(error)
   process.stderr.write(`${text}\n`)
   process.exit(code)
 }
 
-function endOf(error: unknown): readonly [code: number, text: string] {
+function exitCodeAndMessageOf(error: unknown): readonly [code: number, text: string] {
   if (!(error instanceof Error)) return [exitCode.failed, String(error)]
   if (error instanceof RunAborted) return [exitCode.aborted, error.message]
   if (error.name === 'AbortError') return [exitCode.aborted, 'stopped before the start']

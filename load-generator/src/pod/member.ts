@@ -42,7 +42,7 @@ export class Member implements Rendezvous {
     this.#options = options
   }
 
-  /** The first one may be started later than this one: until then, nobody answers. */
+  /** Registers with the first generator, and retries until that one has started. */
   async present(): Promise<string> {
     const answer = await this.#persistently('/v1/present', null, PRESENT_MS_MAX)
     this.#mustBe200(answer)

@@ -84,7 +84,7 @@ export function resultOfParts(
   return assembleResult(request, first.tally, end, { ...first, substitutions, adherence })
 }
 
-/** Two views of one run: it lasted as long as the longer one, and what one of them saw happened. */
+/** Merges how two generators' runs ended: the longer duration, and the events of both. */
 function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
   const each = (
     pick: (first: number, second: number) => number,
@@ -108,7 +108,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
   }
 }
 
-/** Both saw the same blocks, and each its own transactions. */
+/** Merges two generators' observations of a chain: the same blocks, and separate transactions. */
 function chainOfBoth(one: ChainObservation, other: ChainObservation): ChainObservation {
   const lostByCause = { ...one.lostByCause }
   for (const [cause, lost] of Object.entries(other.lostByCause))

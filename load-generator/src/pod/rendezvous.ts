@@ -20,20 +20,20 @@ export interface Rendezvous {
   finish(request: RunRequest, measured: Measurement): Promise<LoadResult | null>
 }
 
-/** Between the word that all are ready and the start: more than the word takes to anybody. */
+/** The delay from "all are ready" to the start, longer than that message takes to anybody. */
 export const START_AHEAD_MS = 1_000
 /** Longest wait for all to be started: images are pulled meanwhile. */
 export const PRESENT_MS_MAX = 300_000
 /** Longest wait for all to be ready after that: they sign meanwhile. */
 export const READY_MS_MAX = 180_000
 /**
- * Longest wait for the parts of the others after one's own end: they may wait for the end of a
- * pause and for final statuses so much longer.
+ * The longest wait for the other generators' reports after one's own run has ended. They may still
+ * be waiting for the end of a pause and for final statuses.
  */
 export const REPORT_MS_MAX = PAUSE_MS_MAX + SLOW_DRAIN_MS_MAX + 30_000
 /**
- * The same for a generator that was stopped: together with waiting for the final statuses before
- * it, less than the half minute that a pod has.
+ * How long a stopped generator tries to deliver its report. With the wait for final statuses before
+ * it, this stays below a pod's grace period of 30 seconds.
  */
 export const REPORT_STOPPED_MS_MAX = 5_000
 

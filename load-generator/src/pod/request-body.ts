@@ -12,7 +12,7 @@ export async function bodyOf(request: IncomingMessage, bytesMax: number): Promis
   return Buffer.concat(chunks)
 }
 
-/** Null for a text that is no JSON. */
+/** Parses JSON; null for an invalid text. */
 export function parsedJson(text: string): unknown {
   try {
     return JSON.parse(text)

@@ -54,7 +54,7 @@ const Pause = z.strictObject({
   dealsTimedOut: count,
 })
 
-/** A tally that another process sent: bounded in everything. */
+/** Schema of a tally that another generator sent, with a bound on every size. */
 export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   window: z.strictObject({ fromMs: count, toMs: count }),
   counts: z.record(z.enum(counters), count),

@@ -19,7 +19,7 @@ export async function tracedLoad(
   const load = { workload: workloadOf(pod.workload), arrivals: arrivalsOf(pod.arrivals) }
   const { profile, file } = pod.workload
   if (profile !== 'trace' || file === undefined) return load
-  const trace = parseTrace(await textOf(folder, file), simpleProfileNames)
+  const trace = parseTrace(await readTraceFile(folder, file), simpleProfileNames)
   if (hasTraceProblems(trace)) {
     const problems = trace.map(({ line, expected, got }) => ({
       path: `${file}:${line}`,
@@ -31,7 +31,7 @@ export async function tracedLoad(
   return replayedLoad(load, trace)
 }
 
-async function textOf(folder: string, file: string): Promise<string> {
+async function readTraceFile(folder: string, file: string): Promise<string> {
   try {
     // A key has no folders.
     return await readFile(join(folder, basename(file)), 'utf8')

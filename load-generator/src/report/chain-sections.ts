@@ -28,12 +28,12 @@ export function chainSectionsOf(result: LoadResult, chain: ChainResult): readonl
     marksSection(result),
     steadySection(result),
     bottleneckSection(result),
-    transactionsSection(result, chain),
+    chainTransactionsSection(result, chain),
     generatorSection(result),
     costSection(result),
     commandSection(result),
     configurationSection(result),
-    methodSection(),
+    chainMethodSection(),
   ].filter(({ text }) => text !== '')
 }
 
@@ -51,7 +51,7 @@ function chainSection(
   return section('chain', 'The chain', pairTable('The chain', rows))
 }
 
-function transactionsSection({ counts, admission }: LoadResult, chain: ChainResult): Markup {
+function chainTransactionsSection({ counts, admission }: LoadResult, chain: ChainResult): Markup {
   const rowsOf = (figures: Readonly<Record<string, number>>, prefix = ''): Row[] =>
     Object.entries(figures).map(([name, count]) => [`${prefix}${name}`, countText(count)])
   const statuses = [
@@ -82,7 +82,7 @@ function transactionsSection({ counts, admission }: LoadResult, chain: ChainResu
   )
 }
 
-function methodSection(): Markup {
+function chainMethodSection(): Markup {
   return section(
     'method',
     'How this was counted',

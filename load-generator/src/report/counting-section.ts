@@ -4,8 +4,7 @@ import { markup, type Markup } from './markup.ts'
 import { pairTable, section, type Row } from './tables.ts'
 
 /**
- * The honest rate beside the one that the same run would have been given in 2018, and the rate in
- * other units.
+ * The report's section with the committed rate, its 2018-style figure, and the rate in other units.
  */
 export function countingSection({ counting }: LoadResult): Markup {
   return section(

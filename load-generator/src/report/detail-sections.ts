@@ -87,7 +87,7 @@ const SAFETY_WORDS = {
   notChecked: 'The validators’ files were not checked in this run.',
 } as const
 
-/** What the reader of the validators' files found. */
+/** The report's section with the findings of the audit of the validators' files. */
 export function safetySection({ safety }: LoadResult): Markup {
   const findings = safety.findings.map((finding) => markup`<li>${finding}</li>`)
   const list =
@@ -106,7 +106,7 @@ export function safetySection({ safety }: LoadResult): Markup {
   return section('safety', 'Safety check', words, list, table)
 }
 
-/** Whether the generator itself can be trusted with the figures. */
+/** The report's section on whether the generator kept its schedule. */
 export function generatorSection({ generator, chain }: LoadResult): Markup {
   const { lateness, clockJumps } = generator
   const jumps = clockJumps.map(({ atMs, byMs }): Row => [
@@ -166,7 +166,7 @@ export function configurationSection(result: LoadResult): Markup {
     ['Mode', modeSentences(configuration).join(' ') || 'not known'],
     ['Accounts per shard', countText(configuration.accountsPerShard)],
     ['Workload', workload.profile],
-    ...Object.entries(workload.settings).map(([name, value]): Row => [name, textOf(value)]),
+    ...Object.entries(workload.settings).map(([name, value]): Row => [name, settingText(value)]),
     ['Fee', countText(workload.fee)],
     ['Valid for', `${countText(workload.validityHeights)} heights`],
     ['Seed', String(workload.seed)],
@@ -195,7 +195,7 @@ export function configurationSection(result: LoadResult): Markup {
   )
 }
 
-/** What to type to do it again. */
+/** The report's section with the command that repeats the run. */
 export function commandSection({ configuration: { command } }: LoadResult): Markup {
   if (command === null) return markup``
   return section(
@@ -217,7 +217,7 @@ function phaseText({ rate, forMs, toRate, steps, burst }: Phase): string {
   return `${countText(rate)}/s${ramp}${stairs} for ${durationText(forMs)}${bursts}`
 }
 
-/** How the figures came about: a number is only as good as its method. */
+/** The report's section that explains how transactions were counted. */
 export function methodSection(): Markup {
   return section(
     'method',
@@ -233,7 +233,7 @@ export function methodSection(): Markup {
   )
 }
 
-function textOf(value: unknown): string {
+function settingText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 

@@ -33,7 +33,7 @@ export function percentText(share: number): string {
   return `${oneDigit.format(share * 100)} %`
 }
 
-/** Bytes with three digits and a unit, as disks are sold. */
+/** Formats bytes with three digits and a decimal unit, such as `1.25 MB`. */
 export function bytesText(bytes: number): string {
   let value = bytes
   let unit = 0
@@ -44,7 +44,7 @@ export function bytesText(bytes: number): string {
   return `${Number(value.toPrecision(3))} ${BYTE_UNITS[unit]}`
 }
 
-/** US dollars: cents where there are any, else what there is. */
+/** Formats US dollars: with cents from $1 on, and with two significant digits below. */
 export function dollarText(dollars: number): string {
   if (dollars === 0) return '$0'
   return dollars >= 1 ? `$${dollars.toFixed(2)}` : `$${Number(dollars.toPrecision(2))}`
@@ -58,7 +58,7 @@ export function intervalText(
   return `${text(low)} to ${text(high)} (${percentText(confidence)})`
 }
 
-/** Date and time of the machine that made it, in UTC. */
+/** Formats an ISO timestamp as `YYYY-MM-DD HH:MM UTC`. */
 export function momentText(iso: string): string {
   return `${iso.slice(0, 10)} ${iso.slice(11, 16)} UTC`
 }

@@ -1,4 +1,4 @@
-/** Markup that may stand in a page as it is. Only `markup` and `trusted` make it. */
+/** HTML that is safe to insert into a page unescaped. Only `markup` and `trusted` make it. */
 export interface Markup {
   readonly text: string
 }
@@ -19,7 +19,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  */
 export function markup(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   let text = strings[0] ?? ''
-  parts.forEach((part, i) => (text += textOf(part) + (strings[i + 1] ?? '')))
+  parts.forEach((part, i) => (text += escapedHtmlOf(part) + (strings[i + 1] ?? '')))
   return { text }
 }
 
@@ -41,7 +41,7 @@ export function jsonForScript(value: unknown): Markup {
   }
 }
 
-function textOf(part: Part): string {
+function escapedHtmlOf(part: Part): string {
   if (typeof part === 'string')
     return part.replaceAll(/[&<>"']/g, (character) => ESCAPES[character] ?? '')
   if (typeof part === 'number') return String(part)

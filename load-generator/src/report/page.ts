@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { markup, trusted, type Markup } from './markup.ts'
 
-/**
- * The browser loads nothing but the file: the page opens without a network, and nobody learns that
- * it was read.
- */
+/** The Content-Security-Policy, which lets the page load nothing from the network. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
 /** A whole page that needs nothing else. `styles` come before the common ones. */

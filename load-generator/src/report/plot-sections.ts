@@ -31,7 +31,7 @@ export function plotsSection(result: LoadResult): Markup {
 
 type PlottedStage = Pick<Stage, 'window' | 'shards' | 'offeredPerSecond' | 'committedPerSecond'>
 
-/** A run that met no resharding is one stage. */
+/** The stages of a run; one for a run without a resharding. */
 export function stagesOf(result: LoadResult): readonly PlottedStage[] {
   return result.resharding?.stages ?? [result]
 }
@@ -53,7 +53,7 @@ function ofMainStage(result: LoadResult, sentence: string): string {
   return stage === '' ? sentence : `Of ${stage}: ${sentence}`
 }
 
-/** The place of a plot, with how it is used with the keyboard. */
+/** The element that a plot is drawn into, with its keyboard help. */
 export function plotBlock({ id, title }: { readonly id: string; readonly title: string }): Markup {
   return markup`<div
       class="plot"

@@ -15,7 +15,7 @@ export function renderMatrix(matrix: LoadMatrix): string {
     <p class="quiet">Cross-shard share by faults · ${momentText(matrix.startedAt)}</p>
   </header>
   <main id="main" tabindex="-1">
-    ${mapSection(matrix)} ${figuresSection(matrix)}
+    ${mapSection(matrix)} ${matrixFiguresSection(matrix)}
     ${section(
       'again',
       'Run it again',
@@ -76,7 +76,7 @@ function mapCell(cell: MatrixCell | undefined, most: number): Markup {
   </td>`
 }
 
-function figuresSection({ cells }: LoadMatrix): Markup {
+function matrixFiguresSection({ cells }: LoadMatrix): Markup {
   const heads = [
     'Run',
     'Offered/s',

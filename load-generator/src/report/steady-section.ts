@@ -59,10 +59,10 @@ function trendText(trend: SteadyState['rateTrend']): string {
   if (trend === null) return 'not tested'
   const { perSecond, low, high, pValue, isSignificant } = trend
   const word = isSignificant ? 'a trend' : 'no trend'
-  return `${word}: ${signed(perSecond)} per second, between ${signed(low)} and ${signed(high)} (p = ${Number(pValue.toPrecision(2))})`
+  return `${word}: ${signedRateText(perSecond)} per second, between ${signedRateText(low)} and ${signedRateText(high)} (p = ${Number(pValue.toPrecision(2))})`
 }
 
-function signed(value: number): string {
+function signedRateText(value: number): string {
   return `${value < 0 ? '−' : '+'}${rateText(Math.abs(value))}`
 }
 

@@ -32,7 +32,7 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   goodputAfter: 'Goodput after overload',
 }
 
-/** What a reader wants first: the name, the verdict and why. */
+/** The report's header: the run's name, its verdict and the reasons. */
 export function verdictSection(result: LoadResult): Markup {
   const { verdict } = result
   const listOf = (sentences: readonly string[], name: string): Markup => {
@@ -66,7 +66,7 @@ function subtitleOf(result: LoadResult): string {
   return `${size} · ${momentText(startedAt)} · ${timeText(elapsedMs)}${interrupted ? ', interrupted' : ''}`
 }
 
-/** The figures that a run is remembered by, with how sure they are. */
+/** The report's key figures, with their confidence intervals. */
 export function figuresSection(result: LoadResult): Markup {
   const { counts, resharding, cost } = result
   const share = counts.committed > 0 ? counts.committedCrossShard / counts.committed : 0
@@ -76,19 +76,25 @@ export function figuresSection(result: LoadResult): Markup {
     ...(resharding !== null && resharding.stages.length > 1
       ? stageFigures(resharding)
       : windowFigures(result)),
-    figure(
+    keyFigure(
       'Committed',
       countText(counts.committed),
       result.chain ? finality : `${percentText(share)} cross-shard`,
     ),
-    figure(
+    keyFigure(
       'Not committed',
       countText(counts.sent - counts.committed),
       `${countText(counts.failed + counts.refused + counts.expired)} failed or expired, ${countText(counts.lost)} lost${counts.unobserved > 0 ? `, ${countText(counts.unobserved)} not observed` : ''}`,
     ),
     ...(perMillion === undefined || perMillion === null
       ? []
-      : [figure('Per million committed', dollarText(perMillion), `prices of ${cost?.pricesAsOf}`)]),
+      : [
+          keyFigure(
+            'Per million committed',
+            dollarText(perMillion),
+            `prices of ${cost?.pricesAsOf}`,
+          ),
+        ]),
   ]
   return markup`<section aria-label="Key figures"><dl class="figures">${figures}</dl></section>`
 }
@@ -98,13 +104,17 @@ function windowFigures(result: LoadResult): readonly Markup[] {
   const { committedPerSecond: interval } = steadyState
   const within = interval === null ? '' : `, ${intervalText(interval, rateText)}`
   return [
-    figure(
+    keyFigure(
       'Committed per second',
       rateText(result.committedPerSecond),
       `of ${rateText(result.offeredPerSecond)} offered${within}`,
     ),
-    figure('Latency, median', timeText(latency.summary?.p50Ms ?? null), 'scheduled to committed'),
-    figure(
+    keyFigure(
+      'Latency, median',
+      timeText(latency.summary?.p50Ms ?? null),
+      'scheduled to committed',
+    ),
+    keyFigure(
       'Latency, 99th percentile',
       timeText(latency.summary?.p99Ms ?? null),
       `longest ${timeText(latency.summary?.maxMs ?? null)}`,
@@ -112,18 +122,18 @@ function windowFigures(result: LoadResult): readonly Markup[] {
   ]
 }
 
-/** No figure is an average over networks: each stage has its own. */
+/** The key figures of a run with several stages, separately for each. */
 function stageFigures({ stages, pauses }: Resharding): readonly Markup[] {
   const lengthsMs = pauses.map(({ fromMs, untilMs }) => untilMs - fromMs)
   return [
     ...stages.map(({ shards, window, committedPerSecond, latency }, index) =>
-      figure(
+      keyFigure(
         `Stage ${index + 1}: ${shards.length} ${shards.length === 1 ? 'shard' : 'shards'}`,
         window.toMs > window.fromMs ? `${rateText(committedPerSecond)}/s` : '–',
         latency === null ? 'not measured' : `median ${timeText(latency.p50Ms)}`,
       ),
     ),
-    figure(
+    keyFigure(
       pauses.length === 1 ? 'Pause' : `Longest of ${pauses.length} pauses`,
       timeText(Math.max(...lengthsMs)),
       'between commits',
@@ -131,7 +141,7 @@ function stageFigures({ stages, pauses }: Resharding): readonly Markup[] {
   ]
 }
 
-function figure(name: string, value: string, note: string): Markup {
+function keyFigure(name: string, value: string, note: string): Markup {
   return markup`<div>
     <dt>${name}</dt>
     <dd class="value">${value}</dd>

@@ -22,7 +22,7 @@ export function pairTable(label: string, rows: readonly Row[]): Markup {
   )
 }
 
-/** Head of a column that holds words: they are read from the left. */
+/** The heading of a column of text, which is aligned to the left. */
 export interface WordsHead {
   readonly words: string
 }
@@ -83,7 +83,7 @@ export function bar(share: number, kind = ''): Markup {
   return markup`<span class="bar ${kind}" aria-hidden="true"><span style="width: ${percent}%"></span></span>`
 }
 
-/** Wide tables scroll by themselves, with the keyboard too. */
+/** Wraps a wide table in a region that scrolls, also by keyboard. */
 export function scrolling(label: string, table: Markup): Markup {
   return markup`<div class="scroll" tabindex="0" role="region" aria-label="${label}">
     ${table}

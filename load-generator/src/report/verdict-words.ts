@@ -1,6 +1,6 @@
 import type { Verdict } from '../result/verdict-shape.ts'
 
-/** A verdict for people. */
+/** The display name of each kind of verdict. */
 export const VERDICT_WORDS: Readonly<Record<Verdict['kind'], string>> = {
   passed: 'Passed',
   failed: 'Failed',
@@ -12,7 +12,7 @@ export const VERDICT_WORDS: Readonly<Record<Verdict['kind'], string>> = {
   undecided: 'Undecided',
 }
 
-/** The class of its colour. */
+/** The CSS class that colours a verdict. */
 export function verdictClass(kind: Verdict['kind']): 'met' | 'missed' | 'unknown' {
   if (kind === 'passed') return 'met'
   return kind === 'failed' ? 'missed' : 'unknown'

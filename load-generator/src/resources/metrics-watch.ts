@@ -9,10 +9,10 @@ import { scrape } from './scrape.ts'
 const SAMPLE_MAX = 64
 const ANSWER_MS = 3_000
 const READINGS_MAX = 720
-/** A successor's validators are left alone for so long: their first commits end the pause. */
+/** The wait before a successor's metrics are read, so that its first commits are not delayed. */
 const AFTER_PAUSE_MS = 1_000
 
-/** Reads the validators' metrics now and then while a run goes on. */
+/** Polls the validators' metrics during a run. */
 export class MetricsWatch {
   #targets: readonly Target[]
   #stage = 0
@@ -28,7 +28,7 @@ export class MetricsWatch {
   constructor(targets: readonly Target[], elapsedMs: () => number) {
     this.#targets = sampleOf(targets)
     this.#elapsedMs = elapsedMs
-    this.#isOneMachine = targets.every(isLoopback)
+    this.#isOneMachine = targets.every(isLoopbackTarget)
   }
 
   /** Generator and validators run on this machine, so its processor is theirs. */
@@ -40,14 +40,14 @@ export class MetricsWatch {
     return this.#readings
   }
 
-  /** Reads now and then every so often. */
+  /** Takes a reading now, and then one every `everyMs`. */
   start(everyMs: number): void {
     this.#everyMs = everyMs
     this.read()
     this.#timer = setInterval(() => this.read(), everyMs)
   }
 
-  /** A pause begins: one reading ends the window, and none follows while validators come and go. */
+  /** Takes one last reading when a pause begins, and suspends polling. */
   suspend(): void {
     clearInterval(this.#timer)
     this.read()
@@ -94,7 +94,7 @@ export class MetricsWatch {
     this.#readings.push({ atMs, stage, validators, generatorCpuSeconds, machineCpuSeconds })
   }
 
-  /** A validator that does not answer is part of what is measured, and no error. */
+  /** Reads one validator's metrics; null if it does not answer. */
   async #readOne(target: Target): Promise<ValidatorReading | null> {
     const signal = AbortSignal.any([this.#abort.signal, AbortSignal.timeout(ANSWER_MS)])
     try {
@@ -112,7 +112,7 @@ function sampleOf(targets: readonly Target[]): readonly Target[] {
   }).filter((target) => target !== undefined)
 }
 
-function isLoopback({ httpAddress }: Target): boolean {
+function isLoopbackTarget({ httpAddress }: Target): boolean {
   return /^(127\.\d+\.\d+\.\d+|localhost|\[::1\]):\d+$/.test(httpAddress)
 }
 

@@ -12,7 +12,7 @@ const signatureKernels = catalogue.signatureKernel.labels.kernel
 export interface ValidatorReading {
   readonly shard: number
   readonly validator: number
-  /** The shard whose epoch it reports; that of its id, `shard`, if not said. */
+  /** The shard in which it sits and whose epoch it reports; `shard` by default. */
   readonly seatShard?: number
   /** Distinguishes a validator from the process that was started in its place. */
   readonly startTimeSeconds: number
@@ -35,19 +35,19 @@ export interface ValidatorReading {
   readonly busyTransactions: number
   readonly skips: number
   readonly epoch: number
-  /** Of the block that ended the epoch before; 0 in the first one, and with lean metrics. */
+  /** The height of the previous epoch's last block; 0 in the first epoch and with lean metrics. */
   readonly epochStartHeight: number
 }
 
 /** All validators that were asked at one moment of a run. */
 export interface Reading {
   readonly atMs: number
-  /** Whose validators they are; those of the first stage, if not said. */
+  /** The stage of the run that these validators belong to; 0 by default. */
   readonly stage?: number
   /** In the order in which they are asked; null where none answered. */
   readonly validators: readonly (ValidatorReading | null)[]
   readonly generatorCpuSeconds: number
-  /** Of the whole machine, where generator and validators share one. */
+  /** The CPU time of the whole machine; null unless generator and validators share one. */
   readonly machineCpuSeconds: number | null
 }
 

@@ -2,7 +2,7 @@ import { baseFeeText, chainLimitOf, gasOf } from '../analysis/chain-limit.ts'
 import type { ChainObservation, ChainResult } from './chain-shape.ts'
 import type { LoadResult } from './result.ts'
 
-/** A fee's trend needs many blocks, so it is tested from here on, however long the warm-up was. */
+/** The fraction of a run after which the base fee's trend is tested, even during the warm-up. */
 const FEE_FROM_SHARE = 0.2
 
 /** Adds what a driver saw of a chain that is not shardnet's. The verdict has to follow. Pure. */
@@ -44,7 +44,7 @@ export function withChain(result: LoadResult, seen: ChainObservation | undefined
   }
 }
 
-/** Rate and backlog stay level while a base fee rises, until it reaches the cap. */
+/** Marks a run as not steady if its base fee rose, which rate and backlog do not show. */
 function withFeeTrend(state: LoadResult['steadyState'], { gas }: ChainResult): typeof state {
   if (gas === null || (gas.baseFee?.trend ?? 'level') === 'level') return state
   const { causes, reasons } = state.kind === 'notSteady' ? state : { causes: [], reasons: [] }

@@ -10,7 +10,7 @@ const OVERLOAD_SHARE_MIN = 0.8
 /** Least part of what is offered that commits again after an overload. */
 const AFTER_SHARE_MIN = 0.95
 const SHARDS_TOLD_MAX = 3
-/** These are about the validator, so a transaction is offered again until it counts as lost. */
+/** Refusals that concern the validator, after which a transaction is retried until it is lost. */
 const VALIDATOR_REFUSALS = { DISK_LOW: 'were short of disk space', NOT_VOTING: 'did not vote' }
 
 /** A criterion, with the sentences that a verdict says of it when it is not met. */
@@ -38,7 +38,7 @@ export function safetyCheck({ safety: { kind, findings, reason }, terms }: Evide
   }
 }
 
-/** What is asked of every run beside safety, whatever its figures are worth. */
+/** The checks that apply to every run apart from safety: failures, losses, progress, invariant. */
 export function basicChecks(evidence: Evidence): readonly Check[] {
   const checks = [failedCheck(evidence), lostCheck(evidence), progressCheck(evidence)]
   return [...checks, ...invariantChecks(evidence)]
@@ -115,7 +115,7 @@ function invariantChecks({ scenario }: Evidence): readonly Check[] {
   return [{ name: 'invariant', expected, measured, outcome: outcomes[outcome], reasons }]
 }
 
-/** What is asked of rate and latency. */
+/** The checks of rate and latency that the criteria or a search ask for. */
 export function performanceChecks(evidence: Evidence): readonly Check[] {
   const { criteria, committedPerSecond, p99Ms, search } = evidence
   const { committedPerSecondMin: rateMin, p99MaxMs } = criteria
@@ -173,7 +173,7 @@ function searchChecks(search: NonNullable<Evidence['search']>): Check[] {
   ]
 }
 
-/** Whether the figures are the testnet's, as rows of the table that people read. */
+/** The rows of the criteria table on whether the generator kept up and the run was steady. */
 export function conditionOutcomes(evidence: Evidence): readonly CriterionOutcome[] {
   const { generatorReasons, steadyState, search } = evidence
   const held = generatorReasons.length === 0

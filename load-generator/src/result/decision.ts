@@ -40,7 +40,7 @@ export function verdictOf(evidence: Evidence): Verdict {
   const figures = performanceChecks(evidence)
   const needsFigures = figures.length > 0 || criteria.steady
   const doubt = needsFigures ? doubts.find(({ kind }) => kind !== null) : undefined
-  const [end, gap] = [endOf(evidence), gapOf(evidence)]
+  const [end, gap] = [abortReasonsOf(evidence), gapOf(evidence)]
   const isJudged = doubt === undefined && end.length + gap.length + deviations.length === 0
   const checks = [...basic, ...(isJudged ? figures : figures.map(unjudged))]
   const missed = reasonsOf([safety, ...checks], 'missed')
@@ -50,7 +50,7 @@ export function verdictOf(evidence: Evidence): Verdict {
     ['failed', missed.length > 0 ? [...missed, ...deviations] : []],
     ['invalid', deviations],
     ['aborted', end],
-    ['undecided', isOpen(basic) || gap.length > 0 ? [...sightOf(evidence), ...open] : []],
+    ['undecided', isOpen(basic) || gap.length > 0 ? [...unobservedNotesOf(evidence), ...open] : []],
     [doubt?.kind ?? 'undecided', doubt === undefined ? [] : [doubt.text]],
     ['undecided', [...reasonsOf(checks, 'unknown'), ...shortnessOf(evidence), ...unanswered]],
   ]
@@ -59,7 +59,7 @@ export function verdictOf(evidence: Evidence): Verdict {
   const aside = needsFigures ? '' : '. No criterion asks for rate or latency'
   const notes = [
     ...end,
-    ...sightOf(evidence),
+    ...unobservedNotesOf(evidence),
     ...reasonsOf(basic, 'met'),
     ...toleratedOf(evidence),
     ...doubts.map(({ text }, i) => (kind === 'passed' && i === 0 ? `${text}${aside}` : text)),
@@ -98,7 +98,7 @@ function reasonsOf(checks: readonly Check[], wanted: Check['outcome']): readonly
 }
 
 /** Describes the gaps in the generator's observation, first those that lasted until the end. */
-function sightOf({ unseen, unobserved, sent, terms }: Evidence): readonly string[] {
+function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): readonly string[] {
   const open = unseen.filter(({ untilMs }) => untilMs === null)
   const ordered = [...open, ...unseen.filter((each) => !open.includes(each))]
   const ofShards = ordered.filter(
@@ -190,7 +190,7 @@ function shortnessOf({ criteria, steadyState, search }: Evidence): readonly stri
   return [`It is not known whether rate and latency settled: ${steadyState.reasons.join('; ')}`]
 }
 
-function endOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): readonly string[] {
+function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): readonly string[] {
   if (pauses?.earlyEnd?.kind === 'aborted') return [pauses.earlyEnd.reason]
   if (budgetEndedTheRun) return ['The budget was used up before the schedule ended']
   return interrupted ? ['The run was interrupted'] : []

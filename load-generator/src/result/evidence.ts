@@ -37,7 +37,7 @@ export interface Evidence {
   readonly events: readonly ResultMark[]
   readonly generatorReasons: readonly string[]
   readonly clockJumps: LoadResult['generator']['clockJumps']
-  /** Validators ended in the window, and nobody had ordered it. */
+  /** Whether validators exited and were restarted in the window, without a planned fault. */
   readonly hasRestarts: boolean
   readonly steadyState: Pick<LoadResult['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
   readonly search: Pick<
@@ -46,7 +46,7 @@ export interface Evidence {
   > | null
   readonly budgetEndedTheRun: boolean
   readonly interrupted: boolean
-  /** Of a run that met a resharding. */
+  /** Notes on the pauses, and why the run ended early; set only after a resharding. */
   readonly pauses?: {
     readonly notes: readonly string[]
     readonly earlyEnd: EarlyEnd | null
@@ -55,7 +55,7 @@ export interface Evidence {
 
 const EVENTS: ReadonlySet<ResultMark['kind']> = new Set(['fault', 'restart', 'note'])
 
-/** What a result says to its verdict. */
+/** Extracts the inputs of a verdict from a result. */
 export function evidenceOf(result: LoadResult): Evidence {
   const { marks, resharding, counts, unseen, offeredPerSecond, committedPerSecond } = result
   const stages = resharding?.stages ?? [result]
@@ -111,7 +111,7 @@ export function isMarked(
   )
 }
 
-/** A stage with a shorter window may end before its first commits. */
+/** The shortest window in which a stage without any commit counts against the run. */
 const JUDGED_WINDOW_MS_MIN = 10_000
 
 /**

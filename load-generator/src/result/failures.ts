@@ -83,7 +83,7 @@ export function failureText({ status, code, count, why }: Failure): string {
 
 /** The number of transactions of one kind. */
 export function countOf(failures: readonly Failure[], wanted: Failure['kind']): number {
-  return sumOf(failures.filter(({ kind }) => kind === wanted))
+  return totalCountOf(failures.filter(({ kind }) => kind === wanted))
 }
 
 /** Whether more than a share from 0 to 1 of what was sent failed unplanned. */
@@ -100,7 +100,7 @@ function explanationsOf(result: LoadResult, name: string, count: number): readon
   const overdue = overdueExplanationsOf(result, name)
   if (name !== 'REFUSED') return overdue
   const all = result.counts.overdue.filter((group) => group.result === name)
-  const withoutRoom = overdue.reduce((left, each) => left - each.count, sumOf(all))
+  const withoutRoom = overdue.reduce((left, each) => left - each.count, totalCountOf(all))
   const why = 'deals of buyers who are meant to be insolvent'
   return [
     ...overdue,
@@ -109,7 +109,7 @@ function explanationsOf(result: LoadResult, name: string, count: number): readon
   ]
 }
 
-function sumOf(groups: readonly { readonly count: number }[]): number {
+function totalCountOf(groups: readonly { readonly count: number }[]): number {
   return groups.reduce((sum, { count }) => sum + count, 0)
 }
 
@@ -134,6 +134,6 @@ function overdueExplanationsOf(result: LoadResult, name: string): readonly Expla
       ),
     )
     left = left.filter((group) => !met.includes(group))
-    return { kind, why, count: sumOf(met) }
+    return { kind, why, count: totalCountOf(met) }
   })
 }

@@ -6,9 +6,9 @@ import type { LoadResult } from './result.ts'
 import { termsOf } from './terms.ts'
 import type { CriterionOutcome } from './verdict-shape.ts'
 
-/** A shard stands still from this time without a block on: a change of view takes less. */
+/** The shortest time without a block that counts as a stall; a view change takes less. */
 const STANDSTILL_MS_MIN = 10_000
-/** With slow blocks, from so many of its usual gaps on. */
+/** With slow blocks, the shortest stall as a multiple of the usual gap between blocks. */
 const STANDSTILL_GAPS_MIN = 4
 
 /** What is worth telling of one shard. Only `missed` and `unknown` keep a run from passing. */
@@ -20,7 +20,9 @@ export interface ShardProgress {
 
 /** A shard's progress by its own stage alone. */
 interface InStage extends ShardProgress {
-  /** How long it stood still in the window without a fault to explain it, unless it is for good. */
+  /**
+   * How long it stalled in the window without a fault to explain it; absent if it never recovered.
+   */
   readonly stoodMs?: number
 }
 
@@ -33,7 +35,9 @@ interface Row {
   readonly isUnseen: boolean
   /** Transactions were in flight, and no pause kept them from being ordered. */
   readonly isAwaited: boolean
-  /** Faults of the LoadTest have, or just had, more validators than the shard tolerates. */
+  /**
+   * Whether the LoadTest's faults hit, or recently hit, more validators than the shard tolerates.
+   */
   readonly isExplained: boolean
 }
 
@@ -69,7 +73,7 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
             isLoaded: shard.sent > 0,
           })
         : withoutBlock(name, shard, result)
-      return [...told, ...sightOf(rows, part.window)]
+      return [...told, ...unobservedProgressOf(rows, part.window)]
     })
   })
   const allWindowsMs = parts.reduce((sum, part) => sum + part.window.toMs - part.window.fromMs, 0)
@@ -95,7 +99,10 @@ function withoutBlock(
   return [{ outcome: 'missed', text: `${name} made no block, although its ${nodes} answered` }]
 }
 
-function sightOf(rows: readonly Row[], window: Part['window']): readonly ShardProgress[] {
+function unobservedProgressOf(
+  rows: readonly Row[],
+  window: Part['window'],
+): readonly ShardProgress[] {
   const inside = rows.filter((row) => isIn(row, window))
   const unseen = inside.filter(({ isUnseen, isExplained }) => isUnseen && !isExplained)
   return unseen.length > inside.length / 2 ? [{ outcome: 'unknown', text: null }] : []

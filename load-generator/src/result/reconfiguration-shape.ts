@@ -18,7 +18,7 @@ export const Reconfiguration = z.strictObject({
 })
 export type Reconfiguration = z.infer<typeof Reconfiguration>
 
-/** Those of a run. */
+/** Schema of the list of reconfigurations during a run. */
 export const Reconfigurations = z
   .array(Reconfiguration)
   .optional()

@@ -48,7 +48,7 @@ export const resourceKinds = [
 ] as const
 export type ResourceKind = (typeof resourceKinds)[number]
 
-/** Those of a chain that is known only by its RPC. */
+/** The kinds of bottlenecks of a chain that is known only by its RPC. */
 const chainKinds = ['rpc', 'pool', 'gasLimit', 'baseFee'] as const
 
 /** What held the rate down. */

@@ -25,7 +25,7 @@ import type { SteadyState } from './steady-state-shape.ts'
 /** What the stages of a run are analysed from. */
 export interface CountedRun {
   readonly network: NetworkFacts
-  /** Of the first stage; null for the test to find it, as it does for every later one. */
+  /** The warm-up of the first stage; null to detect it, as is done for every later stage. */
   readonly warmUpMs: number | null
   readonly standbyStartsMs?: readonly number[]
   readonly tally: Tally
@@ -109,10 +109,10 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   return { stage, columns, firstSlice, latency }
 }
 
-/** A stage that is shorter than this without its successor's standby is measured with it. */
+/** The shortest window that is left when a stage is cut off at its successor's start. */
 const UNDISTURBED_MS_MIN = 10_000
 
-/** Until the start of its successor's validators, or else until the pause that ended it. */
+/** The end of a stage's window: the start of its successor's validators, or else the pause. */
 function undisturbedUntilMs(run: CountedRun, fromMs: number, last?: PauseRecord): number {
   if (last === undefined) return Number.POSITIVE_INFINITY
   const startsMs = (run.standbyStartsMs ?? []).filter((ms) => ms >= fromMs)
@@ -187,7 +187,7 @@ function askedWindow(tally: Tally, columns: SliceColumns): Measured {
   }
 }
 
-/** From the times of a stage to those of the run. */
+/** Shifts the times of a steady state from a stage's clock to the run's. */
 function shifted(state: SteadyState, byMs: number): SteadyState {
   const batches = state.batches && {
     ...state.batches,

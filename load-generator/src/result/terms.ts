@@ -6,7 +6,7 @@ export interface Terms {
   readonly aShard: string
   readonly everyShard: string
   readonly notAllObserved: string
-  /** At the start of a sentence. */
+  /** The name of a shard, capitalised for the start of a sentence. */
   readonly shard: (index: number) => string
 }
 
@@ -30,7 +30,7 @@ const CHAIN_TERMS: Terms = {
   shard: () => 'The chain',
 }
 
-/** Another chain than shardnet's has no shards, and is known by its endpoints. */
+/** The words for a result's verdict: those for a testnet, or those for another chain. */
 export function termsOf({ chain }: { readonly chain?: object | undefined }): Terms {
   return chain === undefined ? TESTNET_TERMS : CHAIN_TERMS
 }

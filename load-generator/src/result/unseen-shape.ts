@@ -18,7 +18,7 @@ export const Unseen = z
   .describe('A time in which a generator could not see f + 1 agreeing validators of a shard.')
 export type Unseen = z.infer<typeof Unseen>
 
-/** What is known of such a time, in one sentence without its full stop. */
+/** Describes an unobserved period in one sentence, without its full stop. */
 export function unseenText(
   { shard, fromMs, untilMs, given, answered, needed }: Unseen,
   terms: Terms,

@@ -1,6 +1,6 @@
 import { durationText } from '../duration.ts'
 
-/** What a rate must hold to count as carried. */
+/** The latency and commit share that a trial must meet for its rate to count as sustained. */
 export interface Objective {
   readonly p50MaxMs: number | null
   readonly p99MaxMs: number | null
@@ -33,7 +33,7 @@ export interface TrialOutcome {
   readonly trust: number
 }
 
-/** Trust in an answer at the edge of an objective, and far from every edge. */
+/** The probability that a trial's outcome is right: at the objective's limit, and far from it. */
 const TRUST_MIN = 0.65
 const TRUST_MAX = 0.97
 /** Distance from an edge, relative to it, at which nearly full trust is reached. */
@@ -42,7 +42,7 @@ const MARGIN_FULL = 0.25
 const BACKLOG_SHARE_MAX = 0.02
 
 interface Margin {
-  /** Above zero: met, by so much of the edge. */
+  /** The relative distance from the limit; positive if the objective was met. */
   readonly margin: number
   readonly missed: string
 }

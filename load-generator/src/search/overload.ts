@@ -3,13 +3,13 @@ import type { LoadResult } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
 /**
- * Ten times what the testnet can do for a while, in the middle of most of what it can do: does it
- * come back?
+ * The overload test after a search: an ordinary rate, a multiple of the knee, then the ordinary
+ * rate again, to see whether the testnet recovers.
  */
 export interface OverloadPlan {
-  /** How long the testnet is in ordinary use before. */
+  /** How long the ordinary rate is offered before the overload. */
   readonly beforeMs: number
-  /** Offered over the knee. */
+  /** The rate of the overload, as a multiple of the knee. */
   readonly factor: number
   readonly forMs: number
   /** Part of the knee that is offered before and after it. */
@@ -37,9 +37,9 @@ export function stretchedFor(plan: OverloadPlan, blockIntervalMs: number): Overl
 
 /** The testnet has recovered when this part of what is offered commits … */
 const RECOVERED_SHARE = 0.95
-/** … for so long. */
+/** How long that rate must hold for a recovery. */
 const RECOVERED_MS = 3_000
-/** The last stretch of the time after the overload, whose goodput is reported, at least. */
+/** The minimum length of the final period over which the goodput after an overload is measured. */
 const LAST_MS = 10_000
 
 /**

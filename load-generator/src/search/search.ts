@@ -14,16 +14,16 @@ export interface SearchOptions {
   /** Trials last longer where blocks are slow: see {@link trialMsOf}. */
   readonly trialMs: number
   readonly trialsMax: number
-  /** The search ends when the interval reaches so far to each side, as a part of the knee. */
+  /** The half-width of the knee's interval, as a fraction of the knee, at which the search ends. */
   readonly precision: number
 }
 
-/** Where a search stands: plain data, changed by nobody. */
+/** The immutable state of a search. */
 export interface SearchState {
   readonly options: SearchOptions
   readonly posterior: KneePosterior
   readonly trials: readonly Trial[]
-  /** The least of all trials, since an overload slows blocks down; null before the first block. */
+  /** The shortest block interval of any trial, as overload slows blocks; null before the first. */
   readonly blockIntervalMs: number | null
 }
 
@@ -41,10 +41,10 @@ export type SearchStep =
 const RAMP_FACTOR = 2
 /** The prior is wider than the rates: the knee may lie a little beyond them. */
 const BEYOND = 1.3
-/** The confirming trial runs where nearly everything says that it is met. */
+/** The quantile of the knee's posterior at which the confirming trial runs. */
 const CONFIRM_PROBABILITY = 0.1
 
-/** A search that knows nothing yet. */
+/** The state of a search before its first trial. */
 export function startSearch(options: SearchOptions): SearchState {
   const posterior = uniformPrior(options.rateMin / BEYOND, options.rateMax * BEYOND)
   return { options, posterior, trials: [], blockIntervalMs: null }
@@ -89,14 +89,14 @@ export function nextStep(state: SearchState): SearchStep {
   if (isNarrow) {
     if (last.purpose === 'confirm' && last.outcome === 'met')
       return end(state, 'testnet', `The knee is known to ${100 * precision} % to each side.`)
-    return trialAt(state, quantileRate(state.posterior, CONFIRM_PROBABILITY), 'confirm')
+    return trialStepAt(state, quantileRate(state.posterior, CONFIRM_PROBABILITY), 'confirm')
   }
   if (missed.length === 0 && generatorLimit === null)
-    return trialAt(state, last.outcome === 'met' ? last.rate * RAMP_FACTOR : last.rate, 'ramp')
+    return trialStepAt(state, last.outcome === 'met' ? last.rate * RAMP_FACTOR : last.rate, 'ramp')
   const median = quantileRate(state.posterior, 0.5)
   // Rates are whole. Of a knee between two of them, one alone would bound only one side.
   const step = { met: 1, missed: -1, generatorLimited: 0, unclear: 0 }[last.outcome]
-  return trialAt(state, Math.round(median) === last.rate ? last.rate + step : median, 'narrow')
+  return trialStepAt(state, Math.round(median) === last.rate ? last.rate + step : median, 'narrow')
 }
 
 /** The search after a trial at the rate that `nextStep` asked for. */
@@ -181,15 +181,15 @@ function end(state: SearchState, limit: Search['limit'], because: string): Searc
 }
 
 /**
- * The rate that the generator cannot make: one trial may have met a busy moment of its machine, two
- * have not. So it is the second of the rates that it was late at, from below; null before.
+ * The rate that the generator cannot reach: the second lowest at which it fell behind, since one
+ * such trial may be chance. Null before there are two.
  */
 function generatorLimitOf(trials: readonly Trial[]): number | null {
   const rates = trials.filter(({ outcome }) => outcome === 'generatorLimited')
   return rates.map(({ rate }) => rate).toSorted((a, b) => a - b)[1] ?? null
 }
 
-function trialAt(state: SearchState, wanted: number, purpose: Trial['purpose']): SearchStep {
+function trialStepAt(state: SearchState, wanted: number, purpose: Trial['purpose']): SearchStep {
   const { rateMin, rateMax } = state.options
   const generatorLimit = generatorLimitOf(state.trials)
   // Rates that the generator cannot make are not tried again.

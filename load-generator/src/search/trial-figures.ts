@@ -17,11 +17,11 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
     generatorReasons: result.generator.reasons,
     lost: result.counts.lost,
     futileShare: futile / Math.max(1, sent),
-    ...feeOf(result),
+    ...feeTrendOf(result),
   }
 }
 
-function feeOf({ chain }: LoadResult): Pick<TrialFigures, 'fee'> {
+function feeTrendOf({ chain }: LoadResult): Pick<TrialFigures, 'fee'> {
   if (!chain?.gas?.baseFee) return {}
   const { trend, raisingShare } = chain.gas.baseFee
   return { fee: { rises: trend !== 'level', raisingShare, text: baseFeeText(chain.gas) } }

@@ -63,7 +63,7 @@ export class AccountLayout {
   }
 }
 
-/** In the order of their first indexes, so that the popular accounts stay the popular ones. */
+/** The accounts of each shard, ordered by their genesis index so that the popular ones stay so. */
 function groupsOf({ shards, accounts }: Pick<NetworkFacts, 'shards' | 'accounts'>): number[][] {
   const groups = Array.from({ length: shards }, (): number[] => [])
   for (let index = 0; index < accounts.perShard; index++) {

@@ -9,10 +9,7 @@ export interface RateSegment {
   readonly to: number
 }
 
-/**
- * What rounding may put an arrival beyond the end of the schedule and still have it count, in
- * arrivals.
- */
+/** The tolerance, in arrivals, for rounding errors at the end of the schedule. */
 const ROUNDING = 1e-6
 
 /**
@@ -35,7 +32,7 @@ export class RateCurve {
     segments.forEach((segment, i) => {
       this.#startMs[i + 1] = must(this.#startMs[i], 'earlier segments are summed') + segment.forMs
       this.#startCount[i + 1] =
-        must(this.#startCount[i], 'earlier segments are summed') + countOf(segment)
+        must(this.#startCount[i], 'earlier segments are summed') + arrivalCountOf(segment)
     })
     this.totalMs = must(this.#startMs.at(-1), 'a curve has an end')
     this.totalCount = must(this.#startCount.at(-1), 'a curve has an end')
@@ -56,8 +53,8 @@ export class RateCurve {
   }
 
   /**
-   * When as many arrivals are due, in milliseconds; infinity for more than there are. The inverse
-   * of `countAt`.
+   * The time in milliseconds at which `count` arrivals are due, the inverse of `countAt`; infinity
+   * if there are fewer.
    */
   timeOf(count: number): number {
     if (count > this.totalCount + ROUNDING) return Number.POSITIVE_INFINITY
@@ -69,7 +66,7 @@ export class RateCurve {
   }
 }
 
-function countOf({ forMs, from, to }: RateSegment): number {
+function arrivalCountOf({ forMs, from, to }: RateSegment): number {
   return (forMs * (from + to)) / 2_000
 }
 

@@ -35,7 +35,7 @@ export class SchedulePart {
     return this.#lastMs
   }
 
-  /** Null when the schedule is over. */
+  /** The next transaction of this generator; null when the schedule is over. */
   next(): ScheduledDraft | null {
     while (this.#clock.nextMs < Number.POSITIVE_INFINITY) {
       const scheduledMs = this.#clock.take()
@@ -68,10 +68,7 @@ export class PartClock {
     return now
   }
 
-  /**
-   * A part is over with the whole, not with its own last transaction: it measures the same stretch
-   * of time.
-   */
+  /** Whether the whole schedule is over, so that all generators measure the same period. */
   isOver(nowMs: number): boolean {
     return this.#nextMs === Number.POSITIVE_INFINITY && nowMs >= this.#part.lastMs
   }

@@ -1,8 +1,8 @@
 import type { Header } from './chain.ts'
 
-/** Blocks that a reorganisation may take back. */
+/** The deepest reorganisation that a run follows, in blocks. */
 export const DEPTH_MAX = 64
-/** Where heads may fork, endpoints disagree once each has built so many blocks on its own side. */
+/** The depth from which a fork between endpoints is a finding, on a chain without finality. */
 const FORK_BLOCKS = 3
 const FINDINGS_MAX = 8
 
@@ -40,7 +40,7 @@ export class Agreement {
   readonly findings: string[] = []
   /** Heights at which two endpoints showed the same hash. */
   compared = 0
-  /** Of the newest confirmed block. */
+  /** The height of the newest confirmed block. */
   height: number
   readonly #options: AgreementOptions
   readonly #views: readonly View[]
@@ -76,9 +76,7 @@ export class Agreement {
     for (const other of this.#views) if (other !== view) this.#compare(view, other, height)
   }
 
-  /**
-   * @param isUp what an endpoint showed before it went silent does not hold a reorganisation up.
-   */
+  /** The next change to the confirmed chain, or null. Only endpoints for which `isUp` count. */
   step(isUp: (endpoint: number) => boolean): Step | null {
     const tip = this.#confirmed.get(this.height)
     const next = this.#shownAt(this.height + 1, isUp).find(

@@ -6,14 +6,14 @@ import type { Endpoint } from './endpoint.ts'
  * an endpoint throws `RpcError`.
  */
 export interface Chain {
-  /** Calls in one request that nodes take by default. */
+  /** The maximum number of calls in one JSON-RPC batch that nodes accept by default. */
   readonly callsMax: number
   readonly firstHeight: number
   identify(endpoint: Endpoint): Promise<Identity>
   /** The height of the newest block with that tag. */
   head(endpoint: Endpoint, tag: 'latest' | 'safe' | 'finalized'): Promise<number>
   header(endpoint: Endpoint, height: number): Promise<Header>
-  /** Exactly the transactions of that block. */
+  /** Reads the outcomes of all transactions of a block. */
   outcomes(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]>
   submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]>
   encode(bytes: Buffer): Encoded
@@ -23,7 +23,7 @@ export interface Identity {
   readonly chainId: string
   /** The hash of the first block; null if the node has pruned it. */
   readonly genesis: string | null
-  /** As the node names itself. */
+  /** The name and version that the node reports. */
   readonly client: string
 }
 
@@ -62,7 +62,7 @@ export interface Encoded {
   readonly bytes: number
 }
 
-/** Those of one `sender` go to one endpoint, in the order of `nonce`. */
+/** A signed transaction. Those of one `sender` go to one endpoint, in the order of `nonce`. */
 export interface Signed extends Encoded {
   readonly sender: number
   readonly nonce: number
@@ -75,18 +75,20 @@ export interface Source {
    * @returns why there can be no such run, as a sentence; null if there can.
    */
   begin(count: number, signal: AbortSignal): Promise<string | null>
-  /** Null when there are no more. */
+  /** The next signed transaction; null when there are no more. */
   next(): Signed | null
-  /** No node holds this transaction, so its nonce is free. */
+  /** Frees the nonce of a transaction that no node holds. */
   giveBack(transaction: Signed): void
   /** Gets what nodes may still hold of a run into blocks. */
   settle?(): Promise<unknown>
 }
 
-/** The kinds of a node's errors by their words; the first pattern that matches decides. */
+/** Patterns that classify a node's error messages; the first match decides. */
 export type ErrorWords = readonly (readonly [Exclude<Answer['kind'], 'accepted'>, RegExp])[]
 
-/** Numbers and hashes are left out of the text, so that errors can be counted by it. */
+/**
+ * Classifies a node's error. Numbers and hashes are masked, so that equal errors count together.
+ */
 export function answerOfError(error: string, words: ErrorWords): Answer {
   const kind = words.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'
   return { kind, text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N') }

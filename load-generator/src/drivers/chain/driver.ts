@@ -22,7 +22,7 @@ import { type Flight, Outbox } from './outbox.ts'
 import { Submitter } from './submitter.ts'
 import { TimeLine } from './time-line.ts'
 
-/** Signing leaves the thread to answers and blocks after this time. */
+/** The longest time spent signing in one tick, so that answers and blocks are still read. */
 const SIGN_MS_MAX = 20
 /**
  * A request costs as much as several signatures, so arrivals that are close together gather for
@@ -31,7 +31,7 @@ const SIGN_MS_MAX = 20
 const GATHER_MS = { perTransaction: 4, max: 25 }
 /** However quick blocks are, or however many are read at once, a retry waits for this long. */
 const WAIT_MS_MIN = 200
-/** A reader that is further behind at the end cannot call a transaction lost. */
+/** How far reading blocks may lag at the end for a transaction to still count as lost. */
 const UNREAD = { blocks: 2, ms: 2_000 }
 
 /** What the runs on one chain have in common. */
@@ -39,7 +39,7 @@ export interface ChainDriverOptions {
   readonly network: Network
   readonly source: Source
   readonly setting: ChainSetting
-  /** A run cannot begin, for the reason in this sentence. It then sends nothing. */
+  /** Called with the reason when a run cannot begin. The run then sends nothing. */
   readonly onObstacle: (reason: string) => void
   /** Gets a sentence when an endpoint stops answering, and when it is back. */
   readonly say: ((text: string) => void) | undefined
@@ -68,7 +68,7 @@ export class ChainDriver implements Driver {
   readonly #included: Included[] = []
   /** Null if the run could not begin. */
   #follower: Follower | null = null
-  /** Signed, and waiting for its arrival. */
+  /** The next transaction, already signed, which waits for its scheduled time. */
   #next: Signed | null = null
   #heightFirst = 0
   #roundMs = 0
@@ -185,7 +185,7 @@ export class ChainDriver implements Driver {
     return Promise.resolve()
   }
 
-  /** Once endpoints disagree, there is no one chain to count on. */
+  /** Whether the run must end: it never began, or the endpoints disagree about the chain. */
   #isOver(): boolean {
     return this.#follower === null || this.#follower.agreement.findings.length > 0
   }
@@ -285,7 +285,7 @@ export class ChainDriver implements Driver {
   }
 }
 
-/** A node that does not know a transaction may still mine it, so nothing is called dropped. */
+/** Why a transaction was lost. None is called dropped: a node may mine one that it disowns. */
 function causeOf({ answer, mayBeHeld }: Flight, isBehind: boolean): string {
   if (answer?.kind === 'nonceUsed') return 'their nonces are used, says the node'
   if (answer?.kind === 'fee') return 'their fee was too low for the node'

@@ -10,15 +10,15 @@ export type Call = readonly [method: string, params: unknown]
 /** The reply to one call. An error's text is the node's, without anything of the URL. */
 export type Reply = { readonly result: unknown } | { readonly error: string }
 
-/** Requests with transactions that one endpoint has under way at most. */
+/** The most concurrent requests with transactions to one endpoint. */
 export const SENDS_MAX = 16
 const READS_MAX = 8
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20
-/** Batches stay short only this long: a passing error of a gateway looks like their refusal. */
+/** How long batches stay short after a refusal, which may be a passing error of a gateway. */
 const SHORT_BATCHES_MS = 5_000
 const TEXT_LENGTH_MAX = 200
-/** Shorter parts of a path, such as `rpc`, are words and no tokens. */
+/** The shortest part of a URL that is treated as a secret; `rpc`, for example, is not. */
 const TOKEN_LENGTH_MIN = 6
 
 const Envelope = z.object({
@@ -88,7 +88,10 @@ export class Endpoint {
     return resultOf(shape, call[0], reply)
   }
 
-  /** One method with many parameters. @throws {RpcError} */
+  /**
+   * Calls one method once for each item of `params`, in batches.
+   * @throws {RpcError}
+   */
   async readAll<Result>(
     shape: z.ZodType<Result>,
     method: string,
@@ -188,7 +191,7 @@ function resultOf<Result>(shape: z.ZodType<Result>, method: string, reply?: Repl
   throw new RpcError('malformed', `${method}: ${got}`)
 }
 
-/** Gateways repeat a wrong token in their errors. The longest first, since one may hold another. */
+/** The parts of a URL to redact from errors, longest first since one may contain another. */
 function secretsOf({ username, password, pathname, search }: URL): readonly string[] {
   const parts = `${username}/${pathname}/${search}`.split(/[/?&=]/)
   const basic = Buffer.from(unescape(`${username}:${password}`)).toString('base64')

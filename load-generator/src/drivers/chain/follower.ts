@@ -8,11 +8,11 @@ import { ask, finalHead, type Network } from './network.ts'
 /** Blocks before the start that are read too: a reorganisation may put the load into them. */
 const HISTORY_BLOCKS = 8
 const HEADERS_AT_ONCE = 6
-/** An endpoint is down when it has not answered for this long, by how often it has failed. */
+/** The silence after which an endpoint counts as down, after one failed poll or after more. */
 const DOWN_AFTER_MS = { once: 5_000, twice: 500 }
 /** An endpoint whose head is this much older than the confirmed one gets no transactions. */
 const BEHIND_MS = 10_000
-/** Behind a load balancer, a head goes back and forth by a block or two. */
+/** How many blocks a head may fall back harmlessly, as it does behind a load balancer. */
 const FALL_BLOCKS = 2
 /** Bounds what is kept of an endpoint that runs ahead of the quorum. */
 const AHEAD_BLOCKS_MAX = 1_024

@@ -8,12 +8,12 @@ import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
 const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
 const WATCH_EVERY_MS = 20
-/** A chain without a block in this time makes them on demand, or stands still. */
+/** The time without a block after which a chain counts as idle or stalled. */
 const IDLE_MS = 15_000
 /** Blocks are timed for at least this long, and over one interval. */
 const TIMED_MS = 1_500
 const ASSUMED_BLOCK_MS = 1_000
-/** Ethereum finalizes within three epochs of 32 blocks. */
+/** The blocks within which a finality tag must advance; Ethereum finalizes within 3 × 32. */
 const TAG_BLOCKS_MAX = 100
 const POLLS_PER_BLOCK = 40
 const POLL_MS = { min: 10, max: 250, ofTag: 100 }
@@ -29,21 +29,21 @@ export interface Access {
 
 /** How a chain made blocks before the load. */
 export interface BlockTiming {
-  /** Assumed if `isIdle`. */
+  /** The measured block interval, or an assumed one if `isIdle`. */
   readonly blockMs: number
   /** No block was seen. */
   readonly isIdle: boolean
-  /** From the head to the newest block that counts, at most. */
+  /** The most blocks by which the newest block that counts lagged behind the head. */
   readonly lagBlocks: number
 }
 
 /** A running chain, as it was found before the load. */
 export interface Network extends Access, BlockTiming {
-  /** By endpoint. */
+  /** The identity that each endpoint reported. */
   readonly identities: readonly Identity[]
   readonly chainId: string
   readonly quorum: number
-  /** Blocks that count must never change. */
+  /** Whether blocks that count are final, so that a change of one is a finding. */
   readonly isFinal: boolean
   readonly pollMs: number
 }
@@ -156,7 +156,7 @@ async function mustKnowTag({ chain, endpoints, tag }: Access): Promise<void> {
   }
 }
 
-/** By default a block counts at f + 1 of 3f + 1 endpoints. */
+/** Completes the description of a chain. By default a block counts at f + 1 of 3f + 1 endpoints. */
 export function networkOf(
   found: Access & BlockTiming & Pick<Network, 'identities'>,
   spec: ChainSpec,

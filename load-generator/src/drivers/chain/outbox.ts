@@ -3,7 +3,7 @@ import type { Answer, Signed } from './chain.ts'
 
 /** Blocks with room that may pass over a sender before its oldest transaction is sent again. */
 const PATIENCE = { first: 3, max: 12 }
-/** Half of the body that CometBFT takes. */
+/** The maximum size of a request: half of the body that CometBFT accepts. */
 const REQUEST_BYTES_MAX = 500_000
 
 /** A transaction of the load, from its arrival until its final status. */
@@ -25,7 +25,7 @@ export interface Flight {
 
 interface Sender {
   readonly home: number
-  /** By nonce. */
+  /** The sender's transactions that are in no block, sorted by nonce. */
   readonly open: Flight[]
   isBusy: boolean
   /** The round of its last transaction in a block. */
@@ -46,7 +46,7 @@ export interface Request {
  */
 export class Outbox {
   readonly flights = new Map<string, Flight>()
-  /** Times that a node took as new what it had taken before. */
+  /** How often a node accepted a transaction as new again, so it had dropped it. */
   dropped = 0
   readonly #senders = new Map<number, Sender>()
   /** By endpoint, the senders that have something to send, in the order of their turns. */
@@ -96,7 +96,7 @@ export class Outbox {
     this.#enqueue(sender)
   }
 
-  /** Null for a transaction of somebody else, or one that was removed before. */
+  /** Removes a transaction by id and returns it; null if it is not in the outbox. */
   remove(id: string): Flight | null {
     const flight = this.flights.get(id)
     if (flight === undefined) return null
@@ -154,7 +154,7 @@ export class Outbox {
     }
   }
 
-  /** A block had room, or none came in time: who is passed over too often may have been dropped. */
+  /** Counts a block with room, or a timeout, and probes senders that were passed over too often. */
   onRound(): void {
     this.#round += 1
     for (const sender of this.#senders.values()) {
@@ -169,7 +169,7 @@ export class Outbox {
     }
   }
 
-  /** The pool of an endpoint may be gone with it. */
+  /** Resends everything for an endpoint, whose pool may have been lost. */
   resendAllOf(home: number): void {
     for (const sender of this.#senders.values()) if (sender.home === home) this.#resend(sender)
   }

@@ -34,7 +34,7 @@ export function parseSigned(text: string, chain: Pick<Chain, 'encode'>): readonl
   })
 }
 
-/** Node decodes as much as it understands, so only the way back shows that it was all. */
+/** Decodes hex or base64 strictly; null if invalid. `Buffer.from` alone would skip bad input. */
 function bytesOf(raw: string): Buffer | null {
   const isHex = raw.startsWith('0x')
   const [text, encoding] = isHex

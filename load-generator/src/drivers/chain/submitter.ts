@@ -8,13 +8,13 @@ import type { Flight, Outbox, Request } from './outbox.ts'
 
 /** How long an endpoint is left alone after a failed request or with a full pool. */
 const PAUSE_MS = 200
-/** Different texts of nodes that a result counts apart. */
+/** The maximum number of distinct error texts that a result counts separately. */
 const CODES_MAX = 32
 
 interface Link {
   readonly endpoint: Endpoint
   requests: number
-  /** One after a refusal, and one more with each request that goes through. */
+  /** The limit on concurrent requests: one after a refusal, and one more with each success. */
   requestsMax: number
   pausedUntilMs: number
   /** The endpoint that this one's senders use. */
@@ -74,13 +74,13 @@ export class Submitter {
     }
   }
 
-  /** A node's text as the key of a counter, of which a node cannot make many. */
+  /** Maps a node's error text to a counter key; beyond `CODES_MAX` texts, to `other errors`. */
   codeOf(text: string): string {
     if (this.#codes.size < CODES_MAX) this.#codes.add(text)
     return this.#codes.has(text) ? text : 'other errors'
   }
 
-  /** What is under way stays without an answer. */
+  /** Stops sending, and treats the pending requests as unanswered. */
   close(): void {
     if (!this.#isClosed) for (const request of this.#underWay) this.#outbox.onAnswers(request, [])
     this.#isClosed = true

@@ -8,7 +8,7 @@ import type { Network } from './network.ts'
 
 const EVENTS_MAX = 200
 const SAMPLES_MAX = 4_096
-/** A gap between blocks is a stall from this time on, and from so many usual intervals. */
+/** A gap between blocks is a stall if it exceeds both this time and this many usual intervals. */
 const STALL = { ms: 2_000, blocks: 3 }
 
 type Watched = Pick<Network, 'endpoints' | 'quorum' | 'blockMs' | 'lagBlocks' | 'isIdle'>

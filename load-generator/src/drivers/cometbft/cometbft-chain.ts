@@ -12,7 +12,7 @@ import {
 } from '../chain/chain.ts'
 import { type Endpoint, type Reply, RpcError } from '../chain/endpoint.ts'
 
-/** The state of kvstore stays this small, however long a load lasts. */
+/** The number of keys that a load writes, which bounds the state of kvstore. */
 const KEYS = 10_000
 
 const Decimal = z

@@ -8,7 +8,9 @@ import type { Draft, Fee, Hex, Key } from './signing.ts'
 
 /** Transactions of `deliver` that are in a pool at once. */
 const WINDOW = 512
-/** A wait for the chain ends when nothing has moved for this long, and for so many blocks. */
+/**
+ * How long a wait for the chain lasts without progress: the longer of this time and these blocks.
+ */
 const STUCK = { ms: 20_000, blocks: 10 }
 const RESEND_BLOCKS = 3
 const LOOK_MS_MIN = 100
@@ -74,7 +76,7 @@ export function estimate(
   })
 }
 
-/** Looks twice a block until a condition holds; false when it has not after a bounded time. */
+/** Polls twice a block until a condition holds; returns false after a timeout. */
 export async function waitFor(network: Network, holds: () => Promise<boolean>): Promise<boolean> {
   for (const untilMs = performance.now() + stuckMsOf(network); !(await holds());) {
     if (performance.now() > untilMs) return false

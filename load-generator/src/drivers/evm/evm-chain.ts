@@ -28,7 +28,7 @@ const Receipts = z.array(
   }),
 )
 
-/** The protocol has no codes for them. These are the words of geth and anvil. */
+/** The error messages of geth and anvil by kind, since the protocol has no codes for them. */
 const ERRORS: ErrorWords = [
   ['known', /already known|already imported/i],
   ['nonceUsed', /nonce too low/i],

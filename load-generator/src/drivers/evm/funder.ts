@@ -23,11 +23,11 @@ import type { Draft, Fee, Hex, Key } from './signing.ts'
 import { TOKEN_CODE } from './token-code.ts'
 
 const TOKENS_PER_SENDER = 2n ** 64n
-/** Senders are funded in order, so this many unused ones in a row are the end. */
+/** The number of senders that are scanned at once. As many unused ones in a row end the scan. */
 const SCAN_STEP = 200
-/** A transaction of an earlier run may take a refund's nonce. */
+/** How often refunds are sent, since a transaction of an earlier run may take a refund's nonce. */
 const REFUND_ROUNDS = 3
-/** What a refund reserves for its fee and does not use stays with the sender, so this is small. */
+/** A refund's fee cap in base fees. It is small, since the unused part stays with the sender. */
 const REFUND_FEE_FACTOR = 4n
 
 /** Pays the senders, and takes back what they have left. Nothing else spends the funder's money. */
@@ -35,7 +35,7 @@ export class Funder {
   readonly #network: Network
   readonly #key: Key
   readonly #feeCap: bigint | null
-  /** Those of earlier loads too. */
+  /** All known senders, including those of earlier loads. */
   #senders: readonly Key[] = []
   /** What funder and senders had together; null until money may have moved. */
   #before: bigint | null = null
@@ -78,7 +78,8 @@ export class Funder {
   }
 
   /**
-   * Null if no money has moved. A chain that does not answer is a `problem`, and no error.
+   * Pays the senders' balances back to the funder; null if no money has moved. A chain that does
+   * not answer gives a `problem`, not an error.
    * @param settle gets the last transactions of the load into blocks.
    */
   async refund(settle?: () => Promise<unknown>): Promise<Money | null> {
@@ -118,7 +119,9 @@ export class Funder {
     return found
   }
 
-  /** Finds all senders, these first, and returns their balances once they stand still. */
+  /**
+   * Finds all senders, `own` first, and returns their balances once none has a pending transaction.
+   */
   async #begin(own: readonly Key[], signal: AbortSignal): Promise<readonly bigint[]> {
     // Payments of a killed load may still be on their way to senders that have nothing yet.
     await this.#mustBeQuiet([this.#key, ...own], signal)
@@ -150,7 +153,7 @@ export class Funder {
     }
   }
 
-  /** Resolves with the nonce of the first. */
+  /** Sends the funder's transactions until blocks have them, and returns the first one's nonce. */
   async #pay(drafts: readonly Draft[], signal: AbortSignal): Promise<number> {
     const [from = 0] = await noncesOf(this.#network, [this.#key])
     const draftOf = (nonce: number) => must(drafts[nonce - from], 'a nonce of this delivery')
@@ -192,7 +195,7 @@ export class Funder {
     return { to, gas: leastOf(withMargin(gas), draft.gas) }
   }
 
-  /** An endpoint that lacks the block of a payment would refuse its payee. */
+  /** Waits until all endpoints have the funding blocks, without which they would refuse senders. */
   async #letEndpointsFollow(): Promise<void> {
     const { chain, endpoints } = this.#network
     const height = await ask(this.#network, (each) => chain.head(each, 'latest'))
@@ -214,7 +217,7 @@ export class Funder {
     return { cap: leastOf(wanted.cap, cap), tip: wanted.tip && leastOf(wanted.tip, cap) }
   }
 
-  /** Resolves with why money is left that is worth a transfer; null if none is. */
+  /** Sends the refunds. Resolves with the reason if money that is worth a transfer is left. */
   async #sweep(): Promise<string | null> {
     const [network, senders, to] = [this.#network, this.#senders, this.#key.address]
     const fee = await this.#refundFee()

@@ -1,6 +1,6 @@
 /** All that needs Ethereum's libraries. It is imported on first use. */
 export { evmChain } from './evm-chain.ts'
 export { Funder } from './funder.ts'
-export { budgetOf, pricesOf } from './plan.ts'
+export { budgetOf, readGasPrices } from './plan.ts'
 export { Senders } from './senders.ts'
 export { Key, parseSecret } from './signing.ts'

@@ -23,21 +23,21 @@ export interface Prices {
   readonly draft: Draft
   /** What a transaction is expected to use; for `erc20` a lower bound. */
   readonly gasUsed: bigint
-  /** Of a payment to a new account. */
+  /** The gas of a payment to a new account. */
   readonly fundingGas: bigint
-  /** Zero without a token. */
+  /** The gas for deploying the token; zero without a token. */
   readonly tokenGas: bigint
   readonly gasLimit: number
-  /** The funder's. */
+  /** The funder's balance in wei. */
   readonly balance: bigint
 }
 
 /** How much a load sends. */
 export interface Volume {
   readonly peakRate: number
-  /** Of its largest run, at most. */
+  /** An upper bound on the transactions of its largest run. */
   readonly count: number
-  /** More than one for a search, which takes what it may spend and seldom needs that much. */
+  /** The maximum number of runs; above one only for a search. */
   readonly runs: number
   readonly generators: number
 }
@@ -51,7 +51,11 @@ export interface Budget {
 }
 
 /** @throws {ChainInputError} for a fee cap or a call that no block would take. */
-export async function pricesOf(network: Network, funder: Key, spec: ChainSpec): Promise<Prices> {
+export async function readGasPrices(
+  network: Network,
+  funder: Key,
+  spec: ChainSpec,
+): Promise<Prices> {
   const market = await marketOf(network)
   const { gasLimit } = market
   const fee = chosenFee(market, spec.feeCap)

@@ -47,7 +47,9 @@ export class Senders implements Source {
   readonly #draft: Draft
   readonly #accounts: readonly Account[]
   readonly #perSender: bigint
-  /** By sender, what an earlier load has left beyond that; this one must not spend it. */
+  /**
+   * By sender, the balance above `#perSender` from an earlier load, which this one must not spend.
+   */
   #surplus: readonly bigint[] | null = null
   #turn = 0
 
@@ -114,7 +116,7 @@ export class Senders implements Source {
     return deliver(this.#network, deliveries)
   }
 
-  /** A trial must not pay for the fee that the one before has raised. */
+  /** Waits for the base fee to fall, so that a trial does not pay for the one before. */
   async #letFeeFall(signal: AbortSignal): Promise<void> {
     await waitFor(this.#network, async () => {
       const { baseFee } = await marketOf(this.#network)

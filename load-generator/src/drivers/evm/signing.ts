@@ -74,7 +74,7 @@ export class Key {
   readonly #secret: Uint8Array
   readonly #chainId: number
   readonly #curve: Curve
-  /** A sender signs one draft again and again, and encoding it costs a third of a signature. */
+  /** The encoded fields of the last draft, cached because encoding costs a third of a signature. */
   #last: { readonly draft: Draft; readonly fields: readonly Uint8Array[] } | null = null
 
   constructor(secret: Uint8Array, chainId: number, curve = fastestCurve) {
@@ -131,14 +131,17 @@ function integerOf(value: number | bigint): Uint8Array {
   return trimmed(Buffer.from(value.toString(16).padStart(16, '0'), 'hex'))
 }
 
-/** RLP's integers have no leading zeros. */
+/** Strips leading zeros, as RLP requires of integers. */
 function trimmed(bytes: Uint8Array): Uint8Array {
   let start = 0
   while (bytes[start] === 0) start++
   return start === 0 ? bytes : bytes.subarray(start)
 }
 
-/** @throws {ChainInputError} without anything of the text. */
+/**
+ * Parses a hexadecimal private key.
+ * @throws {ChainInputError} which never quotes the text.
+ */
 export function parseSecret(text: string): Uint8Array {
   const digits = /^(?:0x)?([\da-f]{64})$/i.exec(text.trim())?.[1]
   const value = BigInt(`0x${digits ?? 0}`)
@@ -147,7 +150,7 @@ export function parseSecret(text: string): Uint8Array {
   throw ChainInputError.of('funder', expected, 'other content')
 }
 
-/** From Node's pool: the add-on would else make V8 allocate memory for each digest. */
+/** Keccak-256, in a pooled `Buffer` so that the add-on causes no allocation for each digest. */
 function digestOf(bytes: Uint8Array): Buffer {
   return Buffer.from(keccak.init().update(bytes).digest('binary'))
 }

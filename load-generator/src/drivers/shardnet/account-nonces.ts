@@ -15,8 +15,8 @@ const REQUEST_TIMEOUT_MS = 10_000
 const Answers = z.array(z.object({ id: z.int(), result: rpcMethods.shardnet_getAccount.result }))
 
 /**
- * Asks where every account stands, for a testnet that has run before. One validator's word is
- * enough: a wrong one only makes our own transactions fail, and failures are counted.
+ * Reads the nonce window of every account, for a testnet that has run before. One validator's
+ * answer is trusted: a wrong one only makes our own transactions fail, and failures are counted.
  * @throws LoadError when no validator of a shard answers.
  */
 export async function readNonces(
@@ -84,7 +84,7 @@ interface NonceRequest {
   readonly accounts: readonly number[]
   readonly nonces: NonceTracker
   readonly signal: AbortSignal
-  /** One that fails to answer leaves this set. */
+  /** The validators that are asked first. One that fails to answer is removed. */
   readonly current: Set<Target>
 }
 
@@ -97,7 +97,7 @@ async function readSome(
   for (const validator of validators) {
     request.signal.throwIfAborted()
     try {
-      const answers = await ask(validator, network.accountTable, request.accounts)
+      const answers = await fetchAccounts(validator, network.accountTable, request.accounts)
       for (const { id, result } of answers) {
         // No account is ever removed.
         if (result === null) throw new Error(`${validator.httpAddress} sits in another shard`)
@@ -119,7 +119,7 @@ async function readSome(
   )
 }
 
-async function ask(
+async function fetchAccounts(
   validator: Target,
   table: Uint8Array,
   accounts: readonly number[],

@@ -49,7 +49,7 @@ export class ByteSlab {
     }
   }
 
-  /** For one or two strings of that length: a chunk holds more than one. */
+  /** Whether the slab has room for `count` (one or two) strings of that length. */
   hasCapacityFor(length: number, count = 1): boolean {
     const each = this.#classAt(this.#sizeClassOf(length))
     return each.free.length >= count || each.chunks.length === 0 || this.#bytes < this.#bytesMax

@@ -41,7 +41,7 @@ export class ConfirmationTracker {
   readonly #membersOf: MembersOf
   readonly #reportsNeeded: number
   #nextHeight: number
-  /** Of the last confirmed event: earlier committees have no say any more. */
+  /** The configuration of the last confirmed event. Events of earlier ones are ignored. */
   #configuration = 0
   #highestAgreed = 0
   #highestClaimed = 0
@@ -145,7 +145,7 @@ export class ConfirmationTracker {
   }
 }
 
-/** Of whichever committee: without its bytes, the configuration of an event is not known. */
+/** The validators that reported a digest, whichever committee they are in. */
 function reportersOf({ digestOf }: HeightReports, digest: string): number[] {
   return [...digestOf.keys()].filter((validator) => digestOf.get(validator) === digest)
 }

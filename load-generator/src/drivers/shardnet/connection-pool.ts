@@ -29,12 +29,12 @@ export class ConnectionPool {
   readonly seating: Seating
   readonly #network: LoadNetwork
   readonly #listener: PoolListener
-  /** By the number of the validator id. */
+  /** The link to each validator, by the number of its id. */
   readonly #links: readonly ValidatorLink[]
   /** By shard and seat, under the newest configuration. */
   #committees: readonly (readonly ValidatorLink[])[] = []
   readonly #openStream: OpenStream
-  /** To addresses whose validators have not said yet who they are. */
+  /** Links to addresses whose validators have not identified themselves yet. */
   readonly #unplaced: ValidatorLink[] = []
   #feeds: readonly ShardFeed[] = []
   #onWelcome: () => void = () => undefined
@@ -84,7 +84,7 @@ export class ConnectionPool {
     return this.#feeds.flatMap(({ sight }) => sight.unseen)
   }
 
-  /** Whether a shard is in sight, and was for most of the time between the two. */
+  /** Whether a shard is observable now, and was for most of the time since `fromMs`. */
   wasWatched(shard: number, fromMs: number, nowMs: number): boolean {
     return this.#feeds[shard]?.sight.wasWatched(fromMs, nowMs) ?? false
   }
@@ -235,7 +235,7 @@ export class ConnectionPool {
     for (const event of feed.confirmed()) this.#listener.onConfirmed(event)
   }
 
-  /** A welcome under an unknown configuration waits for the proof of it. */
+  /** Accepts or rejects a link's welcome. One of an unknown configuration waits for its proof. */
   #judgeWelcome(link: ValidatorLink): void {
     const { welcome, target } = link
     if (welcome === null) return
@@ -330,7 +330,7 @@ export class ConnectionPool {
   }
 }
 
-/** f + 1: an honest one is among them. */
+/** Whether f + 1 validators have sent their welcome, so that an honest one is among them. */
 function hasEnough(welcomes: readonly number[], links: readonly ValidatorLink[]): boolean {
   return welcomes.length > faultyMaxOf(links.length)
 }

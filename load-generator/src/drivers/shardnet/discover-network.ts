@@ -48,7 +48,7 @@ export async function discoverNetwork(
   signal: AbortSignal,
   tableOf: TableOf,
 ): Promise<Discovery> {
-  const asked = await Promise.all(addresses.map((address) => ask(address, signal)))
+  const asked = await Promise.all(addresses.map((address) => queryValidator(address, signal)))
   const answers = asked.filter((each) => 'network' in each)
   const silent = asked.filter((each) => 'failure' in each)
   const [first] = answers
@@ -63,10 +63,10 @@ export async function discoverNetwork(
     throw unreachable([...silent.map(({ failure }) => failure), ...short])
   if (short.length > 0) return { kind: 'problems', problems: short }
   const unplaced = addresses.filter((each) => !answers.some(({ address }) => address === each))
-  return networkOf(answers, first.network, tableOf, unplaced)
+  return discoveryOf(answers, first.network, tableOf, unplaced)
 }
 
-async function networkOf(
+async function discoveryOf(
   answers: readonly Answer[],
   { networkId, shards, validatorsPerShard, parameters }: Network,
   tableOf: TableOf,
@@ -95,7 +95,7 @@ async function networkOf(
   return { kind: 'network', network, targets, unplaced, protocol }
 }
 
-async function ask(
+async function queryValidator(
   address: string,
   signal: AbortSignal,
 ): Promise<Answer | { readonly failure: string; readonly isForeign?: true }> {

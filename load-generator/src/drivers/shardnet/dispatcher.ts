@@ -8,13 +8,13 @@ import type { ValidatorLink } from './validator-link.ts'
 
 /** Pauses before the same bytes are sent again, in milliseconds. */
 export interface RetryPauses {
-  /** No answer at all. */
+  /** After no answer at all. */
   readonly unansweredMs: number
-  /** Durable at a validator, in no block yet. */
+  /** After a validator acknowledged it, while it is in no block. */
   readonly acknowledgedMs: number
-  /** The validator that had it went away. */
+  /** After the validator that had it disconnected. */
   readonly lostMs: number
-  /** Refused for a reason that passes. */
+  /** After a temporary refusal. */
   readonly refusedMs: number
 }
 
@@ -40,7 +40,7 @@ const LASTING: ReadonlySet<RefusalName> = new Set([
   'BAD_SIGNATURE',
 ] satisfies RefusalName[])
 
-/** Part of a pause by which clients with the same retry time spread out. */
+/** The jitter of a retry after BUSY, as a fraction of the pause. */
 const BUSY_SPREAD = 0.25
 
 /** What the dispatcher works on. */
@@ -101,7 +101,7 @@ export class Dispatcher {
     }
   }
 
-  /** A block ordered it too early: worth another try soon. */
+  /** Schedules an early retry of a transaction that a block ordered without effect. */
   retrySoon(row: number): void {
     this.#parts.flight.retryMs[row] = this.#parts.nowMs() + this.#parts.pauses.refusedMs
   }

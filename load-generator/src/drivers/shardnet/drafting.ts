@@ -4,7 +4,7 @@ import type { Share } from '../../workload/share.ts'
 import { sourceOf, type Workload } from '../../workload/workload.ts'
 import type { PlannerOptions } from './planner.ts'
 
-/** Draws for each generator that shares the load, until one is ours. */
+/** The most draws, per generator, in search of a transaction that is ours. */
 const DRAWS_MAX = 1_024
 const FORGET_AFTER = 65_536
 

@@ -6,7 +6,7 @@ import {
   type Drain,
 } from '@shardnet/protocol/wire'
 
-/** Where the shards of one network stand in a resharding, by their confirmed commit events. */
+/** Tracks the progress of a network's shards in a resharding, by their confirmed commit events. */
 export class DrainWatch {
   readonly #drains: (Drain | undefined)[]
 
@@ -19,8 +19,8 @@ export class DrainWatch {
   }
 
   /**
-   * Shard 0 begins and ends an attempt. Another shard counts only while shard 0's events are behind
-   * it: one that stands still never hears of a cancel, and must not hold up the others.
+   * Whether a resharding has stopped the network. Shard 0 decides; another shard counts only if it
+   * shows a later attempt, because a stalled one never hears of a cancel.
    */
   get isStopped(): boolean {
     const [first] = this.#drains

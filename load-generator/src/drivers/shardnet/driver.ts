@@ -96,7 +96,7 @@ class ShardnetDriver implements Driver {
   readonly #statuses: FinalStatusTracker
   /** The rows that leave in this tick. */
   readonly #leaving = new Int32Array(SENDS_PER_TICK_MAX)
-  /** Of the networks that have ended. */
+  /** The totals of the networks that have drained. */
   readonly #earlier = { connectionsLost: 0, contradictions: 0, unseen: [] as Unseen[] }
   /** One for each network so far. */
   readonly #logs: ReconfigurationLog[] = []
@@ -239,7 +239,7 @@ class ShardnetDriver implements Driver {
     await this.#supplier.close()
   }
 
-  /** Of all networks so far. `untilMs` ends the times that still last. */
+  /** The unobserved periods of all networks so far. `untilMs` closes those that are still open. */
   #unseen(untilMs: number | null): Unseen[] {
     const latest = this.#current.connections.unseen
     const ended = latest.map((each) => ({ ...each, untilMs: each.untilMs ?? untilMs }))
@@ -307,8 +307,8 @@ class ShardnetDriver implements Driver {
   }
 
   /**
-   * No nonces are read: the successor inherits the windows, and the drain has shown of every
-   * transaction whether it used its nonce.
+   * Starts signing for the successor and searching for its validators, or aborts the run. No nonces
+   * are read: the successor inherits the windows, and the drain has shown which were used.
    */
   #turnTo({ successor: networkId, shards }: Drain): void {
     const { findSuccessor: find } = this.#setup
@@ -369,7 +369,7 @@ class ShardnetDriver implements Driver {
   }
 }
 
-/** The accounts' nonce windows bound the table too. It has two rows at least, for one deal. */
+/** Creates the flight table, no larger than the nonce windows and with two rows at least. */
 function flightTableOf(network: LoadNetwork, context: DriverContext): FlightTable {
   // What is signed before the start has its memory already.
   const isSigned = context.demand.mode === 'open' && context.demand.signsBefore

@@ -13,13 +13,13 @@ import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-tabl
 
 /** Called as final statuses become known; rows are still filled in at that time. */
 export interface FinalStatusListener {
-  /** The payer's shard is done with it: its nonce is used up, or free again. */
+  /** Called when a transaction's nonce is spent, or is free again. */
   onNonce(row: number, spent: boolean): void
-  /** Also for the second lock of a deal, whose final status is none of the load. */
-  onFinalStatus(row: number, status: FinalStatus): void
   /**
-   * A block ordered it with a result that left no trace and that may change: worth sending again.
+   * Called with a row's final status; also for a deal's second lock, which the load does not count.
    */
+  onFinalStatus(row: number, status: FinalStatus): void
+  /** Called when a block ordered a transaction without effect, and it is worth sending again. */
   onTraceless(row: number): void
   /** What a `get` read, before its final status; a view of the event. */
   onRead?(row: number, value: Uint8Array): void
@@ -85,7 +85,7 @@ export class FinalStatusTracker {
     }
   }
 
-  /** f + 1 validators refused it for a reason that stays. */
+  /** Ends a transaction that f + 1 validators refused permanently. */
   refuse(row: number, code: string): void {
     if (this.#flight.state[row] !== flightState.pending) return
     this.#listener.onNonce(row, false)

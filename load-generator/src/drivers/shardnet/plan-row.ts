@@ -24,7 +24,7 @@ export const planColumn = {
   payloadBytes: 9,
   salt: 10,
   nonce: 11,
-  /** Of a deal also its deadline: the first payer's shard decides. */
+  /** The last valid height; for a deal also its deadline. */
   validUntil: 12,
   secondNonce: 13,
   secondValidUntil: 14,
@@ -36,7 +36,7 @@ export type PlanRows = Float64Array<ArrayBuffer>
 
 /** What a planner adds to what was drawn. */
 export interface PlannedPayer {
-  /** In its shard. */
+  /** The payer's index within its shard. */
   readonly index: number
   readonly nonce: number
   readonly validUntil: number
@@ -95,7 +95,7 @@ export function plannedBytes(rows: Float64Array, i: number): number {
   )
 }
 
-/** The same for what was drawn. */
+/** The length of all that is signed for a draft. */
 export function draftBytes({ kind, value, expected, payloadBytes }: Draft): number {
   return bytesOfKind(kind, value > 0, expected > 0, payloadBytes)
 }

@@ -24,13 +24,11 @@ type NextDraft = (horizonMs: number) => ScheduledDraft | null
 /** What a planner may be given beside the workload. */
 export interface PlannerOptions {
   readonly nonces?: NonceTracker
-  /**
-   * When the transaction after those planned so far is to be sent; always the start, if not said.
-   */
+  /** Returns the scheduled time of the next transaction; 0 by default. */
   readonly nextMs?: () => number
-  /** What to plan, for one of several generators; the whole, if not said. */
+  /** The part of the schedule to plan, for one of several generators; the whole by default. */
   readonly part?: Pick<SchedulePart, 'share' | 'next'>
-  /** What is to be sent after this time of the run is not planned yet; no bound, if not said. */
+  /** Returns the scheduled time up to which transactions are planned; no bound by default. */
   readonly horizonMs?: () => number
 }
 
@@ -42,7 +40,7 @@ export interface PlannerOptions {
  */
 export class Planner {
   readonly nonces: NonceTracker
-  /** Of a workload that is a scenario: it has to be told the final statuses. */
+  /** The running scenario, which must be told the final statuses; null for other workloads. */
   readonly scenario: ScenarioRun | null
   substitutions = 0
   readonly #next: NextDraft

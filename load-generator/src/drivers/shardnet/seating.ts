@@ -5,9 +5,9 @@ import { must } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { NetworkFacts } from '../../network.ts'
 
-/** Until another validator is asked beside one that has not answered. */
+/** The wait before another validator is asked, while the first has not answered. */
 const STAGGER_MS = 250
-/** Until one that did not prove its claim is asked again: a false proof costs a pairing. */
+/** The wait before a validator that did not prove its claim is asked again. */
 const ASK_AGAIN_MS = 1_000
 
 /**
@@ -20,7 +20,7 @@ export class Seating {
   readonly #stop = new AbortController()
   /** By address, the configuration that it has named; the one that was asked last comes last. */
   readonly #claims = new Map<string, number>()
-  /** By address; infinite while it is being asked. */
+  /** By address, the earliest time to ask again; infinite while a request is pending. */
   readonly #notBeforeMs = new Map<string, number>()
   #trust: GenesisTrust | null = null
   #newest = 0
@@ -50,7 +50,7 @@ export class Seating {
     })
   }
 
-  /** Of a known configuration from 1 on: its randomness, and how many changed their shard. */
+  /** The randomness of a known configuration (from 1 on), and how many validators changed shard. */
   drawOf(configuration: number): { readonly randomness: string; readonly moved: number } {
     const { randomness } = must(this.#trust?.configurations.at(configuration), 'it is known')
     let moved = 0
@@ -66,7 +66,9 @@ export class Seating {
     if (configuration > this.newest) this.#note(address, configuration)
   }
 
-  /** It has named a seat that is not its own. True if the genesis may yet show it to be drawn. */
+  /**
+   * Notes that a validator claims a seat other than its id. True if the genesis may yet confirm it.
+   */
   onOtherSeat(address: string): boolean {
     if (this.#trust === null) this.#note(address, 0)
     return this.#trust === null

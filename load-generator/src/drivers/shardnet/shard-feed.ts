@@ -13,9 +13,9 @@ export interface FeedLink {
 
 /** How long a height may be held up before it is asked for. */
 const STALLED_MS = 300
-/** After so many askings another validator sends the whole events. */
+/** The timeouts after which another validator is chosen to send the whole events. */
 const TIMEOUTS_MAX = 2
-/** More than a shard at light load makes in that time, or a gap would never close. */
+/** The most heights requested at once; it must exceed what a shard makes meanwhile. */
 const HEIGHTS_PER_REQUEST = 32
 const PROBE_EVERY_MS = 1_000
 

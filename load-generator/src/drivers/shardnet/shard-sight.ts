@@ -1,14 +1,14 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { Unseen } from '../../result/unseen-shape.ts'
 
-/** A block that a validator has reported is confirmed within so many looks, or cannot be. */
+/** The polls within which a block that a validator has reported must be confirmed. */
 const LOOKS_BEHIND_MAX = 20
-/** Shorter times without sight are reconnections. */
+/** The shortest unobserved period that is recorded; shorter ones are reconnections. */
 const UNSEEN_MS_MIN = 1_000
-/** Beyond so many, a time without sight is joined to the one before. */
+/** The most unobserved periods that are kept; later ones extend the last. */
 const UNSEEN_MAX = 16
 
-/** What is known of one validator at a look. */
+/** The state of one validator at a poll. */
 export interface Witness {
   readonly isAnswering: boolean
   /** The highest height that it says it has. */
@@ -16,14 +16,14 @@ export interface Witness {
 }
 
 /**
- * Tells a shard that stands still from one that cannot be seen. A shard is in sight while f + 1
+ * Distinguishes a stalled shard from one that cannot be observed. A shard is observable while f + 1
  * validators answer, and either its blocks get confirmed or f + 1 of them have no further block:
- * every quorum has one of these, so the shard stands. It counts looks and not time, so that a
- * generator that was itself held up blames nobody.
+ * every quorum has one of these, so the shard has stalled. It counts polls, not time, so that a
+ * generator that was itself delayed blames nobody.
  */
 export class ShardSight {
   readonly #shard: number
-  /** Validators whose addresses are known. */
+  /** The number of the shard's validators whose addresses are known. */
   given = 0
   readonly #ended: (Unseen & { untilMs: number })[] = []
   #open: Unseen | null = null
@@ -57,7 +57,7 @@ export class ShardSight {
     this.#open = { shard: this.#shard, fromMs, untilMs: null, given: this.given, answered, needed }
   }
 
-  /** Whether the shard is in sight, and was for most of the time between the two. */
+  /** Whether the shard is observable now, and was for most of the time since `fromMs`. */
   wasWatched(fromMs: number, nowMs: number): boolean {
     if (this.#open !== null) return false
     const unseenMs = this.#ended.reduce(

@@ -18,7 +18,7 @@ export type Sign = (rows: PlanRows) => Promise<Uint8Array<ArrayBuffer>>
 export interface SupplyLimits {
   /** Signed and unsent transactions to hold. */
   readonly aheadCount: number
-  /** And their bytes. */
+  /** The most bytes of signed and unsent transactions to hold. */
   readonly aheadBytes: number
   /** Transactions of the whole run; infinity for as many as the schedule asks for. */
   readonly totalCount: number
@@ -212,7 +212,7 @@ export class SignedSupply {
     void this.#signChunk(chunk, rows)
   }
 
-  /** A failure is kept for the next `fill`, whose caller can act on it. */
+  /** Signs a chunk. A failure is kept for the next `fill`, whose caller can act on it. */
   async #signChunk(chunk: Chunk, rows: PlanRows): Promise<void> {
     try {
       chunk.transactions = await this.#sign(rows)

@@ -187,10 +187,7 @@ export class Signer {
   }
 }
 
-/**
- * Payloads are stretches of one random text twice as long: nothing repeats in one, and none costs a
- * draw per byte.
- */
+/** Random bytes, twice the longest payload, from which each payload is cut as a slice. */
 function noiseOf(settings: SigningSettings): Uint8Array {
   const random = new Random(settings.seed, 'payload')
   const noise = new Uint8Array(2 * settings.payloadBytesMax + 1)
@@ -199,8 +196,8 @@ function noiseOf(settings: SigningSettings): Uint8Array {
 }
 
 /**
- * Cells go round the slots of their shard; whoever pays, one number is one cell. Each network has
- * its own, because a workload expects nothing in a cell that it has not written.
+ * The key of a numbered cell, spread over the slots of its shard. It includes the network id,
+ * because a workload expects nothing in a cell that it has not written.
  */
 function loadCellKeyOf({ networkId, shards }: SignedFor, shard: number, cell: number): Uint8Array {
   const { first, end } = slotRangeOf(shard, shards)

@@ -6,7 +6,7 @@ export type SignedFor = Pick<NetworkFacts, 'networkId' | 'shards'>
 
 /** What a signing worker is started with. */
 export interface SigningSettings {
-  /** Shared, not copied: rows of 64 bytes. */
+  /** The account table in rows of 64 bytes, shared between the workers. */
   readonly accountTable: SharedArrayBuffer
   /** Longest payload of any transaction. */
   readonly payloadBytesMax: number
@@ -18,7 +18,7 @@ export interface SigningSettings {
  * Rows of a plan with the payers' ed25519 seeds (32 bytes each) in the same order; a deal has two.
  */
 export interface SigningJob {
-  /** With each job, so that the workers and their keys outlast a resharding. */
+  /** The target network. Each job names it, so that workers and their keys outlast a resharding. */
   readonly network: SignedFor
   readonly rows: PlanRows
   readonly seeds: Uint8Array<ArrayBuffer>

@@ -9,10 +9,10 @@ export const SIGNATURES_PER_WORKER = 8_000
 export const AHEAD_MS = 2_000
 const AHEAD_COUNT_MIN = 512
 const AHEAD_BYTES_MAX = 64 * 1_024 * 1_024
-/** Signed before the start, for rates that no worker keeps up with. */
+/** The most bytes that are signed before the start, for rates that no worker keeps up with. */
 export const SIGNED_BYTES_MAX = 1_024 * 1_024 * 1_024
 
-/** How far ahead is signed, and by how many. */
+/** How many transactions are signed in advance, and by how many workers. */
 export interface SigningPlan {
   /** Everything is signed before the clock starts. */
   readonly isBefore: boolean
@@ -37,8 +37,8 @@ export function payingAccountsOf({ accounts }: NetworkFacts): PayingAccounts {
 export interface SigningOptions {
   readonly wantsBefore?: boolean
   /**
-   * How many share the rate. Their parts need not be equal: what is signed before the start is
-   * bounded by the whole.
+   * The number of generators that share the rate. Their parts need not be equal, so what is signed
+   * before the start is bounded by the whole.
    */
   readonly generators?: number
   /** Part of the transactions that are deals, with two signatures. */

@@ -6,7 +6,7 @@ import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
 import { payloadBytesMaxOf, type Workload } from '../../workload/workload.ts'
 
 const WORKER_FILE = new URL('./signing-worker.ts', import.meta.url)
-/** A worker has its next jobs at hand, and does not wait for a busy main thread to pass them. */
+/** The jobs queued at each worker, so that it never waits for a busy main thread. */
 const JOBS_PER_WORKER = 16
 
 /** Signs planned transactions in worker threads, so that signing never delays a send. */
@@ -20,7 +20,7 @@ export class SigningPool {
     this.#pool = new Tinypool({
       filename: WORKER_FILE.href,
       name: 'sign',
-      workerData: settingsOf(network, workload),
+      workerData: signingSettingsOf(network, workload),
       minThreads: workers,
       maxThreads: workers,
       concurrentTasksPerWorker: JOBS_PER_WORKER,
@@ -65,7 +65,7 @@ export class SigningPool {
   }
 }
 
-function settingsOf(network: LoadNetwork, workload: Workload): SigningSettings {
+function signingSettingsOf(network: LoadNetwork, workload: Workload): SigningSettings {
   const accountTable = new SharedArrayBuffer(network.accountTable.length)
   new Uint8Array(accountTable).set(network.accountTable)
   return {

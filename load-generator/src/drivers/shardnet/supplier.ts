@@ -76,7 +76,9 @@ export class Supplier {
     return null
   }
 
-  /** Shards make empty blocks during a pause. A scenario's steps cannot be drawn again. */
+  /**
+   * Signs anew if the pause used up too much validity. A scenario's steps cannot be drawn again.
+   */
   onResume(): void {
     const validity = Math.min(this.#context.workload.validityHeights, DEADLINE_HEIGHTS_MAX)
     const isStale = this.#heights().some(

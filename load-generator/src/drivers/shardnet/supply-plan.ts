@@ -84,8 +84,8 @@ function scheduledSupply(
 }
 
 /**
- * A generator signs both locks of its deals, so it needs two accounts wherever they are drawn. Null
- * if it has them.
+ * Why the testnet has too few accounts for a workload's deals; null if it has enough. A generator
+ * signs both locks of its deals, so it must own both payers.
  */
 export function payersProblemOf(
   layout: AccountLayout,

@@ -9,7 +9,7 @@ import {
 import { PaymentSource } from './payments.ts'
 import { profileOf } from './profile.ts'
 
-/** Transfers that carry data: what a data availability layer would see. */
+/** The profile of transfers that carry data, as a data availability layer would see them. */
 export const blob = profileOf({
   summary: 'transfers with a payload of any size between two bounds',
   fields: {

@@ -14,7 +14,7 @@ export const Percent = z
   .regex(/^(100(\.0+)?|\d{1,2}(\.\d+)?)%$/, 'expected a percentage from 0% to 100%, such as 30%')
   .meta({ patternErrorMessage: 'a percentage from 0% to 100%, such as 30%' })
 
-/** The same from 0 to 1. */
+/** Converts a percentage such as `30%` to a fraction from 0 to 1. */
 export function shareOf(percent: string): number {
   return Number.parseFloat(percent) / 100
 }

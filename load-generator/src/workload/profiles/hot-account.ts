@@ -9,13 +9,12 @@ import {
   type SourceContext,
 } from './profile.ts'
 
-/** Bids go up to here and begin anew: accounts last longer than a game. */
+/** The highest bid, after which bids start at 1 again, so that accounts do not run dry. */
 const BID_MAX = 1_000
 
 /**
- * A last-bidder game as they were the rage of 2018: whoever bid last when time runs out takes the
- * escrow, so everybody pays into one account, each a little more than the last. The writes meet in
- * one balance of one shard, from all shards.
+ * The profile of a last-bidder game: everybody pays into one account, each a little more than the
+ * last. Payments from all shards contend for one balance in one shard.
  */
 export const hotAccount = profileOf({
   summary: 'a last-bidder game: one account is paid by most transactions',
@@ -54,7 +53,7 @@ class BidSource implements DraftSource {
     this.#others = new PaymentSource({ ...settings, payloadBytes: 0 }, context, 'hot-account')
   }
 
-  /** Whoever would have paid somebody bids instead: payers come from all shards. */
+  /** Draws a payment, and turns it into a bid with the probability `hotShare`. */
   next(): Draft {
     const draft = this.#others.next()
     if (this.#random.float() >= this.#hotShare) return draft

@@ -21,7 +21,7 @@ export interface Draft {
   readonly kind: DraftKind
   readonly payerShard: number
   readonly payerIndex: number
-  /** Of a transfer, or the second payer of a deal; the payer's own else. */
+  /** The shard of a transfer's payee or of a deal's second payer; otherwise the payer's own. */
   readonly payeeShard: number
   readonly payeeIndex: number
   /** What the payer pays the payee; 0 for a cell. */
@@ -68,7 +68,7 @@ export type Settings<F extends Fields> = {
 export interface SourceContext {
   readonly seed: number
   readonly space: AccountSpace
-  /** Of the profile `trace`. */
+  /** The parsed trace file; null unless the profile is `trace`. */
   readonly trace: Trace | null
 }
 
@@ -76,16 +76,14 @@ export interface SourceContext {
 export interface Profile<F extends Fields = Fields> {
   readonly summary: string
   readonly fields: F
-  /**
-   * Its source is a `ScenarioRun`. `dealShare`: part of its transactions that are deals, at most.
-   */
+  /** Set if its source is a `ScenarioRun`. `dealShare` is the largest fraction of deals. */
   readonly scenario?: { readonly dealShare: number }
   source(settings: Settings<F>, context: SourceContext): DraftSource
   /** Longest payload that it makes. */
   payloadBytesMax(settings: Settings<F>): number
 }
 
-/** Lets the compiler work out the fields. */
+/** Returns its argument, so that the compiler infers the profile's fields. */
 export function profileOf<F extends Fields>(profile: Profile<F>): Profile<F> {
   return profile
 }

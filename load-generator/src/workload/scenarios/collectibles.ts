@@ -8,7 +8,7 @@ import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } 
 const SALES = 2
 const PRICE_MAX = 100
 
-/** Things with one owner each, who is written in a cell. */
+/** The scenario of collectibles, whose single owners are recorded in cells. */
 export const collectibles = profileOf({
   summary:
     'a scenario: buyers race for a collectible by compareAndSet, and the winner pays by a deal',
@@ -33,7 +33,7 @@ function collectiblesScenario(bidders: number, context: SourceContext): Scenario
       return {
         label: `collectible ${++minted} (cell ${cell.cell} of shard ${cell.shard})`,
         steps: builder.holding(cell.place, lifecycle(builder, cell, bidders)),
-        check: (history) => check(history, context.space),
+        check: (history) => checkCollectible(history, context.space),
       }
     },
   }
@@ -63,8 +63,10 @@ function* lifecycle(builder: StepBuilder, cell: Cell, bidders: number): Steps {
   }
 }
 
-/** The bids of a sale are in one shard, so they are confirmed in the order of their execution. */
-function check(history: readonly Outcome[], space: AccountSpace): Finding {
+/**
+ * Checks a collectible's history. A sale's bids are in one shard, so they are in execution order.
+ */
+function checkCollectible(history: readonly Outcome[], space: AccountSpace): Finding {
   let owner = 0
   let isReserved = false
   for (const { role, end, read, draft } of history) {

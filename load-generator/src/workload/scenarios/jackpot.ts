@@ -3,7 +3,7 @@ import { StepBuilder } from './step-builder.ts'
 import { ScenarioRun } from './scenario-run.ts'
 import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } from './scenario.ts'
 
-/** One cell that everybody wants: contention at its worst. */
+/** The scenario of maximum contention: all transactions race for one cell. */
 export const jackpot = profileOf({
   summary:
     'a scenario: every transaction is a compareAndSet on one cell, and each round has one winner',
@@ -45,7 +45,7 @@ function jackpotScenario(context: SourceContext): Scenario {
   }
 }
 
-/** Scripts of one step on one cell end in the order of their execution. */
+/** Creates the check that each round has one winner. Its histories come in execution order. */
 function roundCheck(): (history: readonly Outcome[]) => Finding {
   let winners = 0
   return (history) => {

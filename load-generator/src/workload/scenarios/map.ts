@@ -7,7 +7,7 @@ import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } 
 /** A cell cannot hold 0, so a place that has received nothing holds this. */
 const NO_MESSAGES = 1
 
-/** Neighbours talk to neighbours, on a grid whose columns are divided among the shards. */
+/** The scenario of messages between neighbours on a grid whose columns are divided among shards. */
 export const map = profileOf({
   summary:
     'a scenario: places of a grid send data to their neighbours, and only borders cross shards',

@@ -10,7 +10,7 @@ const PRICE_MAX = 100
 /** More than an account has: the supply is below 2^53, and there are two accounts at least. */
 const UNPAYABLE = 2 ** 52
 
-/** Access to data, sold for money. */
+/** The scenario in which access to data is sold by deals. */
 export const market = profileOf({
   summary: 'a scenario: access to data is sold by a deal, granted in a cell, and revoked',
   fields: {
@@ -41,7 +41,11 @@ export function marketScenario(settings: MarketSettings, context: SourceContext)
       const cell = builder.freeCell()
       if (cell === null) return null
       const label = `sale ${++sales} (cell ${cell.cell} of shard ${cell.shard})`
-      return { label, steps: builder.holding(cell.place, sale(builder, cell, settings)), check }
+      return {
+        label,
+        steps: builder.holding(cell.place, sale(builder, cell, settings)),
+        check: checkSale,
+      }
     },
   }
 }
@@ -59,7 +63,7 @@ function* sale(builder: StepBuilder, cell: Cell, { dataBytes, insolvent }: Marke
   yield [builder.get('read', cell)]
 }
 
-function check(history: readonly Outcome[]): Finding {
+function checkSale(history: readonly Outcome[]): Finding {
   const done = new Set<string>()
   for (const { role, end, read, draft } of history) {
     if (end !== 'committed') continue

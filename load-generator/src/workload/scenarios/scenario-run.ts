@@ -2,15 +2,17 @@ import { must } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from '../../counting/final-status.ts'
 import { CELL_VALUE_BYTES, draftKind, type Draft, type DraftSource } from '../profiles/profile.ts'
 import type { ScenarioResult } from '../../result/scenario-shape.ts'
-import { endOf, type Outcome, type Script, type Step, type Scenario } from './scenario.ts'
+import { stepEndOf, type Outcome, type Script, type Step, type Scenario } from './scenario.ts'
 
-/** A step on a cell that fails without effect is sent so often before its script is given up. */
+/**
+ * How often a step on a cell is sent, if it fails without effect, before its script is given up.
+ */
 const TRIES_MAX = 3
 
 interface Running {
   readonly script: Script
   readonly history: Outcome[]
-  /** Of the steps that were yielded last, by their place. */
+  /** The outcomes of the steps that were yielded last, in their order. */
   outcomes: Outcome[]
   waiting: number
   /** Why the script cannot go on; null while it can. */
@@ -78,19 +80,19 @@ export class ScenarioRun implements DraftSource {
     this.#beginLast()
   }
 
-  /** Comes before the final status of a `get`. */
+  /** Records the value that a `get` read, before its final status. */
   onRead(step: number, value: Uint8Array): void {
     const attempt = this.#sent.get(step)
     if (attempt !== undefined) attempt.read = numberOf(value)
   }
 
-  /** Only final statuses that the chain has settled: call `stop` before any is given up as lost. */
+  /** Takes a step's final status. Call `stop` before any is given up as lost. */
   onFinalStatus(step: number, status: FinalStatus): void {
     const attempt = this.#sent.get(step)
     if (attempt === undefined) return
     this.#sent.delete(step)
     const { running, tries, read } = attempt
-    const outcome = { ...attempt.step, end: endOf(status), read }
+    const outcome = { ...attempt.step, end: stepEndOf(status), read }
     running.history.push(outcome)
     if (outcome.end === 'mismatch') this.#counts.contention += 1
     const isUnpaid = status.kind === 'failed' && status.code === 'REFUSED' && !status.foundNoRoom

@@ -40,7 +40,7 @@ export interface Script {
 /** A workload whose transactions depend on how earlier ones ended. */
 export interface Scenario {
   readonly name: string
-  /** In one sentence. */
+  /** The invariant that the scenario checks, in one sentence. */
   readonly invariant: string
   /** A new script; null while none can begin. */
   open(): Script | null
@@ -56,7 +56,7 @@ export function broken(why: string): Finding {
   return { kind: 'broken', why }
 }
 
-export function endOf(status: FinalStatus): Outcome['end'] {
+export function stepEndOf(status: FinalStatus): Outcome['end'] {
   if (status.kind === 'committed') return 'committed'
   return status.kind === 'failed' && status.code === 'CAS_MISMATCH' ? 'mismatch' : 'failed'
 }
