@@ -1,6 +1,6 @@
 import { proposerOf } from '../wire/committee.ts'
 
-/** Members that the tree never pays for, however short the delay. */
+/** The largest committee that never uses the tree of votes, however short the delay. */
 const STAR_SIZE_MAX = 64
 /**
  * CPU time that one more member costs a collector in a round: its vote's frame, the addition of its
@@ -9,7 +9,7 @@ const STAR_SIZE_MAX = 64
 const VOTE_MS = 1.2
 /** What a head's sum and its check add to a round. */
 const HEAD_MS = 30
-/** Members vote at different times: their disks and processors differ. */
+/** An allowance for members voting at different times, as their disks and processors differ. */
 const SPREAD_MS = 10
 
 /**
@@ -58,7 +58,7 @@ function widthOf(size: number): number {
   return Math.ceil(Math.sqrt(size))
 }
 
-/** Seats behind the proposer. */
+/** A member's distance in seats from the view's proposer. */
 function placeOf(member: number, view: number, size: number): number {
   return (member + size - proposerOf(view, size)) % size
 }

@@ -57,7 +57,7 @@ export class Outbox {
     return Math.max(0, end - this.outSequence)
   }
 
-  /** False when the other shard leaves more messages untaken than window and escrows explain. */
+  /** Whether a refund may be appended; false if the other shard leaves too much unacknowledged. */
   takesReturns(window: number): boolean {
     const end = Math.min(this.acknowledged + window + 2 * OWED_MAX, ACCUMULATOR_SIZE_MAX - OWED_MAX)
     return this.outSequence < end

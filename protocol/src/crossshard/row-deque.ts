@@ -1,7 +1,7 @@
 import { mustHold } from '../primitives/errors.ts'
 
 const FIRST_ROWS = 64
-/** An accumulator has a deque for each of its levels, most of which stay empty. */
+/** The shared empty buffer, since most of an accumulator's deques stay empty. */
 const NO_BYTES = new Uint8Array(0)
 
 /**

@@ -4,16 +4,16 @@ import { CELL_VALUE_BYTES_MAX, isSystemKey } from '../wire/cell-form.ts'
 import { CELL_ROWS_MAX, CELLS_MAX } from './cell-limits.ts'
 import { grown, KeyTable, NO_ROW, type Row } from './key-table.ts'
 
-/** A shard without cells should cost nothing. */
+/** The initial capacity, small so that a shard without cells costs little. */
 const FIRST_CAPACITY = 16
 /**
  * All cells of a shard as columns, found by key. A cell is created with its first value and
  * is never removed.
  */
 export class CellTable extends KeyTable {
-  /** 1 to 128 for every row. */
+  /** The length of each row's value, 1 to 128. */
   lengths = new Uint8Array(FIRST_CAPACITY)
-  /** Row r's value starts at 128 r. */
+  /** The values of all rows: that of row r starts at byte 128 × r. */
   values = new Uint8Array(FIRST_CAPACITY * CELL_VALUE_BYTES_MAX)
   #clientCount = 0
 

@@ -102,7 +102,7 @@ export class DealExecutor {
     this.#decide(deposit, decisionCode.refused)
   }
 
-  /** After the imports and batches of a block. */
+  /** Times out overdue escrows. Called after the imports and batches of a block. */
   timeOut(height: number): void {
     for (const escrow of this.#ports.escrows.overdueAt(height, TIMEOUTS_PER_BLOCK_MAX))
       this.#cancel(escrow, decisionCode.timedOut)
@@ -139,8 +139,8 @@ export class DealExecutor {
   }
 
   /**
-   * A captured shard could send deposits for ever and acknowledge no return. Beyond what all
-   * escrows together can owe it, its money goes to the fee account.
+   * Refunds a deposit. A captured shard could send deposits for ever and acknowledge no refund, so
+   * beyond what all escrows together can owe it, its money goes to the fee account.
    */
   #return(deposit: OutboxMessage): void {
     const { shard, shards, outboxWindow } = this.#parameters
@@ -165,7 +165,7 @@ function firstOf(deposits: readonly OutboxMessage[]): OutboxMessage | undefined 
   return deposits.find(({ index }) => index === 0)
 }
 
-/** True also while the terms are not known. Only a captured shard sends another deposit. */
+/** Whether a deposit matches the deal's terms; true while these are not known. */
 function isAsAgreed({ index, from, amount }: OutboxMessage, payers: readonly Payee[]): boolean {
   const named = payers[index]
   return payers.length === 0 || (named?.amount === amount && equalBytes(named.address, from))

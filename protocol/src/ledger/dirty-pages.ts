@@ -20,7 +20,7 @@ export class DirtyPages {
       this.#isDirty[Math.floor((touched[i] ?? 0) / this.#pageRows)] = 1
   }
 
-  /** Ascending: a sorted store takes its keys at half the cost then. */
+  /** Returns and clears the dirty pages, ascending, which a sorted store writes faster. */
   take(): readonly number[] {
     const pages: number[] = []
     for (let page = 0; page < this.#isDirty.length; page++) {

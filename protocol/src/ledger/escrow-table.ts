@@ -28,9 +28,9 @@ interface Entry {
   readonly place: number
   readonly deadline: number
   start: EscrowStart
-  /** Not part of the state. */
+  /** The block time at which the escrow was opened, for metrics only. */
   readonly openedAtMs: number
-  /** Of all deposits, so that the supply needs no escrow decoded. */
+  /** The sum of its deposits, so that the supply needs no escrow decoded. */
   amount: number
 }
 

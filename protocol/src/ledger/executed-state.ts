@@ -17,6 +17,6 @@ export interface ExecutedState {
 export interface LedgerParts extends ExecutedState {
   readonly height: number
   readonly resultRoot: Hash
-  /** Over equal accounts: it is copied instead of computed. */
+  /** A tree over equal accounts, to copy instead of computing one. */
   readonly tree?: StateTree
 }

@@ -32,7 +32,7 @@ interface Schedule {
   /** Draws of the next configuration that were given up. */
   readonly attempt: number
   readonly dealings: number
-  /** Since the draw was fixed. */
+  /** The blocks since the draw was fixed. */
   readonly blocks: number
 }
 
@@ -187,7 +187,7 @@ export class ReconfigurationExecutor {
     return must(this.#cells.read(systemCell.reports), 'a new configuration begins the reports')
   }
 
-  /** It ignores the window, as a marker does: shard 0 takes each before another one is due. */
+  /** Sends shard 0 a report, whatever the outbox window: it takes each before another is due. */
   #report(configuration: number): void {
     const writer = new ByteWriter().u8(outboxMessageKind.report).u8(0).u16(this.#parameters.shard)
     writer.u32(configuration).raw(new Uint8Array(88))
@@ -196,7 +196,7 @@ export class ReconfigurationExecutor {
     outbox.bytes.set(writer.finish(), at)
   }
 
-  /** Keeps no keys: only the headers of shard 0 show them, from its registrations. */
+  /** Stores the newest configuration without its keys, which follow from the registrations. */
   #setConfiguration({ number, randomness }: Configuration, applied: number): void {
     const writer = new ByteWriter().u32(number).hash(randomness).u32(applied)
     this.#cells.write(systemCell.configuration, writer.finish())

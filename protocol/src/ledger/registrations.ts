@@ -31,7 +31,7 @@ export class Registrations {
   readonly #genesis: Configurations
   readonly #faultyMax: number
   readonly #registeredKeys = new Set<string>()
-  /** Anybody can repeat a request that the owner has signed, and a claim costs a pairing. */
+  /** The cached verdicts on claims: anybody can replay a request, and each costs a pairing. */
   readonly #verdicts = new Map<string, boolean>()
   #genesisKeys: ReadonlySet<string> | undefined
   #count = 0

@@ -83,7 +83,7 @@ export class StateTree {
     return path
   }
 
-  /** What stands at a slot of this shard. */
+  /** The root node of the trie at a slot of this shard. */
   headOf(slot: number): TrieNode {
     return this.#heads[slot - this.#slotFirst] ?? 0
   }

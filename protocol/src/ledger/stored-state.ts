@@ -185,7 +185,7 @@ function outboxOf(pair: StoredPair, messages: ReadonlyMap<number, Uint8Array>): 
   return new Outbox({ acknowledged, frontier, totalOut, messages: joinBytes(packed) })
 }
 
-/** Set bits: the hashes of the frontier at that boundary. */
+/** The number of set bits, which is the number of hashes in the frontier at that boundary. */
 export function bitCountOf(value: number): number {
   let count = 0
   for (let rest = value; rest > 0; rest = Math.floor(rest / 2)) count += rest % 2

@@ -75,7 +75,7 @@ export class TransactionExecutor {
   readonly #payers: PayerAddresses
   /** Messages that the running transaction needs per destination. */
   readonly #needed: Int32Array
-  /** Null until a fee is paid; rows never move. */
+  /** The fee account's row; null until a fee is paid. */
   #feeRow: AccountRow | null = null
 
   constructor(parameters: LedgerParameters, state: ExecutedState) {
@@ -261,7 +261,7 @@ export class TransactionExecutor {
     return Math.max(0, this.#accounts.freeRows - 1)
   }
 
-  /** Whether there is one for each payee of this shard without an account. */
+  /** Whether the shard has room for an account for each of its payees that has none. */
   #hasPlaces(arena: Arena, offset: number, payees: number): boolean {
     const places = this.#placesLeft()
     if (payees <= places) return true

@@ -2,7 +2,7 @@
 const POLYNOMIAL = 0x1_100b
 const ORDER = 0xffff
 
-/** Made at the first use: most networks never draw. */
+/** The tables of powers and logarithms, made on first use since most networks never draw. */
 let tables: ReturnType<typeof createTables> | null = null
 
 function createTables() {
@@ -22,7 +22,7 @@ export function multiply(a: number, b: number): number {
   return powers[(logarithms[a] ?? 0) + (logarithms[b] ?? 0)] ?? 0
 }
 
-/** Of an element other than zero. */
+/** The multiplicative inverse of a non-zero element. */
 export function inverseOf(element: number): number {
   const { powers, logarithms } = (tables ??= createTables())
   return powers[ORDER - (logarithms[element] ?? 0)] ?? 0

@@ -1,5 +1,5 @@
 const SLAB_BYTES = 8_192
-/** Above it a value gets memory of its own. */
+/** The longest value that is cut from a shared slab; longer ones get memory of their own. */
 const SMALL_BYTES_MAX = 1_024
 /** Up to here copying byte by byte costs less than a view of what is to be copied. */
 const STEPS_MAX = 128

@@ -71,7 +71,7 @@ export class Directory {
     return this.#records.get(seatKeyOf(seat)) ?? null
   }
 
-  /** -1 without a record. */
+  /** The version of a seat's record; -1 without one. */
   versionOf(seat: Seat): number {
     return this.recordOf(seat)?.version ?? -1
   }

@@ -1,7 +1,7 @@
 import type { Seat } from '../wire/committee.ts'
 import { seatKeyOf } from './table.ts'
 
-/** Enough for the longest route with two silent seats at every step. */
+/** The most queries of a lookup: the longest route with two silent seats at every step. */
 const QUESTIONS_MAX = 32
 
 /** One search for a newer record of a seat: whom to ask, the closest to its shard first. */

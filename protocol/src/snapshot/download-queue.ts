@@ -6,12 +6,12 @@ const ACTIVE_MAX = 3
 /** Chooses which of the offered snapshots are fetched. Only these hold rows. */
 export class DownloadQueue {
   readonly #patienceMs: number
-  /** In the order of their turns. */
+  /** The offered downloads, in the order of their turns. */
   #offered: Download[] = []
-  /** With the time of the last new piece. */
+  /** The active downloads, each with the time of its last new piece. */
   #active = new Map<Download, number>()
 
-  /** @param patienceMs without a new piece for so long, a download goes to the end of the queue. */
+  /** @param patienceMs the time without a new piece after which a download goes to the end. */
   constructor(patienceMs: number) {
     this.#patienceMs = patienceMs
   }

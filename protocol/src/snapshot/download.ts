@@ -24,7 +24,7 @@ export class Download {
   readonly manifest: Manifest
   readonly wanted: readonly Wanted[]
   readonly #link: EpochLink
-  /** What was requested longest ago, or never, comes first. */
+  /** The missing pieces, those requested longest ago or never first. */
   readonly #missing: Map<string, Wanted>
   readonly #rows = new Map<string, Uint8Array>()
   #heldBytes = 0

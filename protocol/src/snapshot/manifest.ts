@@ -38,15 +38,15 @@ export const ROOT_DEPTHS = { accounts: 0, cells: SLOT_DEPTH } as const
  */
 export interface Manifest {
   readonly bytes: Uint8Array
-  /** By shard; null for the own. */
+  /** The summary of the outbox to each other shard, by shard; null for our own. */
   readonly pairs: readonly (PairSummary | null)[]
   /** By group, up to the last one that has an escrow; null for a group without any. */
   readonly escrows: readonly (Piece | null)[]
-  /** In the order of the file. */
+  /** All pieces, in the order of the file. */
   readonly pieces: readonly Piece[]
   readonly accounts: number
   readonly cells: number
-  /** Of all pieces together. */
+  /** The size of all pieces together. */
   readonly rowBytes: number
 }
 
@@ -56,7 +56,7 @@ interface Reading {
   readonly pieces: Piece[]
 }
 
-/** Malformed unless it leads to the roots. Costs about one hash for every 40 bytes. */
+/** Parses a manifest, and checks that it hashes to the roots: one hash for every 40 bytes. */
 export function parseManifest(
   bytes: Uint8Array,
   roots: Roots,

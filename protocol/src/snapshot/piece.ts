@@ -28,7 +28,7 @@ export interface PieceShape {
   readonly kind: PieceKind
   /** Rows, at least 1. */
   readonly count: number
-  /** Of its node: the depth for accounts, 16 in a trie, the height for messages. */
+  /** The level of its node: the depth for accounts, 16 in a trie, the height for messages. */
   readonly level: number
   /** Acknowledged messages below its node, and their frontier; none for other kinds. */
   readonly skipped: number
@@ -101,7 +101,7 @@ export function foldNodes(
   return nodes.length === HASH_BYTES ? hashOfBytes(nodes) : null
 }
 
-/** Null when the rows cannot be a piece of this shape. */
+/** Hashes the rows of a piece; null when they cannot be a piece of this shape. */
 export function* pieceHashOf(
   shape: PieceShape,
   rows: Uint8Array,
@@ -120,7 +120,7 @@ export function* pieceHashOf(
   return foldNodes(leaves, shape, 0, shape.level)
 }
 
-/** True for exactly one string of bytes at most. */
+/** Whether the rows hash to the piece's hash, which only one string of bytes does. */
 export function isPiece(piece: Piece, rows: Uint8Array, context: SnapshotContext): boolean {
   const work = pieceHashOf(piece, rows, context)
   let step = work.next()
@@ -128,7 +128,7 @@ export function isPiece(piece: Piece, rows: Uint8Array, context: SnapshotContext
   return step.value === piece.hash
 }
 
-/** Equal bytes stand for equal rows, in whichever epoch. */
+/** Encodes a piece's shape and hash. Equal bytes stand for equal rows, in whichever epoch. */
 export function encodePiece({ kind, count, level, skipped, frontier, hash }: Piece): Uint8Array {
   const writer = new ByteWriter().u8(KINDS.indexOf(kind)).u32(count).u8(level).u32(skipped)
   return writer

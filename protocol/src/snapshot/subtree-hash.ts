@@ -18,7 +18,7 @@ export type Work<T> = Generator<number, T, undefined>
 export const PATH_BITS = SLOT_DEPTH + 8 * HASH_BYTES
 const CHILD_WORDS = CHILD_BYTES / 4
 const NO_LEVEL = -1
-/** A hasher holds nothing over a pause, so all computations share one. */
+/** The shared hasher. It holds nothing over a pause, so all computations can use it. */
 const hasherOf = memoize((hashRows: HashRows) => new RowHasher(hashRows))
 const portableHasher = new RowHasher()
 
@@ -71,7 +71,7 @@ class Forest {
     this.#hasher.reserve(this.count)
   }
 
-  /** False when the rows do not ascend. */
+  /** Computes where each row's path diverges from the one before; false unless rows ascend. */
   findLevels(): boolean {
     this.#hasher.rows.fill(0, 0, this.count * 16)
     this.#copyRows(KEY_BYTES)
@@ -91,7 +91,7 @@ class Forest {
     return true
   }
 
-  /** False when a cell has bytes that its leaf does not cover. */
+  /** Hashes the rows into leaves; false when a cell has bytes that its leaf does not cover. */
   hashLeaves(): boolean {
     this.#copyRows(this.#isCells ? KEY_BYTES : ACCOUNT_ROW_BYTES)
     for (let row = 0; row < this.count; row++) {

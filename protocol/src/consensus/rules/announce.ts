@@ -15,11 +15,11 @@ import { hasTaken, type Ordering } from '../state/ordering.ts'
 /** The most messages of a bundle that is sent to the members of a large committee unasked. */
 export const PUSHED_MESSAGES_MAX = 64
 /**
- * The part of a block interval between two messages to one proposer. The first leaves when the
- * block before is seen, so the second is there in time, and a third would come too late.
+ * The time between two acknowledgement messages to one proposer, as a fraction of the block
+ * interval. The second then arrives in time, and a third would come too late.
  */
 const HOLD_PER_INTERVAL = 2 / 3
-/** What is overdue for so many views was left out by a proposer that had time to hear of it. */
+/** The views after which an overdue item counts as left out by a proposer that knew of it. */
 const PASSED_OVER_VIEWS = 2
 /**
  * The first receivers that offer a bundle at once, as seats after its first message's number. The
@@ -52,7 +52,7 @@ export function announceImport(replica: Replica, entry: ImportEntry): void {
     replica.setTimer('offers', replica.parameters.timing.networkDelayMs)
 }
 
-/** Up to 16 members, two thirds of them are first receivers, and two offers are enough. */
+/** Whether we offer a bundle at once. Up to 16 members, two of its first receivers do. */
 function hasTurnToOffer({ parameters, isAllToAll }: Replica, { range }: ImportEntry): boolean {
   const { isLarge, self, size } = parameters
   return isLarge || isAllToAll || OFFERING_SEATS.some((at) => (range.first + at) % size === self)
@@ -110,7 +110,7 @@ export function announceAgain(replica: Replica, reason: 'start' | 'tick'): void 
   sendAcks(replica, 'all', toAll)
 }
 
-/** The last block is final and the next one has not come, which a late shard does not look like. */
+/** Whether the last block is final and no proposal has come: the shard is idle, not late. */
 function isProposerIdle({ tip, view, tree }: Replica): boolean {
   return tip.view === view - 1 && !tree.ofView.has(view)
 }
@@ -154,7 +154,7 @@ function offer(replica: Replica, { range }: ImportEntry): void {
   replica.send('all', 'consensus', { kind: 'importAck', reference: range })
 }
 
-/** Up to six members at once and to all; above, with the next message of collected ones. */
+/** Acknowledges to all at once in a committee of up to six; a larger one buffers it. */
 function acknowledge(replica: Replica, entry: Held): void {
   const { heldAcks, nowMs, parameters } = replica
   if (parameters.isSmall) return replica.send('all', 'consensus', ackOf(entry))

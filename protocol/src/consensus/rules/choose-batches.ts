@@ -23,7 +23,7 @@ class AuthorLine {
     return this.#ready[0]
   }
 
-  /** Bytes that the block has of the author. */
+  /** The bytes of this author's batches that the block has so far. */
   get bytes(): number {
     return this.#bytes
   }
@@ -33,7 +33,7 @@ class AuthorLine {
     this.#bytes += length
   }
 
-  /** What comes next breaks a rule of the block, and all behind it follows it. */
+  /** Drops the author's remaining batches, because the next one would break a rule. */
   close(): void {
     this.#ready = []
   }

@@ -21,7 +21,7 @@ import { isPeerSignatureValid } from './check-signature.ts'
 interface Arrival {
   readonly chunk: Chunk
   readonly index: number
-  /** It comes from the author: we pass it on. */
+  /** Whether the chunk came from its author, so that we have to forward it. */
   readonly isOurs: boolean
   readonly needed: number
   readonly coder: CoderPort
@@ -100,8 +100,8 @@ function takeChunk(replica: Replica, assembly: Assembly, arrival: Arrival): void
 }
 
 /**
- * Authors send upwards through the seats, carriers downwards from their own: so all members have
- * enough chunks at about the same time.
+ * Forwards a chunk to all members. Authors send in ascending seat order and carriers in descending
+ * order, so that all members have enough chunks at about the same time.
  */
 function passOn(replica: Replica, chunk: Chunk): void {
   const { self, size } = replica.parameters

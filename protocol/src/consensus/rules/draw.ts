@@ -58,7 +58,7 @@ export function isDrawNear(
   return (blocks.get(tip.hash)?.timeMs ?? 0) + sleepMs + idleBlockIntervalMs > drawProgress.dueAtMs
 }
 
-/** Each member has one place for either kind, and nothing is checked before it is needed. */
+/** Stores a member's offered or revealed shares, unchecked, in place of its earlier ones. */
 export function onShares(
   { shares }: Replica,
   from: number,
@@ -109,7 +109,7 @@ function chooseReveals(replica: Replica, draw: Draw): DrawStep | null {
   return seeds.length === 0 ? null : { context, kind: 'seeds', seeds }
 }
 
-/** Up to f + 1 valid ones, by ascending seat. */
+/** Up to f + 1 valid revealed shares of a dealing, by ascending seat. */
 function revealedSharesOf(replica: Replica, draw: Draw, { dealer, root }: Dealing): MemberShare[] {
   const valid: MemberShare[] = []
   for (let member = 0; member < draw.size && valid.length < thresholdOf(draw.size); member++) {
@@ -120,7 +120,7 @@ function revealedSharesOf(replica: Replica, draw: Draw, { dealer, root }: Dealin
   return valid
 }
 
-/** From a signature that never leaves: secret, and the same after a restart or a lost disk. */
+/** Our secret seed for a draw: the hash of an unsent signature, so it survives a restart. */
 function ownSeedOf({ parameters }: Replica, context: Hash): Hash {
   const domain = 'shardnet/dealer-seed/v1'
   const secret = parameters.crypto.signPeer(joinBytes([asciiBytes(domain), bytesOfHash(context)]))

@@ -9,7 +9,7 @@ import type { BatchEntry } from '../state/batch-pool.ts'
 import { sendProposal } from './draw.ts'
 import { isShardLive } from './enter-view.ts'
 
-/** A round is overdue after this many usual ones: its proposer's is twice that of the others. */
+/** The multiple of the usual round after which a round is overdue; a proposer's takes two. */
 const USUAL_ROUNDS = 3
 /** Early repetitions in one view; after them only the tick repeats. */
 const REPEATS_MAX = 5
@@ -26,9 +26,7 @@ export function watchRound(replica: Replica, vote: Vote): void {
   if (vote.view === replica.view || !rounds.isOpen) planRepeat(replica)
 }
 
-/**
- * A healthy shard has votes to spare, and one that commits nothing has lost more than a message.
- */
+/** Sets the timer for an early resend, unless the shard is healthy or commits nothing. */
 function planRepeat(replica: Replica): void {
   const { rounds } = replica.pacemaker
   const { timing } = replica.parameters
@@ -37,7 +35,7 @@ function planRepeat(replica: Replica): void {
   replica.setTimer('repeat', Math.max(timing.networkDelayMs, usualMs))
 }
 
-/** A lost COMMIT matters only while no later block is under way, whose COMMIT would replace it. */
+/** The vote to repeat: that of this view, or else our newest COMMIT that is still open. */
 function openVoteOf({ own, view, committedView, parameters }: Replica): Vote | undefined {
   const votes = own.of(view)?.durable
   let vote = votes?.get('skip') ?? votes?.get('prepare')

@@ -29,7 +29,7 @@ import { findParcels } from './send-parcel.ts'
 /** In network delays for each member: how long we ask for blocks that some member calls `gone`. */
 const GONE_DELAYS = 16
 
-/** A link from a peer counts as the commit certificate of the epoch end. */
+/** Verifies and adopts a peer's epoch link, which proves that the epoch end is final. */
 export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | NothingNew | null {
   const { epoch, base, shard, configuration } = replica.parameters
   const ended = link.header.epoch
@@ -54,8 +54,8 @@ export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | 
 }
 
 /**
- * A member speaks of a later epoch. It is asked again and again, also when the link is here: its
- * answer is how we learn that the blocks and bodies that we still miss are gone.
+ * Asks a member that is in a later epoch for our epoch's link. It does so even if we have the link,
+ * because the answer also tells us when the blocks that we still lack are pruned.
  */
 export function askForLink(replica: Replica, member: number): void {
   const pauseMs = 5 * replica.parameters.timing.networkDelayMs
@@ -158,7 +158,7 @@ export function startRecordsOf(replica: Replica, start: EpochStart): readonly Lo
   ]
 }
 
-/** On the stream of the votes, so that it is there before the first proposal of the new epoch. */
+/** Sends the link on the stream of the votes, so that it precedes the next epoch's proposals. */
 function shareLink(replica: Replica, link: EpochLink): void {
   const { size, self, isLarge } = replica.parameters
   const isEarlyProposer = [1, 2].some((turn) => proposerOf(link.header.view + turn, size) === self)

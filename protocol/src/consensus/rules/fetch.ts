@@ -37,7 +37,7 @@ function ask(replica: Replica, { reference, member }: Request): void {
   replica.send([member], 'sync', messageOf(reference))
 }
 
-/** Only a batch that we would still take is requested. */
+/** Requests an announced item, unless it is a batch that we would no longer accept. */
 function askOnHint(replica: Replica, request: Request): void {
   const { reference } = request
   const { hints } = replica

@@ -106,8 +106,8 @@ function wantAncestor(replica: Replica, hash: Hash, child: BlockEntry | undefine
 }
 
 /**
- * The other members that signed the newest commit certificate. Once one has pruned our epoch, all
- * that have not: the other signers may be faulty, and too few may have pruned it for a join.
+ * The members to ask for final blocks: the signers of the newest commit certificate. Once one has
+ * pruned our epoch, all that have not, since the other signers may be faulty.
  */
 export function holdersOfCommitted(replica: Replica): number[] {
   const certificate = replica.certificates.of('commit').get(replica.committedView)
@@ -151,8 +151,8 @@ function isOnDisk(replica: Replica, body: BlockBody): boolean {
 const PREFETCHED_BLOCKS = 16
 
 /**
- * Signers are enough here, also if they prune: who misses a body did not sign, so f + 1 honest
- * others did, and once all of these have pruned it we join.
+ * Requests the missing bodies of final blocks from their signers. Who lacks a body did not sign, so
+ * f + 1 honest others did, and once all of these have pruned it we fetch a snapshot.
  */
 function wantUndelivered(replica: Replica): void {
   const everybody = replica.parameters.committee.members.map((_, index) => index)
@@ -182,7 +182,7 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   forgetBlocks(replica)
 }
 
-/** Ordered bundles do not count against the queue's share, so it may go on at once. */
+/** Refunds the cost of ordered bundles to the import queue, so that it may go on at once. */
 function creditImports(replica: Replica, body: BlockBody, ordering: Ordering): void {
   const { imports, importQueue, nowMs } = replica
   importQueue.drop(({ range }) => isObsolete(ordering, range))

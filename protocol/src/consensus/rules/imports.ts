@@ -26,14 +26,11 @@ import { announceImport } from './announce.ts'
 import { excludeHolder, serveHeld } from './fetch.ts'
 import { isCheckable } from './reconfigure.ts'
 
-/**
- * Messages above the next one that a bundle may start at: what the pair's window can hold, and then
- * some.
- */
+/** How far beyond the next expected message a bundle may start; more than a window holds. */
 const AHEAD_MAX = 262_144
 /** Messages that are hashed in the time of one check of an ed25519 signature. */
 const MESSAGES_PER_COST = 50
-/** Requests, and bundles that became useless while they waited, take little time but not none. */
+/** The most queue entries that one step serves, since even cheap ones take some time. */
 const TURNS_PER_STEP_MAX = 32
 
 /** A bundle that a member of its source shard pushed. Nothing of it is hashed before its turn. */
@@ -139,7 +136,6 @@ function settleIfHeld(replica: Replica, { range, bundle, digest }: Waiting): boo
   return entry !== null
 }
 
-/** The timer of the queue fired. */
 export function onImportsDue(replica: Replica): void {
   replica.importQueue.onTimer()
   serveImports(replica)
@@ -182,7 +178,7 @@ function requestOffered(replica: Replica, offer: Waiting): void {
   replica.send([sender.seat], 'sync', { kind: 'fetchImport', digest })
 }
 
-/** The queue pays for the check whatever its verdict, so no peer budget does. */
+/** Checks a queued bundle, and charges that to the queue's share instead of a peer's budget. */
 function checkWaiting(replica: Replica, waiting: Waiting, bundle: ImportBundle): void {
   const { sender, range, paid = 0 } = waiting
   const cost = AGGREGATE_COST + bundle.count / MESSAGES_PER_COST
@@ -199,7 +195,7 @@ function checkWaiting(replica: Replica, waiting: Waiting, bundle: ImportBundle):
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message, code } })
 }
 
-/** Where the acknowledgements of a bundle are kept: above the messages that make it obsolete. */
+/** The key of a bundle's acknowledgements: the `inNext` at which it becomes obsolete. */
 function placeOf({ first, count }: ImportRange): number {
   return first + Math.max(1, count)
 }

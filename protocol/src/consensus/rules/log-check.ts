@@ -49,7 +49,7 @@ function askAgain(replica: Replica): void {
   replica.setTimer('logCheck', REPEAT_DELAYS * timing.networkDelayMs)
 }
 
-/** A member that speaks can be reached now, which it may not have been when we asked. */
+/** Repeats the question of the log check to a member that has just shown itself reachable. */
 export function askWhoSpeaks(replica: Replica, member: number): void {
   const { logCheck, nowMs, parameters } = replica
   if (
@@ -66,7 +66,7 @@ function ask(replica: Replica, members: readonly number[]): void {
     replica.send(to, 'consensus', { kind: 'askLastSigned', nonce })
 }
 
-/** Every running member answers, also before its own check has ended: all may start at once. */
+/** Tells a member its newest signatures, even during our own check: all may start at once. */
 export function answerLastSigned(replica: Replica, to: number, nonce: number): void {
   const { logCheck, nowMs, parameters } = replica
   if (!logCheck.answers.take(nowMs, parameters.timing.networkDelayMs, to)) return
@@ -152,7 +152,7 @@ function hasLaterBatch(replica: Replica, { batch }: LastSigned): boolean {
   )
 }
 
-/** A check never outlasts its epoch, so the current one is that in which the log ends. */
+/** Whether a signature lies beyond the end of our log, which is in the current epoch. */
 function isLater({ parameters }: Replica, epoch: number, aheadBy: number): boolean {
   return (epoch - parameters.epoch || aheadBy) > 0
 }

@@ -62,7 +62,7 @@ export function tryCertifyPartials(replica: Replica, statement: Statement): void
   if (refuseBad(replica, statement, summands)) tryCertifyPartials(replica, statement)
 }
 
-/** Those who made the search necessary share its cost. False when it found nobody. */
+/** Drops invalid votes and partials, and charges the search to their senders. False if none. */
 function refuseBad(replica: Replica, statement: Statement, summands: readonly Summand[]): boolean {
   const bad = [...badSignersOf(replica, summands)]
   replica.budgets.chargeChecks(bad, 'partial', replica.nowMs)

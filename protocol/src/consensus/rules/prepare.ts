@@ -62,9 +62,9 @@ function refuseOnce(replica: Replica, entry: BlockEntry, code: BlockViolation): 
 }
 
 /**
- * Above the parent's, and not far ahead of the own clock. The least possible time is always
- * allowed: clocks that were wrong together for a moment may have made a block of the future final,
- * and the chain must not stand until they get there.
+ * Whether a block's time is above its parent's and not far ahead of our clock. The parent's time
+ * plus one is always allowed: wrong clocks may have made a block of the future final, and the chain
+ * must not stall until they get there.
  */
 function isTimeAllowed(replica: Replica, entry: BlockEntry, parent: BlockEntry): boolean {
   // mutant: own-clock

@@ -49,7 +49,7 @@ export function onBlocks(
   return null
 }
 
-/** True when each is the parent of the next one, up to the block of this hash. */
+/** Whether the proposals form a chain that ends in the block with the hash `last`. */
 function isLinked(proposals: readonly Proposal[], last: Hash): boolean {
   let expected = last
   for (const { header, body } of proposals.toReversed()) {

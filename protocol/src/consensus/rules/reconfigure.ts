@@ -51,7 +51,7 @@ export function offerConfiguration(replica: Replica, proof: ConfigurationProof):
   return true
 }
 
-/** Any sender can claim a newer configuration, so the host is told at a bounded rate. */
+/** Asks the host to fetch the next configuration, at a bounded rate: anybody can claim one. */
 function requestConfiguration(replica: Replica): void {
   if (replica.handover.configurations.take(replica.nowMs, pauseMsOf(replica)))
     replica.emit({ kind: 'needConfiguration', proof: null })

@@ -46,7 +46,7 @@ export function noticeOwnSignature(replica: Replica, certificate: Certificate): 
   stopSigning(replica)
 }
 
-/** True when the certificate, if it is valid, is news for `noticeOwnSignature`. */
+/** Whether a certificate names us as signer of a vote that we have no record of. */
 export function namesUnknownVote({ parameters, own }: Replica, certificate: Certificate): boolean {
   const { self } = parameters
   // The certificate is not checked yet, so its bitmap may be too short.
@@ -54,16 +54,14 @@ export function namesUnknownVote({ parameters, own }: Replica, certificate: Cert
   return isSigner && own.isFirstUnknown(certificate)
 }
 
-/**
- * The same for a proposal with our signature that others send to us, while its view is still open.
- */
+/** Stops signing if a peer shows a proposal of ours, of an open view, that our log lacks. */
 export function noticeOwnProposal(replica: Replica, hash: Hash, header: BlockHeader): void {
   const { view, proposer } = header
   if (proposer !== replica.parameters.self || view <= replica.committedView) return
   if (replica.own.of(view)?.proposed !== hash) stopSigning(replica)
 }
 
-/** Our key signed something that is missing from our log. A restart reads that there. */
+/** Stops signing, and logs that, because our key signed something that our log lacks. */
 export function stopSigning(replica: Replica): void {
   if (!replica.canVote) return
   replica.own.stop()

@@ -37,7 +37,7 @@ export function trySumGroup(replica: Replica, counted: Vote): void {
     sendPartial(replica, climb)
 }
 
-/** Heads send what they have; a vote that brought no certificate in time takes the star. */
+/** Sends the partials that are due, and overdue votes directly to the collectors. */
 export function onTreeTimer(replica: Replica): void {
   const { partials, nowMs } = replica
   for (const climb of partials.climbs) {

@@ -1,10 +1,7 @@
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 
-/**
- * Digests that one member may have announced at one place, and places of one lane. Honest members
- * stay far below.
- */
+/** The most digests that one member may announce for one place. Honest ones stay far below. */
 const DIGESTS_PER_PLACE_MAX = 4
 const PLACES_MAX = 64
 

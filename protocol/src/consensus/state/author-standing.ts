@@ -1,6 +1,6 @@
 import type { ExecutedBatch } from '../input.ts'
 
-/** Part that the newest batch has in the smoothed share. */
+/** The weight of the newest batch in the moving average. */
 const NEWEST = 0.5
 
 /**
@@ -17,7 +17,7 @@ export class AuthorStanding {
     this.#idleShares.set(author, known + (share - known) * NEWEST)
   }
 
-  /** Another validator has this seat now. */
+  /** Forgets an author's history, when another validator takes its seat. */
   forget(author: number): void {
     this.#idleShares.delete(author)
   }

@@ -96,7 +96,7 @@ export class OwnBallots {
     return this.#canVote
   }
 
-  /** The log names its owner: this validator, or another one. */
+  /** Applies an activation record: voting is allowed if the record names this validator. */
   onActivation(isOurs: boolean): void {
     this.#canVote = isOurs
   }
@@ -119,12 +119,12 @@ export class OwnBallots {
     return ballot
   }
 
-  /** By view. */
+  /** Our ballots, by view. */
   get all(): ReadonlyMap<number, OwnBallot> {
     return this.#ofView
   }
 
-  /** True for a vote that would have to be here and is not, until one such vote was proved. */
+  /** Whether we have no record of this vote of ours; always false after the first such proof. */
   isFirstUnknown({ kind, view, value }: Pick<Vote, 'kind' | 'view' | 'value'>): boolean {
     if (this.#hasUnknownVote || view <= this.#forgottenView) return false
     const own = this.of(view)
@@ -154,7 +154,7 @@ export class BallotBox {
     return this.#suspects
   }
 
-  /** Views with votes. */
+  /** The number of views with votes. */
   get size(): number {
     return this.#votes.size
   }

@@ -5,8 +5,8 @@ import type { BatchReference } from '../../wire/block.ts'
 import { Repeats } from './repeats.ts'
 
 /**
- * Where a batch is on its way: under check, valid but with nobody to pay for its space on our disk,
- * being written, on our disk, or spoiled.
+ * The status of a batch: under check, valid but not covered by any disk allowance, being written,
+ * on our disk, or invalid.
  */
 export type BatchStatus = 'checking' | 'held' | 'logging' | 'durable' | 'bad'
 
@@ -39,7 +39,7 @@ export class BatchEntry {
     return this.signed.header.sequence
   }
 
-  /** What a block says of it. */
+  /** The reference by which a block names this batch. */
   get reference(): BatchReference {
     const { author, sequence, length } = this.signed.header
     return { author, sequence, length, digest: this.digest }
@@ -60,7 +60,7 @@ export class BatchEntry {
     this.#bodyFrom = from
   }
 
-  /** Until it is on our disk, and of our own batches afterwards too. */
+  /** The batch's body. It is kept until it is durable, and for our own batches afterwards too. */
   get body(): Uint8Array {
     return must(this.#body, 'the body of the batch is held')
   }
@@ -99,7 +99,7 @@ export class BatchEntry {
     if (!isOwn) this.#body = null
   }
 
-  /** Its author signed bytes that break a rule. */
+  /** Marks the batch as invalid: its author signed bytes that break a rule. */
   refuse(): void {
     this.#status = 'bad'
     this.#body = null
@@ -131,7 +131,7 @@ export class BatchPool {
     return this.#ownNext++
   }
 
-  /** The log has a batch of ours. */
+  /** Advances our next sequence number past a batch of ours that the log has. */
   skipOwn(sequence: number): void {
     // mutant: reused-number
     this.#ownNext = Math.max(this.#ownNext, sequence + 1)

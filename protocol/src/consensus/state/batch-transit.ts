@@ -1,6 +1,6 @@
 import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
 
-/** A missing batch is waited for so many times as long as its author's last one was. */
+/** How long a missing batch is awaited, as a multiple of the lag of its author's last one. */
 const LAGS = 2
 
 /**

@@ -32,7 +32,7 @@ export class BlockEntry implements BlockFacts {
   readonly proposal: Proposal | null
   readonly body: BlockBody
   readonly receivedAtMs: number
-  /** When a member was sent the proposal from memory. */
+  /** Limits how often a member is sent the proposal from memory. */
   readonly answers = new RateLimit()
   #ordering: Ordering | null = null
   #certificate: Certificate | null = null
@@ -64,7 +64,6 @@ export class BlockEntry implements BlockFacts {
     return this.#log === 'written'
   }
 
-  /** On disk. */
   get isDurable(): boolean {
     return this.#log === 'durable'
   }
@@ -77,7 +76,7 @@ export class BlockEntry implements BlockFacts {
     this.#certificate = certificate
   }
 
-  /** True the first time: it goes into the group that this step writes. */
+  /** Marks the block as being logged; false if it was already. */
   startLogging(): boolean {
     if (this.#log !== 'none') return false
     this.#log = 'written'

@@ -13,13 +13,13 @@ export interface RangeCheck {
 
 /** The state of catching up with peers, and rate limits for helping peers that are behind. */
 export class CatchUp {
-  /** Requests for blocks. */
+  /** The rate limit on our requests for blocks. */
   readonly ranges = new RateLimit()
-  /** Requests for certificates. */
+  /** The rate limit on our requests for certificates. */
   readonly certificates = new RateLimit()
-  /** Certificates sent to a member that is behind. */
+  /** The rate limit on certificates for a member that is behind. */
   readonly answers = new RateLimit()
-  /** Certificates sent to a member whose vote came after them. */
+  /** The rate limits on certificates for a member whose vote came late. */
   readonly lateVotes = { prepare: new RateLimit(), commit: new RateLimit() } as const
   #requests = 0
   #range: RangeCheck | null = null
@@ -33,7 +33,7 @@ export class CatchUp {
     this.#range = range
   }
 
-  /** The first blocks that are left are checked and in the tree. */
+  /** Removes the first `count` blocks of the range, which are checked and in the tree. */
   checked(count: number): void {
     const range = must(this.#range, 'a range is being checked')
     this.#range = { ...range, left: range.left.slice(count) }

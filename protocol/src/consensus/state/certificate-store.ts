@@ -32,12 +32,12 @@ export class CertificateStore {
     return this.#committedHash
   }
 
-  /** Those of one kind, by view. */
+  /** The certificates of one kind, by view. */
   of(kind: VoteKind): ReadonlyMap<number, Certificate> {
     return this.#byKind[kind]
   }
 
-  /** A commit certificate proves all that a prepare certificate of the same view and block does. */
+  /** The certificate that lets a view's block be a parent: its prepare or else its commit one. */
   forParent(view: number): Certificate | undefined {
     return this.#byKind.prepare.get(view) ?? this.#byKind.commit.get(view)
   }
@@ -56,10 +56,7 @@ export class CertificateStore {
     this.#byKind[certificate.kind].set(certificate.view, certificate)
   }
 
-  /**
-   * Takes a commit for the newest one when it is, and forgets what it makes useless: certificates
-   * below it. The log keeps everything.
-   */
+  /** Makes a commit the newest one and drops older certificates; false if it is not newer. */
   commit({ view, value }: Pick<Certificate, 'view' | 'value'>): boolean {
     if (view <= this.#committedView) return false
     this.#committedView = view

@@ -21,7 +21,7 @@ export class Assembly {
     this.root = root
   }
 
-  /** By index; null once it is closed. */
+  /** The chunks received so far, by index; null once the assembly is closed. */
   get chunks(): ReadonlyMap<number, Uint8Array> | null {
     return this.#chunks
   }
@@ -31,7 +31,7 @@ export class Assembly {
     return this.#grewAtMs
   }
 
-  /** True the first time: each index has one sender, and that sender has one try. */
+  /** Notes an attempt to deliver this chunk; false if its only sender has tried before. */
   try(index: number): boolean {
     return this.#tried.size < this.#tried.add(index).size
   }

@@ -12,7 +12,7 @@ const AVERAGED_MS = 1_000
 
 /** The first and the longest rest after a parcel has run out of time, in view timeouts. */
 const REST_TIMEOUTS = { first: 0.5, most: 16 }
-/** A rest is twice the last one if that ended less than so many view timeouts ago. */
+/** A rest doubles if the last one ended fewer than this many view timeouts ago. */
 const RELAPSE_TIMEOUTS = 3
 
 /** Where a parcel stands in a proposer's batch: `index` counts the transactions before it. */
@@ -77,12 +77,12 @@ export class DirectPath {
   #restMs = 0
   #restsUntilMs = -Infinity
 
-  /** By the host's number, oldest first. */
+  /** Our own parcels by the host's id, oldest first. */
   get own(): ReadonlyMap<number, OwnParcel> {
     return this.#own
   }
 
-  /** By the number of their check, in the order of arrival. */
+  /** The parcels that we hold as a proposer, by check number, in order of arrival. */
   get held(): ReadonlyMap<number, HeldParcel> {
     return this.#held
   }
@@ -101,7 +101,7 @@ export class DirectPath {
     for (const [check, parcel] of this.#held) if (parcel.body === body) this.#held.delete(check)
   }
 
-  /** Returns the number of its check. */
+  /** Holds a parcel for a proposal of ours, and returns the number of its check. */
   hold(parcel: HeldParcel): number {
     this.#held.set(this.#nextCheck, parcel)
     return this.#nextCheck++

@@ -7,7 +7,7 @@ type ShareRecord = Extract<LogRecord, { kind: 'share' }>
 
 interface OwnDealing {
   readonly context: Hash
-  /** By seat. */
+  /** Our dealing's shares, by seat. */
   readonly shares: readonly RootedShare[]
 }
 
@@ -52,7 +52,7 @@ export class DrawShares {
     this.#offered.delete(dealer)
   }
 
-  /** The same among the latest shares that a member revealed to us. */
+  /** A member's latest revealed share for this root, if any. It is not checked. */
   revealedBy(member: number, root: Hash): RootedShare | undefined {
     return this.#revealed.get(member)?.find((share) => share.root === root)
   }

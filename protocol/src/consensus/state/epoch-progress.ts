@@ -72,7 +72,7 @@ export function applyProgress(
   return isDue ? { kind: 'closed', height } : { kind: 'open', bytes }
 }
 
-/** A successor starts from snapshots, so the last round of a drain closes the epoch at once. */
+/** Whether a drain has just reached its last round, so that a successor needs a snapshot. */
 function needsSnapshot(drain: Drain | undefined, { shard, base }: ReplicaParameters): boolean {
   const before = base.roots.drain
   if (!isLastRound(drain, shard)) return false

@@ -14,7 +14,7 @@ export class EvidencePool {
     return this.#faulty.has(validator)
   }
 
-  /** For a proof that is too long for the log: a batch whose signed bytes break a rule. */
+  /** Marks a member as faulty without logging evidence, as after an invalid signed batch. */
   markFaulty(validator: number): void {
     this.#faulty.add(validator)
   }

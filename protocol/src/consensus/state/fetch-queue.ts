@@ -70,10 +70,7 @@ export class FetchQueue {
   /** By member: how many items are wanted on its claim alone. */
   readonly #brought = new Map<number, number>()
   readonly #perMemberMax: number
-  /**
-   * Before this time nothing is due and nothing is dropped: every step checks, and the list may be
-   * long.
-   */
+  /** The time before which `due` has nothing to do, so that most steps need not scan the list. */
   #quietUntilMs = Number.NEGATIVE_INFINITY
 
   /**
@@ -149,7 +146,7 @@ export class FetchQueue {
     for (const want of this.#byDigest.get(digest) ?? []) want.configuration = configuration
   }
 
-  /** What `postpone` was told of an item. */
+  /** The configuration for which an item was postponed, if any. */
   configurationOf(reference: Reference): number | undefined {
     return this.#find(reference)?.configuration
   }

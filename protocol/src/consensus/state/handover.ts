@@ -35,7 +35,7 @@ export class Handover {
     this.#link ??= link
   }
 
-  /** True the first time: the host is told once to leave the seat, or to fetch a state. */
+  /** Notes that the host was told to leave the seat or to fetch a state; true the first time. */
   leave(): boolean {
     const isFirst = !this.#hasLeft
     this.#hasLeft = true

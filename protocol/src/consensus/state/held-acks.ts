@@ -4,7 +4,7 @@ import type { ImportEntry } from './import-pool.ts'
 /** A batch on our disk, or a checked bundle. */
 export type Held = BatchEntry | ImportEntry
 
-/** Above six members: what the next message will acknowledge, and the offers that are put off. */
+/** Buffers acknowledgements and offers, so that a committee above six sends fewer messages. */
 export class HeldAcks {
   readonly #entries = new Set<Held>()
   readonly #offers = new Set<ImportEntry>()
@@ -23,7 +23,7 @@ export class HeldAcks {
     this.#entries.add(entry)
   }
 
-  /** True when it is the first, and needs a timer. */
+  /** Postpones the offer of a bundle. True if it is the first, which needs a timer. */
   putOffOffer(entry: ImportEntry): boolean {
     const isFirst = this.#offers.size === 0
     this.#offers.add(entry)
@@ -36,12 +36,12 @@ export class HeldAcks {
     return offers
   }
 
-  /** The timer decides: it may fire a millisecond before the clock shows its time. */
+  /** Makes the buffer due. Called by the timer, which may fire a millisecond early. */
   onDue(): void {
     if (!this.isEmpty) this.#dueAtMs = 0
   }
 
-  /** Another proposer is next: it gets these at once, and no others. */
+  /** Replaces the buffer for a new proposer, and makes it due at once. */
   restart(entries: Iterable<Held>): void {
     this.#entries.clear()
     for (const entry of entries) this.#entries.add(entry)

@@ -34,12 +34,9 @@ export const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
  */
 export class ImportEntry {
   readonly range: ImportReference
-  /** Of the source's block that proves it. */
+  /** The hash of the source shard's block that proves the bundle. */
   readonly headerHash: Hash
-  /**
-   * Null when a block named the bundle: it is then requested, and kept as long as that block needs
-   * it.
-   */
+  /** Who sent or offered the bundle; null if we fetched it because a block named it. */
   readonly sender: Sender | null
   /** What the queue spent on it. */
   readonly cost: number
@@ -47,9 +44,9 @@ export class ImportEntry {
   readonly view: number
   /** When it was announced last. */
   readonly announcements = new Repeats()
-  /** When a member was sent the bytes from memory. */
+  /** Limits how often a member is sent the bundle from memory. */
   readonly answers = new RateLimit()
-  /** A list until another member announces it: few members of a large committee hear of that. */
+  /** The members that have the bundle; an array until another member announces it. */
   #holders: readonly number[] | Set<number>
   #status: 'held' | 'logging' | 'durable' = 'held'
   #bundle: ImportBundle | null
@@ -110,7 +107,7 @@ export class ImportPool {
   /** When we last sent a bundle to all members unasked. */
   readonly pushes = new RateLimit()
   readonly #byDigest = new Map<Hash, ImportEntry>()
-  /** Only of sources with a bundle here. */
+  /** The bundles of each source shard that has any here. */
   readonly #bySource = new Map<number, readonly ImportEntry[]>()
   /**
    * Bundles that came for a proposal and that no disk has. They outlive its view only with a

@@ -48,7 +48,7 @@ class Turns {
  */
 export class ImportQueue {
   readonly #spent = new LeakyBuckets<'all'>(SHARE)
-  /** Only of sources with something here; oldest first. */
+  /** The waiting bundles of each source shard that has any, oldest first. */
   readonly #bySource = new Map<number, { waiting: readonly Waiting[]; readonly senders: Turns }>()
   readonly #committeeSize: number
   #sources = new Turns()
@@ -127,7 +127,7 @@ export class ImportQueue {
     return atMs - nowMs
   }
 
-  /** The timer fired, which it may do before the clock shows its time. */
+  /** Notes that the timer fired, which it may do slightly early. */
   onTimer(): void {
     this.#timerAtMs = Number.NEGATIVE_INFINITY
   }

@@ -9,7 +9,7 @@ export class LeakyBuckets<Key> {
     this.#burst = burst
   }
 
-  /** Costs are added afterwards, so a bucket may hold one cost more than its burst. */
+  /** Whether a bucket holds more than its burst. It can, since costs are added afterwards. */
   isOver(key: Key, nowMs: number): boolean {
     return this.levelOf(key, nowMs) > this.#burst
   }

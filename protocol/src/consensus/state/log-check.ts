@@ -22,7 +22,7 @@ export function placeOf({ kind, view }: Pick<Vote, 'kind' | 'view'>): number {
   return 2 * view + (kind === 'prepare' ? 0 : 1)
 }
 
-/** Both sides of the question whether a log is the newest. It outlasts epochs. */
+/** The state of the check that a log is no old copy, for our own log and for others'. */
 export class LogCheck {
   readonly questions = new RateLimit()
   readonly answers = new RateLimit()
@@ -62,7 +62,7 @@ export class LogCheck {
     return this.#seen[member]
   }
 
-  /** Another validator has this seat now. */
+  /** Forgets a member's newest vote, when another validator takes its seat. */
   forget(member: number): void {
     this.#seen[member] = undefined
   }

@@ -32,7 +32,7 @@ export class Pacemaker {
     return this.#stretch
   }
 
-  /** R0: views only rise. */
+  /** Enters a view (R0). Views only rise. */
   enter(view: number, nowMs: number): void {
     this.#view = view
     this.#enteredAtMs = nowMs
@@ -45,7 +45,7 @@ export class Pacemaker {
     this.#ticks = 0
   }
 
-  /** The log was read: the replica goes on in this view. */
+  /** Sets the view to continue in, after the log was read or an epoch has begun. */
   resumeIn(view: number): void {
     this.#view = view
   }
@@ -76,7 +76,7 @@ export class Pacemaker {
     return true
   }
 
-  /** What the proposal of a skipped view named waits again. */
+  /** Makes the next proposer get all our announcements again, after a skipped view. */
   forgetAnnounced(): void {
     this.#announcedView = 0
   }

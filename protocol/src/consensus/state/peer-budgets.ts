@@ -21,9 +21,9 @@ const BURST = 200
 export const BYTES_PER_COST = 8_192
 /** Batches and imports of a block that are read and hashed in the time of one such check. */
 const REFERENCES_PER_COST = 128
-/** The path of a share, which a block that waits for it has checked at once. */
+/** The cost of checking the Merkle path of a share. */
 const SHARE_COST = 0.1
-/** The answers to as many requests as leave at once, all for full bundles. */
+/** The most credit for requested answers: 64 full bundles, as many as are requested at once. */
 const EXPECTED_MAX = 64 * bundleCostOf(MESSAGES_PER_BUNDLE_MAX)
 /** Bytes that one member gets from our memory: each of pages, repeated blocks, repeated bundles. */
 const ANSWERS = { perSecond: 128 * 1024, burst: 1024 * 1024 }
@@ -31,7 +31,7 @@ const ANSWERS = { perSecond: 128 * 1024, burst: 1024 * 1024 }
 /** What caused a cost. Nobody honest sends what cannot be decoded, so that stops every kind. */
 type Cause = PeerMessage['kind'] | 'undecodable'
 
-/** Rounded down, because small bundles come unasked in a large committee. */
+/** The cost of reading a bundle, rounded down so that small pushed ones are free. */
 function bundleCostOf(count: number): number {
   return Math.floor((count * OUTBOX_MESSAGE_BYTES) / BYTES_PER_COST)
 }
@@ -64,7 +64,7 @@ function answerCostOf(request: Reference | { readonly kind: 'blocks' }): number 
 export class PeerBudgets {
   readonly #checks: SignatureChecks
   readonly #buckets: LeakyBuckets<number>
-  /** Apart from the others, because an honest member behind a bad link does ask again and again. */
+  /** The budgets for answers; separate, since an honest member on a bad link asks often. */
   readonly #answers = new LeakyBuckets<`${number} ${PeerMessage['kind']}`>(ANSWERS)
   /** By member: what filled its bucket since that was empty. */
   readonly #causes = new Map<number, Set<Cause>>()
@@ -128,7 +128,7 @@ export class PeerBudgets {
     this.add(member, message.kind, checks + Math.max(0, cost - expected), nowMs)
   }
 
-  /** Another validator has this seat now, and owes nothing. */
+  /** Clears a seat's debt, when another validator takes it. */
   forget(member: number, nowMs: number): void {
     this.#buckets.add(member, -Infinity, nowMs)
   }

@@ -66,7 +66,7 @@ export class ProposerStats {
     turns.consecutiveTimeouts = isSkipped ? turns.consecutiveTimeouts + 1 : 0
   }
 
-  /** Another validator has this seat now. */
+  /** Forgets a seat's statistics, when another validator takes it. */
   forget(seat: number): void {
     if ((this.#members.get(seat)?.consecutiveTimeouts ?? 0) > 0) this.#absent--
     this.#members.delete(seat)
@@ -87,7 +87,7 @@ export class ProposerStats {
     this.#usualMs = this.#longestButFaulty('averageMs', this.#size - this.#faultyMax)
   }
 
-  /** The longest duration but for f; null while fewer than `membersMin` members were measured. */
+  /** The longest duration apart from the f slowest; null below `membersMin` measured members. */
   #longestButFaulty(figure: 'latestMs' | 'averageMs', membersMin: number): number | null {
     const measured = [...this.#members.values()].flatMap((member) => member[figure] ?? [])
     if (measured.length < membersMin) return null

@@ -1,10 +1,10 @@
 /** Limits how often something is requested or sent, to each member or to all. */
 export class RateLimit {
   #allMs: number | null = null
-  /** Made on first use: every block, batch and bundle has a limit, and few are ever asked for. */
+  /** The last time for each member; created on first use, since most limits are never used. */
   #memberMs: Map<number, number> | null = null
 
-  /** True when it is due; then it counts as done now. */
+  /** Whether the pause has passed since the last time; if so, records `nowMs` as the last time. */
   take(nowMs: number, pauseMs: number, member?: number): boolean {
     const lastMs = member === undefined ? this.#allMs : (this.#memberMs?.get(member) ?? null)
     if (lastMs !== null && nowMs - lastMs < pauseMs) return false
@@ -18,7 +18,7 @@ export class RateLimit {
     return this.#memberMs?.has(member) ?? false
   }
 
-  /** It is due at once. */
+  /** Forgets the last times, so that the next `take` succeeds. */
   reset(): void {
     this.#allMs = null
     this.#memberMs = null

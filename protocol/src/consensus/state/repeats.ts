@@ -7,7 +7,7 @@ export class Repeats {
   #count = 0
   #overdueInView: number | null = null
 
-  /** It is announced for the first time. */
+  /** Records the first announcement. */
   begin(nowMs: number): void {
     this.#lastMs = nowMs
   }

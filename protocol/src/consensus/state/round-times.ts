@@ -1,5 +1,5 @@
 const ROUNDS_KEPT = 16
-/** Several turns of every member of a committee that sends its votes to all. */
+/** The views for which early resends stay on after trouble: several turns of every member. */
 const WARY_VIEWS = 64
 
 /**
@@ -27,7 +27,7 @@ export class RoundTimes {
     return this.#beganAtMs !== null
   }
 
-  /** Whether one of the latest views was skipped or stood: a quorum may have no member to spare. */
+  /** Whether a recent view was skipped or stalled, so that a quorum may have no spare member. */
   get isWary(): boolean {
     return this.#waryViews > 0
   }

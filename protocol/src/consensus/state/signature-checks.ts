@@ -10,7 +10,7 @@ const PEER_COST = 1
 const VERDICTS_MAX = 1024
 const VERDICTS_OF_LEAN_MAX = 64
 
-/** Replicas of one process that get the same bytes share their text. */
+/** A signature's cache key, memoized so that replicas in one process share it. */
 const nameOf = memoize(hexOf)
 
 interface Verdict {
@@ -25,7 +25,7 @@ interface Verdict {
  */
 export class SignatureChecks implements CryptoPort {
   readonly #port: CryptoPort
-  /** By the signature, with all that it was held against. */
+  /** The cached verdicts by signature, each with the keys and message that were checked. */
   readonly #verdicts = new Map<string, Verdict>()
   readonly #verdictsMax: number
   #cost = 0
@@ -35,7 +35,7 @@ export class SignatureChecks implements CryptoPort {
     this.#port = port
   }
 
-  /** Of all checks so far. */
+  /** The total cost of all checks so far, in ed25519 checks. */
   get cost(): number {
     return this.#cost
   }

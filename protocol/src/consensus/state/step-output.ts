@@ -25,7 +25,7 @@ export class StepOutput {
   #effects: Effect[] = []
   #records: LogRecord[] = []
   #after: AfterPersist[] = []
-  /** Handed to the disk and not there yet, in order. */
+  /** The groups that were handed to the host and are not durable yet, in order. */
   readonly #groups: Group[] = []
   #nextId = 1
   readonly #timers = new Map<TimerName, number>()
@@ -62,7 +62,7 @@ export class StepOutput {
     return this.#timers.get(name) === sequence
   }
 
-  /** The next record begins a group, and nothing follows from those before it any more. */
+  /** Closes the current group, and drops the pending follow-ups of the ended epoch. */
   endEpoch(): void {
     this.#closeGroup()
     // mutant: old-groups

@@ -3,7 +3,7 @@ import type { Uplink } from '../input.ts'
 
 /** Bytes of batches count half as much after this time. */
 const HALF_LIFE_MS = 10_000
-/** Author and member together: a byte of the body into one parity chunk, and a chunk's frame. */
+/** The CPU time to code one byte into one parity chunk; below, that of a chunk's frame. */
 const CODE_BYTE_MS = 7e-7
 const FRAME_MS = 0.25
 
@@ -14,7 +14,7 @@ export class UplinkLoad {
   #otherBytes = 0
   #countedAtMs = 0
 
-  /** Null: the host has not seen its uplink be a limit. */
+  /** Sets the state of the uplink; null while the host has not seen it be a bottleneck. */
   setUplink(uplink: Uplink | null): void {
     this.#uplink = uplink
   }

@@ -34,12 +34,12 @@ export class VoteAggregator {
     this.#climbs.delete(nameOf(round))
   }
 
-  /** Views with partials. */
+  /** The number of views with partials. */
   get size(): number {
     return this.#partials.size
   }
 
-  /** By head. Their signatures may be unchecked. */
+  /** The partials of a round, by head. Their signatures may be unchecked. */
   of({ view, kind }: Round): ReadonlyMap<number, Certificate> {
     return this.#partials.get(view)?.get(kind) ?? NO_PARTIALS
   }
