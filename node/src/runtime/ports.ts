@@ -31,6 +31,7 @@ export interface Timer {
   cancel(): void
 }
 
+/** The machine's clocks and timers. */
 export interface ClockPort {
   /** Monotonic milliseconds, which also advance while the thread computes. */
   nowMs(): number

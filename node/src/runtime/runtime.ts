@@ -141,7 +141,7 @@ export class Runtime {
     this.#ports.transport.send(others, purpose, encodePeerMessage(message))
   }
 
-  /** Steps 1, 2: the queue checks transactions, and gives the replica batches or parcels of them. */
+  /** Steps 1, 2: the queue checks transactions, and gives the replica batches or parcels. */
   #createAdmissionQueue(): AdmissionQueue {
     const { replica, ledger, rules, batchAgeMs, pendingTransactionsMax } = this.#options
     const { networkId, batchBytesMax, timing } = replica.parameters

@@ -113,7 +113,7 @@ export class SignatureCheck {
     return this.queue.takeUnauthenticated(countMax, this.#ports.clock.nowMs())
   }
 
-  /** Retries until there is capacity: what was taken is always checked, and its number is bounded. */
+  /** Retries until there is capacity: what was taken is bounded, and is always checked. */
   #check(runs: readonly Unchecked[], job: SignatureJob, settled?: () => void): void {
     if (this.#isClosed) return
     const { clock, signatures } = this.#ports
