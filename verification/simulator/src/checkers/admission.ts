@@ -10,7 +10,7 @@ const PACE_MS = 4_000
 const UNAUTHENTICATED_JOB = 256
 const RETRY_MS = { min: 250, max: 30_000 }
 
-/** I32: what an admission queue holds is bounded, and it tells those it turns away when to retry. */
+/** I32: an admission queue is bounded, and tells the clients that it turns away when to retry. */
 export class Admission {
   readonly #verdict: Verdict
   /** Transactions that each process has taken. */

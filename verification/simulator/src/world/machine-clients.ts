@@ -52,7 +52,7 @@ export class MachineClients {
     return [...this.#unanswered].map(({ transfer }) => transfer)
   }
 
-  /** Hands in transfers. Returns false if some were turned away; those are handed in again later. */
+  /** Hands in transfers. Returns false if some were turned away, which are retried later. */
   submit(transfers: readonly ClientTransfer[], client = this.#connection): boolean {
     const machine = this.#machine
     const offers = transfers.map((transfer) => ({ transfer, client }))
@@ -85,7 +85,7 @@ export class MachineClients {
       if (!this.submit(frame, client) || this.#unanswered.size === 0) return
   }
 
-  /** Puts transfers into a batch of this validator without any check, as soon as it has capacity. */
+  /** Puts transfers into a batch of this validator unchecked, as soon as it has capacity. */
   packUnchecked(transfers: readonly ClientTransfer[]): void {
     this.#unchecked.push(...transfers)
     this.#machine.later(0, () => this.packWaiting())
