@@ -197,7 +197,8 @@ test('the how-to lists every condition, phase and reason, and no other', () => {
   )
   const others = ['FaultActive', 'StatusStale', 'NotObserved', 'NoMember', 'TooFewClusters']
   const ofKeys = ['CeremonyWaiting', 'CeremonyRefused', 'KeyRegistering', 'KeyRefused']
-  const reasons = [...Object.keys(CAUSES), ...SYMPTOMS, ...ofKeys, ...others]
+  const ofCuts = ['CutNotChecked', 'CutCheckFailed']
+  const reasons = [...Object.keys(CAUSES), ...SYMPTOMS, ...ofKeys, ...ofCuts, ...others]
   assert.deepEqual(new Set(documented('Reason')), new Set(reasons))
 })
 
