@@ -46,6 +46,17 @@ test('a validator at rest does not take its idle pace for its capacity', () => {
   assert.ok(after(2, 30).turnAway(client, 1, 2_048, 30_000) < 500)
 })
 
+test('a queue that is empty while a client waits does not tell it to wait longer each time', () => {
+  const limit = new AdmissionLimit(1)
+  const client = connectionOf('host')
+  for (let round = 0, nowMs = 0; round < 10; round++) {
+    const waitMs = limit.turnAway(client, 1, 1, nowMs)
+    assert.equal(waitMs, 250)
+    limit.onLeft(1, nowMs + 20, true)
+    nowMs += 5_000
+  }
+})
+
 test('a validator that shows to be slow says so, up to half a minute', () => {
   const limit = new AdmissionLimit(8_192)
   for (let i = 1; i <= 300; i++) {

@@ -37,27 +37,34 @@ export class AdmissionLimit {
   #atMs: number | null = null
   #left = 0
   #hasTurnedAway = false
+  #hasRunEmpty = false
   readonly #retries = new RetrySchedule()
 
   constructor(countMax: number) {
     this.#countMax = countMax
   }
 
-  /** Transactions left the queue for a batch. */
-  onLeft(count: number, nowMs: number): void {
+  /** Transactions left the queue for a batch; `isEmpty` says that no others wait. */
+  onLeft(count: number, nowMs: number, isEmpty = false): void {
     this.#atMs ??= nowMs
     this.#left += count
-    const elapsedMs = nowMs - this.#atMs
-    if (elapsedMs < PACE_MS / 16) return
+    if (nowMs - this.#atMs >= PACE_MS / 16) this.#measure(nowMs - this.#atMs, nowMs)
+    this.#hasRunEmpty ||= isEmpty
+  }
+
+  #measure(elapsedMs: number, nowMs: number): void {
     const pace = this.#left / elapsedMs
     this.#pace += weightOf(elapsedMs, PACE_MS) * (pace - this.#pace)
-    if (this.#hasTurnedAway) {
+    // An empty queue may have waited for the very clients that it turned away. Taking that for a
+    // low capacity would make them wait longer each time.
+    if (this.#hasTurnedAway && (!this.#hasRunEmpty || pace > (this.#capacity ?? Infinity))) {
       const known = this.#capacity ?? pace
       this.#capacity = known + weightOf(elapsedMs, CAPACITY_MS) * (pace - known)
     }
     this.#atMs = nowMs
     this.#left = 0
     this.#hasTurnedAway = false
+    this.#hasRunEmpty = false
   }
 
   /** Most transactions that may wait now. */

@@ -357,14 +357,14 @@ export class AdmissionQueue {
 
   #hand(packed: PackedBatch): void {
     const { body, count } = packed
-    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs())
+    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs(), this.pending === 0)
     this.#underWay.addBatch(packed, this.#clock.nowMs())
     this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
   }
 
   #handParcel(packed: PackedBatch): void {
     const { body, count } = packed
-    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs())
+    this.#limit.onLeft(this.#leave(packed), this.#clock.nowMs(), this.pending === 0)
     this.#ports.sendParcel({ id: this.#underWay.addParcel(packed), body, count })
   }
 
