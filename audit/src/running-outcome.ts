@@ -85,7 +85,7 @@ function whyTooLittle({ shards }: Copied): string {
   return `shard ${short.shard} needs copies of ${short.needed} validators; ${missingOf(short)}`
 }
 
-/** Where the copies of a generation that ran end before what its validators had committed. */
+/** Where the copies of a generation end before what its validators had committed. */
 function gapInCopies(all: readonly Copied[], required: Copied, report: AuditReport): string | null {
   const ran = report.generations.filter(({ state }) => state === 'ran')
   const own = ran.find(({ generation }) => generation === required.generation)
@@ -102,6 +102,15 @@ function gapInCopies(all: readonly Copied[], required: Copied, report: AuditRepo
         return `the copies of ${nameOf(shard, generation)} lead to height ${reached}, and ${height} was committed`
     }
   }
+  // A successor that lacks copies of one shard is left out of the audit, with all its shards.
+  const unseen = all.find(
+    ({ generation, shards }) =>
+      generation > required.generation &&
+      !ran.some((one) => one.generation === generation) &&
+      shards.some(({ height }) => (height ?? 0) > 0),
+  )
+  if (unseen !== undefined)
+    return `generation ${unseen.generation} has committed blocks, and its cut was not compared: ${whyTooLittle(unseen)}`
   // Elsewhere a shard may still wait for its state, but not in the generation that has to be seen.
   const stateless = own.cut?.perShard.find((one) => one.kind === 'notChecked')
   const isKnown = report.gaps.some(

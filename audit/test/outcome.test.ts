@@ -44,6 +44,22 @@ test('a successor of which one shard has inherited passes, since the others have
   assert.equal(reason, 'shard 0 of generation 2: no validator has inherited', 'unless it serves')
 })
 
+test('a successor that commits in one shard does not pass while another cannot be copied', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  const second = successorOf(first, { shards: 2 })
+  drainFor(first, second)
+  start(second, first)
+  step(second, 0)
+  const conducts = { '1/1': null, '1/2': null, '1/3': null }
+  const { kind, reason } = await runServed([first, second], { serving: 1, conducts })
+  assert.match(
+    `${kind}: ${reason}`,
+    /^notChecked: generation 2 has committed blocks, and its cut was not compared: shard 1 needs/,
+  )
+  const standby = await runServed([first, second], { serving: 1, conducts, heights: [0, 0] })
+  assert.equal(standby.kind, 'passed', 'a successor without a block has no cut yet')
+})
+
 test('a generation that has served does not pass without its folders', async () => {
   const first = new FixtureNetwork({ shards: 1 })
   step(first, 0)
