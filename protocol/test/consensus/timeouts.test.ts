@@ -250,6 +250,21 @@ for (const size of [4, 7])
     }
   })
 
+test('an idle shard forgets slow links, so a member that dies later costs the usual timeout', () => {
+  const cluster = new Cluster(4, 1)
+  delayEvenly(cluster, 3_000)
+  for (let second = 0; second < 120; second++) {
+    cluster.pack(second % 4, `${second}`)
+    cluster.run(1_000)
+  }
+  cluster.tamper = (_, __, message) => [message]
+  cluster.run(120_000)
+  cluster.kill(3)
+  const machine = cluster.machine(0)
+  while (machine.replica.view % 4 !== 3) cluster.run(10)
+  assert.equal(machine.viewDeadlineMs - machine.replica.pacemaker.enteredAtMs, TIMEOUT_MS)
+})
+
 test('a batch is ordered where a message takes longer than any turn that is measured', () => {
   const cluster = new Cluster(4, 1)
   cluster.run(10_000)

@@ -92,10 +92,13 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
     const idleEndMs = pacemaker.enteredAtMs + idleBlockIntervalMs
     const dueAtMs = Math.min(proposerStats.workSinceMs ?? nowMs, idleEndMs)
     const longestMs = Math.min(fullTimeoutOf(replica), MEASURED_TIMEOUTS_MAX * viewTimeoutMs)
-    // An idle proposer keeps nobody waiting, and while nothing commits no proposer is to blame.
-    const isAveraged = proposerStats.workSinceMs !== null && isShardLive(replica)
+    const tookMs = Math.min(nowMs - dueAtMs, longestMs)
+    // An idle proposer keeps nobody waiting, so its turn can only lower an average from slow times.
+    const isFaster = !isSkipped && nowMs > idleEndMs && tookMs < proposerStats.averageMsOf(view)
+    // While nothing commits, no proposer is to blame.
+    const isAveraged = (proposerStats.workSinceMs !== null || isFaster) && isShardLive(replica)
     // mutant: unmeasured-idle-turn
-    proposerStats.measure(view, Math.min(nowMs - dueAtMs, longestMs), isAveraged)
+    proposerStats.measure(view, tookMs, isAveraged)
   }
   proposerStats.end(view, isSkipped)
 }

@@ -110,13 +110,17 @@ export class ProposerStats {
     return this.#usualMs
   }
 
+  /** The average turn of the view's proposer in milliseconds; 0 while it has none. */
+  averageMsOf(view: number): number {
+    return this.#of(view).averageMs ?? 0
+  }
+
   /**
    * Whether the last turn of the view's proposer was skipped, or its turns take longer than
    * `limitMs`.
    */
   isSuspected(view: number, limitMs: number): boolean {
-    const { consecutiveTimeouts, averageMs } = this.#of(view)
-    return consecutiveTimeouts > 0 || (averageMs ?? 0) > limitMs
+    return this.#of(view).consecutiveTimeouts > 0 || this.averageMsOf(view) > limitMs
   }
 
   /**
