@@ -14,13 +14,15 @@ const CLIENT_PAUSE_DELAY_MS = 500
 export function withLastingLinks(plan: WorldPlan): WorldPlan {
   const random = new Random(plan.seed, 'lasting links')
   if (plan.kind !== 'liveness' || plan.reshard || !random.chance(LASTING_SHARE)) return plan
-  const longestMs = DELAY_TIMEOUTS_MAX * plan.timing.viewTimeoutMs
+  const { epochBlocks, isFocused } = plan.epochs
+  const { viewTimeoutMs, idleBlockIntervalMs } = plan.timing
+  // An epoch of one block closes after the idle interval, in which a batch must reach a quorum.
+  const longestMs = epochBlocks === 1 ? idleBlockIntervalMs / 4 : DELAY_TIMEOUTS_MAX * viewTimeoutMs
   // Half of the delays are spread over all orders of magnitude, and half lie around the timeout.
   const linkDelayMs = random.chance(0.5)
     ? longestMs ** random.float()
     : random.between(1, longestMs)
   // A member far behind the others cannot take part in epochs that end before it hears of them.
-  const { epochBlocks, isFocused } = plan.epochs
   const isUneven = !isFocused && (epochBlocks === 0 || epochBlocks >= 20) && random.chance(0.7)
   const dropRate = random.chance(0.35) ? random.pick([0.01, 0.05, 0.2]) : 0
   const links = { linkDelayMs, isUneven }
