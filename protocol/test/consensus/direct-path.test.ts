@@ -96,7 +96,7 @@ test('in a large committee a parcel waits for a skipped view, and becomes no bat
   const cluster = new Cluster(64, 3)
   // The first f + 1 views after a start have twice the timeout.
   for (const { replica } of cluster.machines)
-    for (let view = 0; view < 22; view++) replica.proposerStats.measure(view, 5, false)
+    for (let view = 0; view < 22; view++) replica.proposerStats.measureVoting(view, 5)
   cluster.run(200)
   const { proposer: dead } = nextTurn(cluster)
   cluster.kill(dead)

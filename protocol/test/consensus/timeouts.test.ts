@@ -139,6 +139,26 @@ test('late members do not lengthen the time that others get', () => {
   assert.equal(Math.round(longestMs), TIMEOUT_MS)
 })
 
+test('a member that hides its votes and batches from proposers costs them no turn, and adds little time', () => {
+  const cluster = new Cluster(4, 1)
+  cluster.run(10_000)
+  const liar = cluster.machine(3).replica
+  cluster.tamper = (from, to, message) => {
+    const view = message.kind === 'vote' ? message.vote.view + 1 : liar.view
+    const isHidden = to === view % 4 || (message.kind === 'proposal' && to === 2)
+    return from === 3 && isHidden && (message.kind !== 'proposal' || to === 2) ? [] : [message]
+  }
+  for (let step = 0; step < 600; step++) {
+    if (step % 15 === 0) cluster.pack(3, `${step}`)
+    cluster.run(100)
+    for (const { replica, viewDeadlineMs } of cluster.machines.slice(0, 3)) {
+      const timeoutMs = viewDeadlineMs - replica.pacemaker.enteredAtMs
+      assert(timeoutMs < 1.15 * TIMEOUT_MS, `${timeoutMs} ms`)
+      for (const view of replica.certificates.of('skip').keys()) assert.equal(view % 4, 3)
+    }
+  }
+})
+
 test('a member that is given up does not lengthen the time of the one behind it', () => {
   const cluster = busyCluster(4)
   cluster.kill(2)
@@ -294,7 +314,7 @@ test('a suspected proposer may keep the block interval, however short the usual 
   for (const [seat, { replica }] of cluster.machines.entries()) {
     cluster.feed(seat, { kind: 'paced', stretch: 10 })
     for (let view = 0; view < 200; view++)
-      replica.proposerStats.measure(view, view % 4 === 2 ? 200 : 5, true)
+      replica.proposerStats.measureTurn(view, view % 4 === 2 ? 200 : 5)
   }
   cluster.pack(0, 'work')
   cluster.run(500)

@@ -3,6 +3,7 @@
  * that are behind. Simplex (Chan and Pass, TCC 2023) needs no such rule, because its network loses
  * no message. It serves liveness only, so Coq has no rule for it.
  */
+import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'
 import { announceAgain } from './announce.ts'
 import { wantAnnounced } from './batches.ts'
@@ -58,6 +59,14 @@ function resendAfterMs({ parameters: { timing, isLarge } }: Replica): number {
   return Math.max(timing.viewTimeoutMs / 2, isLarge ? proposalMs + 4 * timing.networkDelayMs : 0)
 }
 
+/** Faulty members may have withheld their votes from the proposer, which then lacks our view. */
+function remindProposer(replica: Replica): void {
+  const { view, tree, pacemaker, parameters } = replica
+  const proposer = proposerOf(view, parameters.size)
+  if (parameters.isLarge || pacemaker.ticks > 0 || tree.ofView.has(view)) return
+  if (proposer !== parameters.self) answerBehind(replica, proposer)
+}
+
 /** Repeats durable messages that may have been lost, with back-off, until the view is left. */
 export function onTick(replica: Replica): void {
   abandonStalled(replica)
@@ -69,6 +78,7 @@ export function onTick(replica: Replica): void {
     resend(replica)
     if (replica.pacemaker.rounds.isOpen) replica.pacemaker.rounds.noticeTrouble()
   }
+  remindProposer(replica)
   replica.pacemaker.countTick()
   replica.setTimer('tick', tickDelayOf(replica))
 }

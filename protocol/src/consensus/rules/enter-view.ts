@@ -6,11 +6,11 @@
  */
 import type { Replica } from '../replica.ts'
 
-/** A deadline allows this many times the usual turn, which changes slowly. */
+/** A proposer is suspected if its turns take this many usual ones, and then gets no more time. */
 const USUAL_TURNS = 4
-/** It also allows this many times the latest turns, which follow the links at once. */
-const LATEST_TURNS = 2
-/** The longest turn that is measured, as a multiple of `viewTimeoutMs`. */
+/** Every deadline allows this many times the voting time, which is at least one network delay. */
+const VOTING_TIMES = 3
+/** The longest duration that is measured, as a multiple of `viewTimeoutMs`. */
 const MEASURED_TIMEOUTS_MAX = 4
 /** The longest timeout of a view, as a multiple of `viewTimeoutMs`. */
 export const TIMEOUTS_MAX = 64
@@ -80,25 +80,26 @@ export function rearmDeadline(replica: Replica): void {
 }
 
 /**
- * Measures the turn that a certificate ends, whether a block came of it or not. A turn begins when
- * the proposal is due: with work, or else after the idle interval. It counts as one full timeout at
- * most, because an outage says nothing about the links after it.
+ * Measures the view that a certificate ends, whether a block came of it or not. A duration counts
+ * as one full timeout at most, because an outage says nothing about the links after it.
  */
 export function endTurn(replica: Replica, view: number, isSkipped: boolean): void {
   const { proposerStats, pacemaker, nowMs } = replica
   const { idleBlockIntervalMs, viewTimeoutMs } = replica.parameters.timing
   if (isSkipped) pacemaker.rounds.noticeTrouble()
   if (view === replica.view) {
-    const idleEndMs = pacemaker.enteredAtMs + idleBlockIntervalMs
-    const dueAtMs = Math.min(proposerStats.workSinceMs ?? nowMs, idleEndMs)
     const longestMs = Math.min(fullTimeoutOf(replica), MEASURED_TIMEOUTS_MAX * viewTimeoutMs)
-    const tookMs = Math.min(nowMs - dueAtMs, longestMs)
-    // An idle proposer keeps nobody waiting, so its turn can only lower an average from slow times.
-    const isFaster = !isSkipped && nowMs > idleEndMs && tookMs < proposerStats.averageMsOf(view)
-    // While nothing commits, no proposer is to blame.
-    const isAveraged = (proposerStats.workSinceMs !== null || isFaster) && isShardLive(replica)
+    const since = (atMs: number) => Math.max(0, Math.min(nowMs - atMs, longestMs))
+    // Voting is not timed from work, which a faulty member could show us and hide from the proposer.
+    const hash = replica.tree.ofView.get(view)
+    const proposedAtMs = (hash && replica.blocks.get(hash)?.receivedAtMs) ?? nowMs
+    const idleEndMs = pacemaker.enteredAtMs + idleBlockIntervalMs
+    const votingAtMs = Math.max(pacemaker.enteredAtMs, Math.min(proposedAtMs, idleEndMs))
     // mutant: unmeasured-idle-turn
-    proposerStats.measure(view, tookMs, isAveraged)
+    proposerStats.measureVoting(view, since(votingAtMs))
+    // While nothing commits, no proposer is to blame.
+    if (proposerStats.workSinceMs !== null && isShardLive(replica))
+      proposerStats.measureTurn(view, since(proposerStats.workSinceMs))
   }
   proposerStats.end(view, isSkipped)
 }
@@ -115,7 +116,7 @@ function viewTimeoutOf(replica: Replica): number {
   if (proposerStats.isGivenUp(view)) return 0
   const usualMs = USUAL_TURNS * (proposerStats.usualMs ?? Infinity)
   if (!proposerStats.isSuspected(view, usualMs)) return fullMs
-  const turnMs = Math.max(usualMs, LATEST_TURNS * (proposerStats.latestMs ?? 0))
+  const turnMs = Math.max(usualMs, VOTING_TIMES * (proposerStats.votingMs ?? 0))
   const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
   const idleMs =
     proposerStats.workSinceMs === null
@@ -127,18 +128,17 @@ function viewTimeoutOf(replica: Replica): number {
 }
 
 /**
- * The timeout of a proposer that is not suspected. Measured turns fit it to the links. Doubling it
+ * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling it
  * for each round without a commit guarantees progress where replicas measure different things.
  */
 function fullTimeoutOf(replica: Replica): number {
   const { timing, fallbackMs } = replica.parameters
-  const { usualMs, latestMs } = replica.proposerStats
-  // Until turns are measured the others may be starting too, on the same slow machine.
-  const latestTimeoutMs =
-    latestMs === null
+  const { votingMs } = replica.proposerStats
+  // Until votes are timed the others may be starting too, on the same slow machine.
+  const baseMs =
+    votingMs === null
       ? 2 * timing.viewTimeoutMs
-      : timing.idleBlockIntervalMs + LATEST_TURNS * latestMs
-  const baseMs = Math.max(timing.viewTimeoutMs, USUAL_TURNS * (usualMs ?? 0), latestTimeoutMs)
+      : Math.max(timing.viewTimeoutMs, timing.idleBlockIntervalMs + VOTING_TIMES * votingMs)
   // mutant: constant-timeout
   const grownMs = baseMs * 2 ** roundsWithoutCommit(replica)
   return Math.min(grownMs, TIMEOUTS_MAX * timing.viewTimeoutMs) + fallbackMs

@@ -13,8 +13,8 @@ interface Turns {
   endedView: number
   /** Smoothed duration of its turns with work, in milliseconds; null while it had none. */
   averageMs: number | null
-  /** Duration of its latest turn, with work or without, in milliseconds; null before its first. */
-  latestMs: number | null
+  /** Milliseconds from its latest proposal to the end of that view; null before its first turn. */
+  votingMs: number | null
 }
 
 /**
@@ -29,7 +29,7 @@ export class ProposerStats {
   readonly #faultyMax: number
   #workSinceMs: number | null = null
   #usualMs: number | null = null
-  #latestMs: number | null = null
+  #votingMs: number | null = null
   #absent = 0
 
   constructor(size: number, faultyMax: number) {
@@ -77,29 +77,32 @@ export class ProposerStats {
     return this.#absent > 0
   }
 
-  /** Records the duration of a turn. `isAveraged` also adds it to its proposer's average. */
-  measure(view: number, tookMs: number, isAveraged: boolean): void {
+  /** Records how long a view went on after its proposal came, or should have come. */
+  measureVoting(view: number, tookMs: number): void {
+    this.#of(view).votingMs = tookMs
+    this.#votingMs = this.#longestButFaulty('votingMs', this.#faultyMax + 1)
+  }
+
+  /** Adds a turn, from its work to the end of the view, to its proposer's average. */
+  measureTurn(view: number, tookMs: number): void {
     const turns = this.#of(view)
-    turns.latestMs = tookMs
-    this.#latestMs = this.#longestButFaulty('latestMs', this.#faultyMax + 1)
-    if (!isAveraged) return
     turns.averageMs = (turns.averageMs ?? tookMs) * (1 - NEWEST_SHARE) + tookMs * NEWEST_SHARE
     this.#usualMs = this.#longestButFaulty('averageMs', this.#size - this.#faultyMax)
   }
 
   /** The longest duration apart from the f slowest; null below `membersMin` measured members. */
-  #longestButFaulty(figure: 'latestMs' | 'averageMs', membersMin: number): number | null {
+  #longestButFaulty(figure: 'votingMs' | 'averageMs', membersMin: number): number | null {
     const measured = [...this.#members.values()].flatMap((member) => member[figure] ?? [])
     if (measured.length < membersMin) return null
     return measured.sort((a, b) => b - a)[this.#faultyMax] ?? null
   }
 
   /**
-   * Within how many milliseconds all but f of the members had their latest turn, so f + 1 slow
-   * turns in a row raise it at once. Null until f + 1 members were measured.
+   * The voting time: within how many milliseconds the latest views of all but f proposers were
+   * voted on. So f + 1 slow views in a row raise it at once. Null until f + 1 were measured.
    */
-  get latestMs(): number | null {
-    return this.#latestMs
+  get votingMs(): number | null {
+    return this.#votingMs
   }
 
   /**
@@ -110,17 +113,13 @@ export class ProposerStats {
     return this.#usualMs
   }
 
-  /** The average turn of the view's proposer in milliseconds; 0 while it has none. */
-  averageMsOf(view: number): number {
-    return this.#of(view).averageMs ?? 0
-  }
-
   /**
    * Whether the last turn of the view's proposer was skipped, or its turns take longer than
    * `limitMs`.
    */
   isSuspected(view: number, limitMs: number): boolean {
-    return this.#of(view).consecutiveTimeouts > 0 || this.averageMsOf(view) > limitMs
+    const { consecutiveTimeouts, averageMs } = this.#of(view)
+    return consecutiveTimeouts > 0 || (averageMs ?? 0) > limitMs
   }
 
   /**
@@ -151,7 +150,7 @@ export class ProposerStats {
       consecutiveTimeouts: 0,
       endedView: 0,
       averageMs: null,
-      latestMs: null,
+      votingMs: null,
     }
     this.#members.set(seat, turns)
     return turns

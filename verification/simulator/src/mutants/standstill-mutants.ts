@@ -9,7 +9,8 @@ export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   {
     name: 'timeouts that do not grow on slow links without work',
     edits: {
-      'unmeasured-idle-turn': 'if (isAveraged || nowMs - dueAtMs < 100) $&',
+      'unmeasured-idle-turn':
+        'if (proposerStats.workSinceMs !== null || since(votingAtMs) < 100) $&',
       'constant-timeout': [' * 2 ** roundsWithoutCommit(replica)', ''],
     },
   },
