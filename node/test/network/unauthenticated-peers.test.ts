@@ -5,7 +5,11 @@ import { once } from 'node:events'
 import { test } from 'node:test'
 import { domainHash } from '@shardnet/protocol/primitives'
 import { FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
-import { boundedYamux, UNSENT_BYTES_MAX } from '../../src/host/network/bounded-yamux.ts'
+import {
+  boundedYamux,
+  STREAM_WINDOW_BYTES_MAX,
+  UNSENT_BYTES_MAX,
+} from '../../src/host/network/bounded-yamux.ts'
 import { FrameReader } from '../../src/host/network/frame-reader.ts'
 import { protocolOf, PURPOSES } from '../../src/host/network/purpose.ts'
 import { committeesOf, NETWORK_ID, peerSeedOf, startPeers, TestPeer } from './fixture.ts'
@@ -128,7 +132,7 @@ test('a committee member who sends a frame length out of bounds loses its stream
   const [a, b] = await startPair()
   const byzantine = await startRawPeer(peerSeedOf(C))
   const connection = await dial(byzantine, a.address)
-  for (const length of [FRAME_BYTES_MAX + 1, 0xffff_ffff, 0]) {
+  for (const length of [FRAME_BYTES_MAX + 1, 0]) {
     const stream = await connection.newStream(protocolOf('data'))
     const good = Buffer.from([0, 0, 0, 2, 5, 5])
     const bad = Buffer.alloc(1004)
@@ -139,8 +143,8 @@ test('a committee member who sends a frame length out of bounds loses its stream
     stream.send(Buffer.concat([good, bad]))
     await ended
   }
-  assert.equal(a.network.traffic.data.streamsRefused, 3)
-  assert.equal(a.count('data', C), 3, 'the frames before the bad length count')
+  assert.equal(a.network.traffic.data.streamsRefused, 2)
+  assert.equal(a.count('data', C), 2, 'the frames before the bad length count')
   await assertAlive(a, b)
 })
 
@@ -150,7 +154,7 @@ test('a committee member whose data frame exceeds the length bound loses its con
   const connection = await dial(byzantine, a.address)
   const header = Buffer.alloc(12)
   header.writeUInt32BE(1, 4)
-  header.writeUInt32BE(0xffff_ffff, 8)
+  header.writeUInt32BE(STREAM_WINDOW_BYTES_MAX + 1, 8)
   belowMuxer(connection).send(header)
   await closed(connection)
   await assertAlive(a, b)

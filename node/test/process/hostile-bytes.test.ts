@@ -11,6 +11,7 @@ import { loadAddressBook } from '../../src/config/node-config.ts'
 import { loadValidatorKeys } from '../../src/config/validator-keys.ts'
 import { networkIdOf } from '@shardnet/client/genesis'
 import { protocolOf, PURPOSES } from '../../src/host/network/purpose.ts'
+import { REQUEST_DEPTH_MAX } from '../../src/host/rpc/request-json.ts'
 import { dial, startRawPeer } from '../network/raw-peer.ts'
 import { arbitraries, damage, damaged } from '@shardnet/protocol/testing/wire'
 import { codecs } from '../wire/support/all-codecs.ts'
@@ -64,7 +65,8 @@ const methods = [
   'unsubscribe',
   'sendTransaction',
 ]
-const deep = fc.nat(20_000).map((depth) => `${'[{"a":'.repeat(depth)}1${'}]'.repeat(depth)}`)
+/** With the request's own object, the deepest is one level beyond the bound. */
+const deep = fc.nat(REQUEST_DEPTH_MAX).map((depth) => `${'['.repeat(depth)}1${']'.repeat(depth)}`)
 const anything = fc.oneof(
   { weight: 8, arbitrary: fc.json() },
   { weight: 3, arbitrary: fc.constantFrom('{}', '1e999', '-0', '{"__proto__":{}}') },

@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { WebSocket } from 'ws'
 import { RpcClient } from '@shardnet/client/rpc'
 import { encodeClientFrame } from '../../src/client/stream-protocol.ts'
+import { REQUEST_DEPTH_MAX } from '../../src/host/rpc/request-json.ts'
 import { startServer, valueOf, type Running } from './fixture.ts'
 
 const HOUR_MS = 3_600_000
@@ -254,21 +255,26 @@ test('what is not the stream protocol ends that connection only', async () => {
 test('a request beyond the depth bound is refused, over HTTP and over WebSocket', async () => {
   const running = await startServer()
   const bystander = await open(`ws://${running.address}/`)
-  const deep = `${'['.repeat(5_000)}${']'.repeat(5_000)}`
+  /** A value that takes a request one level beyond the bound, if it lies within `outer` levels. */
+  const deep = (outer: number) => {
+    const levels = REQUEST_DEPTH_MAX + 1 - outer
+    return '['.repeat(levels) + ']'.repeat(levels)
+  }
+  const refusal = new RegExp(`"code":-32600.*at most ${REQUEST_DEPTH_MAX} levels`)
   const bodies = [
-    `{"jsonrpc":"2.0","id":1,"method":"shardnet_status","more":${deep}}`,
-    `{"jsonrpc":"2.0","id":1,"method":"shardnet_getBlock","params":{"height":${deep}}}`,
-    `{"jsonrpc":"2.0","id":${deep},"method":"shardnet_status"}`,
-    deep,
+    `{"jsonrpc":"2.0","id":1,"method":"shardnet_status","more":${deep(1)}}`,
+    `{"jsonrpc":"2.0","id":1,"method":"shardnet_getBlock","params":{"height":${deep(2)}}}`,
+    `{"jsonrpc":"2.0","id":${deep(1)},"method":"shardnet_status"}`,
+    deep(0),
   ]
   for (const body of bodies) {
     const socket = await open(`ws://${running.address}/`)
     const answered = once(socket, 'message')
     socket.send(body)
-    assert.match(String((await answered)[0]), /"code":-32600/)
+    assert.match(String((await answered)[0]), refusal)
     const headers = { 'content-type': 'application/json' }
     const response = await fetch(`http://${running.address}/`, { method: 'POST', headers, body })
-    assert.match(await response.text(), /"code":-32600/)
+    assert.match(await response.text(), refusal)
   }
   const answered = once(bystander, 'message')
   bystander.send('{"jsonrpc":"2.0","id":1,"method":"shardnet_status"}')

@@ -4,6 +4,7 @@ import { encodeClientFrame } from '@shardnet/node/client'
 import { RpcClient } from '@shardnet/client/rpc'
 import { slotOf } from '@shardnet/client'
 import { ACCOUNT_ROW_BYTES, accountsOfShard } from '@shardnet/node/config'
+import { REQUEST_DEPTH_MAX } from '@shardnet/node/parts'
 import { hexOf, must } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -20,7 +21,8 @@ const SUBSCRIPTIONS = 5
 const SENDERS = 8
 /** Bytes of a message that says it is a little longer. */
 const UNENDED_BYTES = 1_000_000
-const DEPTH = 5_000
+/** With the request's own object, this value is one level beyond the bound. */
+const TOO_DEEP = '['.repeat(REQUEST_DEPTH_MAX) + ']'.repeat(REQUEST_DEPTH_MAX)
 const KEY_BYTES = 32
 /** An account of the genesis that the honest load leaves alone. */
 const OWN_ACCOUNT = 2 * TRANSFER_PAYERS
@@ -128,7 +130,7 @@ async function prepare(order: string): Promise<ReadonlyMap<string, AttackAction>
   const subscriptions = Array.from({ length: SUBSCRIPTIONS }, (_, index) =>
     messageOf(call('shardnet_subscribe', { topic: 'commits', fromHeight: 1 - (index % 2) })),
   )
-  const deep = messageOf(call('shardnet_status', {}, '['.repeat(DEPTH) + ']'.repeat(DEPTH)))
+  const deep = messageOf(call('shardnet_status', {}, TOO_DEEP))
   const lookups = Array.from({ length: CALLS }, (_, index) =>
     call('shardnet_getTransaction', { id: ids[index % ids.length] }),
   )
