@@ -7,9 +7,12 @@ import {
   networkIdOf,
   type NodeConfigInput,
   saveValidatorKeys,
+  shardSecretOf,
   tokenHashesOf,
+  validatorKeysOf,
   writeFileDurably,
 } from '@shardnet/node/config'
+import { existsSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { loadGenesisInputs } from '../genesis-inputs.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
@@ -18,9 +21,9 @@ import type { ShardPlan } from '../plan/shard-plan.ts'
 import { publish } from './ceremony-driver.ts'
 import { ensureAdminSecret, loadTokenSecrets } from './admin-secret.ts'
 import { LOCAL_HOST } from './ports.ts'
-import { ensureRootSecret } from './root-secret.ts'
+import { ensureRootSecret, hasOwnerKey } from './root-secret.ts'
 import { generationFiles, type TestnetFolder, validatorFiles } from './testnet-folder.ts'
-import type { Origin, SetState } from './testnet-state.ts'
+import type { GenerationState, Origin, SetState } from './testnet-state.ts'
 
 /** What a generation's genesis came out as. */
 export interface CreatedNetwork {
@@ -73,7 +76,7 @@ export async function writeConfigurations(
   folder: TestnetFolder,
   { accountsFile, origin }: { readonly accountsFile: string; readonly origin?: Origin | undefined },
   plan: ShardPlan,
-  set: SetState,
+  set: Pick<SetState, 'validators'>,
 ): Promise<void> {
   const { generation } = plan.network
   const hasDealer = plan.network.keys !== 'Distributed'
@@ -114,6 +117,27 @@ export async function writeConfigurations(
       await writeText(files.configFile, `${JSON.stringify(config, null, 2)}\n`)
     }),
   )
+}
+
+/**
+ * Writes the configuration and the dealer's key of a validator again, if they are missing. It never
+ * touches the data folder: without its log a validator has no activation record, so it does not
+ * vote in an epoch in which it may have voted. A dealer's key stays missing without the root secret.
+ */
+export async function restoreValidatorFiles(
+  folder: TestnetFolder,
+  generation: Parameters<typeof writeConfigurations>[1] & Pick<GenerationState, 'ownerKey'>,
+  plan: ShardPlan,
+  seat: SetState['validators'][number],
+): Promise<void> {
+  const { network, shard } = plan
+  const { configFile, keyFile } = validatorFiles(folder, network.generation, shard, seat.validator)
+  if (!existsSync(configFile))
+    await writeConfigurations(folder, generation, plan, { validators: [seat] })
+  if (network.keys === 'Distributed' || existsSync(keyFile)) return
+  if (!hasOwnerKey(folder.secretFile, generation.ownerKey)) return
+  const secret = shardSecretOf(await ensureRootSecret(folder.secretFile), shard)
+  await saveValidatorKeys(keyFile, validatorKeysOf(secret, shard, seat.validator))
 }
 
 /**

@@ -11,6 +11,7 @@ import { shardObject } from '../plan/shard-object.ts'
 import { placementKey, type ShardPlan } from '../plan/shard-plan.ts'
 import {
   createNetwork,
+  restoreValidatorFiles,
   writeAddressBook,
   writeConfigurations,
   writePredecessorAddressBook,
@@ -116,6 +117,8 @@ export class LocalBackend {
     const nowMs = performance.now()
     const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
     const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
+    const starts = steps.filter(({ action }) => action.kind === 'startValidator')
+    await Promise.all(starts.map(({ set, action }) => this.#restore(set, action.validator)))
     const activations = steps.filter(({ action }) => action.kind === 'initialiseValidator')
     // A dense process loads its code meanwhile.
     if (!this.#isStopping) for (const { set } of activations) set.warmUp()
@@ -123,7 +126,6 @@ export class LocalBackend {
       await this.#initialise(
         activations.map(({ set, action }) => ({ set, seat: action.validator })),
       )
-    const starts = steps.filter(({ action }) => action.kind === 'startValidator')
     for (const { set, action } of starts) {
       if (!this.#isStopping) set.start(action.validator.validator)
     }
@@ -253,6 +255,19 @@ export class LocalBackend {
     const { portsFrom } = this.#state
     if (portsFrom !== null) return takePortsFrom(portsFrom, count, taken)
     return findFreePorts(count, this.#options.folder.root, taken)
+  }
+
+  /** A failure is only logged: the validator then names the file that it lacks, and others start. */
+  async #restore({ plan, state }: ValidatorSet, id: { validator: number }): Promise<void> {
+    const seat = must(
+      state.validators.find(({ validator }) => validator === id.validator),
+      'a set has the validators of its plan',
+    )
+    const generation = {
+      ...this.#generationOf(plan.network).state,
+      origin: this.#originOf(plan.network),
+    }
+    await restoreValidatorFiles(this.#options.folder, generation, plan, seat).catch(console.error)
   }
 
   async #initialise(

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, rmdirSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { test } from 'node:test'
 import { findFreePorts, testnetFolder } from '../../src/local/index.ts'
 import { LocalBackend } from '../../src/local/local-backend.ts'
 import { takePortsFrom } from '../../src/local/ports.ts'
 import { loadState, newState } from '../../src/local/testnet-state.ts'
+import { validatorFiles } from '../../src/local/testnet-folder.ts'
 import { planTestnet } from '../../src/plan/index.ts'
 import { createPlace, smallTestnet } from './local-fixture.ts'
 
@@ -31,6 +32,38 @@ test('no request is planned for an attempt that did not reach the disk', async (
   assert.deepEqual(loadState(folder.stateFile)?.generations[1]?.attempt, record)
   assert.deepEqual(kinds(), ['requestDrain'])
 })
+
+for (const keys of ['Dealer', 'Distributed']) {
+  test(`a lost validator folder is written again without an activation record: ${keys}`, async (context) => {
+    const place = await createPlace(context)
+    const folder = testnetFolder(place.home, 'lost')
+    const document = smallTestnet('lost', { genesis: { accountsPerShard: 4, keys } })
+    const state = newState(document, false, null)
+    const startAndStop = async () => {
+      const backend = new LocalBackend({ ...place, folder, onChange: () => undefined }, state)
+      for (const action of planTestnet(document, backend.observe(0), 'local').actions)
+        await backend.carryOut(action)
+      await backend.driveValidators()
+      await backend.stop()
+    }
+    mkdirSync(folder.logs, { recursive: true })
+    const { root, configFile, keyFile, dataDirectory } = validatorFiles(folder, 1, 0, 1)
+    const readFiles = () =>
+      [configFile, keyFile].map((file) => existsSync(file) && readFileSync(file, 'utf8'))
+    await startAndStop()
+    const before = readFiles()
+    const hasDealer = keys === 'Dealer'
+    assert.deepEqual(
+      [...before.map(Boolean), existsSync(dataDirectory)],
+      [true, hasDealer, hasDealer],
+    )
+
+    rmSync(root, { recursive: true })
+    await startAndStop()
+    assert.deepEqual(readFiles(), before)
+    assert.equal(existsSync(dataDirectory), false)
+  })
+}
 
 test('chosen ports leave out those of a generation that is still there', async () => {
   const [port = 0] = await findFreePorts(1, 'ports', new Set())
