@@ -44,8 +44,8 @@ function found(pattern: RegExp): string[] {
 }
 
 test('every advised command is accepted as it is printed, and names its testnet', () => {
-  const { scale, ...others } = commandsFor('mine')
-  for (const line of [scale(3, 4), ...Object.values(others)])
+  const { scale, clearFault, ...others } = commandsFor('mine')
+  for (const line of [scale(3, 4), clearFault('f1'), ...Object.values(others)])
     assert.equal(testnetOf(line), 'mine', line)
 })
 

@@ -17,6 +17,7 @@ export function commandsFor(name: string) {
     down: `${shardnet} down ${name}`,
     check: `${shardnet} down ${name} --check`,
     checkRunning: `${shardnet} check ${name}`,
+    clearFault: (id: string) => `${shardnet} fault clear ${id} --name ${name}`,
     removeData: `${shardnet} down ${name} --remove-data`,
     scale: (shards: number, validators: number) =>
       `${shardnet} scale ${shards} --validators ${validators} --name ${name}`,

@@ -1,10 +1,11 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type ReplacementFollower, replacementRefusal } from '../plan/replacement.ts'
+import { commandsFor } from './advice.ts'
 import { askSupervisor } from './control.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
-import { type ObservedValidator, observeStatus } from './observe.ts'
+import { type ObservedStatus, type ObservedValidator, observeStatus } from './observe.ts'
 import { knownFolder, mustRun, statusOf } from './take-down.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
@@ -42,33 +43,51 @@ export async function replaceValidators(
   { testnet, names }: { readonly testnet: string; readonly names: readonly string[] },
   follower: ReplacementFollower,
 ): Promise<ObservedValidator[]> {
-  for (const name of names) {
+  for (const [index, name] of names.entries()) {
     const target = { place, testnet, name }
-    await awaitSpare(target, follower)
+    await awaitSpare(
+      target,
+      { emptied: names.slice(0, index), queued: names.slice(index + 1) },
+      follower,
+    )
     follower.signal.throwIfAborted()
     // Read first: for a validator that is down, the answer has its new process already.
     const { pid } = replaceableIn(await statusOf(place, testnet), name)
     const { controlSocket } = knownFolder(place, testnet)
     await askSupervisor(controlSocket, { kind: 'replace', validator: name })
     follower.onState(`${name} gets an empty data folder.`)
+    if (pid === null) continue
     // Until its process has ended, it would count as ready for the next one.
-    await awaitValidator(target, follower, (seen) => pid === null || seen.pid !== pid)
+    while (validatorIn(await observeRunning(place, testnet), name).pid === pid)
+      await delay(POLL_MS, undefined, { signal: follower.signal })
   }
-  const voting: ObservedValidator[] = []
-  for (const name of names)
-    voting.push(
-      await awaitValidator({ place, testnet, name }, follower, ({ state, notReady, lastEnd }) => {
-        if (state === 'crashLooping')
-          throw new LocalError('launchFailed', `${name} does not start: ${lastEnd}`)
-        if (state !== 'ready') follower.onState(`${name}: ${notReady ?? state}.`)
-        return state === 'ready'
-      }),
-    )
-  return voting
+  return awaitVoting({ place, testnet }, names, follower)
+}
+
+/**
+ * Says why each of these validators is not ready, and how to end the faults that hit them. The text
+ * has no countdown, because it is printed again whenever it changes.
+ */
+export function waitingSentences(
+  { name: testnet, faults }: Pick<TestnetStatus, 'name' | 'faults'>,
+  awaited: readonly Pick<ObservedValidator, 'name' | 'state' | 'notReady'>[],
+): string[] {
+  const unready = awaited.filter(({ state }) => state !== 'ready')
+  const faultSentences = faults.flatMap(({ id, fault: { action }, targets }) => {
+    const hit = unready.flatMap(({ name }) => (targets.includes(name) ? name : [])).join(', ')
+    if (hit === '') return []
+    const effect = action === 'kill' ? `keeps ${hit} down` : `hits ${hit}`
+    return `Fault ${id} (${action}) ${effect}: \`${commandsFor(testnet).clearFault(id)}\` ends it.`
+  })
+  return [
+    ...unready.map(({ name, state, notReady }) => `${name}: ${notReady ?? state}.`),
+    ...faultSentences,
+  ]
 }
 
 async function awaitSpare(
   { place, testnet, name }: Target,
+  { emptied, queued }: { readonly emptied: readonly string[]; readonly queued: readonly string[] },
   { signal, onState }: ReplacementFollower,
 ): Promise<void> {
   const { loadFellowsOf } = await import('./seats.ts')
@@ -83,22 +102,50 @@ async function awaitSpare(
       (each) =>
         fellows.includes(each.name) && (each.state !== 'ready' || each.configuration !== newest),
     )
-    if (missing.length < spareOf(status)) return
-    onState(`${name} keeps its keys until ${missing[0]?.name} is ready in configuration ${newest}.`)
+    const excess = missing.length - spareOf(status) + 1
+    if (excess <= 0) return
+    const names = missing.map((each) => each.name).join(', ')
+    const whom = excess === missing.length ? names : `${excess} of ${names}`
+    const awaited = validators.filter(
+      (each) => missing.includes(each) || emptied.includes(each.name),
+    )
+    const sentences = [
+      `${name} keeps its keys until ${whom} ${excess === 1 ? 'is' : 'are'} ready in configuration ${newest}.`,
+      ...waitingSentences(status, awaited),
+      ...(queued.length === 0 ? [] : [`The command has not begun with ${queued.join(', ')}.`]),
+    ]
+    onState(sentences.join(' '))
   }
 }
 
-async function awaitValidator(
-  { place, testnet, name }: Target,
-  { signal }: ReplacementFollower,
-  isReached: (seen: ObservedValidator) => boolean,
-): Promise<ObservedValidator> {
+/** Waits until each of the validators has been seen ready, and returns them as they were then. */
+async function awaitVoting(
+  { place, testnet }: Omit<Target, 'name'>,
+  names: readonly string[],
+  { signal, onState }: ReplacementFollower,
+): Promise<ObservedValidator[]> {
+  const voting = new Map<string, ObservedValidator>()
   for (; ; await delay(POLL_MS, undefined, { signal })) {
-    const status = await statusOf(place, testnet)
-    mustRun(status)
-    const seen = (await observeStatus(status)).validators.find((each) => each.name === name)
-    if (seen === undefined)
-      throw new LocalError('notRunning', `${name} was removed by a resharding.`)
-    if (isReached(seen)) return seen
+    const status = await observeRunning(place, testnet)
+    const seen = names.map((name) => voting.get(name) ?? validatorIn(status, name))
+    for (const one of seen) {
+      if (one.state === 'crashLooping')
+        throw new LocalError('launchFailed', `${one.name} does not start: ${one.lastEnd}`)
+      if (one.state === 'ready') voting.set(one.name, one)
+    }
+    if (seen.every(({ name }) => voting.has(name))) return seen
+    onState(waitingSentences(status, seen).join(' '))
   }
+}
+
+async function observeRunning(place: LocalPlace, testnet: string): Promise<ObservedStatus> {
+  const status = await statusOf(place, testnet)
+  mustRun(status)
+  return observeStatus(status)
+}
+
+function validatorIn({ validators }: ObservedStatus, name: string): ObservedValidator {
+  const found = validators.find((each) => each.name === name)
+  if (found !== undefined) return found
+  throw new LocalError('notRunning', `${name} was removed by a resharding.`)
 }

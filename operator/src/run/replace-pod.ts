@@ -27,10 +27,13 @@ export async function replacePods(
   { testnet, names }: { readonly testnet: string; readonly names: readonly string[] },
   follower: ReplacementFollower,
 ): Promise<void> {
-  const { signal, onState } = follower
+  const { signal } = follower
   const uids = new Map<string, string | undefined>()
   for (const name of names) uids.set(name, await deleteClaim(cluster, testnet, name, follower))
-  for (const [name, uid] of uids)
+  for (const [name, uid] of uids) {
+    const later = names.slice(names.indexOf(name) + 1).join(', ')
+    const onState = (text: string): void =>
+      follower.onState(later === '' ? text : `${text} The command also waits for ${later}.`)
     for (;;) {
       await delay(POLL_MS, undefined, { signal })
       const pod = await findPod(cluster, name).catch((error: unknown) => {
@@ -43,6 +46,7 @@ export async function replacePods(
       else if (isReady(pod)) break
       else onState(`${name} is not ready yet; kubectl describe testnet ${testnet} says why.`)
     }
+  }
 }
 
 /** Returns the uid of the pod that had the claim. */
