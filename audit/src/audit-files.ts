@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { accountsOfShard, loadAccountTable } from '@shardnet/node/accounts'
 import { balanceOf, committeesOf, hasConfigurations, networkIdOf } from '@shardnet/client/genesis'
 import { parseGenesis } from '@shardnet/node/genesis'
@@ -43,7 +45,8 @@ export interface AuditInput extends GenerationFiles, AuditOptions {
   readonly originDirectory?: string | undefined
   /**
    * The earlier generations, oldest first. They may include successors that were replaced before
-   * they ran, since each genesis names its own predecessor.
+   * they ran, since each genesis names its own predecessor. Missing files of a generation that has
+   * handed its ledger on are no finding: at worst, the cut is not compared.
    */
   readonly predecessors?: readonly GenerationFiles[]
 }
@@ -59,18 +62,31 @@ export interface AuditInput extends GenerationFiles, AuditOptions {
  */
 export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
   const generations: Generation[] = []
-  for (const [place, files] of [...(input.predecessors ?? []), input].entries()) {
-    const {
-      generation = place + 1,
-      genesisFile,
-      validators,
-      faulty = [],
-      hasServed = false,
-    } = files
+  const all = [...(input.predecessors ?? []), input]
+  let lostGenesis: string | undefined
+  for (const [place, files] of all.entries()) {
+    const { generation = place + 1, genesisFile, faulty = [], hasServed = false } = files
+    const isSuperseded = all.slice(place + 1).some((later) => later.hasServed !== false)
+    if (isSuperseded && !existsSync(genesisFile)) {
+      lostGenesis = genesisFile
+      continue
+    }
+    const validators =
+      isSuperseded && hasServed
+        ? files.validators.filter(({ dataDirectory }) => existsSync(join(dataDirectory, 'log')))
+        : files.validators
     const isRead = validators.length > 0 || files === input
     const facts = await loadFacts(genesisFile, isRead ? input : {})
     const { runningHeights } = files
-    generations.push({ generation, facts, validators, faulty, hasServed, runningHeights })
+    generations.push({
+      generation,
+      facts,
+      validators,
+      faulty,
+      hasServed,
+      runningHeights,
+      lostGenesis,
+    })
   }
   return await auditHistory(generations, input)
 }

@@ -36,6 +36,8 @@ export interface Generation {
    */
   readonly hasServed?: boolean
   readonly runningHeights?: readonly number[] | undefined
+  /** Path of the newest earlier genesis that is missing, and so may be its predecessor's. */
+  readonly lostGenesis?: string | undefined
 }
 
 /** The result of one generation's audit. Only this stays in memory while the next is checked. */
@@ -68,6 +70,9 @@ export async function auditGeneration(
   const { shardRecords, folders } = await readFolders(generation, tools)
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
+  const uncovered = folders.findIndex((own) => own.length === 0)
+  if (!tools.isNewest && uncovered !== -1 && (hasServed || !isStandby))
+    return withoutShard(generation, uncovered)
   if (hasServed && facts.predecessor !== null) checkStarted(folders, findings)
   if (isStandby) return withoutReplay(generation, hasServed ? 'absent' : 'standby')
   const { starts, cut } =
@@ -168,6 +173,16 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
     report: { ...identity, state, perShard: [], supply, cut },
     gaps: generation.hasServed === true ? [gap] : [],
     outcome: { kind: 'unknown', reason: 'no folder of the predecessor has a state' },
+  }
+}
+
+/** A predecessor cannot be replayed without one of its shards, whose messages the others import. */
+function withoutShard(generation: Generation, shard: number): AuditedGeneration {
+  const reason = `no folder of shard ${shard} of generation ${generation.generation} is left`
+  return {
+    ...withoutReplay(generation, 'absent'),
+    gaps: [{ generation: generation.generation, isCut: false, reason }],
+    outcome: { kind: 'unknown', reason },
   }
 }
 

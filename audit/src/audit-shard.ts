@@ -128,7 +128,7 @@ function reportOf(
         // Who returns to a shard may still have the log of its former seat there.
         const { isObserver = true, height = 0 } = (isMoving ? null : own.at(-1)) ?? {}
         const votes = own.reduce((sum, part) => sum + part.votes, 0)
-        return { validator, votes, isObserver, height }
+        return { validator, id, votes, isObserver, height }
       }),
   }
 }

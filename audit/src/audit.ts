@@ -53,7 +53,7 @@ export async function auditHistory(
   }
   const { perShard, supply } = (history.findLast(hasRun) ?? newest).report
   const found = findingsOf(history)
-  const gaps = history.flatMap((one) => one.gaps)
+  const gaps = history.flatMap((one) => (isToldBySuccessor(one, history) ? [] : one.gaps))
   if (!verifier.checksAll) {
     const reason = 'only some of the transaction signatures were verified'
     gaps.push({ generation: newest.generation, isCut: false, reason })
@@ -74,6 +74,16 @@ function hasRun({ report }: Audited): boolean {
   return report.state === 'ran'
 }
 
+/** Whether a generation lacks its files, and the gap of its successor's cut says so already. */
+function isToldBySuccessor({ report, facts }: Audited, history: readonly Audited[]): boolean {
+  return (
+    report.state === 'absent' &&
+    history.some(
+      (next) => next.facts.predecessor === facts.networkId && next.gaps.some(({ isCut }) => isCut),
+    )
+  )
+}
+
 function hooksOf({ onExecuted, onDecided }: AuditOptions, generation: number): ReplayHooks {
   return {
     onExecuted: (executed) => onExecuted?.(executed, generation),
@@ -85,13 +95,15 @@ function hooksOf({ onExecuted, onDecided }: AuditOptions, generation: number): R
  * Finds what the predecessor named in a genesis has left. Only the oldest generation may lack one.
  */
 function predecessorOf(
-  { facts }: Generation,
+  { facts, lostGenesis }: Generation,
   earlier: readonly Audited[],
   findings: FindingLog,
 ): DrainOutcome {
   if (facts.origin !== undefined) return originOutcomeOf(facts, facts.origin, findings)
   const report = (message: string) => findings.add({ code: 'predecessorWrong', shard: 0, message })
   const named = earlier.find((one) => one.facts.networkId === facts.predecessor)
+  if (named === undefined && lostGenesis !== undefined)
+    return { kind: 'unknown', reason: `the predecessor's ${lostGenesis} is missing` }
   const oldest = earlier[0]?.facts
   const isSibling = facts.predecessor !== null && facts.predecessor === oldest?.predecessor
   if (named === undefined && oldest !== undefined && !isSibling) {

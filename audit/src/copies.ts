@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type DataOffer, requestData } from '@shardnet/node/data-copy'
+import { seatName } from '@shardnet/protocol/wire'
 import type { ValidatorFolder } from './folder.ts'
 
 /** A validator to copy files from: its id, and its HTTP port as `host:port`. */
@@ -52,7 +53,7 @@ export function askSeats(sources: readonly Source[], answerMs: number): Promise<
 /** The copying of one shard's validators, of which up to f are dead, slow or lying. */
 export class ShardCopies {
   readonly shard: number
-  /** By index, or by id if that is of another shard: why a validator has no copy. */
+  /** By id, such as `0/2`: why a validator has no copy. */
   readonly missing = new Map<string, string>()
   readonly folders: ValidatorFolder[] = []
   /** The fewest validators among which one is honest. */
@@ -75,7 +76,8 @@ export class ShardCopies {
     this.#patience = patience
     const given = new Set(sources.flatMap((one) => (one.shard === this.shard ? one.validator : [])))
     for (let validator = 0; validator < shard.size; validator++) {
-      if (!given.has(validator)) this.missing.set(String(validator), 'no address from here')
+      if (!given.has(validator))
+        this.missing.set(seatName({ shard: this.shard, validator }), 'no address from here')
     }
   }
 
@@ -97,7 +99,7 @@ export class ShardCopies {
 
   /** Fixes the moment of each copy, and refuses sizes that no honest validator vouches for. */
   async askFiles(): Promise<void> {
-    const answering = this.#sources.filter((one) => !this.missing.has(this.#nameOf(one)))
+    const answering = this.#sources.filter((one) => !this.missing.has(seatName(one)))
     const all = (await this.#ask('GET', answering)).toSorted(
       (a, b) => a.offer.bytes - b.offer.bytes,
     )
@@ -157,11 +159,7 @@ export class ShardCopies {
 
   #leaveOut(one: Offered, why: string): void {
     one.offer.close()
-    this.missing.set(this.#nameOf(one), why)
-  }
-
-  #nameOf({ shard, validator }: Source): string {
-    return shard === this.shard ? String(validator) : `${shard}/${validator}`
+    this.missing.set(seatName(one), why)
   }
 
   async #ask(method: 'GET' | 'HEAD', sources: readonly Source[]): Promise<readonly Offered[]> {
@@ -173,10 +171,10 @@ export class ShardCopies {
           this.#leaveOut({ ...source, offer }, `moved to shard ${offer.shard}`)
           return []
         }
-        this.missing.delete(this.#nameOf(source))
+        this.missing.delete(seatName(source))
         return [{ ...source, offer }]
       } catch (error) {
-        this.missing.set(this.#nameOf(source), (error as Error).message)
+        this.missing.set(seatName(source), (error as Error).message)
         return []
       }
     }

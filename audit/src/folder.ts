@@ -60,7 +60,7 @@ export async function readFolder(
   const snapshots = records.snapshots.checkFolder(dataDirectory, owner, isMoving)
   // A successor's validator has no log before it has a state.
   const mayLackLog = isSuccessor && log.isAbsent && snapshots.length === 0
-  if (!mayLackLog) checked.folders += 1
+  if (!log.isAbsent) checked.folders += 1
   if (log.problem !== null && !mayLackLog)
     reading.reportUnreadable(log.problem.code, log.problem.message)
   else if (log.isPruned && reading.parts().length === 0 && !isMoving)

@@ -32,3 +32,12 @@ export function gapsOf(
   }
   return gaps
 }
+
+/**
+ * The reason of a `notChecked` verdict: the first cut that was not compared, and the first other
+ * gap. It is empty without gaps.
+ */
+export function describeGaps(gaps: readonly Gap[]): string {
+  const firsts = [gaps.find(({ isCut }) => isCut), gaps.find(({ isCut }) => !isCut)]
+  return firsts.flatMap((gap) => gap?.reason ?? []).join('; ')
+}

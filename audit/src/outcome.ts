@@ -1,3 +1,4 @@
+import { describeGaps } from './gaps.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import { type AuditReport, describeFinding } from './report.ts'
 
@@ -18,8 +19,7 @@ export interface AuditOutcome {
 export function outcomeOf(report: AuditReport): AuditOutcome {
   const seen = { findings: report.findings.map(describeFinding), facts: factsOf(report) }
   if (seen.findings.length > 0) return { kind: 'failed', ...seen }
-  const [gap] = report.gaps
-  return gap === undefined
+  return report.gaps.length === 0
     ? { kind: 'passed', ...seen }
-    : { kind: 'notChecked', ...seen, reason: gap.reason }
+    : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
 }

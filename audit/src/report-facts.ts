@@ -60,7 +60,7 @@ function generationFactsOf(report: GenerationReport): AuditFact[] {
 
 function describeRun(report: GenerationReport): string {
   const { state, perShard, supply } = report
-  if (state === 'absent') return 'not checked: no folder was given'
+  if (state === 'absent') return 'not checked: its folders are missing'
   if (state === 'standby') return 'no validator has left standby'
   const drain = perShard[0]?.roots.drain
   const start = describeReplayStart(report)

@@ -227,7 +227,10 @@ export interface ShardReport {
 
 /** One validator after the audit. */
 interface ValidatorReport {
+  /** The index of its seat in the shard. */
   readonly validator: number
+  /** Its place in the genesis, which differs from its seat where seats are drawn. */
+  readonly id: { readonly shard: number; readonly validator: number }
   /** Greatest height up to which its log holds every committed block of its newest epoch. */
   readonly height: number
   /** Own votes in its log. */

@@ -1,4 +1,6 @@
+import { seatName } from '@shardnet/protocol/wire'
 import type { ShardCopies } from './copies.ts'
+import { describeGaps } from './gaps.ts'
 import type { AuditOutcome } from './outcome.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import {
@@ -57,13 +59,13 @@ export function runningOutcomeOf(
   if (findings.length > 0) return { kind: 'failed', findings, facts }
   const unchecked = { kind: 'notChecked', findings, facts } as const
   if (report === null) return { ...unchecked, reason: whyTooLittle(required) }
-  const reason =
-    gapInCopies(all, required, report) ?? report.gaps.find(({ isCut }) => !isCut)?.reason
-  if (reason !== undefined) return { ...unchecked, reason }
-  const [cut] = report.gaps
-  if (cut === undefined) return { kind: 'passed', findings, facts }
-  const uncomparedCuts = report.gaps.map(({ generation }) => generation)
-  return { ...unchecked, reason: cut.reason, uncomparedCuts }
+  const inCopies = gapInCopies(all, required, report)
+  if (inCopies !== null) return { ...unchecked, reason: inCopies }
+  const { gaps } = report
+  if (gaps.length === 0) return { kind: 'passed', findings, facts }
+  const reason = describeGaps(gaps)
+  if (gaps.some(({ isCut }) => !isCut)) return { ...unchecked, reason }
+  return { ...unchecked, reason, uncomparedCuts: gaps.map(({ generation }) => generation) }
 }
 
 /** Lists the validators that findings name, since the list of findings itself is truncated. */
@@ -136,7 +138,7 @@ function describeChecked({ validators, replayedFrom, blocks }: ShardReport): str
   const { epoch, height } = replayedFrom
   const start = epoch === 0 ? 'the first state' : `the snapshot of epoch ${epoch}`
   const replayed = blocks === 0 ? 'no block' : `heights ${height + 1} to ${height + blocks}`
-  const read = listed(validators.map(({ validator }) => String(validator)))
+  const read = listed(validators.map(({ id }) => seatName(id)))
   return `${read} read, ${replayed} replayed from ${start}`
 }
 

@@ -165,7 +165,10 @@ test('without its predecessor a successor is replayed from snapshot 1, and the r
   )
   const withGenesis = await run(second, { predecessors: [first], isGiven: () => false })
   assert.deepEqual(withGenesis.findings, [])
-  assert.equal(linesOf(withGenesis)[1], 'generation 1: 1 shard, not checked: no folder was given')
+  assert.equal(
+    linesOf(withGenesis)[1],
+    'generation 1: 1 shard, not checked: its folders are missing',
+  )
 })
 
 test('a successor with neither predecessor nor snapshot has a supply that is not checked', async () => {
@@ -198,7 +201,7 @@ test('a successor without folders is no violation, and is reported as not checke
     damage: (written) => Promise.resolve({ ...written, validators: [] }),
   })
   assert.deepEqual(report.findings, [])
-  assert.equal(linesOf(report)[3], 'generation 2: 1 shard, not checked: no folder was given')
+  assert.equal(linesOf(report)[3], 'generation 2: 1 shard, not checked: its folders are missing')
 })
 
 test("validators that lack the predecessor's last blocks are no violation", async () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
 import { test } from 'node:test'
 import { outcomeOf, ownVerifier } from '../src/index.ts'
-import { FixtureNetwork } from './support/fixture-network.ts'
+import { FixtureNetwork, type WrittenNetwork } from './support/fixture-network.ts'
 import { drainFor, inheritedBy, start, step, successorOf } from './support/generations.ts'
 import { run } from './support/run.ts'
 import { buildNetwork } from './support/scenario.ts'
@@ -69,6 +70,63 @@ test('a generation that has served does not pass without its folders', async () 
     damage: (written) => Promise.resolve({ ...written, validators: [] }),
   })
   assert.match(outcomeOf(report).reason ?? '', /^generation 2 has served, and no folder/)
+})
+
+const removeFolders =
+  (isLost: (folder: WrittenNetwork['validators'][number]) => boolean) =>
+  ({ validators }: WrittenNetwork) =>
+    Promise.all(
+      validators.filter(isLost).map(({ dataDirectory }) => rm(dataDirectory, { recursive: true })),
+    )
+
+test('missing files of a predecessor are no finding, and the verdict says why the cut was not compared', async () => {
+  const first = new FixtureNetwork({ shards: 2 })
+  const second = successorOf(first, { shards: 1 })
+  drainFor(first, second)
+  start(second, first)
+  step(second, 0)
+  const uncompared = 'notChecked the cut that generation 2 began with was not compared: '
+  for (const [damagePredecessor, expected, folders] of [
+    [removeFolders(() => true), `${uncompared}no folder of the predecessor has a state`, 4],
+    [
+      removeFolders(({ shard }) => shard === 1),
+      `${uncompared}no folder of shard 1 of generation 1 is left`,
+      8,
+    ],
+    [
+      ({ genesisFile }: WrittenNetwork) => rm(genesisFile),
+      `${uncompared}.*genesis.json is missing`,
+      4,
+    ],
+    [removeFolders(({ validator }) => validator === 1), 'passed ', 10],
+  ] as const) {
+    const report = await run(second, { predecessors: [first], hasServed: true, damagePredecessor })
+    const { kind, reason = '', findings } = outcomeOf(report)
+    assert.deepEqual([findings, report.checked.folders], [[], folders])
+    assert.match(`${kind} ${reason}`, new RegExp(`^${expected}$`))
+    assert.equal(report.perShard[0]?.height, second.shard(0).ledger.height)
+  }
+})
+
+test('a generation that is missing between two others is no finding', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  const second = successorOf(first, { shards: 1 })
+  const third = successorOf(second, { shards: 1 })
+  for (const [from, to] of [
+    [first, second],
+    [second, third],
+  ] as const) {
+    drainFor(from, to)
+    start(to, from)
+  }
+  const report = await run(third, {
+    predecessors: [first, second],
+    damagePredecessor: ({ genesisFile }, at) => (at === 1 ? rm(genesisFile) : Promise.resolve()),
+  })
+  assert.match(
+    outcomeOf(report).reason ?? '',
+    /^the cut that generation 3 .*genesis.json is missing$/,
+  )
 })
 
 test('the folders of f + 1 validators of a shard pass, and those of f do not', async () => {

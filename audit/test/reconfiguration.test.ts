@@ -3,7 +3,13 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { commitShares, deal, drawMoves } from '@shardnet/protocol/membership'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { blockHashOf, faultyMaxOf, type BlockHeader, type Seat } from '@shardnet/protocol/wire'
+import {
+  blockHashOf,
+  faultyMaxOf,
+  seatName,
+  type BlockHeader,
+  type Seat,
+} from '@shardnet/protocol/wire'
 import { describeFinding } from '../src/index.ts'
 import type { ShardRules } from '../src/network.ts'
 import { revealedBy } from '../src/own-sharing.ts'
@@ -12,7 +18,7 @@ import { accuse, OTHER, rewrite } from './support/corruption.ts'
 import { commitEnd, handOver, prune } from './support/epochs.ts'
 import { hashOf, ReconfiguredNetwork, withProof, withStep } from './support/reconfigured.ts'
 import { codesOf, run } from './support/run.ts'
-import { runServed } from './support/served.ts'
+import { factOf, runServed } from './support/served.ts'
 
 test('a network passes whose validators have moved: stopped, running, and pruned', async () => {
   const network = new ReconfiguredNetwork()
@@ -31,6 +37,27 @@ test('a network passes whose validators have moved: stopped, running, and pruned
   network.shard(shard).logs[validator]?.splice(1)
   network.shard(shard).snapshots[validator] = must(network.shard(1 - shard).snapshots[0], 'files')
   assert.deepEqual((await run(network)).findings, [])
+})
+
+test('a running check names validators by id, whether they were read or not', async () => {
+  const network = new ReconfiguredNetwork()
+  const { chain } = network
+  let seat = network.move()
+  while (chain.idAt(seat, chain.newest).shard === seat.shard) seat = network.move()
+  const ids = [0, 1, 2, 3].map((validator) =>
+    seatName(chain.idAt({ shard: seat.shard, validator }, chain.newest)),
+  )
+  const lost = must(
+    ids.find((id) => id.startsWith(`${seat.shard}/`)),
+    'one has stayed',
+  )
+  const outcome = await runServed([network], { conducts: { [lost]: null } })
+  const line = factOf(outcome, `shard ${seat.shard} of generation 1`)
+  const read = ids.filter((id) => id !== lost).toSorted()
+  assert.match(
+    line,
+    new RegExp(`^validators ${read.join(', ')} read.*not read: validator ${lost} `),
+  )
 })
 
 test('who is on its way back to a shard has no height from its former seat there', async () => {

@@ -15,8 +15,8 @@ test('a running testnet passes, with the validators and heights that were checke
   assert.deepEqual(
     [0, 1].map((shard) => factOf(outcome, `shard ${shard} of generation 1`)),
     [
-      'validators 0, 1, 2 read, heights 1 to 8 replayed from the first state; not read: validator 3 (no address from here)',
-      'validators 0, 1, 2, 3 read, heights 7 to 7 replayed from the snapshot of epoch 2',
+      'validators 0/0, 0/1, 0/2 read, heights 1 to 8 replayed from the first state; not read: validator 0/3 (no address from here)',
+      'validators 1/0, 1/1, 1/2, 1/3 read, heights 7 to 7 replayed from the snapshot of epoch 2',
     ],
   )
 })
@@ -80,7 +80,7 @@ const CONDUCTS: Readonly<Record<string, readonly [Conduct, RegExp]>> = {
   refuses: [(response) => response.writeHead(401).end(), /3 \(HTTP status 401\)$/],
   'claims a height that nobody has': [
     (response, answer) => honest(response, { ...answer, height: 1e9 }),
-    /^validators 0, 1, 2, 3 read/,
+    /^validators 0\/0, 0\/1, 0\/2, 0\/3 read/,
   ],
   'offers a terabyte': [listing('log/00000001.log=999999999999'), /3 \(offered 9+ bytes where/],
   'names a file outside its folder': [listing('../../x=1'), /3 \(an answer without a list/],
@@ -89,7 +89,7 @@ const CONDUCTS: Readonly<Record<string, readonly [Conduct, RegExp]>> = {
     onFiles((response, answer) =>
       begin(response, answer).write(Buffer.concat([answer.body, answer.body])),
     ),
-    /^validators 0, 1, 2, 3 read/,
+    /^validators 0\/0, 0\/1, 0\/2, 0\/3 read/,
   ],
 }
 
@@ -112,7 +112,7 @@ test('the check ends when validators stay silent, or stop in the middle', async 
     [{ bytesMax: 10 }, 'no space for the copy'],
   ] as const) {
     const { kind, reason } = await runServed([smallest()], options)
-    const expected = `shard 0 needs copies of 2 validators; not read: validators 0, 1, 2, 3 (${why})`
+    const expected = `shard 0 needs copies of 2 validators; not read: validators 0/0, 0/1, 0/2, 0/3 (${why})`
     assert.deepEqual([kind, reason], ['notChecked', expected])
   }
 })

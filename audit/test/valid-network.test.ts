@@ -123,6 +123,7 @@ test('a folder without an activation record and without votes is an observer', a
   assert.deepEqual(report.findings, [])
   assert.deepEqual(report.perShard[0]?.validators[3], {
     validator: 3,
+    id: { shard: 0, validator: 3 },
     votes: 0,
     isObserver: true,
     height: 6,

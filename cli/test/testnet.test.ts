@@ -154,7 +154,10 @@ describe('in steps', () => {
     assert.equal(place.resultIn('out').safety.kind, 'notChecked')
     const running = await place.run(['check'])
     assert.equal(running.code, 0, running.errors + running.output)
-    assert.match(running.output, /shard 1 of generation 1: validators 0, 1, 2, 3 read, heights/)
+    assert.match(
+      running.output,
+      /shard 1 of generation 1: validators 1\/0, 1\/1, 1\/2, 1\/3 read, heights/,
+    )
     assert.match(
       (await place.run(['logs', 'steps', '0/2', '--lines', '200'])).output,
       /^\S+Z {2}steps-g1-shard-0-2 {2}info +ready/m,

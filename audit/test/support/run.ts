@@ -18,6 +18,8 @@ export interface RunOptions
   readonly predecessors?: readonly FixtureNetwork[]
   /** Whether a predecessor's folder is given; all are when absent. */
   readonly isGiven?: (folder: ValidatorFolder) => boolean
+  /** Damages the predecessor at this place. All predecessors are then said to have served. */
+  readonly damagePredecessor?: (written: WrittenNetwork, at: number) => Promise<unknown>
   /** Whether the logs have their shutdown marks; they do when absent. */
   readonly isClosed?: boolean
 }
@@ -26,6 +28,7 @@ export interface RunOptions
 export async function run(network: FixtureNetwork, options: RunOptions = {}): Promise<AuditReport> {
   const {
     damage,
+    damagePredecessor,
     isClosed = true,
     predecessors: earlier = [],
     isGiven = () => true,
@@ -39,7 +42,9 @@ export async function run(network: FixtureNetwork, options: RunOptions = {}): Pr
     const predecessors = []
     for (const [at, one] of earlier.entries()) {
       const files = await one.write(join(directory, `g${at}`))
-      predecessors.push({ ...files, validators: files.validators.filter(isGiven) })
+      await damagePredecessor?.(files, at)
+      const served = damagePredecessor === undefined ? {} : { hasServed: true }
+      predecessors.push({ ...files, ...served, validators: files.validators.filter(isGiven) })
     }
     return await auditTestnet({
       genesisFile,

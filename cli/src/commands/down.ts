@@ -59,17 +59,22 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const { root } = testnetFolder(place.home, name)
   const bytes = folderBytes(root)
   process.stdout.write(`Testnet ${name} is down: ${processes} processes ended.\n`)
-  const code = flags.check === true ? await checkStopped(name) : exitCode.passed
-  // After a check that did not pass, the files are the evidence.
-  if (flags.removeData === true && code === exitCode.passed) {
+  const { up, removeData } = commandsFor(name)
+  const stays = `Its data stays in ${root} (${bytesText(bytes)}).\n`
+  let code: ExitCode | undefined
+  try {
+    code = flags.check === true ? await checkStopped(name) : exitCode.passed
+  } finally {
+    // After a check that did not pass or did not end, the files are the evidence.
+    const refusal = `  It was not removed, because the check did not pass.\n  To remove it: ${removeData}\n`
+    if (code !== exitCode.passed)
+      process.stdout.write(flags.removeData === true ? stays + refusal : stays)
+  }
+  if (code !== exitCode.passed) return code
+  if (flags.removeData === true) {
     const { kept } = await takeDown(place, name, true)
     process.stdout.write(removedText(root, bytes - folderBytes(root), kept))
-    return code
-  }
-  const { up, removeData } = commandsFor(name)
-  process.stdout.write(`Its data stays in ${root} (${bytesText(bytes)}).\n`)
-  if (code === exitCode.passed)
-    process.stdout.write(`  To resume it: ${up}\n  To remove it: ${removeData}\n`)
+  } else process.stdout.write(`${stays}  To resume it: ${up}\n  To remove it: ${removeData}\n`)
   return code
 }
 
