@@ -142,7 +142,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'two dead that sit in one shard',
     [...exchanged(...SEATS), dead(0, 5)],
     'Unavailable: QuorumMissing 6 waiting',
-    /Shard 1 has 2 of the 3.*v0 ended/,
+    /Shard 1 needs 3 .* has 2,.*v0 ended/,
   ],
   [
     'one dead in a shard whose leaver is still there',
@@ -169,9 +169,20 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   ['one back from a crash loop', [are([0], { deathsInRow: 5 })], 'Available 8 ready', /8 of 8/],
   ['one observing', [observing(0)], 'Degraded: ValidatorsNotReady 7 notReady', /\(observing\)/],
   ['one frozen', [say([0], null)], 'Degraded: ValidatorsNotReady 7 unknown', /v0 does not answer/],
-  ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0 has 2 of the 3/],
-  ['two paused', paused(0, 1), 'Unavailable: FaultActive 6 paused', /2 of the 3.*ends in 40 s/],
-  ['two cut off', [cut(0, 1)], 'Unavailable: FaultActive 8 ready', /2 of the 3/],
+  ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0 needs 3 .* has 2,/],
+  [
+    'two dead, and the others without a quorum',
+    [dead(0, 1), say([2, 3], { notReady: 'no quorum' })],
+    'Unavailable: QuorumMissing 4 waiting',
+    /needs 3 ready and connected validators to commit, and has 0, with 2 of its 4 running\./,
+  ],
+  [
+    'two paused',
+    paused(0, 1),
+    'Unavailable: FaultActive 6 paused',
+    /needs 3 .* has 2,.*ends in 40 s/,
+  ],
+  ['two cut off', [cut(0, 1)], 'Unavailable: FaultActive 8 ready', /needs 3 .* has 2,/],
   ['two crash-looping', [looping(0, 1)], 'Unavailable: ValidatorFails 6 crashLooping', /in 4 s/],
   [
     'a fault that takes the quorum beside a crash loop',
@@ -218,7 +229,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'an observer whose epoch has come',
     [observing(0), say([1], { epoch: 2, votesFromEpoch: 3, notReady: 'observing' })],
     'Unavailable: QuorumMissing 6 notReady',
-    /2 of the 3/,
+    /needs 3 .* has 2,/,
   ],
   [
     'no voters in one shard, a fault in another',

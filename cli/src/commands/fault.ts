@@ -72,7 +72,7 @@ function withSelector(command: Command, action: string): Command {
   const common = command
     .option(
       '--shard <N,…>',
-      'only these shards; where validators move, by id and not by seat, except for the proposer',
+      'only these shards; where seats are drawn, by id and not by seat, except for the proposer',
     )
     .option(
       '--validator <N|VALIDATOR,…>',
@@ -80,7 +80,7 @@ function withSelector(command: Command, action: string): Command {
     )
     .option(
       '--role <ROLE>',
-      'proposer (of the current view), or minority (f of each shard; f in all where validators move)',
+      'proposer (of the current view), or minority (f of each shard; f in all where seats are drawn)',
     )
     .option('--all', 'every validator; a kill, pause or partition needs this or one of the above')
     .option('--at <TIME>', 'delay before it starts (default: none)')

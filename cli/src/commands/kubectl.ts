@@ -31,7 +31,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
       end(await status(await resolveTestnetName(name), flags)),
   )
   add('logs', 'print the latest logs of its validators')
-    .option('--shard <N>', 'only this shard; where validators move, by id and not by seat')
+    .option('--shard <N>', 'only this shard; where seats are drawn, by id and not by seat')
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
     .action(async (name: string, flags: LogFlags) =>

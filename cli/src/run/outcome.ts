@@ -8,7 +8,7 @@ import { commandText } from '../command-text.ts'
 import { describeError } from '../error-report.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { textStream, writeJson } from '../output.ts'
-import { dealLines, transactionLines } from '../view/outcome-text.ts'
+import { dealLines, resendWarning, transactionLines } from '../view/outcome-text.ts'
 import { watchInterrupts } from './interrupt.ts'
 import type { Sendable } from './sendable.ts'
 import type { Target, TargetFlags } from './target.ts'
@@ -73,9 +73,8 @@ function print(
   const lines = 'locks' in state ? dealLines(state, payerNames) : transactionLines(state)
   const [reason = ''] = error?.message.split('\n') ?? []
   if (error !== null) {
-    const isDropped = 'status' in state && state.status === 'dropped'
     lines.push(
-      `Stopped: ${reason}.${isDropped ? '' : ' Sending it again may do it twice.'}`,
+      `Stopped: ${reason}. ${resendWarning(state)}`.trimEnd(),
       `To ask later: ${commandText(['transaction', state.id, ...words])}`,
     )
   }

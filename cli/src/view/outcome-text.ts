@@ -25,6 +25,15 @@ export function dealLines(deal: DealState, payers: readonly string[]): string[] 
   return [...locks, `Deal ${deal.id}: ${decisionText(deal)}`]
 }
 
+/** What sending again would do after the wait was given up; empty if that is harmless. */
+export function resendWarning(state: TransactionState | DealState): string {
+  if ('status' in state && state.status === 'dropped') return ''
+  const isPaid = 'locks' in state ? state.decision === 'SETTLED' : state.result === 'OK'
+  return isPaid && state.credits.length > 0
+    ? 'The money is already debited, so sending it again would pay twice.'
+    : 'Sending it again may do it twice.'
+}
+
 /** A value as people see it: in quotes when it is printable, else as digits behind 0x. */
 export function cellValueText(hex: string): string {
   if (hex === '') return 'nothing'

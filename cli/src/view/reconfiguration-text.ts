@@ -26,5 +26,8 @@ export function toleranceLines(
   return [
     `Validators move, so the testnet tolerates ${faulty} in all, not ${faultyMax} in each shard.`,
     'A member that moves counts as faulty until it has the state of its new shard.',
+    ...(faultyMax === 1
+      ? ['So no tolerance is left while a member moves: any fault can stop a shard.']
+      : []),
   ]
 }

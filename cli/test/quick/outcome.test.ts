@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Credit, TransactionState } from '@shardnet/client'
 import { isComplete } from '../../src/run/outcome.ts'
-import { transactionLines } from '../../src/view/outcome-text.ts'
+import { resendWarning, transactionLines } from '../../src/view/outcome-text.ts'
 
 function paymentWith(status: Credit['status'], height: number | null): TransactionState {
   return {
@@ -23,4 +23,11 @@ test('send does not call money credited that only a resharding shows to have arr
   const delivered = paymentWith('delivered', null)
   assert.match(transactionLines(delivered).join(), /shard 0, delivered to shard 1 before a resh/)
   assert.ok(isComplete(delivered))
+})
+
+test('send says that a debited payment would be paid twice, and that a pending one may be', () => {
+  const debited = paymentWith('pending', null)
+  assert.match(resendWarning(debited), /already debited, so sending it again would pay twice/)
+  assert.match(resendWarning({ ...debited, status: 'accepted', result: null }), /may do it twice/)
+  assert.equal(resendWarning({ ...debited, status: 'dropped', result: 'EXPIRED' }), '')
 })

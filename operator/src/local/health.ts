@@ -66,6 +66,7 @@ type Finding = Omit<Health, 'summary' | 'ready' | 'reconfiguration'>
 /** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
 const NAMES_MAX = 4
+const RUNNING_STATES: ReadonlySet<string> = new Set(['starting', 'standby', 'running'])
 /** The phases of a resharding in which no generation takes transactions. */
 export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
 
@@ -202,7 +203,9 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
   if (isRecent && ready >= quorum && withSpace.length + inState('unknown').length < quorum)
     return unavailable('DiskLow', `Shard ${shard} makes blocks, but orders no transactions.`)
   if (ready + inState('unknown').length < quorum) {
-    const text = `Shard ${shard} has ${ready} of the ${quorum} ready and connected validators that it needs to commit.`
+    // A validator that runs is not ready while it reaches no quorum, so both numbers are given.
+    const running = members.filter(({ state }) => RUNNING_STATES.has(state)).length
+    const text = `Shard ${shard} needs ${quorum} ready and connected validators to commit, and has ${ready}, with ${running} of its ${size} running.`
     // Waiting cures it if the others make a quorum when they are back.
     const isCurable = size - inState('crashLooping').length >= quorum
     const other = isHit ? 'FaultActive' : 'QuorumMissing'

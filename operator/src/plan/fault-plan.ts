@@ -255,7 +255,7 @@ function warningsOf(
     const f = faultyMax(first.size)
     if (targets.length <= f) return []
     return [
-      `${targets.length} validators are hit, and they move between shards: a committee with more than ${f} of them may commit nothing meanwhile`,
+      `${targets.length} validators are hit, and their seats are drawn at random: a committee with more than ${f} of them may commit nothing meanwhile`,
     ]
   }
   const byShard = Map.groupBy(targets, ({ shard }) => shard)

@@ -72,7 +72,10 @@ function planned(selector: object, proposers: string[] = []) {
 
 test('a faulty minority is f validators of the whole network, and more get a warning', () => {
   assert.deepEqual(planned({ role: 'FaultyMinority' }), { hit: ['0/0'], warnings: [] })
-  assert.match(planned({ validators: [2] }).warnings.join(), /^3 validators are hit/)
+  assert.match(
+    planned({ validators: [2] }).warnings.join(),
+    /^3 validators are hit, and their seats are drawn at random/,
+  )
 })
 
 test('a fault on a proposer hits whoever has its seat', () => {
