@@ -122,7 +122,7 @@ export async function writeConfigurations(
 /**
  * Writes the configuration and the dealer's key of a validator again, if they are missing. It never
  * touches the data folder: without its log a validator has no activation record, so it does not
- * vote in an epoch in which it may have voted. A dealer's key stays missing without the root secret.
+ * vote in an epoch in which it may have voted. A dealer's key needs the root secret.
  */
 export async function restoreValidatorFiles(
   folder: TestnetFolder,

@@ -257,7 +257,7 @@ export class LocalBackend {
     return findFreePorts(count, this.#options.folder.root, taken)
   }
 
-  /** A failure is only logged: the validator then names the file that it lacks, and others start. */
+  /** A failure is only logged: the validator then names its missing file, and others start. */
   async #restore({ plan, state }: ValidatorSet, id: { validator: number }): Promise<void> {
     const seat = must(
       state.validators.find(({ validator }) => validator === id.validator),

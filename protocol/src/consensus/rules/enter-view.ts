@@ -90,7 +90,7 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
   if (view === replica.view) {
     const longestMs = Math.min(fullTimeoutOf(replica), MEASURED_TIMEOUTS_MAX * viewTimeoutMs)
     const since = (atMs: number) => Math.max(0, Math.min(nowMs - atMs, longestMs))
-    // Voting is not timed from work, which a faulty member could show us and hide from the proposer.
+    // Voting is not timed from work, which a faulty member could hide from the proposer.
     const hash = replica.tree.ofView.get(view)
     const proposedAtMs = (hash && replica.blocks.get(hash)?.receivedAtMs) ?? nowMs
     const idleEndMs = pacemaker.enteredAtMs + idleBlockIntervalMs
@@ -128,8 +128,8 @@ function viewTimeoutOf(replica: Replica): number {
 }
 
 /**
- * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling it
- * for each round without a commit guarantees progress where replicas measure different things.
+ * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling
+ * it for each round without a commit guarantees progress where replicas measure different things.
  */
 function fullTimeoutOf(replica: Replica): number {
   const { timing, fallbackMs } = replica.parameters
