@@ -104,9 +104,9 @@ const BUGS: readonly (readonly [
   ],
   [
     'the request is signed before its attempt is recorded',
-    'network: successor.network, record }]',
+    'network: successor.network, record },',
     `network: successor.network, record }, ...drainRequests(holder, { attempt, isCancelled: false,
-      successor: { ...successor.network, networkId: successor.networkId } })]`,
+      successor: { ...successor.network, networkId: successor.networkId } }),`,
     /is removed/,
   ],
 ]
