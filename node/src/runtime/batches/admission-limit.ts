@@ -69,7 +69,7 @@ export class AdmissionLimit {
 
   /** Most transactions that may wait now. */
   get count(): number {
-    // mutant: fixed-admission
+    // mutant: fixed-admission-1
     return Math.min(this.#countMax, Math.max(COUNT_MIN, Math.round(this.#pace * WORK_MS)))
   }
 

@@ -246,6 +246,7 @@ export class AdmissionQueue {
   #capacity(): CheckCapacity {
     const backlogFree = Math.max(0, this.#backlogFree())
     const placesShared = this.#limit.count
+    // mutant: fixed-admission-2
     const places = Math.min(placesShared, backlogFree + PLACES_BEHIND_BACKLOG)
     const { pendingTransactionsMax: placesMax } = this.#options
     return { places, placesShared, placesMax, placesChecked: places - this.#placesFree() }

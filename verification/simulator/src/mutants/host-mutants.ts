@@ -80,7 +80,11 @@ export const HOST_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'admission holds all that its configuration allows, whatever its pace',
-    edits: { 'fixed-admission': 'return this.#countMax' },
+    // The bound on the backlog would hold the queue nearly as short.
+    edits: {
+      'fixed-admission-1': 'return this.#countMax',
+      'fixed-admission-2': 'const places = placesShared',
+    },
   },
   {
     name: 'roots of a checkpoint are lost',
