@@ -105,8 +105,7 @@ function syntaxProblemsOf(yaml: YamlDocument.Parsed, lines: LineCounter): readon
     yaml.toJS()
     return []
   } catch (error) {
-    // Aliases that would unfold into millions of nodes are refused by the library, with an
-    // exception.
+    // `toJS` throws for an unknown alias, and for more aliases than its `maxAliasCount` of 100.
     return [{ line: at(yaml.range[0]), expected: 'YAML', got: errorMessage(error) }]
   }
 }

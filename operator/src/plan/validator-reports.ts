@@ -24,7 +24,7 @@ export function standbyOf(
   if (name === undefined) return { validators }
   const said = late?.standby?.waitsFor
   const waitsFor = said === undefined ? `${name} does not answer yet.` : `${name}: ${said}.`
-  // Cut first: the pattern takes quadratic time, and the sentence may have megabytes.
+  // The sentence comes from a validator, so its length is bounded before anything reads it.
   return { validators, waitsFor: waitsFor.slice(0, SENTENCE_MAX).replace(/\.+$/, '.') }
 }
 

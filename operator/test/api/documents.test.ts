@@ -284,12 +284,11 @@ test('fields that contradict each other are told together with those that are wr
   )
 })
 
-test('aliases that would unfold without end are refused, not unfolded', () => {
-  const levels = Array.from(
-    { length: 30 },
-    (_, level) => `a${level + 1}: &a${level + 1} [*a${level}, *a${level}]`,
-  )
-  assert.match(problemsOf(['a0: &a0 [1]', ...levels].join('\n'))[0]?.got ?? '', /alias/i)
+test('a document may use an anchor 99 times, and is refused if it uses it more often', () => {
+  const problemWith = (aliases: number) =>
+    problemsOf(`one: &one 1\nall: [${'*one, '.repeat(aliases)}]`)[0]?.got ?? ''
+  assert.doesNotMatch(problemWith(99), /alias/i)
+  assert.match(problemWith(100), /alias/i)
 })
 
 test('a run needs one testnet and at most one load test for it', () => {
