@@ -1,9 +1,6 @@
 import { quorumOf } from '@shardnet/protocol/wire'
-import type { Testnet } from '../api/testnet.ts'
-import { hasDrawnSeats, isSameNetwork, type NetworkPlan, networkPlanFor } from './network-plan.ts'
+import { hasDrawnSeats, type NetworkPlan } from './network-plan.ts'
 import type { ObservedGeneration, ObservedShard } from './observed.ts'
-import { type Part, placementOf } from './placement.ts'
-import { placementKey } from './shard-plan.ts'
 
 export function isLiving({ isEnding = false }: ObservedGeneration): boolean {
   return !isEnding
@@ -32,26 +29,6 @@ export function ledgersOf(
     const predecessor = generations.find((other) => succeeds(each, other))
     return predecessor === undefined || (!isLiving(predecessor) && readyIn(each) > 0)
   })
-}
-
-/** Where the sets of a generation belong, whatever the Testnet says by now. */
-export function placedPartsOf(desired: Testnet, found: ObservedGeneration): readonly Part[] {
-  const { network, placement } = found
-  if (placement === undefined) {
-    return found.shards.map(({ plan: { shard, cluster, ordinals } }) => {
-      return { shard, cluster, ordinals }
-    })
-  }
-  const { shards, validatorsPerShard } = network
-  const spec = { ...desired.spec, shards, validatorsPerShard, placement }
-  return placementOf({ ...desired, spec })
-}
-
-/** Whether a generation's genesis and placement match the Testnet. */
-export function isWanted(desired: Testnet, found: ObservedGeneration): boolean {
-  if (!isSameNetwork(found.network, networkPlanFor(desired, found.network))) return false
-  const places = new Set(placementOf(desired).map(placementKey))
-  return placedPartsOf(desired, found).every((part) => places.has(placementKey(part)))
 }
 
 export function validatorsIn({ shards, validatorsPerShard }: NetworkPlan): number {

@@ -11,13 +11,7 @@ export {
   problemsOfSelector,
   windowOf,
 } from './fault-plan.ts'
-export {
-  hasDrawnSeats,
-  hasMoves,
-  isSameNetwork,
-  type NetworkPlan,
-  networkPlanOf,
-} from './network-plan.ts'
+export { hasDrawnSeats, hasMoves, type NetworkPlan, networkPlanOf } from './network-plan.ts'
 export {
   NOTHING_OBSERVED,
   type ObservedGeneration,

@@ -90,10 +90,14 @@ export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFacto
   return { shards, validatorsPerShard, protocol, accounts: { perShard } }
 }
 
-/** What a Testnet asks of a generation that exists: what was chosen for its genesis stays. */
-export function networkPlanFor(testnet: Testnet, found: NetworkPlan): NetworkPlan {
+/**
+ * Whether a Testnet describes the genesis of an existing network. The network's predecessor and an
+ * `epochBytes` that was chosen for it do not count as differences.
+ */
+export function describesNetwork(testnet: Testnet, found: NetworkPlan): boolean {
   const asked = networkWith(testnet, found.generation, found.protocol.epochBytes)
-  return { ...found, ...asked, accounts: { ...found.accounts, ...asked.accounts } }
+  const accounts = { ...found.accounts, ...asked.accounts }
+  return isDeepStrictEqual(found, { ...found, ...asked, accounts })
 }
 
 function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: number): NetworkPlan {
@@ -114,11 +118,6 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
     ...(keys === 'Distributed' && { keys }),
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
   }
-}
-
-/** Whether two network plans are equal apart from their generation number. */
-export function isSameNetwork(one: NetworkPlan, other: NetworkPlan): boolean {
-  return isDeepStrictEqual({ ...one, generation: 0 }, { ...other, generation: 0 })
 }
 
 /**

@@ -10,25 +10,18 @@ import {
   accountsIn,
   isAllReady,
   isLiving,
-  isWanted,
   ledgersOf,
-  placedPartsOf,
   readyIn,
   succeeds,
   validatorsIn,
 } from './generations.ts'
-import {
-  diskFactorsOf,
-  type NetworkPlan,
-  networkPlanOf,
-  seededPlanOf,
-  successorPlanOf,
-} from './network-plan.ts'
+import { diskFactorsOf, type NetworkPlan, seededPlanOf, successorPlanOf } from './network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
-import { placementOf, survivesOneCluster } from './placement.ts'
+import { survivesOneCluster } from './placement.ts'
 import type { Resharding } from './resharding-state.ts'
 import { type Course, planResharding } from './resharding.ts'
 import { placementKey, shardPlansOf, type ShardPlan } from './shard-plan.ts'
+import { deriveWanted, isWanted, type Wanted } from './wanted.ts'
 
 /** The desired network of a testnet, the next actions towards it, and its conditions. */
 export interface Plan {
@@ -80,16 +73,15 @@ export function planTestnet(
   // A pause is no idleness, and a successor in standby cannot commit.
   const observed = hasSuccessor(found) ? { ...found, idleMs: 0 } : found
   const ending = endingOf(desired, observed)
+  const wanted = deriveWanted(desired, observed, backend)
   const course =
-    ending === null
-      ? planCourse(desired, observed, backend)
-      : lastCourse(desired, observed, backend)
+    ending === null ? planCourse(desired, observed, wanted, backend) : lastCourse(observed, wanted)
   const { network, serving, resharding } = course
-  const sets = course.kept.flatMap((each) =>
-    each === network && resharding === null
-      ? shardPlansOf(desired, each)
-      : setsOf(desired, observed, each),
-  )
+  const sets = course.kept.flatMap((each) => {
+    const isCurrent = each === network && resharding === null
+    const ownParts = isCurrent ? undefined : wanted.outdated.get(each.generation)
+    return shardPlansOf(desired, each, ownParts ?? wanted.parts)
+  })
   const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
   const isChecked = backend === 'pods' && ending === null
   const cutCheck = isChecked ? planCutCheck(observed, serving.generation, staying) : null
@@ -121,47 +113,44 @@ function alone(network: NetworkPlan, serving = network): Course {
   return { network, serving, kept: [network], actions: [], resharding: null }
 }
 
-function nextGeneration({ generations, lastGeneration = 0 }: ObservedTestnet): number {
-  return Math.max(generations.at(-1)?.network.generation ?? 0, lastGeneration) + 1
-}
-
 /** The course of a testnet that is being taken down: only the network that its status names. */
-function lastCourse(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
+function lastCourse(observed: ObservedTestnet, wanted: Wanted): Course {
   const last = ledgersOf(observed.generations).at(0) ?? observed.generations.at(-1)
-  return alone(last?.network ?? networkPlanOf(desired, nextGeneration(observed), backend))
+  return alone(last?.network ?? wanted.fresh)
 }
 
-function planCourse(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
-  const generation = nextGeneration(observed)
+function planCourse(
+  desired: Testnet,
+  observed: ObservedTestnet,
+  wanted: Wanted,
+  backend: Backend,
+): Course {
+  const { generation } = wanted.fresh
   const ledgers = ledgersOf(observed.generations)
   // A genesis without sets beside a newer ledger is a late write of a former leader.
   const holder = ledgers.find(({ shards }) => shards.length > 0) ?? ledgers.at(0)
   if (generation === 1 && observed.origin !== undefined)
     return alone(seededPlanOf(desired, observed.origin.fundedShards, backend))
-  if (holder === undefined) return alone(networkPlanOf(desired, generation, backend))
+  if (holder === undefined) return alone(wanted.fresh)
   // It has no ledger to keep yet, and the edit may be what ends the wait.
-  if (
-    holder.ceremony !== undefined &&
-    observed.origin === undefined &&
-    !isWanted(desired, holder)
-  ) {
-    const made = ledgers.findLast((each) => isWanted(desired, each))
-    return alone(made?.network ?? networkPlanOf(desired, generation, backend))
+  if (holder.ceremony !== undefined && observed.origin === undefined && !isWanted(wanted, holder)) {
+    const made = ledgers.findLast((each) => isWanted(wanted, each))
+    return alone(made?.network ?? wanted.fresh)
   }
-  const situation = { desired, observed, holder, next: null }
+  const situation = { wanted, observed, holder, next: null }
   if (desired.spec.reshard !== 'Recreate') {
-    if (isWanted(desired, holder) || holder.ceremony !== undefined) return planResharding(situation)
+    if (isWanted(wanted, holder) || holder.ceremony !== undefined) return planResharding(situation)
     const from = { ...holder, accounts: accountsIn(holder) }
     return planResharding({
       ...situation,
       next: successorPlanOf(desired, generation, from, backend),
     })
   }
-  const target = recreationTarget(desired, holder, ledgers.at(-1) ?? holder)
+  const target = recreationTarget(wanted, holder, ledgers.at(-1) ?? holder)
   if (target === holder) return planResharding(situation)
   if (target !== null && isAllReady(target)) return alone(target.network)
   // Until the empty network is ready the edit can be taken back, so the ledger stays safe.
-  const network = target?.network ?? networkPlanOf(desired, generation, backend)
+  const network = target?.network ?? wanted.fresh
   const course = planResharding(situation)
   if (course.resharding === null)
     return { ...alone(network, course.serving), actions: course.actions }
@@ -174,25 +163,14 @@ function planCourse(desired: Testnet, observed: ObservedTestnet, backend: Backen
  * gone would be activated a second time.
  */
 function recreationTarget(
-  desired: Testnet,
+  wanted: Wanted,
   holder: ObservedGeneration,
   newest: ObservedGeneration,
 ): ObservedGeneration | null {
-  if (isWanted(desired, newest)) return newest
-  if (isAllReady(newest) || !isWanted(desired, holder)) return null
+  if (isWanted(wanted, newest)) return newest
+  if (isAllReady(newest) || !isWanted(wanted, holder)) return null
   const there = holder.shards.filter(({ isGoing = false }) => !isGoing)
-  return there.length === placementOf(desired).length ? holder : null
-}
-
-/** The sets of a generation that the Testnet may no longer describe. */
-function setsOf(
-  desired: Testnet,
-  observed: ObservedTestnet,
-  network: NetworkPlan,
-): readonly ShardPlan[] {
-  const found = findGeneration(observed, network)
-  if (found === undefined || isWanted(desired, found)) return shardPlansOf(desired, network)
-  return shardPlansOf(desired, network, placedPartsOf(desired, found))
+  return there.length === wanted.parts.length ? holder : null
 }
 
 function diskOf(observed: ObservedTestnet, network: NetworkPlan): DiskFactors {

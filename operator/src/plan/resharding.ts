@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
-import type { Testnet } from '../api/testnet.ts'
 import type { Action } from './action.ts'
 import { hasOutcome, isUnsettled, provedDrainOf, settled } from './drain.ts'
-import { isLiving, isWanted, shardsWithoutQuorum, succeeds } from './generations.ts'
+import { isLiving, shardsWithoutQuorum, succeeds } from './generations.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import {
@@ -17,6 +16,7 @@ import {
   standbyWait,
   startingState,
 } from './resharding-state.ts'
+import { isWanted, type Wanted } from './wanted.ts'
 
 /** Which generations stay, and what is done to hand the ledger from one to the next. */
 export interface Course {
@@ -31,7 +31,7 @@ export interface Course {
 
 /** What a resharding is planned from. */
 export interface Situation {
-  readonly desired: Testnet
+  readonly wanted: Wanted
   readonly observed: ObservedTestnet
   /** The generation that has the ledger. */
   readonly holder: ObservedGeneration
@@ -47,7 +47,7 @@ export interface Situation {
  * operators with different views only one succeeds.
  */
 export function planResharding(situation: Situation): Course {
-  const { desired, observed, holder, next } = situation
+  const { wanted, observed, holder, next } = situation
   const living = observed.generations.filter(isLiving)
   const predecessor = living.find((each) => succeeds(holder, each))
   // A successor that has served does not start again when it loses a quorum.
@@ -67,9 +67,9 @@ export function planResharding(situation: Situation): Course {
   const actions = drainRequests(holder, null)
   const alone = { network, serving: network, kept: [network], actions, resharding: null }
   if (next === null) return alone
-  const wanted = successors.findLast((each) => isWanted(desired, each))
+  const standby = successors.findLast((each) => isWanted(wanted, each))
   const course =
-    wanted === undefined ? planSuccessor(situation, next) : planStandby(situation, wanted)
+    standby === undefined ? planSuccessor(situation, next) : planStandby(situation, standby)
   return { ...course, actions: [...actions, ...course.actions] }
 }
 
@@ -147,7 +147,7 @@ function planStandby({ observed, holder }: Situation, successor: ObservedGenerat
 
 /** Plans a resharding whose attempt is recorded without an outcome. */
 function planAttempt(
-  { desired, observed, holder, next }: Situation,
+  { wanted, observed, holder, next }: Situation,
   successor: ObservedGeneration,
   record: AttemptRecord,
 ): Course {
@@ -164,7 +164,7 @@ function planAttempt(
     return shardsWithoutQuorum(successor).length > 0 ? course : { ...course, serving: network }
   }
   if (outcome !== null) return courseOfPair(pair, () => standbyState(pair, null), store(outcome))
-  if (record.state === 'running' && (next === null || !isWanted(desired, successor)))
+  if (record.state === 'running' && (next === null || !isWanted(wanted, successor)))
     return courseOfPair(pair, stateOf, store({ ...record, state: 'cancelling' }))
   const request = {
     attempt: record.attempt,
