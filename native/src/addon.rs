@@ -29,7 +29,7 @@ use kernel::{Kernel, Refusal};
 type Verifier = Box<dyn FnMut(&mut [u8], [u32; 4]) -> Result<u32, Refusal>>;
 
 /// A kernel with a cache of its own; nothing for an arithmetic that this processor cannot run.
-/// The numbers are those of node/src/host/signatures/addon-instance.ts.
+/// The numbers are those of node/src/host/crypto/addon-instance.ts.
 fn open(arithmetic: u32) -> Option<Verifier> {
     match arithmetic {
         0 => Some(verifier::<Dalek>()),

@@ -13,9 +13,13 @@ import { peerKeyOfSeed } from '../src/config/validator-keys.ts'
 import { AdmissionQueue } from '../src/runtime/batches/admission-queue.ts'
 import { type BatchCheck, BatchChecker } from '../src/runtime/batches/batch-checker.ts'
 import { createPeerSigner } from '../src/host/crypto/peer-signatures.ts'
-import { createSignaturePort, processClock, processHashes } from '../src/host/runtime-ports.ts'
-import { liveKernel } from '../src/host/signatures/kernel.ts'
-import { SignaturePool } from '../src/host/signatures/signature-pool.ts'
+import {
+  createSignaturePort,
+  processClock,
+  processHashes,
+} from '../src/host/validator/runtime-ports.ts'
+import { liveKernel } from '../src/host/crypto/kernel.ts'
+import { SignaturePool } from '../src/host/crypto/signature-pool.ts'
 import { type Cost, medianCostOf } from './median-cost.ts'
 
 /** CPU time for one transfer of a batch of 1,024, in microseconds. */

@@ -9,7 +9,7 @@ import {
   Random,
 } from '@shardnet/protocol/primitives'
 import { slotRangeOf, addressOf, encodeTransfer } from '@shardnet/protocol/wire'
-import { rowHashing } from '../src/host/row-hashing.ts'
+import { rowHashing } from '../src/host/crypto/row-hashing.ts'
 
 const SHARDS = 4
 const ACCOUNTS = 10_000

@@ -1,5 +1,5 @@
 /** Micro-benchmarks of the validator's parts, for `npm run bench`. */
-export { refuseMemoryFileSystem } from '../src/host/log/file-system-kind.ts'
+export { refuseMemoryFileSystem } from '../src/host/storage/file-system-kind.ts'
 export { measureBatchCosts } from './batch-costs.ts'
 export { measureBlockVotes } from './block-votes.ts'
 export { measureExecutionCost } from './execution-cost.ts'

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { domainHash, mustHold } from '@shardnet/protocol/primitives'
-import { WriteAheadLog } from '../src/host/log/write-ahead-log.ts'
+import { WriteAheadLog } from '../src/host/storage/write-ahead-log.ts'
 
 const GROUP_BYTES = 100_000
 const FOR_MS = 3_000

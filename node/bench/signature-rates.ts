@@ -2,13 +2,8 @@ import { createPublicKey, sign, verify } from 'node:crypto'
 import type { KeyObject } from 'node:crypto'
 import { must } from '@shardnet/protocol/primitives'
 import { privateKeyOfSeed } from '../src/config/validator-keys.ts'
-import type { KernelName } from '../src/host/signatures/kernel-instance.ts'
-import {
-  DALEK_KERNEL,
-  hasLanes,
-  liveKernel,
-  SignatureKernel,
-} from '../src/host/signatures/kernel.ts'
+import type { KernelName } from '../src/host/crypto/kernel-instance.ts'
+import { DALEK_KERNEL, hasLanes, liveKernel, SignatureKernel } from '../src/host/crypto/kernel.ts'
 import { ROW_WORDS } from '../src/runtime/signature-job.ts'
 import type { SignatureJob } from '../src/runtime/signature-job.ts'
 

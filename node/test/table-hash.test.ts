@@ -4,7 +4,7 @@ import type { KeyedHash } from '@shardnet/protocol/primitives'
 
 /** A query makes Node evaluate the module anew, as a start does. */
 async function hashesAt(start: number): Promise<number[]> {
-  const url = new URL(`../src/host/table-hash.ts?${start}`, import.meta.url)
+  const url = new URL(`../src/host/crypto/table-hash.ts?${start}`, import.meta.url)
   const { tableHash }: { tableHash: KeyedHash } = await import(url.href)
   return [0, 1].map((byte) =>
     tableHash.of(new DataView(new Uint8Array(32).fill(byte).buffer), 0, 32),

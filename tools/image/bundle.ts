@@ -10,7 +10,7 @@ import type { ImageFile } from './image-file.ts'
  */
 const ENTRIES = [
   'node/src/host/main.ts',
-  'node/src/host/signatures/signature-worker.ts',
+  'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'operator/src/main.ts',

@@ -15,7 +15,7 @@ export const PROGRAMS = [
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
   VALIDATOR,
-  'node/src/host/signatures/signature-worker.ts',
+  'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
 ] as const
 

@@ -9,7 +9,7 @@ const { fileURLToPath } = process.getBuiltinModule('node:url')
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8')
 const { crc32 } = process.getBuiltinModule('node:zlib')
 
-/** Where a validator says that it has executed a block (node/src/host/validator-metrics.ts). */
+/** Where a validator says that it has executed a block (validator-metrics.ts in node). */
 const WARM_CHANNEL = 'shardnet:executed'
 /** The command that only loads: its cache serves the others until they have their own. */
 const LOADING_COMMAND = 'prepare'

@@ -50,7 +50,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
       const paths = files.map(({ path }) => path)
       for (const path of [
         'app/node/src/host/main.js',
-        'app/node/src/host/signatures/signature-worker.js',
+        'app/node/src/host/crypto/signature-worker.js',
         'app/native/kernel.wasm',
         'app/node/src/host/live/page.html',
         'app/node/src/host/live/page.css',

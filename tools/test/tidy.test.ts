@@ -5,6 +5,7 @@ import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
 import {
   barrelProblems,
+  hostOrderProblems,
   independenceProblems,
   packageBoundaryProblems,
   packageOrderProblems,
@@ -40,6 +41,7 @@ describe('the project is tidy', () => {
   )
   const rules: Readonly<Record<string, () => readonly string[]>> = {
     'a package depends only on packages before it': () => packageOrderProblems(files, workspaces),
+    'a folder of the host imports only folders below it': () => hostOrderProblems(files),
     'no path leaves its package': () => packageBoundaryProblems(files),
     'audit, clients and the load engine stay independent': () => independenceProblems(files),
     'a part of the replica alone writes its fields': () => replicaPartProblems(files),
@@ -118,6 +120,20 @@ describe('the rules fire on planted sources', () => {
       file('load-generator/src/index.ts', "export * from './drivers/shardnet/a.ts'"),
     ]
     assert.equal(independenceProblems(planted).length, 2)
+  })
+
+  test('a host folder that imports its own level or a higher one, or has no level', () => {
+    const planted = [
+      file('node/src/host/chain/a.ts', "import './b.ts'\nimport '../storage/a.ts'"),
+      file('node/src/host/chain/b.ts', "import type { A } from '../rpc/a.ts'"),
+      file('node/src/host/storage/a.ts', "import '../network/a.ts'"),
+      file('node/src/host/loose.ts'),
+    ]
+    assert.deepEqual(hostOrderProblems(planted), [
+      'node/src/host/chain/b.ts: imports rpc, which is not below chain in HOST_LEVELS',
+      'node/src/host/storage/a.ts: imports network, which is not below storage in HOST_LEVELS',
+      'node/src/host/loose.ts: loose.ts is not in HOST_LEVELS',
+    ])
   })
 
   test('a path into another package, but not one within it', () => {

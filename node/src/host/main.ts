@@ -1,4 +1,4 @@
-import { exitCode, lastWordsOf } from './last-words.ts'
+import { exitCode, lastWordsOf } from './validator/last-words.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
        main.ts dense COUNT       run so many validators in one process, as a supervisor orders
@@ -43,7 +43,7 @@ process.on('unhandledRejection', die)
 try {
   const [first] = files
   if (command === 'run' && first !== undefined && files.length === 1) {
-    const { run } = await import('./run.ts')
+    const { run } = await import('./startup/run.ts')
     await run(first, stopped, die)
     process.exit(exitCode.ok)
   } else if (command === 'dense' && /^[1-9]\d*$/.test(files.join(' ')) && process.connected) {
@@ -51,17 +51,21 @@ try {
     await runDense(Number(first), stopped, die)
     process.exit(exitCode.ok)
   } else if (command === 'book' && first !== undefined && files.length === 1) {
-    const { smallBookOf } = await import('./small-book.ts')
+    const { smallBookOf } = await import('./startup/small-book.ts')
     process.stdout.write(await smallBookOf(first), () => process.exit(exitCode.ok))
   } else if (command === 'pod' && files.length === 0) {
-    const { runPod } = await import('./pod/run-pod.ts')
+    const { runPod } = await import('./startup/run-pod.ts')
     await runPod(stopped, die)
     process.exit(exitCode.ok)
   } else if (command === 'prepare' && files.length === 0) {
-    await Promise.all([import('./run.ts'), import('./dense/run-dense.ts'), import('./init.ts')])
+    await Promise.all([
+      import('./startup/run.ts'),
+      import('./dense/run-dense.ts'),
+      import('./storage/activate.ts'),
+    ])
     process.exit(exitCode.ok)
   } else if (command === 'init' && files.length > 0) {
-    const { initialise } = await import('./init.ts')
+    const { initialise } = await import('./storage/activate.ts')
     await initialise(files)
     process.exit(exitCode.ok)
   } else {

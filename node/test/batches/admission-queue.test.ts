@@ -14,8 +14,12 @@ import {
 import { peerKeyOfSeed, privateKeyOfSeed } from '../../src/config/validator-keys.ts'
 import type { AdmissionPorts } from '../../src/runtime/batches/admission-ports.ts'
 import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
-import { createSignaturePort, processClock, processHashes } from '../../src/host/runtime-ports.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
+import {
+  createSignaturePort,
+  processClock,
+  processHashes,
+} from '../../src/host/validator/runtime-ports.ts'
 
 const NETWORK_ID = domainHash('test/admission', Uint8Array.of(1))
 

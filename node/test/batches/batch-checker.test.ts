@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type BatchCheck, BatchChecker } from '../../src/runtime/batches/batch-checker.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
 import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'
 import { fixedBatchBody } from '../wire/support/transaction-vectors.ts'
 import { networkId as fixedNetworkId } from '../wire/support/fixed-testnet.ts'
 import { shardZeroRules } from '@shardnet/protocol/testing/wire'
 import { hashOfBytes, sha256 } from '@shardnet/protocol/primitives'
-import { createSignaturePort } from '../../src/host/runtime-ports.ts'
+import { createSignaturePort } from '../../src/host/validator/runtime-ports.ts'
 
 const formRules = shardZeroRules(fixedNetworkId)
 

@@ -13,8 +13,12 @@ import {
 import { AccountSigner } from '@shardnet/client'
 import { refusalNameOf } from '@shardnet/client/rpc'
 import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
-import { createSignaturePort, processClock, processHashes } from '../../src/host/runtime-ports.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
+import {
+  createSignaturePort,
+  processClock,
+  processHashes,
+} from '../../src/host/validator/runtime-ports.ts'
 
 const networkId = domainHash('test/owner', Uint8Array.of(1))
 const successor = { networkId: domainHash('test/owner', Uint8Array.of(2)), shards: 2 }

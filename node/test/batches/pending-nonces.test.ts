@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { Random } from '@shardnet/protocol/primitives'
 import { offsetOf } from '@shardnet/protocol/wire'
 import { PendingNonces } from '../../src/runtime/batches/pending-nonces.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const OFFSET = 3
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SignatureCheck } from '../../src/runtime/batches/signature-check.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
-import { createSignaturePort, processClock } from '../../src/host/runtime-ports.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
+import { createSignaturePort, processClock } from '../../src/host/validator/runtime-ports.ts'
 
 /** Transactions of a new connection. */
 function runOf(count: number) {

@@ -12,7 +12,7 @@ import * as fc from 'fast-check'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { arbitraries } from '@shardnet/protocol/testing/wire'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>
   must(fc.sample(arbitrary, { seed: 1, numRuns: 1 })[0], 'a sample')

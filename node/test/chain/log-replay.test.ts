@@ -7,7 +7,7 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { findAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { LogReplay } from '../../src/host/chain/log-replay.ts'
 import { Cluster } from '@shardnet/protocol/testing'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 test('a validator that restarts from a checkpoint serves the blocks below it too', () => {
   const cluster = new Cluster(4, 41)

@@ -13,7 +13,7 @@ import { Cluster } from '@shardnet/protocol/testing'
 import { Forge } from '@shardnet/protocol/testing'
 import { FaultyFiles } from '../log/faulty-files.ts'
 import { FOLDER, openLog } from '../log/open-log.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 test('a damaged old record is told once and ends nothing; what is whole is still served', async () => {
   const files = new FaultyFiles()

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import * as fc from 'fast-check'
 import { PositionTable } from '../../src/runtime/chain/position-table.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 /** They differ in one byte, wherever it is. */
 const HASHES = Array.from({ length: 160 }, (_, at) =>

@@ -30,7 +30,7 @@ import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { ReceiptCache } from '../../src/host/chain/receipt-cache.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'
 import { startOf } from '../snapshot/epoch-ends.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const NETWORK_ID = domainHash('test/receipts', Uint8Array.of(1))
 const SOME_HASH = domainHash('test/receipts', Uint8Array.of(2))

@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { Ledger, type HashRows } from '@shardnet/protocol/ledger'
 import { Random, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { chooseRowHashing, rowHashing } from '../../src/host/row-hashing.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { chooseRowHashing, rowHashing } from '../../src/host/crypto/row-hashing.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const MODERN = 'processor\t: 0\nflags\t\t: fpu sse2 avx avx2 bmi2 sha_ni\nbugs\t\t: none\n'
 const neverLoaded = (): HashRows => assert.fail('the add-on is missing')

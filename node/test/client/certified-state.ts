@@ -13,7 +13,7 @@ import {
   votePreimage,
 } from '@shardnet/protocol/wire'
 import { accountsOfShard } from '../../src/config/accounts.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 import { firstHeader } from '../wire/support/block-vectors.ts'
 import {
   ACCOUNTS_PER_SHARD,

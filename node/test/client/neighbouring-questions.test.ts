@@ -24,7 +24,7 @@ import { nativeTrustOf } from '../../src/client/bls.ts'
 import { CertifiedHeaders } from '../../src/host/chain/certified-headers.ts'
 import { proofLookups } from '../../src/host/rpc/proof-lookups.ts'
 import { checkSnapshot } from '../../src/host/snapshot/exported-file.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 import * as fixed from '../wire/support/fixed-testnet.ts'
 import { certify, ledgerOf } from './certified-state.ts'
 

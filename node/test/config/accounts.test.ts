@@ -19,7 +19,7 @@ import { accountSeed, accountSlot } from '@shardnet/client/genesis'
 import { ConfigError } from '../../src/config/problems.ts'
 import { hexOf, joinBytes } from '@shardnet/protocol/primitives'
 import { ownerOfSlot, addressOf } from '@shardnet/protocol/wire'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { SignatureKernel } from '../../src/host/crypto/kernel.ts'
 import { deriveKeys } from '../wire/support/fixed-testnet.ts'
 import { withFolder } from '../with-folder.ts'
 

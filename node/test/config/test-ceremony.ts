@@ -13,7 +13,7 @@ import { aggregateSignatures } from '../../src/config/bls.ts'
 import { registryHashOf, type RegistryEntry } from '../../src/config/ceremony.ts'
 import type { ValidatorKeys } from '../../src/config/validator-keys.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
-import { canonicalText } from '../../src/host/rpc/proof-lookups.ts'
+import { canonicalText } from '../../src/host/common/canonical-text.ts'
 
 /** The registry with these entries, in the order of ids. */
 export function registryWith(parameters: Genesis, entries: readonly RegistryEntry[]): Genesis {

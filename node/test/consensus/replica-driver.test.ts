@@ -4,7 +4,7 @@ import { Recovery, step, UNORDERED_BATCHES_MAX, type Replica } from '@shardnet/p
 import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
 import { Random, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { ReplicaDriver } from '../../src/runtime/consensus/replica-driver.ts'
-import { processClock, processHashes } from '../../src/host/runtime-ports.ts'
+import { processClock, processHashes } from '../../src/host/validator/runtime-ports.ts'
 
 function createVoter(): Replica {
   const random = new Random(1, 'keys')

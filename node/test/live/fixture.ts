@@ -1,8 +1,8 @@
 import { domainHash } from '@shardnet/protocol/primitives'
 import { resultCode } from '@shardnet/protocol/wire'
 import type { LiveStats, LiveExecution } from '../../src/host/live/live-stats.ts'
-import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
-import type { PeerAnswer } from '../../src/host/rpc/validator-api.ts'
+import type { LiveReading } from '../../src/host/live/live-reading.ts'
+import type { PeerAnswer } from '../../src/host/common/validator-status.ts'
 
 /**
  * A block of one batch with so many transactions of the result OK and so many STALE, the last ones.

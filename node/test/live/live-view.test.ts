@@ -4,7 +4,7 @@ import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import { decisionCode, outboxMessageKind, resultCode, type Seat } from '@shardnet/protocol/wire'
 import { BLOCK_ROWS_MAX, LiveStats, TRANSACTION_ROWS_MAX } from '../../src/host/live/live-stats.ts'
 import { liveView } from '../../src/host/live/live-view.ts'
-import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
+import type { LiveReading } from '../../src/host/live/live-reading.ts'
 import { executionOf, peerOf, readingOf } from './fixture.ts'
 
 interface Shown {

@@ -3,7 +3,7 @@ import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { freeBytesOf } from '../../src/host/log/disk-capacity.ts'
+import { freeBytesOf } from '../../src/host/storage/disk-capacity.ts'
 
 test('a folder has the free space of its file system, and one that is gone has none', () => {
   const { blocks, bsize } = statfsSync(tmpdir())

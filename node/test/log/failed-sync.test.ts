@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NEW_SEGMENT_NAME } from '@shardnet/protocol/log'
 import { hexOf } from '@shardnet/protocol/primitives'
-import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
+import { WriteAheadLog } from '../../src/host/storage/write-ahead-log.ts'
 import { diskError, FaultyFiles, LOSES_ALL, LOSES_CONTENT } from './faulty-files.ts'
 import { FOLDER, isLogError, NETWORK, openLog, recordOf, textsOf } from './open-log.ts'
 

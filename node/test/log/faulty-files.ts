@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import type { FilePort, OpenFile } from '../../src/host/log/file-port.ts'
+import type { FilePort, OpenFile } from '../../src/host/storage/file-port.ts'
 import { LogError } from '@shardnet/protocol/log'
 
 /** One call that changes the disk or makes a change durable. */

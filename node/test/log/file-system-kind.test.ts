@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { test } from 'node:test'
-import { fileSystemKindOf, refuseMemoryFileSystem } from '../../src/host/log/file-system-kind.ts'
+import {
+  fileSystemKindOf,
+  refuseMemoryFileSystem,
+} from '../../src/host/storage/file-system-kind.ts'
 import { isLogError } from './open-log.ts'
 
 test(

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { lockFolder } from '../../src/host/log/folder-lock.ts'
+import { lockFolder } from '../../src/host/storage/folder-lock.ts'
 import { isLogError } from './open-log.ts'
 import { withFolder } from '../with-folder.ts'
 
@@ -86,7 +86,7 @@ test('a lock of a process id that now belongs to another process, or of another 
 
 test('of many that find the same stale lock, exactly one gets the folder', async () => {
   // Copies of the module know as little of each other as processes do.
-  const module = new URL('../../src/host/log/folder-lock.ts', import.meta.url).href
+  const module = new URL('../../src/host/storage/folder-lock.ts', import.meta.url).href
   const rivals = await Promise.all(
     Array.from(
       { length: 12 },

@@ -1,4 +1,4 @@
-import { lockFolder } from '../../src/host/log/folder-lock.ts'
+import { lockFolder } from '../../src/host/storage/folder-lock.ts'
 import { LogError } from '@shardnet/protocol/log'
 
 // Started by folder-lock.test.ts: takes a lock, says so, and keeps it until it is killed, or gives

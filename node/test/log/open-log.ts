@@ -1,7 +1,7 @@
 import { LogError, type LogErrorCode } from '@shardnet/protocol/log'
 import { domainHash, type Hash, hexOf } from '@shardnet/protocol/primitives'
-import type { FilePort } from '../../src/host/log/file-port.ts'
-import { WriteAheadLog, type LogOptions } from '../../src/host/log/write-ahead-log.ts'
+import type { FilePort } from '../../src/host/storage/file-port.ts'
+import { WriteAheadLog, type LogOptions } from '../../src/host/storage/write-ahead-log.ts'
 
 export const NETWORK: Hash = domainHash('shardnet/test/v1')
 export const FOLDER = '/log'

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { recordBytes, placeOf } from '@shardnet/protocol/log'
 import { hexOf } from '@shardnet/protocol/primitives'
-import { WriteAheadLog, type GroupSynced } from '../../src/host/log/write-ahead-log.ts'
+import { WriteAheadLog, type GroupSynced } from '../../src/host/storage/write-ahead-log.ts'
 import { diskError, FaultyFiles, KEEPS_ALL, LOSES_ALL } from './faulty-files.ts'
 import { FOLDER, isLogError, NETWORK, openLog, recordOf, textsOf } from './open-log.ts'
 

@@ -23,11 +23,11 @@ import {
 import { nativeTrustOf } from '../../src/client/bls.ts'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
-import { ConfigurationFile } from '../../src/host/membership/configuration-file.ts'
+import { ConfigurationFile } from '../../src/host/storage/configuration-file.ts'
 import { Mover } from '../../src/host/membership/mover.ts'
 import { certify, ledgerOf } from '../client/certified-state.ts'
 import { genesis, keysOf, networkId } from '../wire/support/fixed-testnet.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const ledger = ledgerOf(0, 1)
 const IDS = [0, 1].flatMap((shard) => [0, 1, 2, 3].map((validator) => ({ shard, validator })))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { GCProfiler } from 'node:v8'
-import { BufferCollector } from '../../src/host/buffer-collector.ts'
+import { BufferCollector } from '../../src/host/validator/buffer-collector.ts'
 import { releaseBytes } from '../../src/runtime/release-bytes.ts'
 
 function scavengesIn(work: () => void): number {

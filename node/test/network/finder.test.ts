@@ -17,8 +17,12 @@ import { NodeConfig, type PeerAddress } from '../../src/config/node-config.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { nullLinkShaper } from '../../src/host/network/link-shaper.ts'
 import { PeerNetwork } from '../../src/host/network/peer-network.ts'
-import { createNetwork, type FramePorts, routeFrames } from '../../src/host/peer-frames.ts'
-import { routingOptionsOf } from '../../src/host/routing-options.ts'
+import {
+  createNetwork,
+  type FramePorts,
+  routeFrames,
+} from '../../src/host/validator/peer-frames.ts'
+import { routingOptionsOf } from '../../src/host/validator/routing-options.ts'
 import { fixedBundle } from '../wire/support/shard-vectors.ts'
 import { stopAfterTest, TestPeer } from './fixture.ts'
 

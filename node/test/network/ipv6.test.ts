@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { test } from 'node:test'
-import { wildcardOf } from '../../src/host/pod/pod-setup.ts'
+import { wildcardOf } from '../../src/host/startup/pod-setup.ts'
 import { committeesOf, TestPeer } from './fixture.ts'
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) =>

@@ -14,10 +14,10 @@ import {
   loadNodeSetup,
   shardSecretOf,
 } from '../../src/config/index.ts'
-import { addressesIn } from '../../src/host/pod/cluster-book.ts'
-import { mayBeActivated, ordinalOf, parsePodConfig } from '../../src/host/pod/pod-config.ts'
-import { setUpPod } from '../../src/host/pod/pod-setup.ts'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { addressesIn } from '../../src/host/startup/cluster-book.ts'
+import { mayBeActivated, ordinalOf, parsePodConfig } from '../../src/host/startup/pod-config.ts'
+import { setUpPod } from '../../src/host/startup/pod-setup.ts'
+import { SignatureKernel } from '../../src/host/crypto/kernel.ts'
 
 const SHAPE = { shards: 2, validatorsPerShard: 4 }
 const POD = {

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { initialise } from '../../src/host/init.ts'
+import { initialise } from '../../src/host/storage/activate.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
 import { type Status, until, untilStatus } from './until.ts'
 

@@ -14,7 +14,7 @@ import { formatAddressBook, type NodeConfigInput } from '../../src/config/node-c
 import { programFile } from '../../src/config/program-file.ts'
 import type { Secret } from '../../src/config/secret.ts'
 import { createRootSecret, saveValidatorKeys } from '../../src/config/validator-keys.ts'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { SignatureKernel } from '../../src/host/crypto/kernel.ts'
 
 const MAIN = programFile('node/src/host/main.ts')
 

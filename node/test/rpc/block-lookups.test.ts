@@ -6,7 +6,7 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { ChainReader } from '../../src/host/chain/chain-reader.ts'
 import { blockLookups } from '../../src/host/rpc/lookups.ts'
 import { startOf } from '../snapshot/epoch-ends.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 test('a final block is null before it is durable, pruned if it goes during the read, and may be damaged', async () => {
   const { header } = startOf(1).link

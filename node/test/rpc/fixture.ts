@@ -5,7 +5,7 @@ import { domainHash, hashOfBytes, hexOf, sha256, type Hash } from '@shardnet/pro
 import { catalogue, type NodeCatalogue } from '../../src/host/metrics/catalogue.ts'
 import { createMetrics, type Metrics } from '../../src/host/metrics/create-metrics.ts'
 import { LiveStats } from '../../src/host/live/live-stats.ts'
-import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
+import type { LiveReading } from '../../src/host/live/live-reading.ts'
 import { CommitteeCalls } from '../../src/host/rpc/committee-calls.ts'
 import { CommitRing, RING_RULES } from '../../src/host/rpc/commit-ring.ts'
 import { RpcServer, type RpcServerOptions } from '../../src/host/rpc/rpc-server.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FairQueue } from '../../src/host/shares/fair-queue.ts'
+import { FairQueue } from '../../src/host/common/fair-queue.ts'
 
 const RULES = { shareAt: () => 0.25, burstMs: 50 }
 

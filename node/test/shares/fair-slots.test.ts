@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ownerOf } from '../../src/host/shares/connection-limit.ts'
+import { ownerOf } from '../../src/host/common/connection-limit.ts'
 import { FairSlots } from '../../src/runtime/fair-slots.ts'
 
 interface Guest {

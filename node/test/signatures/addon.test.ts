@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { loadAddon } from '../../src/host/signatures/addon-instance.ts'
-import { chooseKernel, KERNEL_VARIABLE } from '../../src/host/signatures/kernel-choice.ts'
-import type { KernelName } from '../../src/host/signatures/kernel-instance.ts'
-import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel.ts'
-import { passesSelfTest, type TestedKernel } from '../../src/host/signatures/self-test.ts'
+import { loadAddon } from '../../src/host/crypto/addon-instance.ts'
+import { chooseKernel, KERNEL_VARIABLE } from '../../src/host/crypto/kernel-choice.ts'
+import type { KernelName } from '../../src/host/crypto/kernel-instance.ts'
+import { SignatureKernel, usableKernels } from '../../src/host/crypto/kernel.ts'
+import { passesSelfTest, type TestedKernel } from '../../src/host/crypto/self-test.ts'
 import { rowCount } from '../../src/runtime/signature-job.ts'
 
 const withAddon = { skip: process.platform !== 'linux' || process.arch !== 'x64' }
@@ -76,7 +76,7 @@ test('a build that is asked for is used or refused, never replaced', () => {
 })
 
 test('the environment forces WebAssembly, and so does a Node that refuses addons', () => {
-  const source = new URL('../../src/host/signatures/kernel.ts', import.meta.url).href
+  const source = new URL('../../src/host/crypto/kernel.ts', import.meta.url).href
   const program = `import(${JSON.stringify(source)}).then((k) => console.log(k.liveKernel().name))`
   const liveWith = (wanted: string, ...flags: readonly string[]): string => {
     const env = { ...process.env, [KERNEL_VARIABLE]: wanted }

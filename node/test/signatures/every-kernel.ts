@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel.ts'
+import { SignatureKernel, usableKernels } from '../../src/host/crypto/kernel.ts'
 import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 const kernels = usableKernels().map((name) => [name, SignatureKernel.loadUnguarded(name)] as const)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { KernelInstance } from '../../src/host/signatures/kernel-instance.ts'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
-import { LanesSwitch } from '../../src/host/signatures/lanes-switch.ts'
+import type { KernelInstance } from '../../src/host/crypto/kernel-instance.ts'
+import { SignatureKernel } from '../../src/host/crypto/kernel.ts'
+import { LanesSwitch } from '../../src/host/crypto/lanes-switch.ts'
 import type { SignatureJob } from '../../src/runtime/signature-job.ts'
 
 // Which calls reach dalek. `wrong-lanes.test.ts` has the real addon with real defects.

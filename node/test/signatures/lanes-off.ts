@@ -1,7 +1,7 @@
 // A process of its own, because nothing switches the lanes on again. Prints what the pool reports.
 import assert from 'node:assert/strict'
-import { processLanes } from '../../src/host/signatures/lanes-switch.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { processLanes } from '../../src/host/crypto/lanes-switch.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
 import { jobOf, signedRows } from './signed-rows.ts'
 
 const said: string[] = []

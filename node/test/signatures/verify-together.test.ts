@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Defect } from '@shardnet/protocol/primitives'
 import type { SignatureJob } from '../../src/runtime/signature-job.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
 import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, plainVerdicts, signedRows, tampered } from './signed-rows.ts'
 

@@ -1,8 +1,8 @@
 // Runs with the wrong addon: one worker finds the defect, and all threads must stop using the
 // lanes.
 import assert from 'node:assert/strict'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
-import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { SignatureKernel } from '../../src/host/crypto/kernel.ts'
+import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
 import { jobOf, plainVerdicts, signedRows } from './signed-rows.ts'
 import { CALLS_MAX, triggers } from './wrong-addon.ts'
 

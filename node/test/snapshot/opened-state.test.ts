@@ -9,7 +9,7 @@ import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { openState } from '../../src/host/chain/opened-state.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
 import { context, snapshotOf, startOf } from './epoch-ends.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 const parent = await mkdtemp(join(tmpdir(), 'shardnet-opened-'))
 after(() => rm(parent, { recursive: true, force: true }))

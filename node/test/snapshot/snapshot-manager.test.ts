@@ -6,15 +6,15 @@ import { Join, SNAPSHOT_HEAD_BYTES } from '@shardnet/protocol/snapshot'
 import { drainRound, EMPTY_BODY, type Drain, type Proposal } from '@shardnet/protocol/wire'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { openLog } from '../../src/host/chain/opened-chain.ts'
-import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
-import { SuccessorOffers } from '../../src/host/resharding/successor-offers.ts'
+import { WriteAheadLog } from '../../src/host/storage/write-ahead-log.ts'
+import { SuccessorOffers } from '../../src/host/snapshot/successor-offers.ts'
 import { Retention } from '../../src/host/snapshot/retention.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
 import { SnapshotManager } from '../../src/host/snapshot/snapshot-manager.ts'
 import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
 import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
-import { tableHash } from '../../src/host/table-hash.ts'
+import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
 async function managerOf({
   diskBytesMax = 2 ** 20,

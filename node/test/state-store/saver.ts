@@ -1,5 +1,5 @@
 import { domainHash } from '@shardnet/protocol/primitives'
-import { StateStore } from '../../src/host/state-store/state-store.ts'
+import { StateStore } from '../../src/host/storage/state-store.ts'
 
 // Started by state-store.test.ts: saves height after height, each with 50 entries that hold it,
 // until `kill -9`.

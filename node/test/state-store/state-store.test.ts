@@ -7,8 +7,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { StateStoreError, type StateEntry } from '@shardnet/protocol/ledger'
 import { bytesOfHex, hexOf, domainHash } from '@shardnet/protocol/primitives'
-import { StateFolderError } from '../../src/host/state-store/state-folder-error.ts'
-import { StateStore, type StoredState } from '../../src/host/state-store/state-store.ts'
+import { StateFolderError } from '../../src/host/storage/state-folder-error.ts'
+import { StateStore, type StoredState } from '../../src/host/storage/state-store.ts'
 import { withFolder } from '../with-folder.ts'
 
 const networkId = domainHash('shardnet/test/v1')

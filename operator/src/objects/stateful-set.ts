@@ -169,7 +169,7 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire
 }
 
 /**
- * What `main.ts pod` is told (node/src/host/pod/pod-config.ts); which of the set it is, it knows
+ * What `main.ts pod` is told (`@shardnet/node/pod`); which of the set it is, it knows
  * from its name.
  */
 function podConfigOf({ shard, network, storage, corsOrigins }: ShardPlan): PodConfig {

@@ -5,7 +5,7 @@ import { HoldOrder, LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts
 import type { HostPort } from '../../config/address.ts'
 import { problemsOf } from '../../config/problems.ts'
 import { hasToken } from '../../config/tokens.ts'
-import { limitConnections } from '../shares/connection-limit.ts'
+import { limitConnections } from '../common/connection-limit.ts'
 import { AdminError } from './admin-error.ts'
 import type { HoldStore } from './hold-store.ts'
 import type { LinkRuleStore } from './link-rule-store.ts'

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { joinEntries, type Ledger } from '@shardnet/protocol/ledger'
-import type { StateStore } from '../state-store/state-store.ts'
-import type { WriteAheadLog } from '../log/write-ahead-log.ts'
+import type { StateStore } from '../storage/state-store.ts'
+import type { WriteAheadLog } from '../storage/write-ahead-log.ts'
 import type { OpenedChain } from './opened-chain.ts'
 
 const PAUSE_MS = 5_000

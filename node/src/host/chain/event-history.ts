@@ -3,7 +3,7 @@ import type { StateEntry } from '@shardnet/protocol/ledger'
 import { must, decodeWith, ByteWriter, type Hash } from '@shardnet/protocol/primitives'
 import { type CommitEvent, readCommitEvent } from '@shardnet/protocol/wire'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
-import { entriesWithout } from '../state-store/packed-entries.ts'
+import { entriesWithout } from '../storage/packed-entries.ts'
 
 /**
  * First byte of the checkpoint entries that hold commit events; the ledger's own entries start with

@@ -4,9 +4,9 @@ import type { Roots } from '@shardnet/protocol/wire'
 import { balanceOf } from '@shardnet/client/genesis'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { releaseBytes } from '../../runtime/release-bytes.ts'
-import { InheritanceFiles, type Inherited } from '../resharding/inheritance-files.ts'
-import { tableHash } from '../table-hash.ts'
-import { ledgerParametersOf } from './ledger-parameters.ts'
+import { InheritanceFiles, type Inherited } from '../snapshot/inheritance-files.ts'
+import { tableHash } from '../crypto/table-hash.ts'
+import { ledgerParametersOf } from '../crypto/ledger-parameters.ts'
 
 /** The state at height 0: from the table of accounts, or from the predecessor. */
 export interface FirstState {

@@ -11,28 +11,28 @@ import { type DiskReserve, diskReserveOf } from '../../config/disk-budget.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
-import { dataFoldersOf } from '../data-folders.ts'
-import { freeBytesOf } from '../log/disk-capacity.ts'
-import { asLogError } from '../log/disk-error.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import { freeBytesOf } from '../storage/disk-capacity.ts'
+import { asLogError } from '../storage/disk-error.ts'
 import {
   WriteAheadLog,
   type GroupSynced,
   type LogOptions,
   type OpenedLog,
-} from '../log/write-ahead-log.ts'
+} from '../storage/write-ahead-log.ts'
 import { assignmentOf } from '../membership/mover.ts'
-import type { SharedWork } from '../process-resources.ts'
-import type { Inherited } from '../resharding/inheritance-files.ts'
-import { rowHashing } from '../row-hashing.ts'
+import type { SharedWork } from './shared-work.ts'
+import type { Inherited } from '../snapshot/inheritance-files.ts'
+import { rowHashing } from '../crypto/row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-manager.ts'
 import { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import { loadFundedState, loadInheritedState, NO_FIRST_STATE } from './first-state.ts'
-import { ledgerParametersOf } from './ledger-parameters.ts'
+import { ledgerParametersOf } from '../crypto/ledger-parameters.ts'
 import { LogReplay } from './log-replay.ts'
 import { openState, type OpenedState } from './opened-state.ts'
-import { tableHash } from '../table-hash.ts'
+import { tableHash } from '../crypto/table-hash.ts'
 
 /** A validator's data folder, read to its end. The blocks above the ledger's height come first. */
 export interface OpenedChain extends OpenedState {

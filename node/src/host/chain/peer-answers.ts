@@ -1,7 +1,7 @@
 import type { ServeRequest } from '@shardnet/protocol/consensus'
 import { LogError } from '@shardnet/protocol/log'
 import type { PeerMessage } from '@shardnet/protocol/wire'
-import { FairScheduler } from '../shares/fair-scheduler.ts'
+import { FairScheduler } from '../common/fair-scheduler.ts'
 import type { ChainReader } from './chain-reader.ts'
 
 /**

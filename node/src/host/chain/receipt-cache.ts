@@ -15,7 +15,7 @@ import {
   transactionKind,
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
-import { tableHash } from '../table-hash.ts'
+import { tableHash } from '../crypto/table-hash.ts'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { type BlockResults, type ResultHistory, TRANSACTIONS_MAX } from './result-history.ts'

@@ -1,7 +1,7 @@
 import type { BatchEffects, StateEntry } from '@shardnet/protocol/ledger'
 import { ByteReader, ByteWriter, type Hash } from '@shardnet/protocol/primitives'
 import { ADDRESS_BYTES, type Decision, EXECUTION_LAG_MAX } from '@shardnet/protocol/wire'
-import { entriesWithout } from '../state-store/packed-entries.ts'
+import { entriesWithout } from '../storage/packed-entries.ts'
 
 /**
  * First byte of the checkpoint entries that hold results; the ledger's own entries start with other

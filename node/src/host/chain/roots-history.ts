@@ -2,7 +2,7 @@ import type { ExecutedRoots } from '@shardnet/protocol/consensus'
 import type { StateEntry } from '@shardnet/protocol/ledger'
 import { ByteWriter, ByteReader } from '@shardnet/protocol/primitives'
 import { readRoots, writeRoots } from '@shardnet/protocol/wire'
-import { entriesWithout } from '../state-store/packed-entries.ts'
+import { entriesWithout } from '../storage/packed-entries.ts'
 
 /**
  * First byte of the checkpoint entry that holds the history; the ledger's own entries start with

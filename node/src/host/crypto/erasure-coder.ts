@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { type CoderPort, mustHold } from '@shardnet/protocol/primitives'
-import { compileKernel } from '../signatures/webassembly-instance.ts'
+import { compileKernel } from './webassembly-instance.ts'
 
 /** In the kernel, chunks lie a multiple of this apart. */
 const LANE_BYTES = 16

@@ -1,5 +1,5 @@
 import type { ProcessUse } from '../metrics/process-metrics.ts'
-import type { SignatureChecks } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../crypto/signature-pool.ts'
 
 /** Processor time in seconds. */
 interface Times {

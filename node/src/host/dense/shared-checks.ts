@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
 import type { CryptoVerifier } from '../crypto/crypto.ts'
 import type { SignatureJob } from '../../runtime/signature-job.ts'
-import type { SignaturePool } from '../signatures/signature-pool.ts'
+import type { SignaturePool } from '../crypto/signature-pool.ts'
 
 /** Maximum answers cached of each kind. Validators ask the same within a few blocks. */
 const ANSWERS_MAX = 4_096

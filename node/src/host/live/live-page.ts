@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { CachedValue } from '../shares/cached-value.ts'
-import type { LiveReading } from '../rpc/validator-api.ts'
+import { CachedValue } from '../common/cached-value.ts'
+import type { LiveReading } from './live-reading.ts'
 import { liveView } from './live-view.ts'
 
 interface Asset {

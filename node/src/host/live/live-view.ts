@@ -1,7 +1,7 @@
 import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/client/genesis'
 import { seatName } from '@shardnet/protocol/wire'
-import type { Json } from '../rpc/json.ts'
-import type { LiveReading } from '../rpc/validator-api.ts'
+import type { Json } from '../common/json.ts'
+import type { LiveReading } from './live-reading.ts'
 import { SECONDS_MAX, type LiveRecord, type Sample } from './live-stats.ts'
 
 /** Changes when a field changes its meaning or goes. */

@@ -15,7 +15,7 @@ import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import type { FinderHost } from '../network/finder-host.ts'
 import type { Purpose } from '../network/purpose.ts'
 import type { Transport } from '../network/transport.ts'
-import { ConfigurationFile } from './configuration-file.ts'
+import { ConfigurationFile } from '../storage/configuration-file.ts'
 import { assignmentOf, Mover, MOVER_TICK_MS, type SeatedShard } from './mover.ts'
 import { ProofFetcher } from './proof-fetcher.ts'
 

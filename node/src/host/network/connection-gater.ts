@@ -1,5 +1,5 @@
 import type { ConnectionGater, MessageStream, MultiaddrConnection, PeerId } from '@libp2p/interface'
-import { ownerOf } from '../shares/connection-limit.ts'
+import { ownerOf } from '../common/connection-limit.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { CommitteeDirectory } from './committee-directory.ts'
 

@@ -1,6 +1,6 @@
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
-import { FairScheduler } from '../shares/fair-scheduler.ts'
-import { ownerOf } from '../shares/connection-limit.ts'
+import { FairScheduler } from '../common/fair-scheduler.ts'
+import { ownerOf } from '../common/connection-limit.ts'
 import { hostOf } from './connection-gater.ts'
 
 /** CPU time that is charged for one handshake, as measured on a slow core. */

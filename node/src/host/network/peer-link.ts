@@ -1,5 +1,5 @@
 import type { Connection, Stream } from '@libp2p/interface'
-import { stackless } from '../stackless.ts'
+import { stackless } from '../common/stackless.ts'
 import { Backoff } from './backoff.ts'
 import { describeError } from './network-error.ts'
 import type { Member } from './committee-directory.ts'

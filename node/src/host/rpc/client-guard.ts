@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws'
-import type { FairScheduler } from '../shares/fair-scheduler.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 
 /** Why the server hung up. */
 export type DisconnectReason = 'slowReader' | 'protocol' | 'tooMany' | 'failed' | 'stopping'

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { ownerOf } from '../shares/connection-limit.ts'
+import { ownerOf } from '../common/connection-limit.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises'
 import { DATA_HEADERS } from '../../client/data-copy.ts'
 import { nullIfMissing } from '../../config/files.ts'
 import { hasToken } from '../../config/tokens.ts'
-import { dataFoldersOf } from '../data-folders.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
 
 /** Maximum duration of one download, since an open file keeps its disk space after it is pruned. */
 const STREAM_MS_MAX = 3_600_000

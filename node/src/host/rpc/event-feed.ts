@@ -1,5 +1,5 @@
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { FairScheduler } from '../shares/fair-scheduler.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { Unsubscribe, ValidatorApi } from './validator-api.ts'
 

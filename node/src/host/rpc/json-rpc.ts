@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { problemsOf } from '../../config/problems.ts'
-import type { Json } from './json.ts'
+import type { Json } from '../common/json.ts'
 import { parseRequest, REQUEST_DEPTH_MAX, REQUEST_VALUES_MAX } from './request-json.ts'
 
 /** Codes of JSON-RPC 2.0 and, from -32001 on, ours. */

@@ -15,9 +15,9 @@ import {
   transactionLengthAt,
   transactionTagOf,
 } from '@shardnet/protocol/wire'
-import type { FairScheduler } from '../shares/fair-scheduler.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 import type { CommitteeCalls } from './committee-calls.ts'
-import type { Json } from './json.ts'
+import type { Json } from '../common/json.ts'
 import { rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { PrunedError } from './pruned-error.ts'
 import type { RpcMeter } from './rpc-meter.ts'

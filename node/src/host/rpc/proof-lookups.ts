@@ -1,9 +1,9 @@
 import { type Ledger, writeAccountProof, writeCellProof } from '@shardnet/protocol/ledger'
-import { ByteWriter, hexOf } from '@shardnet/protocol/primitives'
 import { SEATS_PER_PAGE_MAX } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
 import { writeCertifiedHeader } from '@shardnet/protocol/wire'
 import type { CertifiedHeaders } from '../chain/certified-headers.ts'
+import { canonicalText } from '../common/canonical-text.ts'
 import type { Lookups } from './validator-api.ts'
 
 /** The answers for light clients. None waits, reads the disk or keeps anything. */
@@ -33,15 +33,4 @@ export function proofLookups(genesis: Genesis, ledger: Ledger, headers: Certifie
       commit: canonicalText(headers.newest, writeCertifiedHeader),
     }),
   } satisfies Partial<Lookups>
-}
-
-/** Canonical bytes as hexadecimal text; null for null. */
-export function canonicalText<T>(
-  value: T | null,
-  write: (writer: ByteWriter, value: T) => void,
-): string | null {
-  if (value === null) return null
-  const writer = new ByteWriter(1024)
-  write(writer, value)
-  return hexOf(writer.finish())
 }

@@ -7,7 +7,7 @@ import {
 } from '../../client/stream-protocol.ts'
 import { arenaOf, transactionLengthAt } from '@shardnet/protocol/wire'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { FairScheduler } from '../shares/fair-scheduler.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
 import { ReplyCollector } from './reply-collector.ts'
 import type { RpcMeter } from './rpc-meter.ts'

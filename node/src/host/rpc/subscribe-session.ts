@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import { subscriptionMethods, type Topic } from '@shardnet/client/rpc'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { FairScheduler } from '../shares/fair-scheduler.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { pruned, withParams } from './methods.ts'

@@ -1,31 +1,8 @@
 import type { ReadParams, RpcMethod, WrittenNotice, WrittenResult } from '@shardnet/client/rpc'
-import type { Configurations } from '@shardnet/protocol/membership'
-import type { Hash } from '@shardnet/protocol/primitives'
-import type { Seat } from '@shardnet/protocol/wire'
 import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
-import type { LiveRecord } from '../live/live-stats.ts'
-
-/** What never changes while a validator has one seat. */
-export interface ValidatorIdentity {
-  readonly networkId: Hash
-  /** Its place in the genesis, by which it is addressed. */
-  readonly id: Seat
-  /** With `validator`, the seat that it has. */
-  readonly shard: number
-  readonly validator: number
-  readonly shards: number
-  readonly validatorsPerShard: number
-  readonly softwareVersion: string
-}
-
-/** The state of the validator. `notReady` is for people, and `/readyz` is 503 with it. */
-export type ValidatorStatus = Readonly<
-  Omit<WrittenResult<'shardnet_status'>, keyof ValidatorIdentity>
->
-
-/** One other validator as this one sees it. */
-export type PeerAnswer = Readonly<WrittenResult<'shardnet_getPeers'>[number]>
+import type { ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
+import type { LiveReading } from '../live/live-reading.ts'
 
 /**
  * The methods that only read. They return a result that is in memory at once. For one that has to
@@ -70,25 +47,4 @@ export interface ValidatorApi {
   /** In order of height, without a gap. */
   subscribeCommits(listener: (notice: CommitNotice) => void): Unsubscribe
   subscribePrepared(listener: (notice: PreparedNotice) => void): Unsubscribe
-}
-
-/** Messages on their way from this shard to another one. */
-export interface OutboxReading {
-  readonly shard: number
-  readonly inFlight: number
-}
-
-/** Everything that the live page shows, as the validator knows it at one moment. */
-export interface LiveReading {
-  readonly identity: ValidatorIdentity
-  readonly status: ValidatorStatus
-  /** Wall clock, for people. */
-  readonly timeMs: number
-  /** Milliseconds without a block after which the shard counts as stalled. */
-  readonly stallAfterMs: number
-  readonly record: LiveRecord
-  readonly peers: readonly PeerAnswer[]
-  /** Absent without reconfiguration. */
-  readonly configurations?: Pick<Configurations, 'at' | 'idAt' | 'seatOf'> | undefined
-  readonly outboxes: readonly OutboxReading[]
 }

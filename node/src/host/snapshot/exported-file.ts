@@ -15,7 +15,7 @@ import type { GenesisTrust } from '@shardnet/client/proofs'
 import { nativeTrustOf } from '../../client/bls.ts'
 import { genesisProblems } from '../../config/genesis-checks.ts'
 import { type Genesis, GenesisDocument, networkIdOf } from '@shardnet/client/genesis'
-import { tableHash } from '../table-hash.ts'
+import { tableHash } from '../crypto/table-hash.ts'
 
 const MAGIC = asciiBytes('shardexp')
 const FORMAT = 1

@@ -7,9 +7,9 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import { readSnapshotHead, SnapshotError } from '@shardnet/protocol/snapshot'
 import type { ConfigurationProof } from '@shardnet/protocol/wire'
 import type { Genesis } from '@shardnet/client/genesis'
-import { dataFoldersOf } from '../data-folders.ts'
-import { realFiles } from '../log/real-files.ts'
-import { ConfigurationFile } from '../membership/configuration-file.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import { realFiles } from '../storage/real-files.ts'
+import { ConfigurationFile } from '../storage/configuration-file.ts'
 import {
   checkSnapshot,
   encodeExportHead,

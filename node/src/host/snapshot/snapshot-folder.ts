@@ -1,8 +1,8 @@
 import { basename, join } from 'node:path'
 import { must } from '@shardnet/protocol/primitives'
-import type { FilePort, OpenFile } from '../log/file-port.ts'
-import { realFiles } from '../log/real-files.ts'
-import { removeIfThere } from '../log/replace-file.ts'
+import type { FilePort, OpenFile } from '../storage/file-port.ts'
+import { realFiles } from '../storage/real-files.ts'
+import { removeIfThere } from '../storage/replace-file.ts'
 import type { DiskStep, SnapshotFile } from './retention.ts'
 
 const TEMPORARY_NAME = 'new'

@@ -26,8 +26,8 @@ import { accountsOfShard } from '../../../src/config/accounts.ts'
 import { createGenesis, type GenesisOptions } from '../../../src/config/genesis.ts'
 import { ownerSeedOf } from '../../../src/config/validator-keys.ts'
 import { createPeerSigner } from '../../../src/host/crypto/peer-signatures.ts'
-import { canonicalText } from '../../../src/host/rpc/proof-lookups.ts'
-import { tableHash } from '../../../src/host/table-hash.ts'
+import { canonicalText } from '../../../src/host/common/canonical-text.ts'
+import { tableHash } from '../../../src/host/crypto/table-hash.ts'
 import { startOf } from '../../snapshot/epoch-ends.ts'
 import {
   ACCOUNTS_PER_SHARD,

@@ -15,7 +15,7 @@ import {
 import { CertifiedHeaders } from '../../../src/host/chain/certified-headers.ts'
 import { DecisionCache } from '../../../src/host/chain/decision-cache.ts'
 import { executeFinal } from '../../../src/runtime/chain/final-block.ts'
-import { drainView } from '../../../src/host/resharding/drain-status.ts'
+import { drainView } from '../../../src/host/rpc/drain-status.ts'
 import { CommitRing, RING_RULES } from '../../../src/host/rpc/commit-ring.ts'
 import { stateLookups } from '../../../src/host/rpc/lookups.ts'
 import { proofLookups } from '../../../src/host/rpc/proof-lookups.ts'

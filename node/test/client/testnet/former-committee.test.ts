@@ -4,7 +4,7 @@ import type { CallOptions, Testnet } from '@shardnet/client'
 import { must } from '@shardnet/protocol/primitives'
 import { type BlockHeader, writeCertifiedHeader } from '@shardnet/protocol/wire'
 import { BlsVerifier } from '../../../src/config/bls.ts'
-import { canonicalText } from '../../../src/host/rpc/proof-lookups.ts'
+import { canonicalText } from '../../../src/host/common/canonical-text.ts'
 import { certify } from '../certified-state.ts'
 import { BALANCE, DEAD, FakeNetwork, genesisOf, PATIENT } from './fake-network.ts'
 

@@ -1,0 +1,20 @@
+/**
+ * The parts of the host that need no process, real disk or network. The simulator runs them beside
+ * the runtime, and the audit's tests use them too.
+ */
+
+export { LogReplay } from './chain/log-replay.ts'
+export { RelayPusher } from './chain/relay-pusher.ts'
+export { RootsHistory } from './chain/roots-history.ts'
+export { createCrypto, createCryptoVerifier } from './crypto/crypto.ts'
+export { erasureCoder } from './crypto/erasure-coder.ts'
+export { WriteAheadLog } from './storage/write-ahead-log.ts'
+export { assignmentOf, Mover, MOVER_TICK_MS } from './membership/mover.ts'
+export { FOREIGN_LIMITS } from './network/foreign-link-slots.ts'
+export { SuccessorOffers } from './snapshot/successor-offers.ts'
+export { REQUEST_DEPTH_MAX } from './rpc/request-json.ts'
+export { tableHash } from './crypto/table-hash.ts'
+export { stateSourcesOf } from './chain/state-sources.ts'
+export { DISK_TICK_MS, DiskGuard } from './snapshot/disk-guard.ts'
+export { Retention, type DiskStep } from './snapshot/retention.ts'
+export { encodeExportHead } from './snapshot/exported-file.ts'

@@ -1,0 +1,58 @@
+import { CONFIGURATIONS_PER_PAGE_MAX, type WrittenResult } from '@shardnet/client/rpc'
+import type { Configurations } from '@shardnet/protocol/membership'
+import { bytesOfHex, decodeWith } from '@shardnet/protocol/primitives'
+import {
+  configurationHashOf,
+  readCertifiedHeader,
+  writeCertifiedHeader,
+} from '@shardnet/protocol/wire'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { canonicalText } from '../common/canonical-text.ts'
+import type { ValidatorStatus } from '../common/validator-status.ts'
+import { assignmentOf } from '../membership/mover.ts'
+
+type ServedChain = Pick<Configurations, 'newest' | 'at' | 'proofOf'>
+
+/** The predecessor's configurations, from their proofs in `inherited.json`. */
+export function inheritedChainOf(proofs: readonly string[] = []): ServedChain {
+  const proofOf = (number: number) => {
+    const text = proofs[number - 1]
+    if (text === undefined) return null
+    const decoded = decodeWith(bytesOfHex(text), readCertifiedHeader)
+    return decoded.kind === 'malformed' ? null : decoded.value
+  }
+  const at = (number: number) => proofOf(number)?.header.executed.roots.next ?? null
+  return { newest: proofs.length, proofOf, at }
+}
+
+/** The answer to `shardnet_getConfigurations`; `chain` is absent without reconfiguration. */
+export function configurationPageOf(
+  chain: ServedChain | undefined,
+  from: number,
+): WrittenResult<'shardnet_getConfigurations'> {
+  const numbers = Array.from({ length: CONFIGURATIONS_PER_PAGE_MAX }, (_, at) => from + at)
+  const configurations = numbers.flatMap((number) => {
+    const configuration = chain?.at(number)
+    const proof = canonicalText(chain?.proofOf(number) ?? null, writeCertifiedHeader)
+    if (!configuration || proof === null) return []
+    return [{ ...configuration, hash: configurationHashOf(configuration), proof }]
+  })
+  return { newest: chain?.newest ?? 0, configurations }
+}
+
+/** The fields of `shardnet_status` about configurations. */
+export function configurationStatusOf(
+  chain: Pick<OpenedChain, 'replica' | 'index' | 'ledger'>,
+): Pick<ValidatorStatus, 'configuration' | 'reconfiguration'> {
+  const { configurations } = chain.replica.parameters
+  if (configurations === undefined) return { configuration: 0, reconfiguration: null }
+  const progress = chain.ledger.drawProgress()
+  return {
+    configuration: assignmentOf(chain).configuration,
+    reconfiguration: {
+      newest: configurations.newest,
+      isDrawing: progress?.kind === 'drawing',
+      waitsFor: progress?.kind === 'applying' ? progress.waitsFor : [],
+    },
+  }
+}

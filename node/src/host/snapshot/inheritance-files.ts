@@ -1,0 +1,223 @@
+import { basename, dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { crc32 } from 'node:zlib'
+import { z } from 'zod'
+import type { Ledger } from '@shardnet/protocol/ledger'
+import { LogError } from '@shardnet/protocol/log'
+import { ByteReader, ByteWriter, type Hash, must } from '@shardnet/protocol/primitives'
+import {
+  inheritLedger,
+  ledgerOfCut,
+  SnapshotError,
+  type InheritedFiles,
+} from '@shardnet/protocol/snapshot'
+import { decodeMembershipFile, encodeMembershipFile } from '@shardnet/protocol/membership'
+import {
+  type ConfigurationProof,
+  type EpochLink,
+  readEpochLink,
+  writeCertifiedHeader,
+  writeEpochLink,
+} from '@shardnet/protocol/wire'
+import { nativeTrustOf } from '../../client/bls.ts'
+import { hash, whole } from '@shardnet/client/rpc'
+import type { Genesis } from '@shardnet/client/genesis'
+import { originFileOf } from '../../config/node-config.ts'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import {
+  ConfigError,
+  parseJson,
+  parseWith,
+  type Problem,
+  describeValue,
+} from '../../config/problems.ts'
+import { ledgerParametersOf } from '../crypto/ledger-parameters.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import { loadDataFile, saveDataFile } from '../storage/data-file.ts'
+import { asLogError } from '../storage/disk-error.ts'
+import { realFiles } from '../storage/real-files.ts'
+import { removeIfThere } from '../storage/replace-file.ts'
+import { canonicalText } from '../common/canonical-text.ts'
+import { tableHash } from '../crypto/table-hash.ts'
+import { readOrigin } from './origin.ts'
+
+const CHECKSUM_BYTES = 4
+
+const root = hash.transform((text) => text as Hash)
+const bytesText = z.string().regex(/^[0-9a-f]+$/)
+const Inherited = z.strictObject({
+  format: z.literal(1),
+  /** A network that begins with snapshots has attempt 0, and no decision. */
+  attempt: whole,
+  /** The predecessor's epoch link, by which clients verify the succession. */
+  decision: bytesText.nullable(),
+  /** The proofs of the predecessor's configurations, which say who may sign that link. */
+  configurations: z.array(bytesText).default([]),
+  roots: z.strictObject({ state: root, outbox: root, result: root }),
+  accounts: whole,
+  cells: whole,
+  balance: z.string().regex(/^\d+$/),
+})
+/** `inherited.json`: the state at height 0, whose roots every later start needs for its log. */
+export type Inherited = z.output<typeof Inherited>
+
+/** What {@link Inheritance} and `inheritLedger` work with. */
+export function inheritanceContextOf(setup: NodeSetup, predecessor: Genesis) {
+  const parameters = ledgerParametersOf(setup)
+  return { parameters, predecessor: nativeTrustOf(predecessor), checksum: crc32 }
+}
+
+/** The ledger at height 0, with what `inherited.json` says of it. */
+interface Loaded {
+  readonly ledger: Ledger
+  readonly inherited: Inherited
+}
+
+/** Checks that a predecessor has epochs, and the same seed and funded accounts as this genesis. */
+export function checkPredecessor(predecessor: Genesis, { config, genesis }: NodeSetup): void {
+  const problems: Problem[] = (['seed', 'accounts'] as const)
+    .filter((field) => !isDeepStrictEqual(genesis[field], predecessor[field]))
+    .map((field) => ({
+      path: field,
+      expected: `${JSON.stringify(predecessor[field])}, as in the predecessor's genesis`,
+      got: JSON.stringify(genesis[field]),
+    }))
+  if (predecessor.protocol.epochBlocks === 0) {
+    const expected = 'a network with epochs, because a successor begins with its snapshots'
+    problems.push({ path: 'predecessor', expected, got: describeValue(genesis.predecessor) })
+  }
+  if (problems.length > 0) throw new ConfigError(config.genesisFile, problems)
+}
+
+/**
+ * The two files of a successor's validator that inherits: all that it fetched, which stays until a
+ * snapshot of its own network is durable, and `inherited.json`, which stays for good. A network
+ * that begins with snapshots fetches nothing, and only reads its `originDirectory`. Only the holder
+ * of the log's lock may use it. Methods throw a LogError when the file system fails.
+ */
+export class InheritanceFiles {
+  readonly #setup: NodeSetup
+  readonly #fetched: string
+  readonly #summary: string
+
+  constructor(setup: NodeSetup) {
+    const folders = dataFoldersOf(setup.config.dataDirectory)
+    this.#setup = setup
+    this.#fetched = folders.inheritance
+    this.#summary = folders.inherited
+  }
+
+  /** Saves what was fetched from the predecessor. Afterwards no start needs the predecessor. */
+  saveFetched(
+    predecessor: Genesis,
+    { decision, snapshots }: InheritedFiles,
+    configurations: readonly ConfigurationProof[] = [],
+  ): Promise<void> {
+    const genesis = Buffer.from(JSON.stringify(predecessor))
+    const length = snapshots.reduce((sum, bytes) => sum + bytes.length, genesis.length)
+    const writer = new ByteWriter(length + 65_536).u32(0).sized(genesis)
+    writer.sized(encodeMembershipFile({ configurations, link: null }, crc32))
+    writeEpochLink(writer, decision)
+    for (const bytes of snapshots) writer.sized(bytes)
+    const bytes = writer.finish()
+    new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, crc32(bytes.subarray(CHECKSUM_BYTES)))
+    return saveDataFile(this.#fetched, bytes)
+  }
+
+  async removeFetched(): Promise<void> {
+    await removeIfThere(realFiles, dirname(this.#fetched), basename(this.#fetched)).catch(
+      (error: unknown) => Promise.reject(asLogError(error, this.#fetched)),
+    )
+  }
+
+  /**
+   * Null for a validator that has not inherited.
+   * @throws ConfigError when the file is not what a validator writes.
+   */
+  async loadSummary(): Promise<Inherited | null> {
+    const bytes = await loadDataFile(this.#summary)
+    return bytes && parseWith(this.#summary, Inherited, parseJson(this.#summary, String(bytes)))
+  }
+
+  /**
+   * The ledger at height 0, once `inherited.json` is durable. Null when nothing was fetched, or the
+   * file has rotted: it is fetched again then.
+   */
+  async loadLedger(warn: (sentence: string) => void): Promise<Loaded | null> {
+    const { snapshots } = this.#setup.genesis
+    const loaded = await (snapshots ? this.#loadOrigin(snapshots, warn) : this.#loadFetched(warn))
+    if (loaded === null) return null
+    const known = await this.loadSummary()
+    if (known === null)
+      await saveDataFile(this.#summary, Buffer.from(`${JSON.stringify(loaded.inherited)}\n`))
+    else if (known.roots.state !== loaded.inherited.roots.state)
+      throw new LogError('damaged', `${this.#summary}: the predecessor left another state.`)
+    return loaded
+  }
+
+  /** Null when a file is missing or wrong: the committee may have the state. */
+  async #loadOrigin(blocks: readonly string[], warn: (sentence: string) => void) {
+    const { config, genesis } = this.#setup
+    const directory = must(config.originDirectory, 'a genesis with snapshots has their folder')
+    try {
+      const read = blocks.map((_, shard) => loadDataFile(originFileOf(directory, shard)))
+      const files = (await Promise.all(read)).filter((bytes) => bytes !== null)
+      if (files.length < blocks.length) throw new SnapshotError('damaged', 'a snapshot is missing')
+      const origin = readOrigin(files, genesis.predecessor as Hash)
+      if (!isDeepStrictEqual(origin.cut.blocks, blocks))
+        throw new SnapshotError('unproved', 'the genesis names other snapshots')
+      checkPredecessor(origin.genesis, this.#setup)
+      const context = inheritanceContextOf(this.#setup, origin.genesis)
+      return loadedOf(ledgerOfCut(origin.cut, context, tableHash), null)
+    } catch (error) {
+      if (!(error instanceof SnapshotError)) throw error
+      warn(`${directory} is not used: ${error.message}`)
+      return null
+    }
+  }
+
+  async #loadFetched(warn: (sentence: string) => void): Promise<Loaded | null> {
+    const bytes = await loadDataFile(this.#fetched)
+    if (bytes === null) return null
+    const rest = bytes.subarray(CHECKSUM_BYTES)
+    if (rest.length > 0 && bytes.readUInt32BE(0) === crc32(rest))
+      return this.#inherit(new ByteReader(rest))
+    warn(`thrown away: ${this.#fetched} has another checksum`)
+    await this.removeFetched()
+    return null
+  }
+
+  #inherit(reader: ByteReader): Loaded {
+    // Checked against the network id when it was fetched, and by the checksum since.
+    const predecessor = JSON.parse(new TextDecoder().decode(reader.sized(reader.left))) as Genesis
+    const { configurations } = decodeMembershipFile(reader.sized(reader.left), crc32)
+    const decision = readEpochLink(reader)
+    const snapshots: Uint8Array[] = []
+    while (reader.left > 0) snapshots.push(reader.sized(reader.left))
+    try {
+      const context = inheritanceContextOf(this.#setup, predecessor)
+      for (const proof of configurations) context.predecessor.configurations.add(proof)
+      const ledger = inheritLedger({ decision, snapshots }, context, tableHash)
+      return loadedOf(ledger, decision, configurations)
+    } catch (error) {
+      if (!(error instanceof SnapshotError)) throw error
+      throw new LogError('damaged', `${this.#fetched}: ${error.message}.`, { cause: error })
+    }
+  }
+}
+
+function loadedOf(
+  ledger: Ledger,
+  link: EpochLink | null,
+  proofs: readonly ConfigurationProof[] = [],
+): Loaded {
+  const attempt = link?.header.executed.roots.drain?.attempt ?? 0
+  const decision = canonicalText(link, writeEpochLink)
+  const configurations = proofs.flatMap((one) => canonicalText(one, writeCertifiedHeader) ?? [])
+  const { roots, accountCount: accounts, cellCount: cells } = ledger
+  const balance = String(ledger.supplyParts().balances)
+  return {
+    ledger,
+    inherited: { format: 1, attempt, decision, configurations, roots, accounts, cells, balance },
+  }
+}

@@ -1,0 +1,166 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Genesis, networkIdOf } from '@shardnet/client/genesis'
+import { asciiBytes, hexOf } from '@shardnet/protocol/primitives'
+import { seatName } from '@shardnet/protocol/wire'
+import {
+  type CeremonyReport,
+  REGISTRY_REFUSALS,
+  type RegistryRefusal,
+} from '../../client/ceremony-report.ts'
+import {
+  ceremonyIdOf,
+  createEntry,
+  entryPreimage,
+  registryHashOf,
+  unprovenIdsOf,
+} from '../../config/ceremony.ts'
+import { readText, writeFileDurably } from '../../config/files.ts'
+import type { NodeConfig } from '../../config/node-config.ts'
+import { ConfigError } from '../../config/problems.ts'
+import {
+  createValidatorKeys,
+  loadValidatorKeys,
+  saveValidatorKeys,
+  type ValidatorKeys,
+} from '../../config/validator-keys.ts'
+import { createCrypto } from '../crypto/crypto.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import { activate } from '../storage/activate.ts'
+import { Validator, type ValidatorContext } from '../validator/validator.ts'
+import { loadDrawProof, loadRootSetup } from './root-group.ts'
+
+/**
+ * One validator in a genesis ceremony. All that it must remember is in the folder `ceremony`
+ * before anybody hears of it, so a new process goes on where a killed one was.
+ */
+export class Participant {
+  readonly #config: NodeConfig
+  readonly #context: ValidatorContext
+  readonly #keys: ValidatorKeys
+  #accepted: string | null = null
+  #shown: Omit<CeremonyReport, 'registry' | 'proof'> | null = null
+  #proof: string | null = null
+  #root: Validator | null = null
+
+  private constructor(config: NodeConfig, context: ValidatorContext, keys: ValidatorKeys) {
+    this.#config = config
+    this.#context = context
+    this.#keys = keys
+  }
+
+  /** Makes the validator's keys, unless its disk has them. */
+  static async open(config: NodeConfig, context: ValidatorContext): Promise<Participant> {
+    const { keyFile, registryFile } = ceremonyFilesOf(config)
+    if (!existsSync(keyFile)) await saveValidatorKeys(keyFile, createValidatorKeys(config))
+    const participant = new Participant(config, context, await loadValidatorKeys(keyFile))
+    if (existsSync(registryFile)) participant.#accepted = await readText(registryFile)
+    return participant
+  }
+
+  /** What the validator tells the coordinator; null until it was shown a draft. */
+  get report(): CeremonyReport | null {
+    return this.#shown && { ...this.#shown, registry: this.#accepted, proof: this.#proof }
+  }
+
+  /** Answers parameters with an entry, and a registry by taking part or with a refusal. */
+  async onDraft(draft: Genesis): Promise<void> {
+    const isRegistry = draft.committees.length > 0
+    const refusal = isRegistry ? this.#check(draft) : null
+    const entry = createEntry(draft, this.#keys)
+    const ceremonyId = ceremonyIdOf(draft)
+    const signed = entryPreimage(ceremonyId, this.#config, entry)
+    const peerSignature = hexOf(createCrypto(this.#keys).signPeer(signed))
+    this.#shown = { ceremonyId, entry, peerSignature, refusal }
+    const { logger } = this.#context
+    if (refusal !== null) logger.error(`it refuses the registry: ${REGISTRY_REFUSALS[refusal]}`)
+    else if (isRegistry) await this.#accept(draft)
+    else logger.info({ peerKey: entry.peerKey }, 'it has its keys, and waits for the registry')
+  }
+
+  /** Leaves the root group once that has drawn: the others get the proof with the genesis. */
+  async lookForDraw(): Promise<void> {
+    if (this.#accepted === null || this.#proof !== null) return
+    this.#proof = await loadDrawProof(ceremonyFilesOf(this.#config).rootOf(this.#accepted))
+    if (this.#proof === null) return
+    this.#context.logger.info('the root group has drawn the seats')
+    await this.leaveRootGroup()
+  }
+
+  /**
+   * Activates the validator in a verified genesis, and only then gives it its key file: so it is
+   * never activated again after it could vote. If the genesis lacks its keys, it gets neither.
+   * @throws ConfigError when the genesis is of another registry than the accepted one.
+   */
+  async onGenesis(genesis: Genesis): Promise<void> {
+    const config = this.#config
+    if (this.#isSecond(genesis)) {
+      const expected = `those of registry ${this.#accepted}, the only one that validator ${seatName(config)} accepts`
+      const got = `a second registry, ${registryHashOf(genesis)}`
+      throw new ConfigError(config.genesisFile, [{ path: 'committees', expected, got }])
+    }
+    if (!this.#isIn(genesis))
+      return this.#context.logger.warn(
+        `it is not in the genesis: ${REGISTRY_REFUSALS.entryReplaced}`,
+      )
+    await activate({ config, genesis, networkId: networkIdOf(genesis) })
+    await saveValidatorKeys(config.keyFile, this.#keys)
+  }
+
+  async leaveRootGroup(): Promise<void> {
+    await this.#root?.stop()
+    this.#root = null
+  }
+
+  #check(registry: Genesis): RegistryRefusal | null {
+    if (this.#isSecond(registry)) return 'secondRegistry'
+    if (!this.#isIn(registry)) return 'entryReplaced'
+    return unprovenIdsOf(registry).length > 0 ? 'possessionUnproven' : null
+  }
+
+  /**
+   * Whether it has accepted another registry. With a draw for each of two, the coordinator could
+   * choose between them.
+   */
+  #isSecond(registry: Genesis): boolean {
+    return this.#accepted !== null && this.#accepted !== registryHashOf(registry)
+  }
+
+  #isIn({ committees }: Genesis): boolean {
+    const entry = committees[this.#config.shard]?.members[this.#config.validator]
+    return entry?.blsKey === this.#keys.blsKey && entry.peerKey === this.#keys.peerKey
+  }
+
+  async #accept(registry: Genesis): Promise<void> {
+    const { rootOf, registryFile } = ceremonyFilesOf(this.#config)
+    const hash = registryHashOf(registry)
+    const setup = await loadRootSetup(
+      registry,
+      { ...this.#config, dataDirectory: rootOf(hash) },
+      this.#keys,
+    )
+    if (this.#accepted === null) {
+      if (setup !== null) await activate(setup)
+      await writeFileDurably(registryFile, asciiBytes(hash))
+      this.#accepted = hash
+      this.#context.logger.info({ hash, isInRootGroup: setup !== null }, 'registry accepted')
+    }
+    await this.lookForDraw()
+    if (setup === null || this.#root !== null || this.#proof !== null) return
+    const logger = this.#context.logger.child({ rootSeat: setup.config.validator })
+    const validator = await Validator.open(setup, { ...this.#context, logger })
+    await validator.start(async () => {})
+    this.#root = validator
+  }
+}
+
+/** What a validator keeps of its ceremony. */
+export function ceremonyFilesOf({ dataDirectory }: NodeConfig) {
+  const { ceremony } = dataFoldersOf(dataDirectory)
+  return {
+    keyFile: join(ceremony, 'validator.key'),
+    registryFile: join(ceremony, 'registry'),
+    // By registry: a process may be killed between its activation there and its acceptance.
+    rootOf: (registryHash: string) => join(ceremony, registryHash),
+  }
+}

@@ -1,0 +1,136 @@
+import { decodeWith } from '@shardnet/protocol/primitives'
+import { type Forwarded, isFinderFrame, isForwardFrame } from '@shardnet/protocol/routing'
+import {
+  kindOfFrame,
+  readPeerMessage,
+  type ImportBundle,
+  type PeerMessage,
+  type Seat,
+} from '@shardnet/protocol/wire'
+import { registryOf } from '@shardnet/client/genesis'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { HeldFrames } from './held-frames.ts'
+import type { Membership } from '../membership/membership.ts'
+import { FinderHost } from '../network/finder-host.ts'
+import type { LinkShaper } from '../network/link-shaper.ts'
+import { parseHostPort } from '../network/peer-address.ts'
+import type { Purpose } from '../network/purpose.ts'
+import type { Transport } from '../network/transport.ts'
+import type { ProcessResources } from './process-resources.ts'
+import { routingOptionsOf } from './routing-options.ts'
+
+/** Where the frames of peers go; `from` is a seat in the sender's committee. */
+export interface FramePorts {
+  /** The shard of this validator's seat. */
+  readonly shard: number
+  /**
+   * Whether it awaits its first state, in a standby or after a move. All frames but those of state
+   * sync are held meanwhile.
+   */
+  isArriving(): boolean
+  /** Whether to read this frame at all. */
+  isHeard(from: Seat, frame: Uint8Array): boolean
+  /** Handles a message from a member of our shard. */
+  message(from: number, message: PeerMessage): void
+  /** Handles a bundle from a validator of its source shard. */
+  bundle(from: number, bundle: ImportBundle): void
+  /** A bundle on its way by the XOR tables. */
+  envelope(from: Seat, frame: Uint8Array): Forwarded
+  /** Why an envelope was dropped; the budget of its sender has paid for it. */
+  refused(code: string): void
+  malformed(from: Seat, bytes: number): void
+}
+
+/** A validator's peer network, and its search for the addresses of other validators. */
+export interface Peers {
+  readonly network: Transport
+  readonly finder: FinderHost
+}
+
+/** Creates both without starting them; call {@link routeFrames} before the network starts. */
+export function createNetwork(
+  setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
+  shaper: LinkShaper,
+  createTransport: ProcessResources['createTransport'],
+): Peers {
+  const { config, genesis, networkId, keys, peers } = setup
+  const network = createTransport({
+    self: { shard: config.shard, validator: config.validator },
+    peerSeed: keys.peerSeed.reveal(),
+    networkId,
+    committees: registryOf(genesis),
+    listen: parseHostPort(config.listen.p2p),
+    addressBook: peers,
+    shaper,
+  })
+  const finder = new FinderHost(network, routingOptionsOf(setup), genesis.protocol.networkDelayMs)
+  return { network, finder }
+}
+
+/**
+ * Decodes incoming frames, and hands them to `ports` from now on. The function that it returns
+ * replaces the ports, and gives the new ones what was held.
+ */
+export function routeFrames(
+  { network, finder, membership = null }: Peers & { readonly membership?: Membership | null },
+  { config, genesis }: Pick<NodeSetup, 'config' | 'genesis'>,
+  ports: FramePorts,
+): (next: FramePorts) => void {
+  const held = new HeldFrames(config.shard, genesis)
+  const onMessage = (from: Seat, purpose: Purpose, frame: Uint8Array): void => {
+    const isOurShard = from.shard === ports.shard
+    // Members of other shards have no reason to send us anything else, and long messages cost time
+    // to read.
+    if (!isOurShard && (purpose !== 'crossshard' || kindOfFrame(frame) !== 'import'))
+      return ports.malformed(from, frame.length)
+    const decoded = decodeWith(frame, readPeerMessage)
+    if (decoded.kind === 'malformed') return ports.malformed(from, frame.length)
+    const message = decoded.value
+    if (isOurShard) return ports.message(from.validator, message)
+    if (message.kind !== 'import' || message.bundle.header.shard !== from.shard)
+      return ports.malformed(from, frame.length)
+    ports.bundle(from.validator, message.bundle)
+  }
+  const route = (id: Seat, purpose: Purpose, frame: Uint8Array): void => {
+    const routed = membership?.route(id, frame) ?? { kind: 'taken', from: id, frame }
+    if (routed.kind === 'dropped') return
+    const isArriving = ports.isArriving()
+    if (routed.kind === 'early' || (isArriving && !isOfStateSync(routed.frame)))
+      held.add(id, purpose, frame)
+    else if (isArriving || ports.isHeard(routed.from, routed.frame))
+      onMessage(routed.from, purpose, routed.frame)
+  }
+  network.onFrame((id, purpose, frame) => {
+    if (purpose !== 'crossshard' || !(isFinderFrame(frame) || isForwardFrame(frame)))
+      return route(id, purpose, frame)
+    const from = membership?.seatOf(id) ?? id
+    if (!ports.isArriving() && !ports.isHeard(from, frame)) return
+    if (isFinderFrame(frame)) {
+      if (!finder.onFrame(id, frame)) ports.malformed(from, frame.length)
+      return
+    }
+    const forwarded = ports.envelope(from, frame)
+    if (forwarded.kind === 'arrived') route(forwarded.origin, purpose, forwarded.frame)
+    if (forwarded.kind === 'refused') ports.refused(forwarded.code)
+  })
+  const release = (): void => {
+    for (const { from, purpose, frame } of held.takeAll()) route(from, purpose, frame)
+  }
+  if (membership !== null) {
+    membership.onChanged = release
+    membership.onReplaced = (id) => held.drop(id)
+  }
+  return (next) => {
+    ports = next
+    release()
+  }
+}
+
+/**
+ * Whether a frame is of state sync. This goes by its kind, because the sender chooses the stream,
+ * and no budget pays for decoding it yet.
+ */
+function isOfStateSync(frame: Uint8Array): boolean {
+  const kind = kindOfFrame(frame)
+  return kind === 'state' || kind === 'fetchState'
+}

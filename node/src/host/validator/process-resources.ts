@@ -1,0 +1,17 @@
+import type { SharedWork } from '../chain/shared-work.ts'
+import type { ProcessUse } from '../metrics/process-metrics.ts'
+import type { PeerNetworkOptions } from '../network/peer-network.ts'
+import type { Transport } from '../network/transport.ts'
+import type { SignatureChecks, SignaturePoolOptions } from '../crypto/signature-pool.ts'
+
+/** What a validator takes from its process. It has all of it alone, except in the dense mode. */
+export interface ProcessResources extends SharedWork {
+  readonly createTransport: (options: PeerNetworkOptions) => Transport
+  /** Opens the signature checks, which the validator closes when it stops. */
+  openSignatures(
+    listeners: Pick<SignaturePoolOptions, 'onAnswered' | 'onLanesOff'>,
+  ): SignatureChecks
+  readonly use: ProcessUse
+  /** Freezes the validator for `forMs` without blocking the thread, which others may share. */
+  readonly pause?: (forMs: number) => void
+}

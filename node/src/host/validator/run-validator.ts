@@ -1,0 +1,112 @@
+import { type FSWatcher, watch } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import type { Logger, LoggerOptions } from 'pino'
+import { type AddressBook, loadAddressBook, type NodeConfig } from '../../config/node-config.ts'
+import { loadNodeSetup, type NodeSetup } from '../../config/node-setup.ts'
+import { FaultApi } from '../admin/fault-api.ts'
+import { HaltError } from '../../runtime/consensus/halt-error.ts'
+import { refuseIfHalted, saveHalt } from './halt-file.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import type { ProcessResources } from './process-resources.ts'
+import { liveKernel } from '../crypto/kernel.ts'
+import { Validator, type ValidatorContext } from './validator.ts'
+
+/** How long a validator may take to stop. */
+export const STOP_MAX_MS = 10_000
+
+/** The program around a validator: a process of its own, or a seat in a dense process. */
+export interface ValidatorProgram {
+  readonly resources: ProcessResources
+  /** Resolves with a reason when the validator is to stop. */
+  readonly stopped: Promise<string>
+  /** Stops the validator at once with an error. Only the first call counts. */
+  die(error: unknown): void
+  createLogger(config: NodeConfig): Logger
+  /** Resolves when the validators that were started with this one can take its frames. */
+  awaitPeers(): Promise<unknown>
+  /** Is called when the validator first accepts clients and peers. */
+  onReady(addresses: Validator['addresses']): void
+  /** Is called with each validator before it joins the network; a state sync makes a new one. */
+  onCreated?(validator: Validator): void
+}
+
+/** The level, and the fields that each line of a validator's log has. */
+export function loggerOptionsOf({ shard, validator }: NodeConfig): LoggerOptions {
+  return { level: process.env['SHARDNET_LOG_LEVEL'] ?? 'info', base: { shard, validator } }
+}
+
+/** Runs one validator until `program.stopped` resolves. */
+export async function runValidator(configFile: string, program: ValidatorProgram): Promise<void> {
+  const setup = await loadNodeSetup(configFile)
+  const logger = program.createLogger(setup.config)
+  const context = validatorContextOf(setup, logger, program)
+  const { name: kernel, passedOver } = liveKernel()
+  logger.info({ kernel, passedOver }, 'signature kernel chosen')
+  let book: AddressBook = { peers: setup.peers, entryPoints: setup.entryPoints }
+  let running: Validator | null = null
+  const watcher = watchAddressBook(setup.config.peersFile, logger, (changed) => {
+    book = changed
+    running?.updateAddressBook(book)
+  })
+  // A function of its own, so that nothing holds the old ledger while the next one is read.
+  const runOnce = async (isFirst: boolean): Promise<'joined' | 'stopped'> => {
+    const validator = await Validator.open({ ...setup, ...book }, context)
+    program.onCreated?.(validator)
+    await validator.start(async () => isFirst && program.awaitPeers())
+    running = validator
+    validator.updateAddressBook(book)
+    logger.info(validator.addresses, 'ready')
+    if (isFirst) program.onReady(validator.addresses)
+    const reason = await Promise.race([program.stopped, validator.joined])
+    logger.info({ reason: reason ?? 'a state was fetched' }, 'stopping')
+    const giveUp = () => program.die(new Error(`not stopped within ${STOP_MAX_MS} ms`))
+    if (reason !== undefined) setTimeout(giveUp, STOP_MAX_MS).unref()
+    await validator.stop()
+    running = null
+    return reason === undefined ? 'joined' : 'stopped'
+  }
+  try {
+    if (!(await FaultApi.awaitHolds(setup, logger, program.stopped, program.resources.pause)))
+      return
+    // A join leaves a snapshot, and a start goes on from there: the same way as after a crash.
+    let end = await runOnce(true)
+    while (end === 'joined') end = await runOnce(false)
+  } finally {
+    watcher.close()
+  }
+}
+
+/** @throws HaltError if an earlier run has halted. */
+function validatorContextOf(
+  setup: NodeSetup,
+  logger: Logger,
+  program: ValidatorProgram,
+): ValidatorContext {
+  const { halted } = dataFoldersOf(setup.config.dataDirectory)
+  refuseIfHalted(halted)
+  const onFatal = (error: unknown): void => {
+    try {
+      if (error instanceof HaltError) saveHalt(halted, error)
+    } catch (failure) {
+      logger.error({ err: failure }, 'the halt may not be recorded: do not restart this validator')
+    }
+    program.die(error)
+  }
+  return { logger, onFatal, resources: program.resources }
+}
+
+function watchAddressBook(
+  file: string,
+  logger: Logger,
+  use: (book: AddressBook) => void,
+): FSWatcher {
+  const reload = (): void => {
+    loadAddressBook(file).then(use, (error: unknown) =>
+      logger.warn({ err: error }, 'the address book is not used'),
+    )
+  }
+  // The folder, because a file that is replaced is another one.
+  return watch(dirname(file), { persistent: false }, (_event, name) => {
+    if (name === basename(file)) reload()
+  })
+}

@@ -1,0 +1,245 @@
+import { rm } from 'node:fs/promises'
+import type { Logger } from 'pino'
+import { LogError } from '@shardnet/protocol/log'
+import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
+import {
+  encodePeerMessage,
+  type EpochStart,
+  type PeerMessage,
+  type Proposal,
+} from '@shardnet/protocol/wire'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { Checkpointer } from '../chain/checkpointer.ts'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { dataFoldersOf } from '../storage/data-folders.ts'
+import { asLogError } from '../storage/disk-error.ts'
+import { assignmentOf } from '../membership/mover.ts'
+import { InheritanceFiles } from '../snapshot/inheritance-files.ts'
+import { Standby, type StandbyStatus } from '../snapshot/standby.ts'
+import { SuccessorOffers } from '../snapshot/successor-offers.ts'
+import { JoinHost } from '../snapshot/join-host.ts'
+import { SnapshotManager } from '../snapshot/snapshot-manager.ts'
+import { isHalfOver, SnapshotPace } from '../snapshot/snapshot-pace.ts'
+
+/** A peer's timeout for a piece of the state, in network delays; at least `TIMEOUT_MIN_MS`. */
+const TIMEOUT_DELAYS = 20
+const TIMEOUT_MIN_MS = 2_000
+/** Maximum size of a join's file, which a restart reads whole: about twice the largest state. */
+const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
+/** A newcomer's pause between two requests: its committee is writing the snapshot just now. */
+const ARRIVAL_POLL_MS = 50
+/** The pause before another try at a snapshot that a resharding or a newcomer waits for. */
+const RETRY_MS = 1_000
+
+interface Reports {
+  readonly logger: Logger
+  readonly onFatal: (error: unknown) => void
+}
+
+/**
+ * Persists a running validator's state in checkpoints and snapshots, serves it, and fetches it from
+ * peers or from the predecessor.
+ */
+export class SnapshotHost {
+  readonly #setup: NodeSetup
+  readonly #chain: OpenedChain
+  readonly #reports: Reports
+  readonly #manager: SnapshotManager
+  readonly #checkpointer: Checkpointer
+  readonly #joined = Promise.withResolvers<void>()
+  readonly #offers: SuccessorOffers
+  #join: JoinHost | null = null
+  #standby: Standby | null = null
+  /** Settles when the standby writes no more. */
+  #inheriting: Promise<unknown> = Promise.resolve()
+  /** The files fetched from the predecessor; null once a snapshot has made them unnecessary. */
+  #inheritance: InheritanceFiles | null
+  #retry: NodeJS.Timeout | undefined
+  #isStopped = false
+
+  constructor(setup: NodeSetup, chain: OpenedChain, reports: Reports) {
+    this.#setup = setup
+    this.#chain = chain
+    this.#reports = reports
+    const { retention } = chain.snapshots
+    const dueEpoch = () => (retention.files.at(-1)?.epoch ?? 0) + 1
+    const pace = new SnapshotPace(
+      () =>
+        this.#join !== null ||
+        retention.isOwing ||
+        retention.isShort ||
+        isHalfOver(dueEpoch(), chain.replica),
+    )
+    this.#offers = new SuccessorOffers({ ...chain, retention })
+    this.#inheritance = setup.genesis.predecessor === undefined ? null : new InheritanceFiles(setup)
+    this.#manager = new SnapshotManager(chain.snapshots, pace, (sentence) =>
+      reports.logger.warn(sentence),
+    )
+    this.#checkpointer = new Checkpointer(chain, reports.onFatal)
+  }
+
+  /** Resolves when a state that came from peers or from the predecessor is durable. */
+  get joined(): Promise<void> {
+    return this.#joined.promise
+  }
+
+  /** How far a join is, as a sentence; null without one. */
+  get joining(): string | null {
+    return this.#join?.sentence ?? null
+  }
+
+  get isStandby(): boolean {
+    return this.#standby !== null
+  }
+
+  /** Whether it fetches the first state of its seat: in a standby, or after a move. */
+  get isArriving(): boolean {
+    return this.isStandby || this.#chain.index.moved !== null
+  }
+
+  /** Null unless this is a successor's validator without a state. */
+  get standby(): StandbyStatus | null {
+    if (this.#standby === null || this.#join === null) return null
+    if (this.#join.progress === 0) return this.#standby.status
+    return { phase: 'inheriting', waitsFor: `its committee has the state; ${this.#join.sentence}` }
+  }
+
+  /** Writes and prunes what is due, in the background. */
+  work(): void {
+    this.#manager
+      .work()
+      .then(() => this.#afterWork())
+      .catch(this.#reports.onFatal)
+  }
+
+  /** Starts a snapshot or a checkpoint if one is due. Call it right after each executed block. */
+  onExecuted(proposal: Proposal): void {
+    const { retention } = this.#chain.snapshots
+    retention.onExecuted(proposal)
+    if (proposal.body.mark?.kind === 'end') this.work()
+    if (!retention.isHoldingCheckpoint) this.#checkpointer.consider()
+  }
+
+  /** An epoch start is durable. */
+  onEpochStart({ link: { header } }: EpochStart): void {
+    const facts = {
+      epoch: header.epoch + 1,
+      height: header.height,
+      votes: this.#chain.replica.canVote,
+    }
+    this.#reports.logger.info(facts, 'epoch begun')
+    this.work()
+    // Left by a join that was interrupted, if the next start needed none.
+    if (this.#join === null)
+      rm(dataFoldersOf(this.#setup.config.dataDirectory).join, { force: true }).catch(
+        (error: unknown) => this.#reports.logger.warn({ err: error }, 'the file of a join stays'),
+      )
+  }
+
+  /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
+  answer(request: Uint8Array): Promise<PeerMessage | null> {
+    return this.#manager.answer(request)
+  }
+
+  /** Resolves when a snapshot can be offered to this successor, or after `waitMs`. */
+  awaitOffer(successor: string, waitMs: number): Promise<void> {
+    return this.#offers.wait(successor, waitMs)
+  }
+
+  /** The payload of the `state` for a successor; null when there is none to give. */
+  async answerSuccessor(successor: string, request: Uint8Array): Promise<Uint8Array | null> {
+    try {
+      return (await this.#manager.answer(request, this.#offers.filesFor(successor)))?.bytes ?? null
+    } catch (error) {
+      if (!(error instanceof LogError)) throw error
+      this.#reports.logger.error({ err: error }, 'a successor asked for a snapshot that is damaged')
+      return null
+    }
+  }
+
+  /**
+   * Fetches the state: this validator has lost it, its peers have pruned its epoch, or it is of a
+   * successor and never had one. Then it asks its committee and the predecessor, which may be gone.
+   */
+  join(send: (to: number, frame: Uint8Array) => void): void {
+    const { config, genesis } = this.#setup
+    const { snapshots, replica, index, hasState } = this.#chain
+    const { self, size, epoch } = replica.parameters
+    const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * genesis.protocol.networkDelayMs)
+    const epochMin = hasState ? epoch + 1 : index.first.epoch
+    const lacking = snapshots.retention.isShort
+      ? 'there is no space for the rest of'
+      : 'the peers have pruned'
+    const why = hasState ? `${lacking} epoch ${epoch}` : 'no state here fits the log'
+    const isResharded = genesis.predecessor !== undefined && genesis.snapshots === undefined
+    const isStandby = isResharded && epochMin === 0 && index.moved === null
+    if (isStandby) this.#standBy()
+    else if (index.moved === null) this.#reports.logger.warn(`joining from a snapshot: ${why}`)
+    // A committee may stand by for long, and all that time no member has a snapshot.
+    const poll = this.isArriving ? { pollMs: isStandby ? timeoutMs : ARRIVAL_POLL_MS } : {}
+    const { configuration } = assignmentOf(this.#chain)
+    const options = { self, size, epochMin, configuration, timeoutMs, ...poll }
+    this.#join = new JoinHost(new Join({ ...snapshots.context, ...options }), {
+      file: dataFoldersOf(config.dataDirectory).join,
+      fileBytesMax: Math.min(config.diskBytesMax / 3, JOIN_FILE_BYTES_MAX),
+      send: (to, bytes) => send(to, encodePeerMessage({ kind: 'fetchState', bytes })),
+      save: (draft) => this.#save(draft),
+    })
+    this.#join.run().then(
+      (isDone) => isDone && this.#joined.resolve(),
+      (error: unknown) =>
+        this.#isStopped || this.#reports.onFatal(asLogError(error, config.dataDirectory)),
+    )
+  }
+
+  onState(from: number, bytes: Uint8Array): void {
+    this.#join?.onAnswer(from, bytes)
+  }
+
+  /** Stops all work, and saves a last checkpoint. Call it after the last executed block. */
+  async stop(): Promise<void> {
+    const isHeld = this.#chain.snapshots.retention.isHoldingCheckpoint || this.#join !== null
+    this.#isStopped = true
+    clearTimeout(this.#retry)
+    this.#join?.stop()
+    this.#standby?.stop()
+    await this.#inheriting
+    await this.#manager.stop()
+    await this.#checkpointer.finish(isHeld)
+  }
+
+  #standBy(): void {
+    const { logger, onFatal } = this.#reports
+    logger.info({ predecessor: this.#setup.genesis.predecessor }, 'standing by')
+    this.#standby = new Standby(this.#setup, logger)
+    this.#inheriting = this.#standby
+      .run()
+      .then((isDone) => isDone && this.#joined.resolve(), onFatal)
+  }
+
+  async #afterWork(): Promise<void> {
+    const { retention } = this.#chain.snapshots
+    if (this.#isStopped) return
+    const waiting = this.#offers.onWritten()
+    if (waiting > 0) this.#reports.logger.info({ waiting }, 'the successor is offered a snapshot')
+    clearTimeout(this.#retry)
+    if (retention.isOwing) this.#retry = setTimeout(() => this.work(), RETRY_MS)
+    const inheritance = this.#inheritance
+    if (inheritance === null || retention.files.length === 0) return
+    this.#inheritance = null
+    await inheritance.removeFetched()
+  }
+
+  async #save(draft: SnapshotDraft): Promise<void> {
+    const { retention, folder } = this.#chain.snapshots
+    retention.onJoined(draft)
+    await this.#manager.work()
+    if (retention.files.some(({ epoch }) => epoch >= draft.epoch))
+      return this.#reports.logger.info({ epoch: draft.epoch }, 'state fetched')
+    const remedy = 'free some space and start the validator again'
+    throw new LogError(
+      'inputOutput',
+      `${folder.path}: the fetched state cannot be written; ${remedy}.`,
+    )
+  }
+}

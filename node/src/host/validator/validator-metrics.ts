@@ -1,0 +1,317 @@
+import { channel } from 'node:diagnostics_channel'
+import type { Logger } from 'pino'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { profileOf } from '../metrics/profile.ts'
+import type { Effect, Note } from '@shardnet/protocol/consensus'
+import type { Hash } from '@shardnet/protocol/primitives'
+import {
+  type BlockHeader,
+  DECISION_NAMES,
+  decisionNameOf,
+  resultNameOf,
+  seatName,
+  isStopped,
+} from '@shardnet/protocol/wire'
+import type { CheckAnswer } from '../../runtime/batches/batch-checker.ts'
+import type { AdmissionQueue } from '../../runtime/batches/admission-queue.ts'
+import type { Execution } from '../../runtime/chain/block-executor.ts'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { OutboxAges } from '../chain/outbox-ages.ts'
+import { secondsSinceArrival } from '../../runtime/consensus/arrival.ts'
+import type { GroupSynced } from '../storage/write-ahead-log.ts'
+import { assignmentOf } from '../membership/mover.ts'
+import { catalogue, type NodeCatalogue } from '../metrics/catalogue.ts'
+import { createMetrics, type Metrics } from '../metrics/create-metrics.ts'
+import { MedianWindow } from '../metrics/median-window.ts'
+import { type ProcessUse, watchProcess } from '../metrics/process-metrics.ts'
+import { watchNetwork } from '../network/network-metrics.ts'
+import type { Transport } from '../network/transport.ts'
+import type { RuleLinkShaper } from '../network/rule-link-shaper.ts'
+import { liveKernel } from '../crypto/kernel.ts'
+import { processLanes } from '../crypto/lanes-switch.ts'
+import type { SignatureChecks } from '../crypto/signature-pool.ts'
+import { DISK_STATES, type DiskGuard } from '../snapshot/disk-guard.ts'
+
+/** Tells the loader of a bundle that the code of a start has run (tools/programs). */
+const EXECUTED = channel('shardnet:executed')
+
+/** The parts of the process that are read at every scrape. */
+interface WatchedProcess {
+  readonly network: Transport
+  readonly shaper: RuleLinkShaper
+  readonly signatures: SignatureChecks
+}
+
+/** The parts of a shard host that are read at every scrape. */
+export interface WatchedShard {
+  readonly chain: OpenedChain
+  readonly transactions: AdmissionQueue
+  readonly disk: DiskGuard
+  readonly isStandby: () => boolean
+}
+
+/**
+ * Heights between the states that the validators of a shard report for comparison: far enough apart
+ * that a scrape of all finds the same one. A young testnet also reports earlier powers of two.
+ */
+const COMPARE_EVERY_HEIGHTS = 256
+const COMPARE_FIRST_HEIGHT = 16
+/** Hexadecimal digits of a root that a metric's number holds exactly: 48 bits. */
+const FINGERPRINT_DIGITS = 12
+const HEADER_AGES = 33
+
+/** Turns what happens in a validator into its metrics: the only place that names them. */
+export class ValidatorMetrics {
+  readonly metrics: Metrics<NodeCatalogue>
+  readonly #switchProbe: (isOn: boolean) => void
+  readonly #id: string
+  #self: number
+  #movedAtMs: number | null = null
+  readonly #headerAges = new MedianWindow(HEADER_AGES)
+  #outboxAges: OutboxAges
+  #watched: WatchedShard | null = null
+
+  constructor({ config, genesis }: NodeSetup, use: ProcessUse) {
+    this.#id = seatName(config)
+    this.#self = config.validator
+    this.#outboxAges = new OutboxAges(genesis.shards)
+    this.metrics = createMetrics(catalogue, {
+      profile: profileOf(config, genesis),
+      constantLabels: { shard: String(config.shard), validator: String(config.validator) },
+    })
+    this.#switchProbe = watchProcess(this.metrics, use)
+    const kernel = liveKernel().name === 'webassembly' ? 'webassembly' : 'native'
+    this.metrics.handles.signatureKernel.set(1, { kernel })
+  }
+
+  close(): void {
+    this.#switchProbe(false)
+  }
+
+  /** The runtime that scrapes read from now on. */
+  watchShard(watched: WatchedShard): void {
+    this.#watched = watched
+    if (watched.chain.replica.parameters.configurations !== undefined) this.#onSeat(watched.chain)
+  }
+
+  /** Labels follow the seat, and nothing of the former shard's state stays under them. */
+  #onSeat({ seated: { config, genesis }, index }: OpenedChain): void {
+    const { handles, relabel } = this.metrics
+    relabel({ shard: String(config.shard), validator: String(config.validator), id: this.#id })
+    this.#self = config.validator
+    this.#outboxAges = new OutboxAges(genesis.shards)
+    const { comparedHeight, comparedFingerprint, supply, escrowAmount } = handles
+    for (const gauge of [comparedHeight, comparedFingerprint, supply, escrowAmount]) gauge.set(0)
+    for (const counter of [handles.sentAmount, handles.receivedAmount]) counter.reset()
+    if (index.moved !== null) this.#movedAtMs ??= performance.now()
+    else if (this.#movedAtMs !== null) {
+      handles.moves.inc()
+      handles.moveSeconds.set((performance.now() - this.#movedAtMs) / 1000)
+      this.#movedAtMs = null
+    }
+  }
+
+  watch({ network, shaper, signatures }: WatchedProcess): void {
+    const { handles } = this.metrics
+    watchNetwork(network, shaper, this.metrics)
+    this.metrics.onScrape(() => {
+      const watched = this.#watched
+      if (watched === null) return
+      const { chain, transactions } = watched
+      const { replica, ledger } = chain
+      handles.accounts.set(ledger.accountCount)
+      const escrows = ledger.escrowSummary()
+      handles.escrows.set(escrows.count)
+      handles.escrowAge.set(escrows.oldestAgeMs / 1000)
+      handles.signatureCpuSeconds.total(signatures.cpuSeconds)
+      handles.signatureVectorDisabled.set(processLanes.defect === null ? 0 : 1)
+      handles.headerAge.set(this.#headerAges.median)
+      handles.pendingTransactions.set(transactions.pending)
+      handles.view.set(replica.view)
+      handles.height.set(replica.tip.height)
+      handles.executedHeight.set(ledger.height)
+      handles.batchesWaiting.set(transactions.batchesWaiting)
+      handles.epoch.set(replica.parameters.epoch)
+      handles.epochStartHeight.set(replica.parameters.base.height)
+      handles.voting.set(replica.canVote && chain.index.moved === null ? 1 : 0)
+      handles.configuration.set(assignmentOf(chain).configuration)
+      handles.newestConfiguration.set(replica.parameters.configurations?.newest ?? 0)
+      const isWaiting = (ledger.drawProgress()?.kind ?? 'waiting') === 'waiting'
+      handles.reconfiguring.set(isWaiting || isStopped(ledger.roots.drain) ? 0 : 1)
+      handles.drainRound.set(ledger.roots.drain?.round ?? 0)
+      handles.drainAttempt.set(ledger.roots.drain?.attempt ?? 0)
+      handles.standby.set(watched.isStandby() ? 1 : 0)
+      this.#readDisk(watched)
+      const { shard, shards } = ledger.parameters
+      let inFlight = 0
+      let oldest = 0
+      for (let other = 0; other < shards; other++) {
+        if (other === shard) continue
+        inFlight += ledger.unacknowledgedOf(other)
+        const acknowledged = ledger.acknowledgedOf(other)
+        oldest = Math.max(oldest, this.#outboxAges.ageOf(other, ledger.height, acknowledged))
+      }
+      handles.outboxInFlight.set(inFlight)
+      handles.outboxLagHeights.set(oldest)
+    })
+  }
+
+  #readDisk({ chain: { log, index, snapshots }, disk }: WatchedShard): void {
+    const { handles } = this.metrics
+    handles.logUsed.set(log.bytesUsed)
+    handles.logBudget.set(log.bytesUsed + disk.ampleBytes)
+    handles.logPressure.set(DISK_STATES.indexOf(disk.state))
+    handles.snapshotBytes.set(snapshots.retention.files.at(-1)?.bytes ?? 0)
+    handles.logParts.set(index.parts.length)
+    handles.logFirstHeight.set(index.first.height)
+  }
+
+  onSync({ bytes, syncMs }: GroupSynced): void {
+    const { handles } = this.metrics
+    handles.fsyncs.inc()
+    handles.fsyncSeconds.observe(syncMs / 1000)
+    handles.logWritten.add(bytes)
+  }
+
+  onStep(seconds: number): void {
+    this.metrics.handles.stepSeconds.observe(seconds)
+  }
+
+  onEnvelopeRefused(code: string, logger: Logger): void {
+    const message = 'foreignImport'
+    logger.debug({ from: -1, message, code }, 'message refused')
+    this.metrics.handles.refusedMessages.inc({ message })
+  }
+
+  onMalformed(): void {
+    this.metrics.handles.refusedMessages.inc({ message: 'undecodable' })
+  }
+
+  onNote(note: Note, logger: Logger): void {
+    const { handles } = this.metrics
+    switch (note.kind) {
+      case 'sleep':
+        return this.#switchProbe(!note.isAsleep)
+      case 'enteredView':
+        this.#switchProbe(true)
+        return handles.viewsEntered.inc({ reason: note.reason })
+      case 'skipped':
+        logger.info({ view: note.view, proposer: note.proposer }, 'view skipped')
+        return handles.skips.inc({ proposer: note.proposer === this.#self ? 'self' : 'other' })
+      case 'refused':
+        logger.debug({ from: note.from, message: note.message, code: note.code }, 'message refused')
+        return handles.refusedMessages.inc({ message: note.message })
+      case 'coded':
+        return handles.batchesCoded.inc({ outcome: note.outcome })
+      case 'packedParcels':
+        return this.onPacked(note.count)
+      case 'evidence':
+        logger.warn({ validator: note.validator, view: note.view }, 'evidence of misbehaviour')
+        return handles.evidence.inc()
+      case 'signedElsewhere':
+        return logger.error(
+          'a signature of this validator is missing in its log (is the folder an old copy, or the key in use elsewhere?): it votes no more in this epoch',
+        )
+      case 'logConfirmed':
+        return logger.debug('log confirmed')
+      case 'vote':
+        return handles.votes.inc({ vote: note.vote })
+    }
+  }
+
+  onPrepared({ proposer, timeMs }: BlockHeader, hash: Hash): void {
+    this.#onCertificate(hash, 'prepare')
+    if (proposer !== this.#self) this.#headerAges.add((Date.now() - timeMs) / 1000)
+  }
+
+  onCommitted({ proposal, hash }: Extract<Effect, { kind: 'commit' }>): void {
+    this.#onCertificate(hash, 'commit')
+    if (proposal.header.proposer !== this.#self) return
+    const isEmpty = proposal.body.batches.length === 0 && proposal.body.imports.length === 0
+    this.metrics.handles.proposals.inc({ content: isEmpty ? 'empty' : 'full' })
+  }
+
+  /** The host has checked another member's batch or parcel. */
+  onChecked({ input: { kind, verdict }, signatures }: CheckAnswer): void {
+    if (verdict === 'unchecked') return
+    if (kind === 'batchChecked') this.metrics.handles.batchesReceived.inc({ verdict })
+    this.onSignatures(signatures, verdict === 'badSignature' ? 1 : 0)
+  }
+
+  onPacked(count: number): void {
+    const { handles } = this.metrics
+    handles.batchesMade.inc()
+    handles.batchTransactions.observe(count)
+  }
+
+  onOwnBatchOrdered(ageMs: number): void {
+    this.metrics.handles.batchOrderSeconds.observe(ageMs / 1000)
+  }
+
+  onBundle(): void {
+    this.metrics.handles.bundles.inc()
+  }
+
+  onSignaturesAnswered(seconds: number): void {
+    this.metrics.handles.signatureCheckSeconds.observe(seconds)
+  }
+
+  onExecuted({ executed, imports, seconds }: Execution): void {
+    const { handles } = this.metrics
+    this.#afterBlock(executed)
+    EXECUTED.publish(null)
+    handles.executeSeconds.observe(seconds)
+    for (const [code, count] of executed.resultCounts.entries()) {
+      if (count > 0) handles.results.add(count, { result: resultNameOf(code) })
+    }
+    const decided = executed.event.decisions.map(({ code }) => decisionNameOf(code))
+    for (const decision of DECISION_NAMES) {
+      const count = decided.filter((name) => name === decision).length
+      if (count > 0) handles.decisions.add(count, { decision })
+    }
+    handles.imports.add(imports.length)
+    for (const { count } of executed.event.credits) handles.importedMessages.add(count)
+  }
+
+  #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): void {
+    if (this.#watched === null) return
+    const seconds = secondsSinceArrival(this.#watched.chain.replica, hash, performance.now())
+    if (seconds === null) return
+    this.metrics.handles.certificateSeconds.observe(seconds, { certificate })
+  }
+
+  /**
+   * The state right after a block: how far the outboxes reach and, now and then, what the shard
+   * compares.
+   */
+  #afterBlock({ height, roots }: Execution['executed']): void {
+    const ledger = this.#watched?.chain.ledger
+    if (ledger === undefined) return
+    for (const [other, pair] of (ledger.pairsAt(height) ?? []).entries())
+      if (pair !== null) this.#outboxAges.note(other, height, pair.outSequence)
+    if (!isCompared(height)) return
+    const { handles } = this.metrics
+    const { balances, escrows, totalOut, totalIn } = ledger.supplyParts()
+    const sent = totalOut.reduce((sum, amount) => sum + amount, 0n)
+    const received = totalIn.reduce((sum, amount) => sum + amount, 0n)
+    handles.comparedHeight.set(height)
+    handles.comparedFingerprint.set(Number.parseInt(roots.state.slice(0, FINGERPRINT_DIGITS), 16))
+    handles.supply.set(Number(BigInt.asUintN(53, balances + escrows + sent - received)))
+    handles.escrowAmount.set(Number(escrows))
+    handles.sentAmount.total(Number(sent))
+    handles.receivedAmount.total(Number(received))
+  }
+
+  onSignatures(checked: number, invalid: number): void {
+    if (checked === 0) return
+    const { handles } = this.metrics
+    handles.signatureBatch.observe(checked)
+    handles.signaturesChecked.add(checked - invalid, { verdict: 'valid' })
+    handles.signaturesChecked.add(invalid, { verdict: 'invalid' })
+  }
+}
+
+function isCompared(height: number): boolean {
+  const isEarly = height >= COMPARE_FIRST_HEIGHT && COMPARE_EVERY_HEIGHTS % height === 0
+  return isEarly || height % COMPARE_EVERY_HEIGHTS === 0
+}

@@ -1,0 +1,216 @@
+import type { Logger } from 'pino'
+import manifest from '../../../package.json' with { type: 'json' }
+import type { NodeSetup } from '../../config/node-setup.ts'
+import type { AddressBook } from '../../config/node-config.ts'
+import { createPeerSigner } from '../crypto/peer-signatures.ts'
+import { CommitteeCalls } from '../rpc/committee-calls.ts'
+import { FaultApi } from '../admin/fault-api.ts'
+import { Membership } from '../membership/membership.ts'
+import { parseHostPort } from '../network/peer-address.ts'
+import { createNetwork, routeFrames, type FramePorts } from './peer-frames.ts'
+import type { ProcessResources } from './process-resources.ts'
+import type { ProcessServices } from './process-services.ts'
+import { DataExport } from '../rpc/data-export.ts'
+import { RpcServer } from '../rpc/rpc-server.ts'
+import { ShardHost } from './shard-host.ts'
+import { liveKernel } from '../crypto/kernel.ts'
+import { ValidatorMetrics } from './validator-metrics.ts'
+
+/** What the program around a validator provides. */
+export interface ValidatorContext {
+  readonly logger: Logger
+  readonly resources: ProcessResources
+  /** Is called when the validator cannot go on. Only the first call counts. */
+  readonly onFatal: (error: unknown) => void
+}
+
+/**
+ * A validator's process. It owns what does not depend on a chain: identity, peer network, RPC
+ * server, fault injection, signature workers and metrics. Log, ledger, replica and relay belong to
+ * its {@link ShardHost}. This class only connects, starts and stops the two; no transaction or
+ * message passes through it. It is started once and stopped once. At the end of a standby, and at
+ * both ends of a move, a new runtime takes over while the connections stay: others wait for it.
+ */
+export class Validator {
+  readonly #setup: NodeSetup
+  readonly #services: ProcessServices
+  readonly #faults: FaultApi
+  readonly #rpc: RpcServer
+  readonly #committee: CommitteeCalls
+  readonly #useFrames: (ports: FramePorts) => void
+  readonly #joined = Promise.withResolvers<void>()
+  #shard: ShardHost
+  /** Settles when no runtime is being replaced. */
+  #replacing = Promise.resolve()
+  #isRunning = false
+  #isAbandoned = false
+
+  private constructor(
+    setup: NodeSetup,
+    services: ProcessServices,
+    faults: FaultApi,
+    shard: ShardHost,
+  ) {
+    const { config } = setup
+    this.#setup = setup
+    this.#services = services
+    this.#faults = faults
+    this.#shard = shard
+    // The process reaches the shard in three ways: frames of peers, calls of clients, and scrapes.
+    this.#useFrames = routeFrames(services, setup, shard.frames)
+    const { peers, entryPoints, keys } = setup
+    this.#committee = new CommitteeCalls(
+      { peers, entryPoints },
+      createPeerSigner(keys.peerSeed.reveal()),
+    )
+    this.#rpc = new RpcServer({
+      api: shard.api,
+      committee: this.#committee,
+      corsOrigins: config.corsOrigins,
+      metrics: services.metrics.metrics,
+      listen: parseHostPort(config.listen.http),
+      limits: { connectionsMax: config.limits.clientConnectionsMax },
+      data: config.admin && new DataExport(config.dataDirectory, config.admin.tokenHashes.data),
+      onError: (error) => services.logger.error({ err: error }, 'a client could not be served'),
+    })
+    services.metrics.watch(services)
+    services.metrics.watchShard(shard.watched)
+  }
+
+  /**
+   * Opens the data folder.
+   * @throws LogError, StateFolderError or ConfigError, each with one sentence for the operator.
+   */
+  static async open(setup: NodeSetup, context: ValidatorContext): Promise<Validator> {
+    const { resources } = context
+    const faults = await FaultApi.open(setup, context.logger, resources.pause)
+    const peers = createNetwork(setup, faults.shaper, resources.createTransport)
+    const membership = await Membership.load(setup, { ...peers, onFatal: context.onFatal })
+    const metrics = new ValidatorMetrics(setup, resources.use)
+    const services: ProcessServices = {
+      ...context,
+      ...peers,
+      membership,
+      identity: validatorIdentityOf(setup),
+      shaper: faults.shaper,
+      metrics,
+      signatures: resources.openSignatures({
+        onAnswered: (seconds) => metrics.onSignaturesAnswered(seconds),
+        onLanesOff: (defect) =>
+          context.logger.error(
+            { defect, kernel: liveKernel().name },
+            'the vector arithmetic of the signature kernel is wrong and was switched off; please report it',
+          ),
+      }),
+    }
+    try {
+      return new Validator(setup, services, faults, await ShardHost.open(setup, services))
+    } catch (error) {
+      metrics.close()
+      throw error
+    }
+  }
+
+  /** Where clients and peers find it, each as `host:port`. */
+  get addresses(): { readonly http: string; readonly p2p: string } {
+    const { address } = this.#rpc
+    const { host, port } = this.#services.network.listenAddress
+    return { http: `${address.host}:${address.port}`, p2p: `${host}:${port}` }
+  }
+
+  /** Resolves when a snapshot from peers is durable: stop this validator, and start a new one. */
+  get joined(): Promise<void> {
+    return this.#joined.promise
+  }
+
+  updateAddressBook(book: AddressBook): void {
+    const { membership } = this.#services
+    this.#committee.book = book
+    if (membership !== null) membership.fetcher.peers = book.peers
+    if (this.#isRunning) this.#services.finder.updateAddressBook(book.peers)
+  }
+
+  /** While they are paused, clients can connect, and get no answer. */
+  pauseClients(isPaused: boolean): void {
+    this.#rpc.setPaused(isPaused)
+  }
+
+  /** Leaves the data folder as `kill -9` would now: `stop` then only frees ports and files. */
+  abandonFiles(): void {
+    this.#isAbandoned = true
+    this.#shard.abandonFiles()
+  }
+
+  /** Shuts down in order. `kill -9` is as safe; this only makes the next start quicker. */
+  async stop(): Promise<void> {
+    const { network, finder, signatures, metrics } = this.#services
+    this.#isRunning = false
+    await this.#replacing
+    await this.#services.membership?.leave()
+    this.#shard.stopIntake()
+    finder.stop()
+    await this.#rpc.stop()
+    await this.#faults.stop()
+    this.#shard.stopConsensus()
+    await network.stop()
+    await this.#shard.close()
+    await signatures.close()
+    metrics.close()
+  }
+
+  /**
+   * Executes what the log holds, joins the network and serves clients.
+   * @param awaitPeers is awaited with the p2p port bound, before it joins the network.
+   * @throws LogError, NetworkError, RpcError or AdminError, with one sentence for the operator.
+   */
+  async start(awaitPeers: () => Promise<unknown>): Promise<void> {
+    const { network, finder } = this.#services
+    await this.#services.membership?.open()
+    await this.#shard.catchUp()
+    await network.start(awaitPeers)
+    finder.start(this.#setup.peers)
+    this.#isRunning = true
+    this.#startShard()
+    await this.#rpc.start()
+    await this.#faults.start()
+  }
+
+  #startShard(): void {
+    const { membership } = this.#services
+    membership?.seat(this.#shard.seated)
+    if (membership?.isNewcomer(this.#shard.seated) === true) this.#shard.stopConsensus()
+    else this.#shard.start()
+    void this.#shard.ended.then(() => this.#onEnded())
+    this.#useFrames(this.#shard.frames)
+    membership?.start()
+  }
+
+  #onEnded(): void {
+    // Its ledger may be large, and must be gone before the next one is read.
+    if (!this.#shard.isStandby && !this.#shard.isMoving) this.#joined.resolve()
+    else if (this.#isRunning) this.#replacing = this.#replaceShard().catch(this.#services.onFatal)
+  }
+
+  /** A new runtime goes on from what is on disk, as after a crash. */
+  async #replaceShard(): Promise<void> {
+    this.#shard.stopIntake()
+    await this.#services.membership?.leave()
+    await this.#shard.close()
+    this.#shard = await ShardHost.open(this.#setup, this.#services, this.#shard.isMoving)
+    if (this.#isAbandoned) return this.#shard.abandonFiles()
+    this.#services.metrics.watchShard(this.#shard.watched)
+    await this.#shard.catchUp()
+    this.#startShard()
+    this.#rpc.use(this.#shard.api)
+  }
+}
+
+function validatorIdentityOf({
+  config,
+  genesis,
+  networkId,
+}: NodeSetup): ProcessServices['identity'] {
+  const { shards, validatorsPerShard } = genesis
+  const id = { shard: config.shard, validator: config.validator }
+  return { networkId, id, shards, validatorsPerShard, softwareVersion: manifest.version }
+}
