@@ -20,7 +20,8 @@ var areMade = false
 function make(node) {
   areMade = areCurrent()
   if (areMade || !fs.existsSync(bundler)) return
-  if (process.stderr.isTTY) process.stderr.write('Bundling the programs of these sources (once)…\n')
+  if (process.stderr.isTTY)
+    process.stderr.write('Bundling the programs (once after each change of the sources)…\n')
   childProcess.spawnSync(node, [bundler, folder], { stdio: 'ignore' })
   areMade = areCurrent()
 }

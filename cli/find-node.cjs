@@ -29,7 +29,7 @@ module.exports = function findNode(root, cache, done) {
   var giveUp = function (reason) {
     processes.fail(complaint + ', and ' + reason + '\n' + processes.INSTALL_NODE)
   }
-  if (!packaged) return giveUp('there is none to bring along for this platform.')
+  if (!packaged) return giveUp('no newer one can be fetched for this platform.')
   var note = complaint + ': using the bundled ' + packaged.version + '.'
   if (fs.existsSync(inTree)) return done(inTree, note)
   var home = path.join(cache, packaged.name + '-' + packaged.version)

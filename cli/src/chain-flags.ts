@@ -10,28 +10,36 @@ export type ChainFlags = {
 
 const { evm, cometbft } = chainProfiles
 const OPTIONS = {
-  chain: ['KIND', `evm (--profile ${evm.join(', ')}) or cometbft (${cometbft.join(', ')})`],
-  targetFile: ['FILE', 'URLs, one on each line, in place of --target: for those with a token'],
-  keyFile: ['FILE', 'private key of the EVM account that pays for the load'],
-  chainId: ['ID', 'the id that the nodes must report; required beyond loopback'],
-  spendMax: ['AMOUNT', 'most that may leave that account, such as 10ether; required likewise'],
-  feeCap: ['AMOUNT', 'most that a unit of gas may cost (default: 32 base fees and two tips)'],
-  accounts: ['N', 'senders (default: as many as a block gets transactions)'],
-  finality: ['NAME', 'the newest EVM block that counts: latest (default), safe or finalized'],
-  confirmations: ['N', 'or: blocks that must be built on a block before it counts'],
-  quorum: ['N', 'endpoints that must show a block (default: f + 1 of 3f + 1)'],
-  contract: ['HEX', 'profile call: the address'],
-  data: ['HEX', 'profile call: the input'],
-  gas: ['N', 'profile call: the gas limit (default: estimated)'],
-  file: ['FILE', 'profile signed: one JSON object with raw and sender on each line'],
-  refund: ['', 'send no load: pay back what the senders of a killed run have left'],
+  chain: [
+    'KIND',
+    `type of the chain: evm (--profile ${evm.join(', ')}) or cometbft (${cometbft.join(', ')})`,
+  ],
+  targetFile: ['FILE', 'node URLs, one per line; unlike --target, it keeps API tokens secret'],
+  keyFile: ['FILE', 'file with the private key of the EVM account that pays for the load'],
+  chainId: ['ID', 'chain id that the nodes must report; required for remote nodes'],
+  spendMax: ['AMOUNT', 'spending limit of the run, such as 10ether; required for remote nodes'],
+  feeCap: ['AMOUNT', 'maximum price per unit of gas (default: 32 x base fee + 2 x tip)'],
+  accounts: ['N', 'number of sending accounts (default: one per transaction of a block)'],
+  finality: [
+    'NAME',
+    'EVM block tag at which a block is final: latest (default), safe or finalized',
+  ],
+  confirmations: ['N', 'instead of --finality: a block is final after this many more blocks'],
+  quorum: ['N', 'number of nodes that must report a block (default: f + 1 of 3f + 1)'],
+  contract: ['HEX', 'for --profile call: address of the contract'],
+  data: ['HEX', 'for --profile call: input data of the call'],
+  gas: ['N', 'for --profile call: gas limit (default: estimated)'],
+  file: ['FILE', 'for --profile signed: transactions as JSON lines with raw and sender'],
+  refund: ['', 'send no load; return the funds left in the senders of a killed run'],
 } as const satisfies Partial<Record<keyof ChainFlags, readonly [string, string]>>
 
 /** Declares the flags of a load on an EVM or CometBFT chain. */
 export function withChainFlags(command: Command): Command {
   for (const [name, [value, text]] of Object.entries(OPTIONS)) {
     const flags = value === '' ? flagOf(name) : `${flagOf(name)} <${value}>`
-    command.addOption(command.createOption(flags, text).helpGroup('Other chains than shardnet:'))
+    command.addOption(
+      command.createOption(flags, text).helpGroup('Options for EVM and CometBFT chains:'),
+    )
   }
   return command
 }

@@ -48,7 +48,7 @@ export function readChain(
   const inputs = { endpoints, funder, file }
   refuse(problemsOfChain(spec, inputs, flags.refund !== true).map(chainProblemText))
   if (flags.refund === true && funder === undefined)
-    refuse([flagProblem('--refund', '--chain evm and --key-file beside it', 'no key')])
+    refuse([flagProblem('--refund', '--chain evm and --key-file as well', 'no key')])
   return { spec, inputs }
 }
 

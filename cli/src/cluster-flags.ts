@@ -32,6 +32,6 @@ export function clusterChoiceOf({ kubeconfig, context, namespace }: ClusterFlags
 export function strayClusterFlags(flags: ClusterFlags, needed: string): readonly string[] {
   return (['kubeconfig', 'context', 'namespace'] as const).flatMap((name) => {
     const got = flags[name]
-    return got === undefined ? [] : flagProblem(`--${name}`, `${needed} beside it`, `${got} alone`)
+    return got === undefined ? [] : flagProblem(`--${name}`, `${needed} as well`, `${got} alone`)
   })
 }

@@ -13,8 +13,8 @@ export function jsonOption(purpose: string): Option {
 /** Declares a testnet as the first argument, and as the `--name` that other commands take. */
 export function withTestnetArgument(command: Command): Command {
   return command
-    .argument('[TESTNET]', 'name or folder of a testnet (default: the one that runs)')
-    .option('--name <TESTNET>', 'the same as the argument')
+    .argument('[TESTNET]', 'name or folder of a testnet (default: the running one)')
+    .option('--name <TESTNET>', 'alternative to the TESTNET argument')
 }
 
 /** Declares the flags that change the documents of a testnet. */
@@ -22,17 +22,17 @@ export function withTestnetFlags(command: Command): Command {
   return command
     .option(
       '--name <TESTNET>',
-      'name of the testnet (default: the one in FILE, or local; for up the only one)',
+      'name of the testnet (default: the name in FILE, or "local"; up resumes the only existing testnet)',
     )
     .option('--shards <N>', 'number of shards')
-    .option('--validators <N>', 'validators of each shard')
+    .option('--validators <N>', 'number of validators per shard')
     .option(
       '--reconfigure-every <TIME>',
-      'an experiment: move a few validators of each committee this often, such as 20s, or off (the default)',
+      'experimental: move a few validators between shards at this interval, such as 20s (default: off)',
     )
     .option(
       '--keys <KIND>',
-      'dealer: all derive from one secret (the default); distributed: each validator makes its own, and seats are drawn',
+      'dealer (default): all keys derive from one secret; distributed: each validator generates its own keys and gets a random seat',
     )
 }
 
@@ -40,7 +40,7 @@ export function withTestnetFlags(command: Command): Command {
 export function withModeFlag(command: Command): Command {
   return command.option(
     '--mode <MODE>',
-    'processes: one for each validator; dense: one for all (default: dense above 12 validators and 4 a core)',
+    'processes: one process per validator; dense: one process for all (default: dense for more than 12 validators and more than 4 per core)',
   )
 }
 
@@ -57,13 +57,19 @@ export function withLoadFlags(command: Command): Command {
   return command
     .option('--duration <TIME>', 'how long the load lasts, such as 30s or 5m')
     .option('--rate <N>', 'transactions per second, over all shards')
-    .option('--price-per-hour <USD>', 'what the machines of the testnet cost an hour')
-    .option('--budget <USD>', 'stop the load when this much is spent; needs --price-per-hour')
+    .option('--price-per-hour <USD>', 'hourly cost of the machines of the testnet')
+    .option(
+      '--budget <USD>',
+      'stop the load when its cost reaches this amount; needs --price-per-hour',
+    )
     .option('--slo <LIMITS>', 'latency objective of the run, such as p99=2s')
-    .option('--failed-max <SHARE>', 'share of transactions that may fail unplanned (default: 0%)')
+    .option(
+      '--failed-max <SHARE>',
+      'largest share of transactions that may fail unexpectedly (default: 0%)',
+    )
     .option('--cross-shard <SHARE>', 'share of transactions that touch two shards, such as 30%')
     .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
-    .option('--profile <NAME>', `what is sent: ${profileNames.join(', ')}`)
+    .option('--profile <NAME>', `type of workload: ${profileNames.join(', ')}`)
     .option('--trace <FILE>', 'CSV file of times and kinds to replay (profile trace)')
     .option('--seed <N>', 'seed of the workload; the same seed draws the same transactions')
 }
@@ -91,11 +97,11 @@ export function collect(text: string, earlier: readonly string[] = []): readonly
 /** Declares how a command that is a client finds its testnet, and how long it waits. */
 export function withTargetFlags(
   command: Command,
-  { genesis = 'default: the one that the target names', timeout = '60s' } = {},
+  { genesis = 'default: the id that the target reports', timeout = '60s' } = {},
 ): Command {
   return command
-    .option('--name <TESTNET>', 'testnet of this machine (default: the one that runs)')
-    .option('--target <URL>', 'any testnet instead, by one or more of its validators', collect)
+    .option('--name <TESTNET>', 'testnet of this machine (default: the running one)')
+    .option('--target <URL>', 'RPC URLs of one or more validators, instead of --name', collect)
     .option('--genesis <HASH>', `the network id, as up and status print it (${genesis})`)
     .option('--timeout <TIME>', `how long to wait (default: ${timeout})`)
 }

@@ -35,7 +35,7 @@ export function describeError(error: unknown): ErrorReport {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
   return {
     code: exitCode.platformFailed,
-    text: `This is a defect of shardnet, please report it:\n${text}`,
+    text: `This is a bug in shardnet, please report it:\n${text}`,
   }
 }
 

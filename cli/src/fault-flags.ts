@@ -65,12 +65,12 @@ export async function faultsOfFlags(
   const refuse = (flag: string, expected: string, got = flags.validator) =>
     new InputError([flagProblem(flag, expected, JSON.stringify(got))])
   if (named.length < parts.length)
-    throw refuse('--validator', `only indexes, or each time ${VALIDATOR_EXPECTED}`)
+    throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
   if (flags.shard !== undefined)
-    throw refuse('--shard', 'none beside a validator that has its shard', flags.shard)
+    throw refuse('--shard', 'none when --validator already names the shard', flags.shard)
   const serving = (await statusOf(place, name)).network?.generation
   if (named.some(({ generation = serving }) => generation !== serving))
-    throw refuse('--validator', `validators of generation ${serving}, which serves`)
+    throw refuse('--validator', `validators of the serving generation ${serving}`)
   const faults = [...Map.groupBy(named, ({ shard }) => shard)].map(([shard, members]) => {
     const indexes = new Set(members.map(({ validator }) => validator))
     const selector = { shard: String(shard), validator: [...indexes].join(',') }

@@ -75,9 +75,13 @@ export function readRun(
   if (loadTest !== null)
     problems.push(...impossible(loadTest, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest?.spec.chain !== undefined)
-    problems.push('spec.chain: expected none here, got one: `shardnet load FILE` loads that chain')
+    problems.push(
+      'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',
+    )
   if (loadTest?.spec.search !== undefined)
-    problems.push('spec.search: expected none here, got one: `shardnet load FILE` searches')
+    problems.push(
+      'spec.search: expected none for this command, got one: to run a search, use `shardnet load FILE`',
+    )
   if (problems.length > 0 || testnet === null || loadTest === null) throw new InputError(problems)
   return {
     testnet,
@@ -109,7 +113,9 @@ export function readLoad(
   const problems = [...otherProblems]
   const { search, faults } = base.spec
   if (flags.budget !== undefined && (flags.search === true || search !== undefined))
-    problems.push(flagProblem('--budget', 'none with a search, which no budget ends', flags.budget))
+    problems.push(
+      flagProblem('--budget', 'none with a search, since a budget cannot stop it', flags.budget),
+    )
   if (flags.search === true && faults.length > 0)
     problems.push(flagProblem('spec.faults', 'none with --search', String(faults.length)))
   const loadTest = applyLoadFlags(base, flags, problems)
@@ -181,7 +187,7 @@ function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]
   const arrivals = arrivalsWith(base.spec.arrivals, flags, workload.profile === 'trace')
   const { p50MaxMs, p99MaxMs } = latencyLimitsOf(flags.slo, problems)
   if (p50MaxMs !== null && flags.search !== true)
-    problems.push('--slo: p50: expected only with --search, since no other run is held to it')
+    problems.push('--slo: p50: expected only with --search, since other runs check only p99')
   const criteria = {
     ...base.spec.criteria,
     ...(p99MaxMs === null ? {} : { p99Max: `${p99MaxMs}ms` }),

@@ -35,7 +35,7 @@ export function placeProblemsOf({
   if (json !== undefined && json !== '-' && !isWritableFile(resolveTyped(json, '--json')))
     problems.push(flagProblem('--json', 'a file that can be written, or -', JSON.stringify(json)))
   else if (json !== undefined && json !== '-' && !holdsOnlyOutput(resolveTyped(json))) {
-    const got = `${JSON.stringify(json)}, which holds something else`
+    const got = `${JSON.stringify(json)}, which exists and has other content`
     problems.push(flagProblem('--json', 'a new file, one that --json wrote, or -', got))
   }
   if (out === '-' || (out !== undefined && !isWritableFolder(resolveTyped(out, '--out'))))

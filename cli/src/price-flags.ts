@@ -24,7 +24,7 @@ export function parsePrices(flags: PriceFlags): RunPrices | undefined {
   const pricePerHour = amount('--price-per-hour', flags.pricePerHour)
   const budget = amount('--budget', flags.budget)
   if (flags.budget !== undefined && flags.pricePerHour === undefined)
-    problems.push('--budget: expected --price-per-hour beside it, got it alone')
+    problems.push('--budget: expected --price-per-hour as well, got --budget alone')
   refuse(problems)
   if (pricePerHour === null) return undefined
   const machine = {

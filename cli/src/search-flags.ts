@@ -36,7 +36,7 @@ export function searchOf(flags: SearchFlags): SearchRequest | null {
       ['--rate-max', flags.rateMax],
     ] as const)
       if (value !== undefined)
-        problems.push(`${name}: expected --search beside it, got ${value} alone`)
+        problems.push(`${name}: expected --search as well, got ${value} alone`)
     refuse(problems)
     return null
   }
@@ -69,7 +69,7 @@ export function searchOfDocument(
   const problems = (['rate', 'duration', 'slo'] as const).flatMap((name) => {
     const got = flags[name]
     if (got === undefined) return []
-    return `--${name}: expected --search beside it, which takes the place of spec.search, got ${got}`
+    return `--${name}: expected --search as well, which overrides spec.search, got ${got}`
   })
   refuse(problems)
   const request = searchRequestOf(spec)

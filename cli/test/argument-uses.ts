@@ -109,7 +109,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'snapshot export VALIDATOR': ['snapshot export % /dev/null', SNAPSHOT],
     'snapshot verify FILE|VALIDATOR': ['snapshot verify % --genesis $HASH', SNAPSHOT],
     'snapshot import VALIDATOR': ['snapshot import state %', HAS_LOG],
-    'validator replace VALIDATOR': ['validator replace %', /^2 .*one-g1-shard-0-2 keeps .*dealer/],
+    'validator replace VALIDATOR': ['validator replace %', /^2 .*one-g1-shard-0-2 cannot .*dealer/],
     'logs VALIDATOR': ['logs % --lines 1', /^0 \S+ {2}one-g1-shard-0-2 [^\n]*\n$/],
     ...forFaults(
       '--validator',

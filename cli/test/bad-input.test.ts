@@ -44,13 +44,10 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     [/bad.csv:3: expected kind one of payments/, /bad.csv:4: expected timeMs/, /--shards/],
   ],
   ['start --trace good.csv --rate 5', [/spec.arrivals.schedule: expected no schedule/]],
-  [
-    'start searching.yaml',
-    [/spec.search: expected none here, got one: `shardnet load FILE` searches/],
-  ],
+  ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
     'load search.yaml --rate 5 --slo p99=1s',
-    [/--rate: expected --search beside it/, /--slo: expected --search beside it/],
+    [/--rate: expected --search as well/, /--slo: expected --search as well/],
   ],
   ['start small.yaml', [/spec.workload.blobBytesMax: expected at most 100/]],
   [
@@ -111,8 +108,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['status a --name b', [/TESTNET: expected one testnet, got a and b/]],
   ['check nowhere', [/expected a testnet of this machine, or a folder with a genesis.json/]],
   ['load --out -', [/--out: expected a folder/]],
-  ['fault kill --validator 0/1,2', [/--validator: expected only indexes, or each time/]],
-  ['fault kill --validator 0/1 --shard 1', [/--shard: expected none beside a validator/]],
+  ['fault kill --validator 0/1,2', [/--validator: expected either only indexes, or in every/]],
+  ['fault kill --validator 0/1 --shard 1', [/--shard: expected none when --validator/]],
   ['logs x y --lines all', [/--lines: expected/, /VALIDATOR: expected a validator as shard/]],
   ['status nowhere', [/There is no testnet named nowhere on this machine/]],
   [

@@ -119,8 +119,8 @@ test('what keeps a command from a cluster is said, with exit code 2', async (con
     ],
     [load, () => [401], /credentials .* were refused/],
     [`${load} --context north`, () => [500], /no context "north": it has east, west/],
-    [`${load} --budget 1`, () => [500], /--budget: expected none with --cluster/],
-    ['report rm --all', () => [500], /--kubeconfig: expected --cluster beside it/],
+    [`${load} --budget 1`, () => [500], /--budget: not allowed with --cluster/],
+    ['report rm --all', () => [500], /--kubeconfig: expected --cluster as well/],
     ['report rm --cluster genesis', () => [200, { items: [] }], /NAME: expected a result/],
   ]
   for (const [line, answer, said] of cases) {

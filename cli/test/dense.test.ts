@@ -76,7 +76,7 @@ test('one validator of a dense process is killed, paused, cut off or fails, and 
 
   process.kill(must(pid, 'it runs'), 'SIGKILL')
   const again = await until((last) => last.pid !== pid && last.height !== null)
-  assert.match(again.last.lastEnd ?? '', /the dense process ended with signal SIGKILL/)
+  assert.match(again.last.lastEnd ?? '', /the dense process exited with signal SIGKILL/)
   await goesOn(healed.height)
 
   const refused = await place.run('up --detach --mode processes'.split(' '))

@@ -51,7 +51,7 @@ test('a partition of all stops the chain, frames are counted, and clearing it le
   while ((await json(place, Faults, ['fault', 'ls'])).at(-1)?.state !== 'active')
     signal.throwIfAborted()
   const futile = await place.run('fault pause --validator 3 --for 1m'.split(' '))
-  assert.match(futile.output, /scheduled .* nobody hit yet/)
+  assert.match(futile.output, /scheduled .* no validator affected yet/)
 })
 
 test('a load test with faults passes, and its result tells when each began and ended', async (context) => {

@@ -18,7 +18,7 @@ const idIn = (text: string) => /[0-9a-f]{64}/.exec(text)?.[0] ?? assert.fail(tex
 
 /** The command that an answer advises, with the patience that a slow machine needs. */
 const adviceIn = (text: string) =>
-  `${/To ask later: npx shardnet (.*)/.exec(text)?.[1] ?? assert.fail(text)} ${LONG}`
+  `${/To look it up later: npx shardnet (.*)/.exec(text)?.[1] ?? assert.fail(text)} ${LONG}`
 
 /** Runs `during` while a fault holds. */
 async function under(user: Session, fault: string, during: () => Promise<void>): Promise<void> {
@@ -70,7 +70,10 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
       await user.expect(`verify account 1/11 ${far}`, /^0 .*: balance 4903\nProved by/)
       const deal = /Deal (\w{64})/.exec(swap)?.[1]
       await user.expect(`transaction ${deal} ${far} ${LONG}`, /^0 Deal \w{64}: SETTLED in block/)
-      await user.expect(`verify transaction ${deal} ${far}`, /^1 Not proved .* ids of its locks/s)
+      await user.expect(
+        `verify transaction ${deal} ${far}`,
+        /^1 Not proved .* its lock transactions/s,
+      )
     } finally {
       process.env['SHARDNET_HOME'] = home
     }
@@ -165,8 +168,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
         'send --from 1/7 --to 1/6 --amount 1',
         /^0 .*: OK in block \d+ of shard 1\n/,
       )
-      const onItsWay =
-        /^1 .*: OK in block \d+ of shard 0, the credit in shard 1 is still on its way/
+      const onItsWay = /^1 .*: OK in block \d+ of shard 0, the credit in shard 1 is still in flight/
       const { text } = await timedOut(
         user,
         (turn) => `send --from 0/${50 + turn} --to 1/5`,
@@ -187,7 +189,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
     await under(user, 'partition --validator 1/1', async () => {
       const line = (index: number) => `send --from 1/${index} --to 1/99`
       const pending =
-        /^1 Transaction \w{64}: PENDING in shard 1; a validator says .*\nStopped: timed out/
+        /^1 Transaction \w{64}: PENDING in shard 1; a validator has .*\nStopped waiting: timed out/
       const { text } = await timedOut(user, (turn) => line(60 + turn), pending)
       ids.push(idIn(text))
       const json = await interrupted(user.start(`${line(70)} --json`), 'SIGINT')
@@ -195,7 +197,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
       const state = { id: idIn(json.errors), result: null, stopped: { code: 'aborted' } }
       assert.partialDeepStrictEqual(JSON.parse(json.output), state)
       const ended = await interrupted(user.start(line(71)), 'SIGTERM')
-      assert.match(textOf(ended), /^130 Transaction \w{64}: PENDING.*To ask later/s)
+      assert.match(textOf(ended), /^130 Transaction \w{64}: PENDING.*To look it up later/s)
       const killed = await interrupted(user.start(line(72)), 'SIGKILL')
       assert.match(killed.errors, /Sending transaction \w{64}\n/)
       const deal = user.start('send deal --payer 0/73=1 --payer 1/73=1 --payee 0/74=2')

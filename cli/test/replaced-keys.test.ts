@@ -72,7 +72,7 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
       ({ validators: [first] }) => first?.pid !== waiting.pid && first?.registration !== undefined,
     )
     assert.deepEqual(await claimOf(waiting), claim)
-    await local.expect('validator replace 0/1 --timeout 1s', /^1 .*keeps its keys until/s)
+    await local.expect('validator replace 0/1 --timeout 1s', /^1 .*is not replaced until/s)
   },
 
   'two of four get no new keys, until one disk returns': async (local) => {

@@ -113,7 +113,11 @@ test('commands remove all that they wrote, and no file that lies among it', asyn
     place.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
   )
   assert.equal(filesIn(thesis).length, 3)
-  await expect(place, 'report rm thesis', /^0 Removed .* These stay:\n.*mine.txt\n$/)
+  await expect(
+    place,
+    'report rm thesis',
+    /^0 Removed .* These other files were kept:\n.*mine.txt\n$/,
+  )
   assert.deepEqual(filesIn(thesis), beside)
   const first = plant(folder)
   await expect(place, 'scale 1 --validators 5', /^0 .*generation 2,/s)
@@ -125,7 +129,11 @@ test('commands remove all that they wrote, and no file that lies among it', asyn
   )
   const planted = plant(folder)
   await expect(place, 'scale 1 --validators 4 --reshard Recreate', /^0 .*generation 3,/s)
-  await expect(place, adviceIn(await expect(place, 'down', /^0 /), 'To remove it'), /These stay/)
+  await expect(
+    place,
+    adviceIn(await expect(place, 'down', /^0 /), 'To remove it'),
+    /These other files were kept/,
+  )
   assert.deepEqual(filesIn(folder), planted)
 })
 

@@ -167,7 +167,7 @@ describe('in steps', () => {
     await waitUntil(() => Promise.resolve(globSync(snapshots).length > 0))
     const down = await place.run(['down', 'steps', '--check'])
     assert.equal(down.code, 0, down.output)
-    assert.match(down.output, /9 processes ended/)
+    assert.match(down.output, /9 processes stopped/)
     assert.match(down.output, /Safety check passed/)
     assert.deepEqual(processes.filter(isAlive), [])
     const folder = join(place.home, 'testnets', 'steps')
@@ -220,7 +220,7 @@ async function mustMoveSnapshot(place: Workplace, generation: string, up: string
     assert.match(textOf(await place.run(['snapshot', ...words])), expected)
   }
   await expect(['export', home, 'state'], /^0 Snapshot of shard 0, epoch \d+/)
-  await expect(['verify', 'state', '--genesis', hash], /^0 .*It is valid/s)
+  await expect(['verify', 'state', '--genesis', hash], /^0 .*The snapshot is valid/s)
   await expect(['verify', 'state', '--genesis', '0'.repeat(64)], /^1 Not proved \(otherNetwork/)
   await expect(['import', 'state', home], /^2 .*has a log/)
   rmSync(join(home, 'data'), { recursive: true })

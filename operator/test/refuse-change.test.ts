@@ -9,7 +9,8 @@ const change = (spec: object) => () =>
 
 test('only a change that no resharding can make is told how to remove the testnet', () => {
   assert.throws(change({ genesis: { keys: 'Distributed' } }), {
-    message: /Another --name keeps testnet mine\. To remove it: .* down mine --remove-data/,
+    message:
+      /Choose another --name to keep testnet mine\. To remove it: .* down mine --remove-data/,
   })
   assert.throws(change({ shards: 3, reshard: 'Never' }), {
     message: /^(?!.*--remove-data).*--reshard Live/s,

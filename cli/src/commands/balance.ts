@@ -8,7 +8,10 @@ export function addBalance(program: Command, end: (code: ExitCode) => void): voi
   withTargetFlags(program.command('balance'))
     .description('print the addresses and balances of accounts, as f + 1 validators report them')
     .argument('[ACCOUNT...]', 'shard/index such as 0/1, or an address (default: 0/0)')
-    .option('--key-file <FILE>', 'also the accounts of these secret keys, one on each line')
+    .option(
+      '--key-file <FILE>',
+      'also print the accounts of the secret keys in FILE, one key per line',
+    )
     .addOption(jsonOption('also write the balances to FILE'))
     .action(async (accounts: string[], flags: BalanceFlags) => {
       const { runBalance } = await import('../run/balance.ts')

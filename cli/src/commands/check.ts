@@ -9,9 +9,9 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
     .command('check')
     .argument(
       '[TESTNET|DIR]',
-      'testnet (default: the one that runs), or a folder with genesis.json, genesis-N.json of each predecessor, and a copy of each disk under the name of its claim',
+      'testnet (default: the running one), or a folder with genesis.json, genesis-N.json of each predecessor, and a copy of each disk, named after its volume claim',
     )
-    .option('--name <TESTNET>', 'the same as the argument')
+    .option('--name <TESTNET>', 'alternative to the TESTNET argument')
     .description('check the safety of a running testnet, or of disks copied from a cluster')
     .action(async (typed: string | undefined, { name }: { name?: string }) =>
       end(await runCheck(typed, name)),

@@ -10,8 +10,11 @@ export function addCommittees(program: Command, end: (code: ExitCode) => void): 
     .description('compute how large committees must be for a share of faulty validators')
     .option('--shards <N>', 'required: number of shards')
     .option('--faulty <SHARE>', 'required: share of all validators that is faulty, such as 20%')
-    .option('--risk <N>', 'accepted probability of a captured committee (default: 1e-6)')
-    .option('--validators <N>', 'print the probability for this many in each shard instead')
+    .option(
+      '--risk <N>',
+      'accepted probability that any committee has more faulty members than it tolerates (default: 1e-6)',
+    )
+    .option('--validators <N>', 'print the probability for committees of this size instead')
     .addOption(jsonOption('also write the answer to FILE'))
     .action(async (flags: CommitteeFlags) => {
       const { answerCommittees } = await import('../run/committees.ts')

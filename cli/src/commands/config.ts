@@ -8,9 +8,9 @@ export function addConfig(program: Command, end: (code: ExitCode) => void): void
   const config = program.command('config').description('inspect configurations')
   const print = config
     .command('print')
-    .argument('[FILE]', 'YAML file with a Testnet (default: what start runs)')
+    .argument('[FILE]', 'YAML file with a Testnet (default: the testnet that `start` runs)')
     .description(
-      'print the documents in effect, every default included, with what each field means',
+      'print the effective Testnet and LoadTest, with all defaults and a comment on each field',
     )
   withLoadFlags(withTestnetFlags(print)).action(
     async (file: string | undefined, flags: DocumentFlags) => {

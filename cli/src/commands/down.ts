@@ -14,9 +14,9 @@ interface DownFlags {
 export function addDown(program: Command, end: (code: ExitCode) => void): void {
   withTestnetArgument(program.command('down'))
     .description('stop a testnet, even after its launcher crashed')
-    .option('--all', 'stop all testnets that ls lists')
-    .option('--check', 'then check the files of all validators, as `start` does')
-    .option('--remove-data', 'then remove the files that shardnet wrote for it')
+    .option('--all', 'stop all testnets on this machine')
+    .option('--check', 'after stopping, run the safety check on the files of all validators')
+    .option('--remove-data', 'after stopping, remove the files that shardnet wrote for the testnet')
     .action(async (name: string | undefined, flags: DownFlags) => end(await down(name, flags)))
 }
 
@@ -58,7 +58,7 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const { processes } = await takeDown(place, name, false)
   const { root } = testnetFolder(place.home, name)
   const bytes = folderBytes(root)
-  process.stdout.write(`Testnet ${name} is down: ${processes} processes ended.\n`)
+  process.stdout.write(`Testnet ${name} is down: ${processes} processes stopped.\n`)
   const { up, removeData } = commandsFor(name)
   const stays = `Its data stays in ${root} (${bytesText(bytes)}).\n`
   let code: ExitCode | undefined

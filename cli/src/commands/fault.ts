@@ -24,11 +24,15 @@ const actions = [
       ['--jitter <TIME>', 'random extra latency for each message; order is kept'],
     ],
   ],
-  ['loss', 'drop a share of the messages of validators', [['--share <SHARE>', 'such as 5%']]],
+  [
+    'loss',
+    'drop a share of the messages of validators',
+    [['--share <SHARE>', 'share of messages to drop, such as 5%']],
+  ],
   [
     'bandwidth',
     'limit the bandwidth of each link of validators',
-    [['--bytes-per-second <N>', 'such as 64Ki']],
+    [['--bytes-per-second <N>', 'bandwidth limit per link, such as 64Ki']],
   ],
 ] as const
 
@@ -63,7 +67,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
 
 function withName(command: Command): Command {
   return command
-    .option('--name <TESTNET>', 'testnet (default: the one that runs)')
+    .option('--name <TESTNET>', 'name of the testnet (default: the running one)')
     .addOption(jsonOption('write the faults to FILE'))
 }
 
@@ -72,21 +76,27 @@ function withSelector(command: Command, action: string): Command {
   const common = command
     .option(
       '--shard <N,…>',
-      'only these shards; where seats are drawn, by id and not by seat, except for the proposer',
+      'only these shards; if seats are random, the shard in the validator id counts, except for --role proposer',
     )
     .option(
       '--validator <N|VALIDATOR,…>',
-      'only these indexes in each shard, or these validator ids, such as 0/2',
+      'only the validators with these indexes in each shard, or with these ids, such as 0/2',
     )
     .option(
       '--role <ROLE>',
-      'proposer (of the current view), or minority (f of each shard; f in all where seats are drawn)',
+      'select the current proposer, or a minority (f validators per shard; f in total if seats are random)',
     )
-    .option('--all', 'every validator; a kill, pause or partition needs this or one of the above')
-    .option('--at <TIME>', 'delay before it starts (default: none)')
-    .option('--for <TIME>', 'how long it lasts, such as 30s')
+    .option(
+      '--all',
+      'select every validator; kill, pause and partition need --all, --shard, --validator or --role',
+    )
+    .option('--at <TIME>', 'delay before the fault starts (default: none)')
+    .option('--for <TIME>', 'duration of the fault, such as 30s')
   return isOnLinks
-    ? common.option('--direction <WAY>', 'outbound, inbound or both (default: both)')
+    ? common.option(
+        '--direction <WAY>',
+        'affected messages: outbound, inbound or both (default: both)',
+      )
     : common
 }
 
@@ -157,7 +167,9 @@ async function printFaults(
   }
   const nowMs = Date.now()
   const startText = (startsAtMs: number) =>
-    startsAtMs > nowMs ? `in ${clockText(startsAtMs - nowMs)}` : 'nobody hit yet; it keeps trying'
+    startsAtMs > nowMs
+      ? `in ${clockText(startsAtMs - nowMs)}`
+      : 'no validator affected yet; retrying'
   const rows = faults.map(({ id, fault, state, targets, startsAtMs, endsAtMs, notes }) => [
     id,
     state,

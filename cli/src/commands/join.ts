@@ -25,20 +25,20 @@ const flagOfPath: Readonly<Record<string, string>> = {
 /** `shardnet join`: registers another cluster with a hub. */
 export function addJoin(program: Command, end: (code: ExitCode) => void): void {
   withClusterFlags(program.command('join'), {
-    context: 'context of the kubeconfig: the cluster that joins',
-    namespace: 'of the testnets, in both clusters (default: that of the hub’s context)',
+    context: 'kubeconfig context of the cluster that joins',
+    namespace: 'namespace of the testnets in both clusters (default: that of the hub’s context)',
   })
     .argument('<NAME>', 'name of the Cluster, for spec.placement.clusters of testnets')
     .option('--hub-context <NAME>', 'context of the hub (default: the current one)')
     .option(
       '--server <SERVER>',
-      'URL at which the hub finds its API server (default: as the context does)',
+      'URL at which the hub reaches the API server of the cluster (default: the URL in the context)',
     )
-    .option('--cloud <NAME>', 'its provider: aws, gcp, azure or other')
-    .option('--region <NAME>', 'its region')
-    .option('--capacity <N>', 'most validators placed there')
-    .option('--price-per-hour <USD>', 'its hourly price')
-    .option('--timeout <SECONDS>', 'how long to wait until the hub reaches it', '60')
+    .option('--cloud <NAME>', 'cloud provider of the cluster: aws, gcp, azure or other')
+    .option('--region <NAME>', 'region of the cluster')
+    .option('--capacity <N>', 'maximum number of validators in the cluster')
+    .option('--price-per-hour <USD>', 'hourly price of the cluster')
+    .option('--timeout <SECONDS>', 'how long to wait until the hub reaches the cluster', '60')
     .description('let a hub place shards in another cluster')
     .action(async (name: string, flags: JoinFlags) => end(await join(name, flags)))
 }
@@ -72,7 +72,7 @@ async function join(name: string, flags: JoinFlags): Promise<ExitCode> {
     process.stderr.write(`shardnet: the hub does not reach ${name} yet. ${words}\n`)
     return exitCode.platformFailed
   }
-  process.stdout.write(`The hub reaches ${name}. ${words} Testnets run there by:\n`)
+  process.stdout.write(`The hub reaches ${name}. ${words} To run a Testnet there, set:\n`)
   process.stdout.write(`  spec: { placement: { clusters: [{ name: ${name} }] } }\n`)
   return exitCode.passed
 }

@@ -26,18 +26,21 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     withClusterFlags(group.command(name))
       .argument('<TESTNET>', 'name of the Testnet')
       .description(description)
-  add('status', 'print its state, its shards and where clients find it').action(
+  add('status', 'print the state, shards and RPC address of a testnet').action(
     async (name: string, flags: ClusterFlags) =>
       end(await status(await resolveTestnetName(name), flags)),
   )
-  add('logs', 'print the latest logs of its validators')
-    .option('--shard <N>', 'only this shard; where seats are drawn, by id and not by seat')
+  add('logs', 'print the latest logs of the validators of a testnet')
+    .option(
+      '--shard <N>',
+      'only this shard; if seats are random, the shard in the validator id counts',
+    )
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
     .action(async (name: string, flags: LogFlags) =>
       end(await logs(await resolveTestnetName(name), flags)),
     )
-  add('open', 'forward a local port to its RPC and live page')
+  add('open', 'forward a local port to the RPC and live page of a testnet')
     .option('--port <PORT>', 'local port', '8080')
     .action(async (name: string, flags: ClusterFlags & { readonly port: string }) =>
       end(await open(await resolveTestnetName(name), flags)),
@@ -110,7 +113,7 @@ async function open(
   const hasService = (await testnetField(name, '.status.endpoints.rpc', flags)) !== ''
   const [pod] = (pods.find((line) => line.endsWith(' True')) ?? pods[0] ?? '').split(' ')
   process.stdout.write(
-    `http://127.0.0.1:${flags.port}/ is the live page and the RPC until Ctrl-C.\n`,
+    `http://127.0.0.1:${flags.port}/ serves the live page and the RPC until you press Ctrl-C.\n`,
   )
   const target = hasService ? `service/${name}` : `pod/${pod}`
   return kubectl(['port-forward', target, `${flags.port}:8080`], flags)
@@ -147,7 +150,7 @@ async function validatorsHere(
   const advice =
     clusters === ''
       ? ''
-      : ` The testnet is in ${clusters.replaceAll(' ', ', ')}: name such a cluster with --context.`
+      : ` The testnet is in ${clusters.replaceAll(' ', ', ')}: select one of these clusters with --context.`
   throw new InputError([`No validator of ${whose} has a pod in this cluster.${advice}`])
 }
 

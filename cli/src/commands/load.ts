@@ -32,19 +32,19 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     .description('put load on a running testnet, or on an EVM or CometBFT chain, and report on it')
     .option(
       '--name <TESTNET>',
-      'name of the testnet (default: the one of FILE, or the one that runs here)',
+      'name of the testnet (default: the one named in FILE, or the running one)',
     )
     .option(
       '--target <URL...>',
-      'any running testnet, by one or more of its validators; or the nodes of --chain',
+      'RPC URLs of validators of any running testnet, or of the nodes of --chain',
     )
     .option(
       '--cluster',
-      'run it as a LoadTest in a Kubernetes cluster, and follow it to its verdict',
+      'run the load as a LoadTest in a Kubernetes cluster, and wait for its verdict',
     )
     .option('--search', 'find the highest sustainable rate, then check recovery from an overload')
     .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
-    .option('--rate-max <N>', 'highest rate of a search (default: 200000)')
+    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 200000)')
     .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
   withChainFlags(withClusterFlags(withOutputFlags(withLoadFlags(command)))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
@@ -67,14 +67,12 @@ const NOT_IN_CLUSTER = [
 
 async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
   const problems = NOT_IN_CLUSTER.flatMap(([name, flag, instead]) =>
-    flags[name] === undefined ? [] : flagProblem(flag, `none with --cluster: ${instead}`, 'it'),
+    flags[name] === undefined ? [] : `${flag}: not allowed with --cluster: ${instead}`,
   )
   for (const flag of typedChainFlags(flags))
-    problems.push(flagProblem(flag, 'none with --cluster: set spec.chain in FILE', 'it'))
+    problems.push(`${flag}: not allowed with --cluster: set spec.chain in FILE`)
   if (flags.overload === false)
-    problems.push(
-      flagProblem('--no-overload', 'none with --cluster: set spec.search in FILE', 'it'),
-    )
+    problems.push('--no-overload: not allowed with --cluster: set spec.search in FILE')
   if (file === undefined && flags.name === undefined)
     problems.push(flagProblem('FILE', 'a LoadTest, or --name with a Testnet', 'neither'))
   refuse(problems)

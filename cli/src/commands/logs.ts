@@ -6,14 +6,17 @@ import type { LogFlags } from '../run/logs.ts'
 /** `shardnet logs`: what the validators of a testnet wrote. */
 export function addLogs(program: Command, end: (code: ExitCode) => void): void {
   withTestnetArgument(program.command('logs'))
-    .argument('[VALIDATOR]', 'only this one, such as 0/2 (shard/index); it needs no TESTNET')
+    .argument(
+      '[VALIDATOR]',
+      'only this validator, such as 0/2 (shard/index); TESTNET may be omitted',
+    )
     .description('print the last lines of the logs of a testnet’s validators and of its supervisor')
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .option(
       '--generation <N>',
-      'only this generation, also a removed one (default: those that run)',
+      'only this generation, even if it was removed (default: the running ones)',
     )
-    .option('--lines <N>', 'lines of each log', '20')
+    .option('--lines <N>', 'number of lines to print from each log', '20')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
     .action(async (first: string | undefined, second: string | undefined, flags: LogFlags) => {
       const { runLogs } = await import('../run/logs.ts')

@@ -7,8 +7,8 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 export function addLs(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('ls')
-    .description('list the testnets on this machine, their data and its size')
-    .addOption(jsonOption('write it to FILE instead'))
+    .description('list the testnets on this machine, with their state, data folder and size')
+    .addOption(jsonOption('write the list to FILE instead'))
     .action(async (flags: { json?: string }) => end(await ls(flags.json)))
 }
 

@@ -4,7 +4,10 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 
 /** The flags of `operator/src/operator-config.ts`, for the help. The operator parses the values. */
 const FLAGS: readonly (readonly [flag: string, description: string])[] = [
-  ['--role <ROLE>', 'hub, member or both (default: both)'],
+  [
+    '--role <ROLE>',
+    'hub (reconciles Testnets), member (reconciles Shards) or both (default: both)',
+  ],
   [
     '--namespaces <NAMES>',
     'namespaces that the operator watches, separated by commas (default: all)',
@@ -12,7 +15,7 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   ['--lease <NAME>', 'name of its Lease'],
   ['--lease-seconds <N>', 'duration of the Lease; raise it for slow API servers (default: 15)'],
   ['--identity <NAME>', 'identifies this replica (default: the name of this machine)'],
-  ['--image <REF>', 'image of validators whose Testnet names none'],
+  ['--image <REF>', 'validator image for Testnets that specify none'],
   ['--workers <N>', 'objects that are reconciled at once (default: 8)'],
   ['--http-port <PORT>', 'port of /livez, /readyz and /metrics (default: 8081)'],
   ['--node-ports <RANGE>', 'NodePorts of the member clusters (default: 30000-32767)'],
@@ -26,8 +29,10 @@ export function addOperator(program: Command, end: (code: ExitCode) => void): vo
     .command('operator')
     .description('run the operator against a cluster, or print what it would write')
   for (const [flag, description] of FLAGS) command.option(flag, description)
-  withClusterFlags(command, { namespace: 'namespace of its Lease (default: that of the context)' })
-    .option('--dry-run', 'print its next writes as a diff, and exit')
+  withClusterFlags(command, {
+    namespace: 'namespace of the leader election Lease (default: that of the context)',
+  })
+    .option('--dry-run', 'print the pending writes as a diff, and exit')
     .action(async (flags: Readonly<Record<string, string | boolean>>) =>
       end(await runOperator(flags)),
     )

@@ -24,15 +24,18 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
       '--from-cluster <NAME>',
       'fetch the report of a LoadTest or a result, and exit with its verdict',
     )
-    .option('--out <DIR>', 'folder for it (default: a new one; see report ls)')
+    .option('--out <DIR>', 'folder for the report (default: a new one; see report ls)')
   withClusterFlags(report.command('ls', { isDefault: true }))
-    .description('list the reports, where they lie and how large they are')
+    .description('list the reports with their folders and sizes')
     .option('--cluster', 'list the results that a cluster keeps')
     .addOption(jsonOption('write the list to FILE'))
     .action(async (_: unknown, command: Command) => end(await ls(command.optsWithGlobals())))
   withClusterFlags(report.command('fetch'))
-    .argument('[NAME...]', 'results in a cluster (default: all of the namespace)')
-    .option('--out <DIR>', 'folder for their folders (default: where report ls looks)')
+    .argument('[NAME...]', 'names of results in a cluster (default: all in the namespace)')
+    .option(
+      '--out <DIR>',
+      'parent folder for the reports (default: the folder that `report ls` lists)',
+    )
     .description('copy results out of a cluster, each with its report')
     .action(async (names: string[], _: unknown, command: Command) =>
       end(await (await inCluster()).fetchFromCluster(names, command.optsWithGlobals())),
@@ -46,12 +49,14 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .command('diff')
     .argument(
       '<REPORTS_A>',
-      'baseline: name, folder, page or result file of a report; several with a pattern',
+      'baseline: name, folder, page or result file of a report; a pattern selects several',
     )
-    .argument('<REPORTS_B>', 'runs to compare with it, in the same form')
+    .argument('<REPORTS_B>', 'runs to compare with the baseline, in the same form')
     .addOption(jsonOption('also write the comparison to FILE'))
     .option('--tolerance <SHARE>', 'largest change to ignore, such as 2%', '2%')
-    .description('compare two sets of runs: exit 0 not worse, 1 worse, 2 bad input')
+    .description(
+      'compare two sets of runs; exits with 1 if B is worse than A, and with 2 for bad input',
+    )
     .action(async (a: string, b: string, flags: { json?: string; tolerance: string }) => {
       const { diff } = await import('../run/report-diff.ts')
       end(await diff(a, b, flags))
@@ -59,7 +64,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
   withClusterFlags(report.command('rm'))
     .argument('[REPORT...]', 'names, folders or files of reports')
     .option('--cluster', 'remove results that a cluster keeps, by their names')
-    .option('--all', 'all reports that ls lists, or all results of the namespace')
+    .option('--all', 'remove all local reports, or with --cluster all results in the namespace')
     .description('remove reports; other files in their folders stay')
     .action(async (names: string[], _: unknown, command: Command) =>
       end(await removeNamed(names, command.optsWithGlobals())),

@@ -14,9 +14,9 @@ interface ScaleFlags {
 }
 
 const EPILOGUE = `
-Ctrl-C ends only this command, and another scale replaces the change or takes it back.
+Ctrl-C exits this command, but the resharding continues. Run scale again to change or undo it.
 The exit code is 1 if the testnet is not resharded; the last lines say why.
-To change the protocol, give the command up a changed FILE.
+To change the protocol, edit the Testnet's FILE and pass it to the "up" command.
 For a testnet in a cluster, use: kubectl scale testnet NAME --replicas=N`
 
 /** `shardnet scale`: hands the ledger of a running testnet to another number of shards. */
@@ -25,14 +25,14 @@ export function addScale(program: Command, end: (code: ExitCode) => void): void 
     .command('scale')
     .argument('<N>', 'number of shards')
     .description('change the number of shards of a running testnet, and keep its ledger')
-    .option('--name <TESTNET>', 'testnet of this machine (default: the one that runs)')
-    .option('--validators <N>', 'validators of each shard (default: as before)')
+    .option('--name <TESTNET>', 'testnet of this machine (default: the running one)')
+    .option('--validators <N>', 'number of validators per shard (default: unchanged)')
   withReshardFlag(command)
     .option(
       '--drain-timeout <TIME>',
-      'cancel a drain after this time, so that the shards resume (default: 60s, ten view timeouts and 0.5s a shard)',
+      'resume the old shards if they have not drained in this time (default: 60s + 10 view timeouts + 0.5s per shard)',
     )
-    .addOption(jsonOption('write its status at the end to FILE'))
+    .addOption(jsonOption('write the final status of the testnet to FILE'))
     .addHelpText('after', EPILOGUE)
     .action(async (shards: string, flags: ScaleFlags) => end(await scale(shards, flags)))
 }

@@ -5,8 +5,9 @@ import type { SendFlags, SendKind } from '../run/send.ts'
 
 const EPILOGUE = `
 An ACCOUNT is shard/index of the first generation, such as 0/1, or an address.
-The exit code is 0 when all is done, credits included, and 1 for any other end of what was sent,
-PENDING too: the command transaction tells later what became of it. After 2 or 3 nothing was sent.`
+The exit code is 0 if the transaction succeeded and all payees were credited, and 1 for any other
+outcome. With exit code 2 or 3, nothing was sent.
+If the outcome is PENDING, look it up later with the "transaction" command.`
 
 /** `shardnet send`: one transaction, or one deal. */
 export function addSend(program: Command, end: (code: ExitCode) => void): void {
@@ -22,7 +23,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     )
     .option(
       '--from <ACCOUNT>',
-      'payer (default: that of --key-file, or 0/0; for the key of a cell, an account of its shard)',
+      'paying account (default: that of --key-file, or 0/0; if --cell is a key, an account in the shard of that cell)',
     )
     .option(
       '--key-file <FILE>',
@@ -36,19 +37,30 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     )
     .option(
       '--value <VALUE>',
-      'put, compareAndSet: what to write, as text or as hexadecimal digits behind 0x',
+      'put, compareAndSet: what to write, as text or as hexadecimal digits after 0x',
     )
-    .option('--expect <VALUE>', 'compareAndSet: what the cell must hold; "" for no cell')
-    .option('--payer <ACCOUNT=AMOUNT>', 'deal: a payer, such as 0/1=10; 2 to 16 times', collect)
-    .option('--payee <ACCOUNT=AMOUNT>', 'deal: a payee; 1 to 16 times', collect)
+    .option(
+      '--expect <VALUE>',
+      'compareAndSet: value that the cell must hold; "" if it must not exist',
+    )
+    .option(
+      '--payer <ACCOUNT=AMOUNT>',
+      'deal: a payer, such as 0/1=10; repeat for 2 to 16 payers',
+      collect,
+    )
+    .option(
+      '--payee <ACCOUNT=AMOUNT>',
+      'deal: a payee, such as 1/0=10; repeat for up to 16 payees',
+      collect,
+    )
     .option('--file <FILE>', 'deal: payers and payees as YAML or JSON (docs/how-to/deals.md)')
     .option(
       '--deadline <HEIGHT>',
-      "deal: last height of the first payer's shard at which it may settle (default: 800 from now)",
+      "deal: last height of the first payer's shard at which the deal may settle (default: 800 blocks from now)",
     )
     .option(
       '--fee <N>',
-      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each lock transaction of a deal)',
+      'transaction fee (default: 1; for put, compareAndSet and each lock of a deal 100, the price of a new cell)',
     )
   withTargetFlags(command)
     .addOption(jsonOption('also write the outcome to FILE'))

@@ -4,8 +4,8 @@ import type { ExitCode } from '../exit-code.ts'
 import type { SnapshotFlags } from '../run/snapshot.ts'
 
 const VALIDATOR =
-  'shard/index such as 0/1, its name, its folder or data folder, or the disk of a pod'
-const GENESIS_FILE = 'genesis.json, for a folder without node.json'
+  'a validator: shard/index such as 0/1, its name, its folder or data folder, or the disk of its pod'
+const GENESIS_FILE = 'path of genesis.json; needed if the folder has no node.json'
 const load = () => import('../run/snapshot.ts')
 
 /** `shardnet snapshot`: the state of a shard as a file. */
@@ -31,11 +31,13 @@ export function addSnapshot(program: Command, end: (code: ExitCode) => void): vo
     )
   snapshot
     .command('import')
-    .description('verify a file, and give it to a stopped validator that has no log')
+    .description(
+      'verify a snapshot file, and import it into a stopped validator that has no consensus log',
+    )
     .argument('<FILE>', 'an exported file; - is standard input')
     .argument('<VALIDATOR>', VALIDATOR)
-    .option('--genesis <HASH>', 'the network id, for a folder without node.json')
-    .option('--shard <N>', 'the shard of the validator, for a folder without node.json')
+    .option('--genesis <HASH>', 'the network id; needed if the folder has no node.json')
+    .option('--shard <N>', 'the shard of the validator; needed if the folder has no node.json')
     .action(async (file: string, validator: string, flags: SnapshotFlags) =>
       end(await (await load()).runImport(file, validator, flags)),
     )

@@ -72,7 +72,9 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const size = bytesText(folderBytes(status.folder))
   const { up, removeData } = commandsFor(status.name)
   stream.write(`Data   ${status.folder} (${size}; the next start replaces it)\n`)
-  stream.write(`       To continue and keep it: ${up}\n       To remove it: ${removeData}\n`)
+  stream.write(
+    `       To resume the testnet and keep its data: ${up}\n       To remove it: ${removeData}\n`,
+  )
   if (flags.json !== undefined) writeJson(flags.json, result)
   return exitCodeOfRun(result)
 }

@@ -11,8 +11,8 @@ interface StatusFlags {
 /** `shardnet status`: one testnet, validator by validator. */
 export function addStatus(program: Command, end: (code: ExitCode) => void): void {
   withTestnetArgument(program.command('status'))
-    .description('show whether every shard of a testnet commits, and each validator')
-    .addOption(jsonOption('write it to FILE instead'))
+    .description('show whether every shard of a testnet commits, and the state of each validator')
+    .addOption(jsonOption('write the status to FILE instead'))
     .action(async (name: string | undefined, flags: StatusFlags) => end(await status(name, flags)))
 }
 
@@ -51,7 +51,7 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
     each.httpAddress,
     each.lastEnd ?? '',
   ])
-  const head = `Testnet ${found.name}: ${found.summary}, network ${found.networkId ?? 'not made yet'}`
+  const head = `Testnet ${found.name}: ${found.summary}, network ${found.networkId ?? 'not created yet'}`
   const lines = [
     head,
     found.message,
@@ -68,9 +68,9 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
     'HEIGHT',
     'EPOCH',
     'RESTARTS',
-    'PROCESS',
+    'PID',
     'RPC',
-    'LAST END',
+    'LAST EXIT',
   ]
   process.stdout.write(`${tableText([titles, ...rows])}\n`)
   return exitCode.passed

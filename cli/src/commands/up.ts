@@ -26,16 +26,19 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
     .command('up')
     .argument(
       '[FILE|TESTNET]',
-      'YAML file with a Testnet, or a testnet to resume (default: the testnet as it is, or a new one)',
+      'YAML file with a Testnet, or a testnet to resume (default: the existing testnet, or else a new one)',
     )
-    .description('launch a testnet and keep it running, or change the one that runs')
+    .description('launch a testnet and keep it running, or change a running one')
   withReshardFlag(withModeFlag(withTestnetFlags(command)))
-    .option('--detach', 'return when every shard commits, and leave it running')
-    .option('--snapshot <FILE...>', 'a new testnet begins with these, one exported from each shard')
-    .option('--genesis <HASH>', 'with --snapshot: the network id that they are checked against')
-    .option('--monitor', 'run Prometheus with the alerts beside it; not with --detach')
+    .option('--detach', 'exit once every shard commits, and leave the testnet running')
+    .option(
+      '--snapshot <FILE...>',
+      'start a new testnet from these exported snapshots, one per shard',
+    )
+    .option('--genesis <HASH>', 'with --snapshot: the network id to verify the snapshots against')
+    .option('--monitor', 'also run Prometheus with the alert rules; not with --detach')
     .option('--ports-from <N>', 'first port to use (default: free ones)')
-    .addOption(jsonOption('write its status to FILE'))
+    .addOption(jsonOption('write the status of the testnet to FILE'))
     .action(async (file: string | undefined, flags: UpFlags) => end(await up(file, flags)))
 }
 
@@ -43,7 +46,13 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const { port, problems } = portsFromOf(flags.portsFrom)
   const mode = parseMode(flags.mode, problems)
   if (flags.monitor === true && flags.detach === true)
-    problems.push(flagProblem('--monitor', 'no --detach: it ends with this command', '--detach'))
+    problems.push(
+      flagProblem(
+        '--monitor',
+        'no --detach, since Prometheus stops when this command exits',
+        '--detach',
+      ),
+    )
   problems.push(...placeProblemsOf(flags))
   const isSeeded = flags.snapshot !== undefined || flags.genesis !== undefined
   const seeded = isSeeded
@@ -148,10 +157,10 @@ async function keep(
     if (flags.detach === true) {
       await launched.detach()
       isDetached = true
-      say(`It keeps running. To stop it: ${commandsFor(status.name).down}`)
+      say(`The testnet keeps running. To stop it: ${commandsFor(status.name).down}`)
       return isDone && seen.commits === true ? exitCode.passed : exitCode.failed
     }
-    say('Ctrl-C ends it; its data stays.')
+    say('Press Ctrl-C to stop the testnet; its data is kept.')
     await watch(launched, status, { signal: interrupt.signal, say, monitor })
     return exitCode.passed
   } catch (error) {

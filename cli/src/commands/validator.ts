@@ -5,8 +5,8 @@ import type { ExitCode } from '../exit-code.ts'
 import type { ReplaceFlags } from '../run/replace.ts'
 
 const EPILOGUE = `
-It needs a testnet with --keys distributed. Each validator gives up its disk, in the order
-given, as soon as its committee can spare it. Its replacement then goes on without this command.
+The testnet must have --keys distributed. Disks are deleted in the order given, each as soon as
+its committee has a quorum without it. A replacement that has begun continues if this command exits.
 The exit code is 1 if a validator does not vote in time.`
 
 /** `shardnet validator`: validators of a running testnet. */
@@ -16,8 +16,11 @@ export function addValidator(program: Command, end: (code: ExitCode) => void): v
     .description('replace validators of a running testnet')
     .command('replace')
     .description('delete the disks and keys of validators, and wait until they vote with new ones')
-    .argument('<VALIDATOR...>', 'ids such as 0/2, or names; with --cluster the names of pods')
-    .option('--name <TESTNET>', 'testnet of the validators (default: the one that runs)')
+    .argument(
+      '<VALIDATOR...>',
+      'validator ids such as 0/2, or names; with --cluster the names of pods',
+    )
+    .option('--name <TESTNET>', 'testnet of the validators (default: the running one)')
     .option('--timeout <TIME>', 'how long to wait (default: 5m)')
     .option('--cluster', 'the testnet is in a Kubernetes cluster')
   withClusterFlags(replace)

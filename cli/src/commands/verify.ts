@@ -22,8 +22,11 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
   verify
     .command('cell')
     .description('prove the value of a key-value cell, or that there is none')
-    .argument('<CELL>', 'its name, or its key of 64 hexadecimal characters')
-    .option('--from <ACCOUNT>', 'the account whose name for the cell it is (default: 0/0)')
+    .argument('<CELL>', 'name of the cell, or its key of 64 hexadecimal characters')
+    .option(
+      '--from <ACCOUNT>',
+      'account from which the key of a named cell is derived (default: 0/0)',
+    )
     .option('--max-age <TIME>', MAX_AGE)
     .action(async (cell: string, flags: VerifyFlags) =>
       end(await (await load()).runCell(cell, flags)),
@@ -31,13 +34,15 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
   verify
     .command('transaction')
     .description('prove the result of a recent transaction')
-    .argument('<ID>', '64 hexadecimal characters, as the command send prints them')
+    .argument('<ID>', 'id that `send` printed (64 hexadecimal characters)')
     .action(async (id: string, flags: VerifyFlags) =>
       end(await (await load()).runVerifyTransaction(id, flags)),
     )
   verify
     .command('randomness')
-    .description('prove the distributed randomness of a configuration, and the seats that it drew')
+    .description(
+      'prove the distributed randomness of a configuration, and the seat assignment drawn from it',
+    )
     .argument('[N]', 'the number of the configuration, from 1 (default: the newest)')
     .action(async (number: string | undefined, flags: VerifyFlags) =>
       end(await (await load()).runRandomness(number, flags)),

@@ -37,7 +37,7 @@ export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode>
   const money =
     chain.inputs.funder === undefined
       ? ''
-      : ' and leave the senders their money, which --refund gets back'
+      : ' without refunding the senders (--refund does that later)'
   const interrupt = watchInterrupts(() =>
     view.say(`Shutting down; press Ctrl-C again to exit at once${money}.`),
   )

@@ -45,13 +45,13 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
   mustKeepMode(before, options)
   if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
   const interrupt = watchInterrupts(() =>
-    say(`The change goes on; see: ${commandsFor(name).status}`),
+    say(`The change continues in the background; see: ${commandsFor(name).status}`),
   )
   try {
     const first = await applyTo(localPlace(), testnet, drainTimeoutMs)
     if (first.network === null) {
       say(
-        `Testnet ${name} is still starting, and takes the change; see: ${commandsFor(name).status}`,
+        `Testnet ${name} is still starting, and will apply the change; see: ${commandsFor(name).status}`,
       )
       if (json !== undefined) writeJson(json, await observeStatus(first))
       return exitCode.passed
@@ -83,7 +83,7 @@ function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet
   const [from, to] = [layoutText(network ?? document.spec), layoutText(testnet.spec)]
   const change = from === to ? `to ${to} as its manifest now says` : `from ${from} to ${to}`
   return discardsLedger(document, testnet)
-    ? `Recreating testnet ${name}, ${change}: its ledger begins anew, and the old one is removed.`
+    ? `Recreating testnet ${name}, ${change}: it starts with a new ledger, and the old one is removed.`
     : `Resharding testnet ${name}, ${change}.`
 }
 
@@ -102,6 +102,6 @@ function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet)
   const room = Math.floor(totalmem() / eachBytes) - validators.length
   if (wanted <= Math.max(room, validators.length)) return
   throw new InputError([
-    `shards x validators: expected at most ${room} validators, which ${bytesText(totalmem())} of memory hold beside the ${validators.length} that serve, got ${wanted}`,
+    `shards x validators: expected at most ${room} validators, which fit in ${bytesText(totalmem())} of memory next to the ${validators.length} running ones, got ${wanted}`,
   ])
 }

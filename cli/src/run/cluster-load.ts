@@ -22,7 +22,7 @@ export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Pro
   const cluster = connectCluster(loadTest, flags)
   const view = await openRunView(textStream(flags.json))
   const interrupt = watchInterrupts(() =>
-    view.say('Stopping the run; press Ctrl-C again to exit at once and leave it as it is.'),
+    view.say('Stopping the run; press Ctrl-C again to exit at once without waiting for it.'),
   )
   const { signal } = interrupt
   try {

@@ -40,15 +40,19 @@ export function answerCommittees(flags: CommitteeFlags): ExitCode {
   const keepsRisk = isJudged ? anyLog10 <= Math.log10(risk) : null
   const tolerated = faultyMaxOf(size)
   const rows = [
-    ['Committees', `${shardsText(shards)} x ${size}, each of which tolerates ${tolerated} faulty`],
+    [
+      'Committees',
+      `${shardsText(shards)} x ${size} validators, each tolerating ${tolerated} faulty`,
+    ],
     ['Faulty', `${countText(faulty)} of ${countText(shards * size)} validators`],
-    ['One captured', probabilityText(oneLog10)],
-    ['Any captured', `${anyLog10 === -Infinity ? '' : 'at most '}${probabilityText(anyLog10)}`],
+    ['Risk per committee', probabilityText(oneLog10)],
+    ['Risk overall', `${anyLog10 === -Infinity ? '' : 'at most '}${probabilityText(anyLog10)}`],
   ]
   const lines = [
     ...(isJudged ? [riskSentence(flags, found, keepsRisk === true)] : []),
     tableText(rows),
-    'This holds for one random assignment of seats, which the faulty validators cannot choose.',
+    'The risk is the probability that a committee has more faulty members than it tolerates,',
+    'for one random assignment of seats that the faulty validators cannot influence.',
   ]
   if (flags.json !== undefined) {
     const sizes = { shards, validatorsPerShard: size, tolerated, faulty }
@@ -59,7 +63,7 @@ export function answerCommittees(flags: CommitteeFlags): ExitCode {
 }
 
 function riskSentence(flags: CommitteeFlags, size: number | null, keepsRisk: boolean): string {
-  const goal = `a risk of ${flags.risk ?? DEFAULT_RISK} with ${flags.faulty} faulty validators`
+  const goal = `the risk within ${flags.risk ?? DEFAULT_RISK} with ${flags.faulty} faulty validators`
   if (size === null) return `No committee of up to ${VALIDATORS_PER_SHARD_MAX} keeps ${goal}.`
   if (flags.validators === undefined)
     return `Committees of ${size} are the smallest that keep ${goal}.`

@@ -17,7 +17,7 @@ export async function copiedFiles(folder: string): Promise<AuditInput> {
   const names = await readdir(folder)
   const newest = await readCopiedGeneration(folder, 'genesis.json', names)
   if (newest.validators.length === 0) {
-    const expected = `copies of disks of network ${newest.networkId}, named as their claims`
+    const expected = `copies of disks of network ${newest.networkId}, named after their volume claims`
     throw new InputError([`DIR: expected ${expected}, got none in ${folder}`])
   }
   const others = await Promise.all(

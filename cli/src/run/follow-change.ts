@@ -97,12 +97,12 @@ class OutageWatch {
 
 /** The error for a supervisor that exited in the middle of a change. */
 export function stoppedError(name: string): LocalError {
-  const message = `Testnet ${name} has stopped in the middle of the change. It goes on with: ${commandsFor(name).up}`
+  const message = `Testnet ${name} has stopped in the middle of the change. To continue the change: ${commandsFor(name).up}`
   return new LocalError('notRunning', message)
 }
 
 function replacedText({ document }: TestnetStatus): string {
-  return `Another command has replaced this change: the testnet is to have ${layoutText(document.spec)}.`
+  return `Another command has replaced this change: the new target is ${layoutText(document.spec)}.`
 }
 
 function notReshardedText(status: TestnetStatus): string | null {
@@ -118,7 +118,7 @@ function takeBackText(status: TestnetStatus): string {
     ...status.document,
     spec: { ...status.document.spec, shards, validatorsPerShard },
   }
-  return changesNetwork(status.document, asked) ? `\nTo take the change back: ${back}` : ''
+  return changesNetwork(status.document, asked) ? `\nTo undo the change: ${back}` : ''
 }
 
 function doneText(status: TestnetStatus, isHandedOver: boolean): string {

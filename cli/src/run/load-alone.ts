@@ -15,7 +15,7 @@ export async function loadAlone<T>(
   const folder = join(testnet.folder, 'load')
   const holder = claimFolder(folder)
   if (holder !== null) {
-    const text = `Testnet ${testnet.name} carries a load already (process ${holder.pid}). Two at once would pay from the same accounts: wait until it ends, or load another testnet.`
+    const text = `Testnet ${testnet.name} is already under load (process ${holder.pid}). Two loads at once would pay from the same accounts: wait until it ends, or load another testnet.`
     throw new LocalError('alreadyRunning', text)
   }
   try {

@@ -37,13 +37,13 @@ export async function checkMachine(): Promise<readonly Check[]> {
 function node(): Check {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
   const isNew = major > 24 || (major === 24 && minor >= 12)
-  const advice = `start through ${commandText([])}, which brings Node 24 along`
+  const advice = `start through ${commandText([])}, which installs Node 24`
   return { name: 'Node.js', verdict: isNew ? 'good' : 'bad', found: process.versions.node, advice }
 }
 
 function processors(): Check {
   const count = availableParallelism()
-  const advice = 'the default testnet is made for 2 or more; expect higher latencies'
+  const advice = 'the default testnet needs 2 or more processors; expect higher latencies'
   return { name: 'processors', verdict: count >= 2 ? 'good' : 'poor', found: String(count), advice }
 }
 
@@ -53,7 +53,7 @@ const VALIDATOR_BYTES = 150e6
 export const VALIDATOR_BYTES_MIN = 50e6
 
 function memory(): Check {
-  const room = `about ${Math.floor(freemem() / VALIDATOR_BYTES)} more validators`
+  const room = `room for about ${Math.floor(freemem() / VALIDATOR_BYTES)} more validators`
   const found = `${bytesText(freemem())} free of ${bytesText(totalmem())}: ${room}`
   const advice = `a validator takes about ${bytesText(VALIDATOR_BYTES)}, and a resharding runs the old and the new ones at once: start fewer, with --shards 1`
   return {
@@ -78,7 +78,12 @@ function openFiles(): Check {
       advice: `raise it: ulimit -n ${4 * FILES_MIN}`,
     }
   } catch {
-    return { name, verdict: 'poor', found: 'unknown', advice: 'no shell to ask' }
+    return {
+      name,
+      verdict: 'poor',
+      found: 'unknown',
+      advice: 'the limit cannot be read, because sh did not run',
+    }
   }
 }
 
@@ -106,7 +111,7 @@ const MEMORY_FILE_SYSTEMS = new Map([
 function fileSystem(): Check {
   const found = MEMORY_FILE_SYSTEMS.get(statfsSync(localPlace().home).type)
   const advice =
-    'data there is lost at a reboot, and syncs cost nothing: set SHARDNET_HOME to a folder on a disk'
+    'data in memory is lost at a reboot, and makes writes look too fast: set SHARDNET_HOME to a folder on a disk'
   return {
     name: 'file system',
     verdict: found === undefined ? 'good' : 'poor',
@@ -134,7 +139,12 @@ function signatureKernel(): Check {
     const { name: found, passedOver } = liveKernel()
     const reason = passedOver['native-portable']
     if (reason === undefined) return { name, verdict: 'good', found, advice: '' }
-    return { name, verdict: 'poor', found, advice: `the native build is faster, but: ${reason}` }
+    return {
+      name,
+      verdict: 'poor',
+      found,
+      advice: `the faster native build cannot be used: ${reason}`,
+    }
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     return { name, verdict: 'bad', found: error.message, advice: `unset ${KERNEL_VARIABLE}` }

@@ -108,7 +108,7 @@ async function waitUntilReady(
   child.once('exit', (code) =>
     failure.reject(
       new InputError([
-        `Prometheus ended with code ${code}: see monitor/prometheus.log of the testnet`,
+        `Prometheus exited with code ${code}: see monitor/prometheus.log of the testnet`,
       ]),
     ),
   )

@@ -15,7 +15,7 @@ import { parseHash } from '../typed-hash.ts'
 const FLAG = '--snapshot'
 const SHARDS_NAMED_MAX = 8
 const TO_GET_A_CUT =
-  'Snapshots fit together if nothing crossed shards between them: stop the load, and export all shards again when each has ended an epoch since. A resharding ends one in all shards at once.'
+  'Snapshots are consistent only if no transfer crossed shards between them: stop the load, and export all shards again when each has ended an epoch since. A resharding ends the epoch in all shards at once.'
 
 /** The flags of `shardnet up --snapshot`, as unparsed text. */
 export interface OriginFlags extends DocumentFlags {
@@ -117,8 +117,8 @@ function withSnapshotAdvice<Result>(label: string, check: () => Result): Result 
   } catch (error) {
     if (!(error instanceof SnapshotError)) throw error
     const advice = new Map([
-      ['inconsistent', `, so money would be made or lost. ${TO_GET_A_CUT}`],
-      ['overfull', ': take more shards.'],
+      ['inconsistent', `, so money would be created or lost. ${TO_GET_A_CUT}`],
+      ['overfull', ': use more shards.'],
     ])
     throw new InputError([`${label}: ${error.message}${advice.get(error.code) ?? '.'}`])
   }

@@ -74,8 +74,8 @@ function print(
   const [reason = ''] = error?.message.split('\n') ?? []
   if (error !== null) {
     lines.push(
-      `Stopped: ${reason}. ${resendWarning(state)}`.trimEnd(),
-      `To ask later: ${commandText(['transaction', state.id, ...words])}`,
+      `Stopped waiting: ${reason}. ${resendWarning(state)}`.trimEnd(),
+      `To look it up later: ${commandText(['transaction', state.id, ...words])}`,
     )
   }
   textStream(json).write(`${lines.join('\n')}\n`)

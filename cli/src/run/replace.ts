@@ -43,7 +43,7 @@ export async function runReplace(typed: readonly string[], flags: ReplaceFlags):
     if (isInterruption(error, signal)) return null
     throw error
   })
-  for (const text of done ?? [`The time is up. ${message}`]) onState(text)
+  for (const text of done ?? [`Timed out. ${message}`]) onState(text)
   if (flags.json !== undefined)
     writeJson(flags.json, { isReplaced: done !== null, seconds: elapsed(), message })
   return done === null ? exitCode.failed : exitCode.passed

@@ -53,7 +53,7 @@ const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], strin
   p50Ms: 'p50 in ms',
   p99Ms: 'p99 in ms',
   kneePerSecond: 'Knee/s',
-  perCoreSecondUsed: 'Committed per core second',
+  perCoreSecondUsed: 'Committed per CPU second',
 }
 
 function comparisonText(comparison: Comparison): string {
@@ -74,9 +74,9 @@ function comparisonText(comparison: Comparison): string {
     outcome === 'cannotTell' ? 'Cannot tell which is better' : `B is ${OUTCOME_WORDS[outcome]}`
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
   return [
-    tableText([['', 'A', 'B', 'CHANGE (95 %)', ''], ...rows]),
+    tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows]),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
     ...comparison.warnings.map((warning) => `Note: ${warning}.`),
-    `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % do not matter)`,
+    `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,
   ].join('\n')
 }

@@ -36,7 +36,7 @@ export function foreignFileProblems(files: readonly string[]): readonly string[]
     .filter((file) => !isReportFile(file))
     .map((file) => {
       const got = `one with ${file}, which shardnet did not write`
-      return flagProblem('--out', 'a folder in which a report replaces only a report', got)
+      return flagProblem('--out', 'a folder in which the report overwrites no other files', got)
     })
 }
 

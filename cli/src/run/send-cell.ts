@@ -29,7 +29,9 @@ export function parseCellOperation(
   const value = parseCellValue('--value', flags.value, kind !== 'get', found)
   const expected = parseCellValue('--expect', flags.expect, kind === 'compareAndSet', found)
   if (kind !== 'get' && (flags.value === '' || flags.value === '0x'))
-    found.push('--value: expected at least one byte; an empty value stands for no cell')
+    found.push(
+      '--value: expected at least one byte; an empty value means that the cell does not exist',
+    )
   return (testnet, { book, fee }, problems) => {
     const key = hexOfTyped(typed)
     const local = key === null ? null : book.firstOf(testnet.shardOf(key))
@@ -67,7 +69,7 @@ function parseCellValue(
   }
   const isHex = text.startsWith('0x')
   if (isHex && !/^0x(?:[0-9a-fA-F]{2})*$/.test(text)) {
-    problems.push(`${flag}: expected hexadecimal digits in pairs behind 0x`)
+    problems.push(`${flag}: expected hexadecimal digits in pairs after 0x`)
     return NOTHING
   }
   const bytes = isHex ? bytesOfHex(text.slice(2)) : new Uint8Array(Buffer.from(text))

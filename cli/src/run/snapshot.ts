@@ -60,7 +60,7 @@ export async function runVerify(typed: string, flags: SnapshotFlags): Promise<Ex
       ? await newestOf(typed, flags, [])
       : { bytes: readTypedBytes(typed), skipped: [] }
     if (skipped[0] !== undefined) throw new SnapshotError('damaged', skipped[0])
-    return printSnapshotFacts(verifySnapshot(bytes, networkId), 'It is valid.', flags)
+    return printSnapshotFacts(verifySnapshot(bytes, networkId), 'The snapshot is valid.', flags)
   } catch (error) {
     // A newer format may be valid: this program cannot check it.
     if (!(error instanceof SnapshotError) || error.code === 'newerFormat') throw error
@@ -97,7 +97,7 @@ export async function runImport(
   if (config !== null) await mustLeaveQuorum(config)
   const facts = await importSnapshot(readTypedBytes(file), { dataDirectory, networkId, shard })
   const next =
-    'Start the validator, without init. It votes only after the other validators of its shard have ended an epoch, for which a quorum of them must still have their logs.'
+    'Start the validator without running init. It votes only after the other validators of its shard have ended an epoch, for which a quorum of them must still have their logs.'
   return printSnapshotFacts(facts, `Imported into ${dataDirectory}\n${next}`, flags)
 }
 

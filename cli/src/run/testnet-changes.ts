@@ -22,24 +22,24 @@ export async function changesSince(before: TestnetStatus, result: LoadResult): P
     return changesBetween(before, await statusOf(localPlace(), before.name))
   } catch (error) {
     if (!(error instanceof LocalError)) throw error
-    return [`What became of the testnet under the load is not known: ${error.message}`]
+    return [`Whether the testnet changed during the load is unknown: ${error.message}`]
   }
 }
 
 /** How a testnet changed between two statuses, one sentence for each change. */
 export function changesBetween(before: Compared, after: Compared): string[] {
   if (!isHeirOf(before.networkId, after.networkId, after))
-    return ['The testnet was replaced under the load by one with an empty ledger']
+    return ['The testnet was replaced during the load by one with an empty ledger']
   const [was, is]: readonly Record<string, unknown>[] = [before.document.spec, after.document.spec]
   const fields = Object.keys({ ...was, ...is })
     .filter((name) => !RESHARDED.has(name) && !isDeepStrictEqual(was?.[name], is?.[name]))
     .map((name) => `spec.${name}`)
   const isRunning = isDeepStrictEqual(before.supervisor, after.supervisor)
   return [
-    ...(isRunning ? [] : ['The testnet was taken down, or its supervisor ended, under the load']),
+    ...(isRunning ? [] : ['The testnet was taken down, or its supervisor exited, during the load']),
     ...(fields.length === 0
       ? []
-      : [`The Testnet was changed under the load: ${fields.join(', ')}`]),
+      : [`The Testnet was changed during the load: ${fields.join(', ')}`]),
   ]
 }
 

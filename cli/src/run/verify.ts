@@ -17,7 +17,7 @@ export interface VerifyFlags extends TargetFlags {
 }
 
 const UNPROVED_ID = `It may still have had an effect, such as in the network before a resharding.
-The decision of a deal has no proof: verify the ids of its locks, and the accounts.
+The decision of a deal has no proof: verify its lock transactions and the accounts instead.
 `
 
 /** A proof with its sentence and its JSON. */
@@ -75,7 +75,9 @@ export function runVerifyTransaction(typed: string, flags: VerifyFlags): Promise
     const { result, isConclusive } = proved
     const read = proved.read && hexOf(proved.read)
     const value = read === null ? '' : `, read ${cellValueText(read)}`
-    const doubt = isConclusive ? '' : ' for one copy of it; another copy may have had an effect'
+    const doubt = isConclusive
+      ? ''
+      : ' for one copy of the transaction; another copy may have had an effect'
     const text = `Transaction ${id}: ${result}${value}${doubt}`
     return { ...proved, text, fact: { id, result, read, isConclusive } }
   })

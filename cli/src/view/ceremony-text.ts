@@ -13,7 +13,8 @@ export function tellCeremony(
   return ({ ceremony: message }) => {
     if (message === undefined) return
     const nowMs = now()
-    if (wait === null) say('Genesis ceremony: the validators make their keys and draw their seats')
+    if (wait === null)
+      say('Genesis ceremony: the validators generate their keys and draw their committee seats')
     if (wait?.message !== message) wait = { message, tellAtMs: nowMs + WORTH_TELLING_MS }
     if (nowMs < wait.tellAtMs || message === told) return
     told = message

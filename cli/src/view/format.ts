@@ -64,6 +64,6 @@ export function removedText(folder: string, bytes: number, kept: readonly string
   if (kept.length === 0) return `Removed ${folder} (${bytesText(bytes)}).\n`
   const more = kept.length - KEPT_SHOWN_MAX
   const lines = [...kept.slice(0, KEPT_SHOWN_MAX), ...(more > 0 ? [`and ${more} more`] : [])]
-  const head = `Removed what shardnet wrote in ${folder} (${bytesText(bytes)}). These stay:`
+  const head = `Removed what shardnet wrote in ${folder} (${bytesText(bytes)}). These other files were kept:`
   return `${[head, ...lines].join('\n  ')}\n`
 }

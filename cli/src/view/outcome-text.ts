@@ -1,9 +1,9 @@
 import type { Credit, DealState, TransactionState } from '@shardnet/client'
 
-const ON_ITS_WAY = 'is still on its way'
+const ON_ITS_WAY = 'is still in flight'
 const PENDING_WORDS = {
-  signed: 'no validator has said that it has it',
-  accepted: 'a validator says that it has it',
+  signed: 'no validator has acknowledged it',
+  accepted: 'a validator has acknowledged it',
   paused: 'the shard has stopped for a resharding',
 } as const
 
@@ -31,7 +31,7 @@ export function resendWarning(state: TransactionState | DealState): string {
   const isPaid = 'locks' in state ? state.decision === 'SETTLED' : state.result === 'OK'
   return isPaid && state.credits.length > 0
     ? 'The money is already debited, so sending it again would pay twice.'
-    : 'Sending it again may do it twice.'
+    : 'Sending it again may execute it twice.'
 }
 
 /** A value as people see it: in quotes when it is printable, else as digits behind 0x. */
@@ -47,7 +47,8 @@ function transactionStateText(state: TransactionState, unseen: string): string {
     return `PENDING in shard ${shard}; ${PENDING_WORDS[status]}`
   if (status === 'refused' || status === 'dropped') return `${result}; ${status} without effect`
   const place = `${result} in block ${height} of shard ${shard}`
-  if (status === 'inconclusive') return `${place} for one copy; another may have had an effect`
+  if (status === 'inconclusive')
+    return `${place} for one copy of the transaction; another copy may have had an effect`
   return `${place}${read === null ? '' : `, read ${cellValueText(read)}`}${creditsText(credits, unseen)}`
 }
 

@@ -10,7 +10,7 @@ export function reconfigurationLines({ reconfiguration, network }: ObservedStatu
     ? `every ${durationText(network.protocol.reconfigureEveryMs)}`
     : 'when keys are replaced'
   return [
-    `Configuration ${reconfiguration.configuration}, a new one ${when}. ${reconfiguration.message}`,
+    `Configuration ${reconfiguration.configuration}; committees change ${when}. ${reconfiguration.message}`,
     `${captureText(network.shards, network.validatorsPerShard)}.`,
     ...toleranceLines(network),
   ]
@@ -24,7 +24,7 @@ export function toleranceLines(
   const faultyMax = faultyMaxOf(network.validatorsPerShard)
   const faulty = `${faultyMax} faulty ${faultyMax === 1 ? 'validator' : 'validators'}`
   return [
-    `Validators move, so the testnet tolerates ${faulty} in all, not ${faultyMax} in each shard.`,
+    `Validators move between shards, so the testnet tolerates ${faulty} in total, not ${faultyMax} in each shard.`,
     'A member that moves counts as faulty until it has the state of its new shard.',
     ...(faultyMax === 1
       ? ['So no tolerance is left while a member moves: any fault can stop a shard.']

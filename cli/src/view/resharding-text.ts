@@ -20,7 +20,7 @@ export function handoverText(handover: NonNullable<TestnetStatus['handover']>): 
   const pause = pauseMs === null ? 'an unknown time' : `${(pauseMs / 1_000).toFixed(1)} s`
   const ledger =
     accounts === null || supply === null
-      ? 'the ledger (no validator of some shard told its accounts and supply)'
+      ? 'the ledger (some shard did not report its accounts and supply)'
       : `${countText(accounts)} accounts with a supply of ${countText(Number(supply))}`
   return `It inherited ${ledger}, after a pause of ${pause}.`
 }

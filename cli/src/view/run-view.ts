@@ -76,7 +76,9 @@ function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
 export function elapsedText(elapsedMs: number, totalMs: number): string {
   const done = `${clockText(Math.min(elapsedMs, totalMs))} of ${clockText(totalMs)}`
   const waitedMs = elapsedMs - totalMs
-  return waitedMs < 1_000 ? done : `${done}, waiting ${clockText(waitedMs)} for the last ones`
+  return waitedMs < 1_000
+    ? done
+    : `${done}, waiting ${clockText(waitedMs)} for the last transactions`
 }
 
 /** All figures in one line. */
@@ -105,7 +107,7 @@ function pictureOf(
   const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms, failed } =
     progress
   const leftMs = totalMs - elapsedMs
-  const left = leftMs > 0 ? `${clockText(leftMs)} left` : 'waiting for the last ones'
+  const left = leftMs > 0 ? `${clockText(leftMs)} left` : 'waiting for the last transactions'
   const bar = coloured(stream, 'cyan', barText(elapsedMs / totalMs))
   const rows = [
     [

@@ -45,10 +45,10 @@ export function searchText(search: Search): string {
     const after = (100 * overload.goodputAfterShare).toFixed(0)
     const back =
       overload.recoveredAfterMs === null
-        ? 'did not come back'
-        : `rate back after ${(overload.recoveredAfterMs / 1_000).toFixed(0)} s`
+        ? 'the rate did not recover'
+        : `the rate recovered after ${(overload.recoveredAfterMs / 1_000).toFixed(0)} s`
     lines.push(
-      `Overload  ${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee committed meanwhile, ${after} % of what is offered afterwards, ${back}`,
+      `Overload  ${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${back}`,
     )
   }
   return lines.join('\n')

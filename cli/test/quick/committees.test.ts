@@ -21,7 +21,7 @@ test('a given size is not judged without a risk', async (context) => {
   const { code, output } = await ask(context, '--shards 4 --faulty 25% --validators 4')
   assert.equal(code, 0)
   // 445 of the 1,820 committees have two faulty members or more.
-  assert.match(output, /^Committees .*\nFaulty +4 of 16 .*\nOne captured +0.245\n/)
+  assert.match(output, /^Committees .*\nFaulty +4 of 16 .*\nRisk per committee +0.245\n/)
 })
 
 test('the share is rounded up only where it is no whole number', async (context) => {

@@ -37,7 +37,7 @@ test('every change of a testnet under load but a resharding is a deviation', () 
     [{}, /^$/],
     [{ document: changed({ shards: 5 }), networkId: 'b', generations: [heir] }, /^$/],
     [{ document: changed({ shards: 5 }), networkId: 'b' }, /replaced/],
-    [{ document: changed({ logLevel: 'debug' }) }, /changed under the load: spec\.logLevel$/],
+    [{ document: changed({ logLevel: 'debug' }) }, /changed during the load: spec\.logLevel$/],
     [{ supervisor: null }, /taken down/],
   ] as const
   for (const [change, words] of cases)

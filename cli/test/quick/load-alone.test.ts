@@ -12,7 +12,7 @@ test('a testnet carries one load at a time, and says whose turn it is', async (c
   const second = loadAlone(testnet, () => loadAlone(testnet, async () => 'both'))
   await assert.rejects(second, {
     code: 'alreadyRunning',
-    message: new RegExp(`^Testnet demo carries a load already \\(process ${process.pid}\\)`),
+    message: new RegExp(`^Testnet demo is already under load \\(process ${process.pid}\\)`),
   })
   assert.equal(await loadAlone(testnet, async () => 'after it'), 'after it')
   const failing = loadAlone(testnet, () => Promise.reject(new Error('no validator answers')))

@@ -28,6 +28,9 @@ test('send does not call money credited that only a resharding shows to have arr
 test('send says that a debited payment would be paid twice, and that a pending one may be', () => {
   const debited = paymentWith('pending', null)
   assert.match(resendWarning(debited), /already debited, so sending it again would pay twice/)
-  assert.match(resendWarning({ ...debited, status: 'accepted', result: null }), /may do it twice/)
+  assert.match(
+    resendWarning({ ...debited, status: 'accepted', result: null }),
+    /may execute it twice/,
+  )
   assert.equal(resendWarning({ ...debited, status: 'dropped', result: 'EXPIRED' }), '')
 })

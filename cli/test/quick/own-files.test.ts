@@ -120,7 +120,7 @@ test('--json replaces earlier output, and no manifest or text', (context) => {
   const mine = { 'a.yaml': 'kind: Testnet\n', 'b.json': manifest, 'c.json': '{ "mine": 1 }\n' }
   const folder = folderWith(context, mine)
   for (const [name, text] of Object.entries(mine)) {
-    assert.throws(() => writeJson(join(folder, name), []), /holds something else/)
+    assert.throws(() => writeJson(join(folder, name), []), /has other content/)
     assert.equal(readFileSync(join(folder, name), 'utf8'), text)
   }
   for (const value of [{ first: 1 }, []]) writeJson(join(folder, 'out.json'), value)

@@ -37,7 +37,7 @@ test('two shards of 16 pass ten', async (context) => {
   const testnet = new ScaledTestnet(await Workplace.create(context), context)
   await testnet.expect(
     'up --detach --shards 2 --validators 16 --mode dense --reconfigure-every 5s',
-    /^0 .*tolerates 5 faulty validators in all, not 5 in each shard/s,
+    /^0 .*tolerates 5 faulty validators in total, not 5 in each shard/s,
   )
   await pass(10, testnet, context)
   await testnet.mustPassAudit()

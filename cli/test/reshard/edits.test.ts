@@ -17,7 +17,7 @@ async function editInStandby(testnet: ScaledTestnet): Promise<void> {
   await testnet.expect(first, REPLACED)
   await second.says(/standby 4\/4 +Generation 3 stands by/)
   second.child.kill('SIGINT')
-  await testnet.expect(second, /^130 .*The change goes on/s)
+  await testnet.expect(second, /^130 .*The change continues/s)
   await testnet.expect('status', /Resharding: standby 4\/4.*local-g3-shard-0-3 +standby/s)
   await testnet.expect('scale 2', UNCHANGED)
   await testnet.expect('fault clear', /^0 /)

@@ -7,7 +7,7 @@ test(
   async (context) => {
     const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: '3s' } })
     const described =
-      /^0 .*\nConfiguration \d+, a new one every 3s\..*with probability.* ID +SEAT +CONFIG +STATE /s
+      /^0 .*\nConfiguration \d+; committees change every 3s\..*with probability.* ID +SEAT +CONFIG +STATE /s
     const moved = / 1\/\d +0\/\d +\d+ +ready/
     // In each draw, two validators change places with a probability of one half.
     while (!moved.test(await testnet.expect('status', described))) context.signal.throwIfAborted()

@@ -1,11 +1,11 @@
 import { exitCode, lastWordsOf } from './validator/last-words.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
-       main.ts dense COUNT       run so many validators in one process, as a supervisor orders
+       main.ts dense COUNT       run COUNT validators in one process, controlled by a supervisor
        main.ts init CONFIG...    write the activation records of new validators, once
-       main.ts book CONFIG       print its address book, cut down to its shard and its contacts
-       main.ts pod               run the validator that this pod of a cluster is
-       main.ts prepare           load everything and end: fills Node's compile cache
+       main.ts book CONFIG       print a validator's address book, reduced to its shard and contacts
+       main.ts pod               run the validator of this Kubernetes pod
+       main.ts prepare           load all modules and exit, to fill Node's compile cache
 `
 
 /** Maximum wait for the failure report to reach the supervisor before the process exits. */
@@ -31,7 +31,7 @@ function die(error: unknown): void {
 function stopRequest(): Promise<string> {
   return new Promise((resolve) => {
     for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => resolve(name))
-    process.once('disconnect', () => resolve('the process that started this validator ended'))
+    process.once('disconnect', () => resolve('the process that started this validator exited'))
   })
 }
 

@@ -87,7 +87,7 @@ export async function askSupervisor(
 ): Promise<TestnetStatus> {
   const answer = await sendControlRequest(path, request, timeoutMs)
   if (answer.kind === 'status') return answer.status
-  throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
+  throw new LocalError('notRunning', 'The supervisor sent an unexpected reply.')
 }
 
 /**
@@ -101,7 +101,7 @@ export async function askAboutFaults(
 ): Promise<readonly FaultStatus[]> {
   const answer = await sendControlRequest(path, request, ANSWER_TIMEOUT_MS)
   if (answer.kind === 'faults') return answer.faults
-  throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
+  throw new LocalError('notRunning', 'The supervisor sent an unexpected reply.')
 }
 
 async function sendControlRequest(

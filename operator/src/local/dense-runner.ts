@@ -41,7 +41,7 @@ export class DenseRunner implements Runner {
     // An error means that the process has ended, which `exit` tells.
     const send = (order: DenseOrder): void => void child.send(order, () => {})
     const ended = Promise.withResolvers<void>()
-    let how = 'ended alone in the dense process'
+    let how = 'stopped by itself in the dense process'
     this.#listeners.set(id, {
       onReport: listener.onReport,
       onEnd: (ofProcess) => {
@@ -94,7 +94,7 @@ export class DenseRunner implements Runner {
     })
     started.child.once('exit', (code, signalName) => {
       this.#process = null
-      const how = `the dense process ended with ${exitText(code, signalName)}${lastWords}`
+      const how = `the dense process exited with ${exitText(code, signalName)}${lastWords}`
       // A listener may start its validator again.
       for (const listener of Array.from(this.#listeners.values())) listener.onEnd(how)
     })

@@ -21,7 +21,7 @@ export function stoppedStatus(folder: TestnetFolder, state: TestnetState): Testn
   // A ttl counts from the next launch.
   const plan = planTestnet(state.document, { ...backend.observe(0), ageMs: 0 }, 'local')
   const described = describeTestnet({ folder, state, backend, plan })
-  const message = 'The change goes on when the testnet is started again.'
+  const message = 'The change continues when the testnet is started again.'
   const resharding = described.resharding && { ...described.resharding, message }
   const idle = { supervisor: null, problem: null, steps: [], faults: [] }
   return { ...described, ...idle, resharding, state: 'stopped' }
@@ -75,7 +75,7 @@ function generationsOf({ folder, state }: PlannedTestnet): TestnetStatus['genera
 export function reshardingOf({ state, backend, plan }: PlannedTestnet): ReshardingStatus | null {
   const { resharding, network, serving, conditions, ending } = plan
   const paused = state.document.spec.paused
-    ? 'The testnet has spec.paused, so the change does not go on.'
+    ? 'The testnet has spec.paused, so the change is on hold.'
     : null
   if (resharding !== null) {
     const { phase, done, total, message, problem } = resharding

@@ -114,6 +114,6 @@ async function submitDrainTransaction(address: string, transaction: string): Pro
   } catch (error) {
     // It is submitted again until shard 0 proves that it took effect, so copies are refused.
     if (/NONCE_(?:TAKEN|USED)/.test(errorMessage(error))) return
-    console.error(`The owner's request was not taken by ${address}: ${errorMessage(error)}`)
+    console.error(`The drain request was not accepted by ${address}: ${errorMessage(error)}`)
   }
 }

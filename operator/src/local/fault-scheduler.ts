@@ -85,7 +85,7 @@ export class FaultScheduler {
     const entry = id === null ? undefined : this.#entries.get(id)
     if (id !== null && entry === undefined) {
       const known = [...this.#entries.keys()].join(', ') || 'none'
-      throw new LocalError('unsupported', `There is no fault ${id}; there are: ${known}.`)
+      throw new LocalError('unsupported', `There is no fault ${id}; known faults: ${known}.`)
     }
     const meant = entry === undefined ? [...this.#entries.values()] : [entry]
     await Promise.all(meant.map((each) => this.#end(each, 'cleared')))
@@ -94,7 +94,8 @@ export class FaultScheduler {
   /** Ends the active faults, whose validators another generation has replaced. */
   async endActive(): Promise<void> {
     const active = [...this.#entries.values()].filter(({ status }) => status.state === 'active')
-    for (const { status } of active) status.notes.push('ended with the generation that it hit')
+    for (const { status } of active)
+      status.notes.push('ended early, because a new generation replaced its validators')
     await Promise.all(active.map((entry) => this.#end(entry, 'over')))
   }
 
@@ -234,7 +235,10 @@ export class FaultScheduler {
       if (status.endedAtMs !== null) this.#entries.delete(id)
     }
     if (this.#entries.size + more > FAULTS_MAX)
-      throw new LocalError('unsupported', `At most ${FAULTS_MAX} faults at once.`)
+      throw new LocalError(
+        'unsupported',
+        `A testnet can have at most ${FAULTS_MAX} faults at once.`,
+      )
   }
 }
 

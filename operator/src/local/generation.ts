@@ -94,7 +94,7 @@ export class Generation {
         ? reports.filter(({ isReady }) => isReady).length
         : set.readyCount,
       standbyValidators: standby.filter(({ phase }) => phase === 'standingBy').length,
-      waitsFor: obstacle === undefined ? undefined : `One says: ${obstacle}.`,
+      waitsFor: obstacle === undefined ? undefined : `A validator reports: ${obstacle}.`,
       accounts: Math.max(0, ...reports.map(({ accounts }) => accounts ?? 0)),
       drainRequest: signed?.request,
       // Only shard 0's drain decides anything; that of the others is counted as progress.
@@ -133,7 +133,7 @@ export class Generation {
       this.#context.save()
       this.#context.onChange()
     } catch (error) {
-      state.ceremony = `The ceremony cannot go on: ${errorMessage(error)}`
+      state.ceremony = `The ceremony cannot continue: ${errorMessage(error)}`
     }
   }
 

@@ -80,7 +80,10 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   refuseSharedProcess(options.document, options.mode)
   refuseForeignFiles(folder)
   if (options.document.spec.paused)
-    throw new LocalError('unsupported', 'spec.paused: expected false, or nothing starts, got true')
+    throw new LocalError(
+      'unsupported',
+      'spec.paused: expected false, since a paused testnet does not start, got true',
+    )
   const holder = claimFolder(folder.root)
   if (holder !== null) {
     throw new LocalError(
@@ -115,14 +118,14 @@ function preparedState(
 ): TestnetState {
   const { document, isEphemeral, portsFrom } = options
   if (known !== null && options.origin !== undefined) {
-    const message = `Testnet ${folder.name} exists, and snapshots begin a new one: take another --name, or resume this one (${commandsFor(folder.name).up}).`
+    const message = `Testnet ${folder.name} exists, and snapshots can only start a new one: choose another --name, or resume this one (${commandsFor(folder.name).up}).`
     throw new LocalError('unsupported', message)
   }
   if (known === null)
     return { ...newState(document, isEphemeral, portsFrom), origin: savedOrigin(folder, options) }
   if (isEphemeral && !known.isEphemeral) {
     const { up, load } = commandsFor(folder.name)
-    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Take another name, or resume it (${up}) and put load on it (${load}).`
+    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}).`
     throw new LocalError('alreadyRunning', message)
   }
   if (isEphemeral) {
@@ -212,7 +215,7 @@ export class LaunchedTestnet {
     if (!isRunning(this.supervisor)) {
       // Its message may still be on the way.
       await delay(POLL_EVERY_MS)
-      const message = `The supervisor of ${this.name} ended. Its log: ${this.folder.supervisorLog}`
+      const message = `The supervisor of ${this.name} exited. Its log: ${this.folder.supervisorLog}`
       throw new LocalError('launchFailed', this.#failure ?? message)
     }
     try {

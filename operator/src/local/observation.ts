@@ -76,14 +76,17 @@ export function reconfigurationOf(
 }
 
 function waitingText(answer: ValidatorAnswer | undefined, isCommitting: boolean): string {
-  if (!answer?.reconfiguration) return 'No member of shard 0 tells what the next one waits for.'
+  if (!answer?.reconfiguration) return 'No member of shard 0 reports on the next configuration.'
   const { waitsFor, isDrawing } = answer.reconfiguration
-  if ((answer.drain?.round ?? 'open') !== 'open') return 'None is made during a resharding.'
-  if (!isCommitting) return 'The next one waits for shard 0 to commit.'
+  if ((answer.drain?.round ?? 'open') !== 'open')
+    return 'Committees do not change during a resharding.'
+  if (!isCommitting) return 'The next configuration waits for shard 0 to commit.'
   const committees = waitsFor.length === 1 ? 'committee of shard' : 'committees of shards'
   if (waitsFor.length > 0)
-    return `The next one waits for a block of the new ${committees} ${waitsFor.join(', ')}.`
-  return isDrawing ? 'Shard 0 is drawing the next one.' : 'The next one is not due yet.'
+    return `The next configuration waits for a block of the new ${committees} ${waitsFor.join(', ')}.`
+  return isDrawing
+    ? 'Shard 0 is drawing the next configuration.'
+    : 'The next configuration is not due yet.'
 }
 
 function furthestIn({ status, answers }: Observation, shard: number): ValidatorAnswer | undefined {

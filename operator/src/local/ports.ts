@@ -33,7 +33,7 @@ export async function findFreePorts(
   if (found.length === count) return found
   throw new LocalError(
     'portInUse',
-    `There are not ${count} free ports between ${FIRST_PORT} and ${LAST_PORT}.`,
+    `There are fewer than ${count} free ports between ${FIRST_PORT} and ${LAST_PORT}.`,
   )
 }
 
@@ -61,7 +61,7 @@ export async function takePortsFrom(
 export async function mustBeFree(ports: readonly number[]): Promise<void> {
   for (const port of ports) {
     if (await isFree(port)) continue
-    const message = `Port ${port} of ${LOCAL_HOST} is in use by another program: end that one. A testnet keeps its ports; one of another name finds free ones.`
+    const message = `Port ${port} of ${LOCAL_HOST} is in use by another program. This testnet keeps its ports: stop that program, or start a testnet with another name.`
     throw new LocalError('portInUse', message)
   }
 }

@@ -25,11 +25,12 @@ export function refuseChange(before: Testnet, after: Testnet): void {
   )
   const hints = {
     Live: 'On this machine, add --reshard Live, which keeps the ledger.',
-    Recreate: 'On this machine, another --name keeps this ledger; --reshard Recreate discards it.',
+    Recreate:
+      'On this machine, choose another --name to keep this ledger; --reshard Recreate discards it.',
   }
   const { name } = before.metadata
   const { up, removeData } = commandsFor(name)
-  const anew = `Another --name keeps testnet ${name}. To remove it: ${removeData}`
+  const anew = `Choose another --name to keep testnet ${name}. To remove it: ${removeData}`
   const hint = [policy === undefined ? anew : hints[policy], `To run it as it is: ${up}`]
   throw new LocalError('unsupported', [...problems.map(problemLine), ...hint].join('\n'))
 }
@@ -38,7 +39,7 @@ export function refuseChange(before: Testnet, after: Testnet): void {
 export function refuseSharedProcess({ spec }: Testnet, mode: Mode | 'bySize' | undefined): void {
   if (mode !== 'dense' || spec.genesis.keys !== 'Distributed') return
   const expected =
-    'processes, because with distributed keys no process holds those of two validators'
+    'processes, because with distributed keys no process may hold the keys of two validators'
   throw new LocalError('unsupported', `--mode: expected ${expected}, got dense`)
 }
 
@@ -63,7 +64,7 @@ export function refuseOldData(folder: TestnetFolder, known: readonly GenerationS
     .map(({ network }) => generationFiles(folder, network).genesisFile)
     .some((file) => existsSync(file) && /"format":\s*[1-3]\b/.test(readFileSync(file, 'utf8')))
   if (!isOld) return
-  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, or take another name.`
+  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, or choose another name.`
   throw new LocalError('unsupported', message)
 }
 
@@ -75,6 +76,6 @@ export function refuseForeignFiles(folder: TestnetFolder): void {
     /^(?:claim|testnet)\.json\./.test(name) || (name === 'claim.json' && hasClaim(folder.root))
   const file = ownFilesIn(folder.root, TESTNET_FILES).find((each) => !isOfLaunch(basename(each)))
   if (file === undefined || existsSync(folder.stateFile)) return
-  const message = `${folder.root} is no testnet, and a new one would replace ${file}: take another name, or move that folder away.`
+  const message = `${folder.root} is not a testnet, and a new one would overwrite ${file}: choose another name, or move that folder away.`
   throw new LocalError('unsupported', message)
 }

@@ -30,7 +30,10 @@ export function replaceableIn(status: TestnetStatus, name: string): ValidatorSta
   const found = validators.find((each) => each.name === name)
   if (refusal === null && found !== undefined) return found
   const reason = refusal ?? 'is served by another generation'
-  throw new LocalError('unsupported', `${name} keeps its keys: testnet ${status.name} ${reason}.`)
+  throw new LocalError(
+    'unsupported',
+    `${name} cannot be replaced: testnet ${status.name} ${reason}.`,
+  )
 }
 
 /**
@@ -76,7 +79,7 @@ export function waitingSentences(
   const faultSentences = faults.flatMap(({ id, fault: { action }, targets }) => {
     const hit = unready.flatMap(({ name }) => (targets.includes(name) ? name : [])).join(', ')
     if (hit === '') return []
-    const effect = action === 'kill' ? `keeps ${hit} down` : `hits ${hit}`
+    const effect = action === 'kill' ? `keeps ${hit} down` : `affects ${hit}`
     return `Fault ${id} (${action}) ${effect}: \`${commandsFor(testnet).clearFault(id)}\` ends it.`
   })
   return [
@@ -110,9 +113,9 @@ async function awaitSpare(
       (each) => missing.includes(each) || emptied.includes(each.name),
     )
     const sentences = [
-      `${name} keeps its keys until ${whom} ${excess === 1 ? 'is' : 'are'} ready in configuration ${newest}.`,
+      `${name} is not replaced until ${whom} ${excess === 1 ? 'is' : 'are'} ready in configuration ${newest}.`,
       ...waitingSentences(status, awaited),
-      ...(queued.length === 0 ? [] : [`The command has not begun with ${queued.join(', ')}.`]),
+      ...(queued.length === 0 ? [] : [`Not yet begun: the replacement of ${queued.join(', ')}.`]),
     ]
     onState(sentences.join(' '))
   }

@@ -16,7 +16,7 @@ export async function ensureRootSecret(file: string): Promise<Secret> {
   const known = readRootSecret(file)
   if (known !== null) return known
   if (existsSync(file)) {
-    const message = `${file} is damaged: put it back from a copy, or start a testnet of another name.`
+    const message = `${file} is damaged: restore it from a copy, or start a testnet of another name.`
     throw new LocalError('damagedState', message)
   }
   const secret = createRootSecret()
@@ -41,7 +41,7 @@ export async function signRequest(
   const { AccountSigner } = await import('@shardnet/client')
   const seed = ownerSeedIn(file, ownerKey)
   if (seed === null) {
-    const message = `The resharding needs the root secret ${file}, which is lost or was replaced: put it back.`
+    const message = `The resharding needs the root secret ${file}, which is lost or was replaced: restore it.`
     throw new LocalError('damagedState', message)
   }
   const signer = new AccountSigner(hashOfBytes(bytesOfHex(networkId)), seed, 0)

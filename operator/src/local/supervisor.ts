@@ -120,7 +120,7 @@ export class Supervisor {
     if (down.length >= spareOf(status))
       throw new LocalError(
         'unsupported',
-        `${name} keeps its keys while ${down[0]?.name} does not run.`,
+        `${name} cannot be replaced while ${down[0]?.name} does not run.`,
       )
     generation?.sets.find((set) => set.has(id))?.replace(id.validator)
   }

@@ -134,7 +134,9 @@ export function knownFolder(place: LocalPlace, name: string): TestnetFolder {
 function unknownTestnet(place: LocalPlace, name: string): LocalError {
   const names = testnetNames(place.home)
   const known =
-    names.length === 0 ? `To make it: ${commandsFor(name).up}` : `There are: ${names.join(', ')}`
+    names.length === 0
+      ? `To create it: ${commandsFor(name).up}`
+      : `Existing testnets: ${names.join(', ')}`
   return new LocalError(
     'unknownTestnet',
     `There is no testnet named ${name} on this machine. ${known}`,

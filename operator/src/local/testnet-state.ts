@@ -148,7 +148,7 @@ export function loadState(file: string): TestnetState | null {
   }
   const parsed = TestnetState.safeParse(parseJson(text))
   if (parsed.success) return parsed.data
-  const message = `${file} is damaged, or was written by another version of shardnet: nothing was changed. Move its folder away, or take another name.`
+  const message = `${file} is damaged, or was written by another version of shardnet: nothing was changed. Move its folder away, or choose another name.`
   throw new LocalError('damagedState', message, { cause: parsed.error })
 }
 

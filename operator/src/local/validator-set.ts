@@ -108,7 +108,7 @@ export class ValidatorSet {
   /** What keeps one of its validators from standing by. */
   get obstacle(): string | undefined {
     if (this.hasUnregistered)
-      return 'it has lost its keys, and a network that has not begun registers none; take the change back, and make it again'
+      return 'it has lost its keys, and new keys cannot be registered before the network starts; undo the change, then repeat it'
     return this.#seats.flatMap(({ probe }) => probe?.obstacle ?? []).at(0)
   }
 

@@ -59,7 +59,8 @@ export async function runValidator(configFile: string, program: ValidatorProgram
     if (isFirst) program.onReady(validator.addresses)
     const reason = await Promise.race([program.stopped, validator.joined])
     logger.info({ reason: reason ?? 'a state was fetched' }, 'stopping')
-    const giveUp = () => program.die(new Error(`not stopped within ${STOP_MAX_MS} ms`))
+    const giveUp = () =>
+      program.die(new Error(`the validator did not stop within ${STOP_MAX_MS} ms`))
     if (reason !== undefined) setTimeout(giveUp, STOP_MAX_MS).unref()
     await validator.stop()
     running = null
@@ -102,7 +103,7 @@ function watchAddressBook(
 ): FSWatcher {
   const reload = (): void => {
     loadAddressBook(file).then(use, (error: unknown) =>
-      logger.warn({ err: error }, 'the address book is not used'),
+      logger.warn({ err: error }, 'the changed address book cannot be loaded and is ignored'),
     )
   }
   // The folder, because a file that is replaced is another one.

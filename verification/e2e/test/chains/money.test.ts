@@ -87,7 +87,7 @@ test('Ctrl-C while senders are funded pays back those in the pool too', async (c
   await chain.mustBePaidBack()
 })
 
-test('--refund gets back what a killed load has left', async (context) => {
+test('--refund does that later what a killed load has left', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.5')
   const load = chain.load('--rate 20 --duration 1h --accounts 250')
   await chain.loaded(20)
@@ -106,7 +106,7 @@ test('a smaller load pays back all that a second Ctrl-C has left', async (contex
   const presses = setInterval(() => load.kill('SIGINT'), 200)
   const { code, output } = await load.ended.finally(() => clearInterval(presses))
   chain.node.child.kill('SIGCONT')
-  assert.match(`${code} ${output}`, /^130 .*--refund gets back/s)
+  assert.match(`${code} ${output}`, /^130 .*--refund does that later/s)
   await assert.rejects(chain.mustBePaidBack())
   const run = await chain.load('--rate 20 --duration 4s --accounts 10').report()
   assert.equal(run.counts.committed, run.counts.sent)
