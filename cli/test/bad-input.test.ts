@@ -173,7 +173,7 @@ const files: Readonly<Record<string, string>> = {
   ].join('\n'),
 }
 
-describe('exit 2, every problem told and no stack trace', { concurrency: 2 }, () => {
+describe('bad input exits with 2, lists all problems and no stack', { concurrency: 2 }, () => {
   const file =
     'apiVersion: shardnet.dev/v1alpha1\nkind: Testnet\nmetadata: {name: x}\nspec: {shrads: 2}\n'
   for (const [line, expected] of refused) {
@@ -190,7 +190,7 @@ describe('exit 2, every problem told and no stack trace', { concurrency: 2 }, ()
   }
 })
 
-test('config print says what would run, and can be run again', async (context) => {
+test('config print prints the effective documents, and accepts its own output', async (context) => {
   const place = await Workplace.create(context)
   const first = await place.run([
     'config',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Workplace } from './shardnet.ts'
 
-test('a command does its work when nobody reads along any more', async (context) => {
+test('a command finishes its work after its standard output is closed', async (context) => {
   const place = await Workplace.create(context)
   const { child, ended } = place.start(['help'])
   child.stdout?.destroy()

@@ -90,7 +90,7 @@ for (const command of COMMANDS) {
   })
 }
 
-test('a command has all of these flags or none, and none is missing from the table above', () => {
+test('each command has all of --kubeconfig, --context and --namespace or none, and is tested here', () => {
   const flags = new Set<string | undefined>(['--kubeconfig', '--context', '--namespace', '-n'])
   const names = allCommands(createProgram(() => undefined)).flatMap((command) => {
     const found = command.options
@@ -107,7 +107,7 @@ test('a command has all of these flags or none, and none is missing from the tab
   assert.equal(names.length, COMMANDS.length)
 })
 
-test('what keeps a command from a cluster is said, with exit code 2', async (context) => {
+test('a command that cannot use the cluster says why and exits with 2', async (context) => {
   const { state, run } = await startClusters(context)
   const load = 'load --cluster load.yaml'
   const cases: readonly (readonly [string, Answer, RegExp])[] = [
@@ -175,7 +175,7 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
   })
 })
 
-test('a run that waits says why, and Ctrl-C deletes it', async (context) => {
+test('load --cluster prints why its LoadTest waits, and Ctrl-C deletes the LoadTest', async (context) => {
   const { state, start } = await startClusters(context)
   const cause = { reason: 'Unschedulable', message: 'No node fits.' }
   const times = { observedGeneration: 1, lastTransitionTime: '' }
@@ -188,7 +188,7 @@ test('a run that waits says why, and Ctrl-C deletes it', async (context) => {
   assert.match(state.requests.at(-1) ?? '', /DELETE .*loadtests\/light-x7k2p$/)
 })
 
-test('validator replace deletes one volume claim, and only where new keys can follow', async (context) => {
+test('validator replace deletes one volume claim, and refuses if the keys cannot be replaced', async (context) => {
   const { state, start } = await startClusters(context)
   const name = 'demo-g1-shard-0-2'
   const deleted = () => state.requests.filter((line) => line.includes(' DELETE '))

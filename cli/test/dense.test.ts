@@ -29,7 +29,7 @@ async function denseTestnet(context: TestContext) {
   return { place, run, until, goesOn }
 }
 
-test('one validator of a dense process is killed, paused, cut off or fails, and the others go on', async (context) => {
+test('the other validators of a dense process continue when one is killed, paused, cut off or fails', async (context) => {
   const { place, run, until, goesOn } = await denseTestnet(context)
   const first = await until((last) => last.height !== null)
   const { pid, dataDirectory, httpAddress, logFile } = first.last

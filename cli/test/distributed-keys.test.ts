@@ -26,10 +26,10 @@ test('a run without a dealer passes, and flags that contradict it are refused', 
   assert.doesNotMatch(output, /Validators move/)
 })
 
-test('a testnet without a dealer', async (t) => {
+test('a testnet with distributed keys', async (t) => {
   const local = new ScaledTestnet(await Workplace.create(t), t)
 
-  await t.test('names a silent validator, and goes on after all processes are killed', async () => {
+  await t.test('names silent validators, and resumes after all processes are killed', async () => {
     const up = local.start('up --keys distributed --shards 1')
     const { validators, supervisor } = await local.until(
       'started',

@@ -19,7 +19,7 @@ async function json<T>(place: Workplace, schema: z.ZodType<T>, words: readonly s
   return schema.parse(JSON.parse(output))
 }
 
-test('a partition of all stops the chain, frames are counted, and clearing it lets the chain go on', async (context) => {
+test('a partition of all validators stalls the chain and counts dropped frames, and clearing it resumes the chain', async (context) => {
   const place = await Workplace.create(context)
   const up = await place.run(['up', '--detach', '--name', 'links', '--shards', '1'])
   assert.equal(up.code, 0, up.errors)

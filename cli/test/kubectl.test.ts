@@ -7,7 +7,7 @@ import { Workplace } from './shardnet.ts'
 const PLACE = '--namespace=nets --context=west --kubeconfig=/config'
 const POD = 'shardnet.dev/testnet=demo,app.kubernetes.io/component=validator'
 
-test('a testnet of a cluster is looked at by kubectl, in the namespace and context that were named', async (context) => {
+test('the plugin runs kubectl with the given namespace and context', async (context) => {
   const place = await Workplace.create(context)
   // Stands in for kubectl, which needs a cluster: says what it was asked, and knows no testnet
   // "none". The context "bare" is a hub without validators, and "member" has no Testnet.

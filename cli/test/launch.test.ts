@@ -60,7 +60,7 @@ beforeEach(async () => {
 afterEach(() => rm(project, { recursive: true, force: true }))
 
 describe('installing', () => {
-  test('the first start installs the run-time parts behind one line; the next one installs nothing', async () => {
+  test('the first start installs the run-time packages and prints one line; the second installs nothing', async () => {
     const first = await launch(['start', '--seed', '7'])
     assert.deepEqual(first, {
       code: 0,
@@ -71,13 +71,13 @@ describe('installing', () => {
     assert.deepEqual(await npmCalls(), ['ci --omit=dev'])
   })
 
-  test('the tests add the tools to what is there', async () => {
+  test('the test command installs the development packages in addition', async () => {
     await launch(['start'])
     assert.equal((await launch(['test', 'x'])).output, 'ran x\n')
     assert.deepEqual(await npmCalls(), ['ci --omit=dev', 'install --no-save --include=dev'])
   })
 
-  test('a changed lock is installed without emptying node_modules, and the tools stay', async () => {
+  test('a changed package-lock.json is installed without emptying node_modules or losing development packages', async () => {
     await launch(['test'])
     await writeLock({ packages: { ...lock.packages, 'node_modules/a': { version: '1.0.1' } } })
     await launch(['start'])
@@ -100,7 +100,7 @@ describe('installing', () => {
     assert.equal((await launch(['start'])).code, 0)
   })
 
-  test('when npm fails its own words are shown and the platform is to blame', async () => {
+  test('when npm fails, the launcher prints its output and exits with 3', async () => {
     await writeFile(join(project, 'npm-fails'), '')
     const { code, output, errors } = await launch(['start'])
     assert.deepEqual({ code, output }, { code: 3, output: '' })
@@ -109,7 +109,7 @@ describe('installing', () => {
 })
 
 describe('running', () => {
-  test('the exit code is passed on', async () => {
+  test('the launcher exits with the exit code of the program', async () => {
     assert.equal((await launch(['start', 'fail'])).code, 2)
   })
 
@@ -118,7 +118,7 @@ describe('running', () => {
     assert.equal(output, 'ran kubectl status demo\n')
   })
 
-  test('no proxy is asked for what runs on this machine', async () => {
+  test('requests to this machine bypass a configured proxy', async () => {
     const here = 'localhost,127.0.0.1,[::1]'
     const unproxied = async (typed: string) => {
       const { output } = await launch(['start', 'proxy'], { NO_PROXY: typed, no_proxy: typed })
@@ -130,7 +130,7 @@ describe('running', () => {
   })
 
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    test(`${signal} reaches the program once, and its orderly end is waited for`, async () => {
+    test(`${signal} reaches the program once, and the launcher waits for it to exit`, async () => {
       const child = start(['start', 'wait'])
       const result = resultOf(child)
       child.stdout?.on('data', (text: string) => text.includes('ready') && child.kill(signal))

@@ -218,7 +218,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
   },
 }
 
-test('commands that are clients, with one validator of each shard cut off', async (context) => {
+test('client commands work while one validator of each shard is cut off', async (context) => {
   const user = await Session.up(context, 'two', { shards: 2 })
   await under(user, 'partition --validator 0', async () => {
     for (const [name, run] of Object.entries(CASES)) await context.test(name, () => run(user))

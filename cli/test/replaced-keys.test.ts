@@ -55,7 +55,7 @@ const secretOf = (local: ScaledTestnet) => join(local.place.home, 'testnets/loca
 
 /** Each goes on from the one before. */
 const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => Promise<void>>> = {
-  'an empty disk makes its keys once, and says why they wait': async (local) => {
+  'an emptied validator generates keys once and reports why they wait': async (local) => {
     renameSync(secretOf(local), asideOf(local, 'secret'))
     await local.expect('validator replace 0/0', /^2 .*need the root secret/s)
     await whileDown(local, 0, (data) => renameSync(data, asideOf(local, 0)))
@@ -75,7 +75,7 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
     await local.expect('validator replace 0/1 --timeout 1s', /^1 .*is not replaced until/s)
   },
 
-  'two of four get no new keys, until one disk returns': async (local) => {
+  'two lost keys of four are not replaced until one disk returns': async (local) => {
     await whileDown(local, 1, (data) => renameSync(data, asideOf(local, 1)))
     await untilSeen(local, /^Unavailable: VotersMissing/)
     renameSync(asideOf(local, 'secret'), secretOf(local))
@@ -86,13 +86,13 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
     assert.equal((await untilSeen(local, /^Available/)).reconfiguration?.configuration, 1)
   },
 
-  'a disk with the former keys learns that they are replaced, and ends': async (local) => {
+  'a validator that starts with keys that were replaced exits': async (local) => {
     await whileDown(local, 0, (data) => putBack(asideOf(local, 0), data))
     await untilSeen(local, /keys that were replaced in configuration 1: .*\(exit code 2\)/)
     await local.expect('validator replace 0/0', REPLACED)
   },
 
-  'a log without its keys is kept, and gets no others': async (local) => {
+  'a validator with a log but no keys refuses to generate new ones': async (local) => {
     await whileDown(local, 1, (data) => rmSync(join(data, 'validator.key')))
     await untilSeen(local, /expected the keys that wrote this disk's log/)
     assert.ok(!existsSync(join((await validatorOf(local, 1)).dataDirectory, 'validator.key')))
@@ -128,7 +128,7 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
   },
 }
 
-test('one shard of four loses its disks', async (t) => {
+test('a shard of four validators replaces the keys of lost disks', async (t) => {
   const local = new ScaledTestnet(await Workplace.create(t), t)
   await local.expect(`${UP} --shards 1`, /^0 /)
   for (const [name, step] of Object.entries(STEPS)) {

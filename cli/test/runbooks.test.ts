@@ -86,7 +86,7 @@ describe('runbooks', () => {
     return { name, text: readFileSync(join(FOLDER, name), 'utf8') }
   })
 
-  test('name fields of a kind, the monitoring chart or the configuration of a validator', () => {
+  test('name only fields that exist in a CRD, the monitoring chart or node.json', () => {
     for (const { name, text } of pages) assert.deepEqual(unknownFields(text), [], name)
     const named = new Set(pages.flatMap(({ text }) => fieldsIn(text)))
     for (const field of ['storage.size', 'spec.storage.size', 'status.generation', 'retention'])
@@ -99,7 +99,7 @@ describe('runbooks', () => {
     ])
   })
 
-  test('select by labels that objects have', () => {
+  test('use only label selectors that the objects have', () => {
     const labels: readonly string[] = Object.values(LABEL)
     const used = pages.flatMap(({ text }) => text.match(/shardnet\.dev\/[a-z-]+(?==)/g) ?? [])
     assert.ok(used.length > 5)
@@ -109,7 +109,7 @@ describe('runbooks', () => {
     )
   })
 
-  test('type commands and flags that shardnet has', async (context) => {
+  test('use only commands and flags that shardnet has', async (context) => {
     const place = await Workplace.create(context)
     const { output } = await place.run(['completion', 'bash'])
     // Of each command: its subcommands and flags.

@@ -99,7 +99,7 @@ function* reportSpellings(context: TestContext, home: string, isRemoved: boolean
   }
 }
 
-test('what one command prints, the next one takes', async (context) => {
+test('names, paths and ids that commands print are accepted as arguments', async (context) => {
   const { user, table, home } = await prepare(context)
   const { validators, folder, networkId } = user.status
   const { name, httpAddress, dataDirectory } = validators[2] ?? assert.fail('no validator')

@@ -55,7 +55,7 @@ function plant(folder: string): string[] {
   return files.toSorted()
 }
 
-test('every command tells the same state, under faults and after the supervisor died', async (context) => {
+test('every command reports the same testnet state, under faults and after the supervisor died', async (context) => {
   const place = await Workplace.create(context)
   const { networkId, supervisor } = await upSmall(place)
   await expect(place, 'fault pause --validator 0 --for 1h', /^0 /)
@@ -80,7 +80,7 @@ test('every command tells the same state, under faults and after the supervisor 
   await expect(place, resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
 })
 
-test('a shard without voters is neither imported into nor brought up, and its logs bring it back', async (context) => {
+test('import and up refuse a shard that lost its quorum of logs, and restoring the logs repairs it', async (context) => {
   const place = await Workplace.create(context)
   const { networkId, validators } = await upSmall(place)
   const folders = validators.map(({ dataDirectory }) => dataDirectory)
@@ -103,7 +103,7 @@ test('a shard without voters is neither imported into nor brought up, and its lo
   await expect(place, 'up --detach', new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'))
 })
 
-test('commands remove all that they wrote, and no file that lies among it', async (context) => {
+test('commands remove all that they wrote, and keep the files of the user in the same folders', async (context) => {
   const place = await Workplace.create(context)
   const { folder } = await upSmall(place)
   const thesis = join(place.home, 'thesis')
@@ -137,7 +137,7 @@ test('commands remove all that they wrote, and no file that lies among it', asyn
   assert.deepEqual(filesIn(folder), planted)
 })
 
-test('with several testnets, none is resumed or removed on a guess, and a damaged one is listed', async (context) => {
+test('with several testnets, resuming or removing needs a name, and ls lists a damaged one', async (context) => {
   const place = await Workplace.create(context)
   for (const name of ['a', 'b']) {
     mkdirSync(join(place.home, 'testnets', name), { recursive: true })

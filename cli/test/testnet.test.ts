@@ -104,7 +104,7 @@ describe('start', () => {
     assert.deepEqual(processes.filter(isAlive), [])
   })
 
-  test('killed, it takes all of its processes along, and the next run has the name again', async (context) => {
+  test('killing it stops all of its processes, and the next run reuses the name', async (context) => {
     const place = await Workplace.create(context)
     const run = place.start(['start', '--rate', '40', '--duration', '10m', '--out', 'out'])
     await run.says(/First block/)
@@ -122,7 +122,7 @@ describe('start', () => {
 const SHORT_EPOCHS = { shards: 2, validatorsPerShard: 4, protocol: { epochBlocks: 20 } }
 
 describe('in steps', () => {
-  test('up, ls, status, send, load, logs and down do the same', async (context) => {
+  test('up, ls, status, send, load, logs and down run and use a testnet step by step', async (context) => {
     const place = await Workplace.create(context)
     place.writeTestnet('steps', SHORT_EPOCHS, 'epochs.json')
     const up = await place.run(['up', 'epochs.json', '--detach', '--name', 'steps'])

@@ -124,7 +124,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.equal(late.bottleneck.kind, 'generator')
 })
 
-test('accounts without money fail a load and a search, with that cause; a fault that never began is invalid', async (context) => {
+test('accounts without money fail a load and a search, with that cause; a run whose fault never began is invalid', async (context) => {
   const place = await Workplace.create(context)
   const poor = TESTNET.replace(
     'shards: 1,',

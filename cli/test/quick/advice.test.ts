@@ -49,7 +49,7 @@ test('every advised command is accepted as it is printed, and names its testnet'
     assert.equal(testnetOf(line), 'mine', line)
 })
 
-test('no message spells out a command for a local testnet by itself', () => {
+test('messages get every command for a local testnet from commandsFor', () => {
   const commands =
     /(?<!kubectl )shardnet (?:up|down|status|logs|scale|fault|send|balance|transaction|verify|load)\b.*/g
   // These act on a cluster, have the name in a file, or are the title of a page.
@@ -73,7 +73,7 @@ test('no message assumes a clone, or that npx is how the command was started', (
   ])
 })
 
-test('what loses a ledger is advised only as a way to lose it', () => {
+test('every message that suggests a command which deletes a ledger says so', () => {
   const losing =
     /.*(?:--remove-data|\$\{[^}]*removeData|--reshard Recreate|with its data|remove its folder).*/g
   const lines = found(losing)

@@ -24,13 +24,13 @@ test('every argument and flag declares its kind, and spellings.test.ts tries eac
   }
 })
 
-test('a flag has one kind in all commands', () => {
+test('a flag takes the same kind of value in all commands', () => {
   const flags = Map.groupBy(uses, ({ name }) => / (--.*)/.exec(name)?.[1] ?? name)
   const kindsOf = ({ words }: (typeof uses)[number]) => words.filter((w) => !PLAIN.has(w)).join()
   for (const [flag, each] of flags) assert.equal(new Set(each.map(kindsOf)).size, 1, flag)
 })
 
-test('only the parsers read what was typed', () => {
+test('only the typed-* modules parse file, hash, account and validator arguments', () => {
   const sources = sourcesIn('cli/src')
   const having = (pattern: RegExp) =>
     sources

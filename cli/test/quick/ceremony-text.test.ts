@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { tellCeremony } from '../../src/view/ceremony-text.ts'
 
-test('a long wait of the ceremony is told once, even if a short one interrupts it', () => {
+test('each lasting ceremony message is printed once, even if a brief message interrupts it', () => {
   const lines: string[] = []
   let nowMs = 0
   const tell = tellCeremony(

@@ -6,7 +6,7 @@ import { runHere } from '../run-here.ts'
 const ask = (context: TestContext, flags: string) =>
   runHere(context, ['committees', ...flags.split(' ')])
 
-test('the smallest size keeps the risk, and the one of 3f + 1 below it does not', async (context) => {
+test('the computed committee size meets the risk limit, and the next smaller 3f + 1 does not', async (context) => {
   const flags = '--shards 112 --faulty 20%'
   const found = await ask(context, `${flags} --json`)
   const { validatorsPerShard: size, anyLog10, keepsRisk } = JSON.parse(found.output)
@@ -17,14 +17,14 @@ test('the smallest size keeps the risk, and the one of 3f + 1 below it does not'
   assert.match(smaller.output, /do not keep/)
 })
 
-test('a given size is not judged without a risk', async (context) => {
+test('--validators without --risk prints the probabilities and exits with 0', async (context) => {
   const { code, output } = await ask(context, '--shards 4 --faulty 25% --validators 4')
   assert.equal(code, 0)
   // 445 of the 1,820 committees have two faulty members or more.
   assert.match(output, /^Committees .*\nFaulty +4 of 16 .*\nRisk per committee +0.245\n/)
 })
 
-test('the share is rounded up only where it is no whole number', async (context) => {
+test('the number of faulty validators is rounded up only if it is fractional', async (context) => {
   for (const [share, faulty] of [
     ['7%', 7],
     ['7.01%', 8],
@@ -35,7 +35,7 @@ test('the share is rounded up only where it is no whole number', async (context)
   }
 })
 
-test('against a third of all validators no size helps', async (context) => {
+test('no committee size is found when over a third of the validators is faulty', async (context) => {
   const { code, output } = await ask(context, '--shards 2 --faulty 34%')
   assert.equal(code, 1)
   assert.match(output, /^No committee of up to 512/)

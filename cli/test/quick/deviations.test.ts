@@ -18,7 +18,7 @@ const HIT: FaultStatus = {
   notes: [],
 }
 
-test('a fault from outside the LoadTest is marked as such, if it touched the run', () => {
+test('a fault from outside the LoadTest is marked as external if it overlapped the run', () => {
   const before = { ...HIT, appliedAtMs: 90_000, endedAtMs: 95_000 }
   const waiting = { ...HIT, targets: [], appliedAtMs: null, endedAtMs: null }
   const [mark, ...others] = unplannedMarksOf([before, HIT, waiting], RUN)
@@ -27,7 +27,7 @@ test('a fault from outside the LoadTest is marked as such, if it touched the run
   assert.deepEqual(others, [])
 })
 
-test('every change of a testnet under load but a resharding is a deviation', () => {
+test('every change of a testnet during a load is a deviation, except a resharding', () => {
   const document = defaultTestnet()
   const supervisor = { pid: 1, startTime: '1' }
   const before = { document, networkId: 'a', supervisor, generations: [] }

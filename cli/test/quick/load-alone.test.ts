@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { loadAlone } from '../../src/run/load-alone.ts'
 
-test('a testnet carries one load at a time, and says whose turn it is', async (context) => {
+test('a second load on a testnet is refused with the process id of the first', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-load-'))
   context.after(() => rm(folder, { recursive: true }))
   const testnet = { name: 'demo', folder }

@@ -6,7 +6,7 @@ import { HISTORICAL_SHARES, planMatrix } from '../../src/run/matrix-plan.ts'
 
 const BASE = defaultLoadTest('local')
 
-test('the historical matrix is four shares without faults, then the same four with them', () => {
+test('the default matrix is four shares without faults, then the same four with them', () => {
   const cells = planMatrix(BASE, HISTORICAL_SHARES)
   assert.deepEqual(
     cells.map(({ folder }) => folder),
@@ -29,7 +29,7 @@ test('the historical matrix is four shares without faults, then the same four wi
   }
 })
 
-test('faults lie inside of the schedule, and those of a document win', () => {
+test('the default faults of a matrix fall within the schedule, and faults of the LoadTest replace them', () => {
   const cell = planMatrix(BASE, ['30%']).find(({ hasFaults }) => hasFaults)
   const times = cell?.loadTest.spec.faults.map(({ action, at, for: length }) => [
     action,
@@ -45,7 +45,7 @@ test('faults lie inside of the schedule, and those of a document win', () => {
   assert.deepEqual(planMatrix(own, ['30%'])[1]?.loadTest.spec.faults, faults)
 })
 
-test('every wrong share is told at once', () => {
+test('all invalid shares are reported in one error', () => {
   assert.throws(
     () => planMatrix(BASE, ['30%', 'half', '130%', '30%']),
     (error) => error instanceof InputError && error.lines.length === 3,

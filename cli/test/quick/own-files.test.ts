@@ -32,7 +32,7 @@ function folderWith(context: TestContext, files: Readonly<Record<string, string>
   return folder
 }
 
-test('only a scratch folder is removed with whatever is in it', () => {
+test('only the modules for scratch folders remove folders recursively', () => {
   const packages = ['cli', 'operator', 'node', 'load-generator', 'audit']
   const recursive = /\brm(?:dir)?(?:Sync)?\((?:[^()]|\([^()]*\))*recursive|rm -r/
   const sources = sourcesIn(...packages.map((name) => `${name}/src`))
@@ -64,7 +64,7 @@ const WRITERS = {
   'operator/src/local/testnet-state.ts': 'a fixed name in the folder of a testnet',
 }
 
-test('commands remove and replace files in known modules only', () => {
+test('only the listed modules remove or replace files', () => {
   const calls =
     /\b(?:rm|rmdir|unlink|rename|writeFile|copyFile|cp|truncate|createWriteStream)(?:Sync|Durably)?\(|\bopen(?:Sync)?\(.*'w\+?'/
   const writers = sourcesIn('cli/src', 'operator/src/local').filter(({ code }) => calls.test(code))
@@ -74,7 +74,7 @@ test('commands remove and replace files in known modules only', () => {
   )
 })
 
-test('a removal follows no link, and keeps the folders above what stays', (context) => {
+test('a removal follows no symbolic link, and keeps the parent folders of kept files', (context) => {
   const folder = folderWith(context, { 'a/x/own': '', 'a/y/own': '', 'a/y/mine': '', 'b/own': '' })
   symlinkSync(join(folder, 'b'), join(folder, 'a/z'))
   const kept = removeOwn(join(folder, 'a'), { folders: [[/^.$/, { files: /^own$/ }]] })
@@ -83,7 +83,7 @@ test('a removal follows no link, and keeps the folders above what stays', (conte
   assert.ok(existsSync(join(folder, 'b/own')))
 })
 
-test('files of the user that have the names of a report are not one', async (context) => {
+test('files of the user are not taken for a report because of their names', async (context) => {
   const mine = { 'result.json': '{"format": 1}', 'report.html': '<title>Thesis</title>' }
   const folder = folderWith(context, mine)
   await assert.rejects(reportFilesFor(folder), /result.json, which .*report.html, which/s)
@@ -94,7 +94,7 @@ test('files of the user that have the names of a report are not one', async (con
     assert.equal(readFileSync(join(folder, name), 'utf8'), text)
 })
 
-test('a path means that folder, even if a report has its name', (context) => {
+test('a path argument selects that folder, even if a stored report has the same name', (context) => {
   const result = '{"format": 5, "name": "one", "startedAt": ""}'
   mkdirSync(reportsHome(), { recursive: true })
   const stored = mkdtempSync(join(reportsHome(), 'own-'))
@@ -105,7 +105,7 @@ test('a path means that folder, even if a report has its name', (context) => {
   assert.throws(() => reportFolder(`./${name}`), /that shardnet wrote/)
 })
 
-test('a matrix replaces its own files', async (context) => {
+test('writing a matrix again overwrites its earlier files', async (context) => {
   const folder = folderWith(context, {})
   const startedAt = new Date(0).toISOString()
   const matrix = matrixOf({ name: 'one', startedAt, cells: [], command: '' })
@@ -115,7 +115,7 @@ test('a matrix replaces its own files', async (context) => {
   }
 })
 
-test('--json replaces earlier output, and no manifest or text', (context) => {
+test('--json overwrites earlier JSON output, but refuses to overwrite any other file', (context) => {
   const manifest = `${JSON.stringify(defaultTestnet(), null, 2)}\n`
   const mine = { 'a.yaml': 'kind: Testnet\n', 'b.json': manifest, 'c.json': '{ "mine": 1 }\n' }
   const folder = folderWith(context, mine)

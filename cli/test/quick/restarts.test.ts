@@ -8,7 +8,7 @@ function statusAfter(restarts: number): TestnetStatus {
   return { validators, otherValidators: [] } as unknown as TestnetStatus
 }
 
-test('a supervisor that answers after the end of the load is asked once, and its restarts count', async (context) => {
+test('a slow supervisor is polled only once, and restarts that it reports after the load still count', async (context) => {
   context.mock.timers.enable({ apis: ['setInterval'] })
   const answer = Promise.withResolvers<TestnetStatus>()
   let requests = 0

@@ -33,7 +33,7 @@ async function stop(testnet: ScaledTestnet, shard: number, signal: AbortSignal) 
   }
 }
 
-test('while a shard stands for five periods the other commits, and the status names it', async (context) => {
+test('while one shard stalls for five periods the other commits, and status names the stalled one', async (context) => {
   const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: `${EVERY_MS}ms` } })
   const untilStatus = async (isWanted: (text: string) => boolean): Promise<string> => {
     for (; ; context.signal.throwIfAborted()) {

@@ -24,7 +24,7 @@ test('two shards of four pass 20 configurations, and prove a balance from the ge
   await testnet.mustPassAudit()
 })
 
-test('they pass 20 with one validator dead throughout, which then returns', async (context) => {
+test('two shards pass 20 configurations with one validator dead, which then rejoins', async (context) => {
   const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: '1s' } })
   await testnet.expect('fault kill --validator 0/1 --for 1h', /^0 /)
   await pass(20, testnet, context)
@@ -33,7 +33,7 @@ test('they pass 20 with one validator dead throughout, which then returns', asyn
   await testnet.mustPassAudit()
 })
 
-test('two shards of 16 pass ten', async (context) => {
+test('two shards of 16 validators pass ten configurations', async (context) => {
   const testnet = new ScaledTestnet(await Workplace.create(context), context)
   await testnet.expect(
     'up --detach --shards 2 --validators 16 --mode dense --reconfigure-every 5s',

@@ -62,7 +62,7 @@ async function editInStart(testnet: ScaledTestnet): Promise<void> {
   await testnet.expect(back, /^0 .*generation 7, .*a supply of 2,000,000,000,/s)
 }
 
-test('the edit is changed and taken back in each phase', async (context) => {
+test('a resharding can be changed and undone in each of its phases', async (context) => {
   const testnet = await ScaledTestnet.up(context)
   await editInStandby(testnet)
   await editInDrain(testnet)

@@ -72,7 +72,7 @@ async function copyDisks(testnet: ScaledTestnet): Promise<void> {
   }
 }
 
-test('a lost root secret, a frozen shard and deleted disks lose nothing', async (context) => {
+test('a resharding keeps the ledger despite a lost root secret, a frozen shard and deleted disks', async (context) => {
   const testnet = await ScaledTestnet.up(context)
   const { networkId } = await testnet.status()
   const put = await testnet.expect('send put --from 1/2 --cell key --value v --json -', /^0 /)

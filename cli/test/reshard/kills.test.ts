@@ -33,7 +33,7 @@ async function killSupervisor(testnet: ScaledTestnet, follower: Running): Promis
   return testnet.start('up --detach')
 }
 
-test('all validators and the supervisor are killed in each phase, and the ledger arrives', async (context) => {
+test('a resharding keeps the ledger when all validators and the supervisor are killed in each phase', async (context) => {
   const testnet = await ScaledTestnet.up(context)
   await testnet.holdStandby()
   let follower = testnet.scale('1')

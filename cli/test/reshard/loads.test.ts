@@ -54,7 +54,7 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
   )
 })
 
-test('a saturated network drains, for committees of seven', async (context) => {
+test('a saturated network drains and is resharded to committees of seven', async (context) => {
   const testnet = await ScaledTestnet.up(context)
   await testnet.holdStandby()
   const scale = testnet.scale('1 --validators 7')
