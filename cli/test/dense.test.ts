@@ -5,40 +5,40 @@ import { test, type TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type ObservedValidator, observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 /** A dense testnet of four validators, and what a test does with it. */
 async function denseTestnet(context: TestContext) {
   const place = await Workplace.create(context)
   const run = (line: string) => expect(place, line, /^0 /)
-  /** Waits until validator 3 and the lowest height of the others are so. */
-  const until = async (holds: (last: ObservedValidator, height: number) => boolean) => {
-    for (const signal = AbortSignal.timeout(600_000); ; await delay(300, null, { signal })) {
-      const { validators } = await observeTestnet(place.local, 'local')
-      const last = must(validators[3], 'there are four')
-      const height = Math.min(...validators.slice(0, 3).map((each) => each.height ?? 0))
-      if (holds(last, height)) return { last, height, validators }
-    }
+  const observe = async () => {
+    const { validators } = await observeTestnet(place.local, 'local')
+    const height = Math.min(...validators.slice(0, 3).map((each) => each.height ?? 0))
+    return { last: must(validators[3], 'there are four'), height, validators }
   }
+  /** Waits until validator 3 and the lowest height of the others are so. */
+  const untilSeen = (holds: (last: ObservedValidator, height: number) => boolean) =>
+    until(String(holds), observe, { holds: ({ last, height }) => holds(last, height) })
   /** Waits for a block above that height, which a transfer asks for. */
   const goesOn = async (from: number) => {
     await run('send --from 0/0 --to 0/1 --amount 1 --timeout 10m')
-    return until((_, height) => height > from)
+    return untilSeen((_, height) => height > from)
   }
   assert.match(await run('up --detach --shards 1 --mode dense'), /Dense mode/)
-  return { place, run, until, goesOn }
+  return { place, run, untilSeen, goesOn }
 }
 
 test('the other validators of a dense process continue when one is killed, paused, cut off or fails', async (context) => {
-  const { place, run, until, goesOn } = await denseTestnet(context)
-  const first = await until((last) => last.height !== null)
+  const { place, run, untilSeen, goesOn } = await denseTestnet(context)
+  const first = await untilSeen((last) => last.height !== null)
   const { pid, dataDirectory, httpAddress, logFile } = first.last
   assert.deepEqual(new Set(first.validators.map((each) => each.pid)), new Set([pid]))
   const status = (ms: number) =>
     fetch(`http://${httpAddress}/metrics`, { signal: AbortSignal.timeout(ms) })
 
   await run('fault kill --validator 3 --for 10m')
-  const killed = await until((last) => last.pid === null)
+  const killed = await untilSeen((last) => last.pid === null)
   assert.match(killed.last.lastEnd ?? '', /^killed/)
   assert.equal(existsSync(join(dataDirectory, 'log', 'closed')), false, 'it ended in good order')
   await assert.rejects(status(600_000), /fetch failed/)
@@ -48,34 +48,34 @@ test('the other validators of a dense process continue when one is killed, pause
   const [halted, snapshots] = [join(dataDirectory, 'halted'), join(dataDirectory, 'snapshot')]
   writeFileSync(halted, 'by this test\n')
   await run('fault clear')
-  await until((last) => /stopped for safety: .*by this test/.test(last.lastEnd ?? ''))
+  await untilSeen((last) => /stopped for safety: .*by this test/.test(last.lastEnd ?? ''))
   assert.match(readFileSync(logFile, 'utf8'), /by this test/)
   rmSync(snapshots, { recursive: true, force: true })
   writeFileSync(snapshots, '')
   rmSync(halted)
-  await until((last) => /snapshot/.test(last.lastEnd ?? ''))
+  await untilSeen((last) => /snapshot/.test(last.lastEnd ?? ''))
   rmSync(snapshots)
-  await until((last) => (last.height ?? 0) >= without.height)
+  await untilSeen((last) => (last.height ?? 0) >= without.height)
 
   await run('fault pause --validator 3 --for 10m')
-  const paused = await until((last) => last.state === 'paused')
+  const paused = await untilSeen((last) => last.state === 'paused')
   const asked = status(600_000).then((answer) => answer.text())
   const meanwhile = await goesOn(paused.height)
   assert.equal(await Promise.race([asked, delay(0, 'no answer')]), 'no answer')
   await run('fault clear')
   assert.match(await asked, /shardnet_process_validators\{[^}]*\} 4/)
-  await until((last) => (last.height ?? 0) >= meanwhile.height)
+  await untilSeen((last) => (last.height ?? 0) >= meanwhile.height)
 
   await run('fault partition --validator 3 --for 10m')
   const cut = await goesOn((await goesOn(meanwhile.height)).height)
   assert.ok((cut.last.height ?? Infinity) < cut.height)
   await run('fault clear')
-  const healed = await until((last) => (last.height ?? 0) >= cut.height)
+  const healed = await untilSeen((last) => (last.height ?? 0) >= cut.height)
   for (const other of healed.validators.slice(0, 3))
     assert.deepEqual([other.pid, other.restarts], [pid, 0])
 
   process.kill(must(pid, 'it runs'), 'SIGKILL')
-  const again = await until((last) => last.pid !== pid && last.height !== null)
+  const again = await untilSeen((last) => last.pid !== pid && last.height !== null)
   assert.match(again.last.lastEnd ?? '', /the dense process exited with signal SIGKILL/)
   await goesOn(healed.height)
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { until } from '@shardnet/node/until'
 import { runMeasured, Workplace } from './shardnet.ts'
 
 const Faults = z.array(
@@ -28,28 +28,23 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   const heights = async () =>
     (await json(place, Status, ['status'])).validators.map(({ height }) => height ?? 0)
   // Blocks whose last votes were under way may still come.
-  const signal = AbortSignal.timeout(600_000)
-  let stopped = await heights()
-  for (let same = 0; same < 3;) {
-    signal.throwIfAborted()
-    await delay(1_000)
+  const seen: number[][] = []
+  const isStill = async () => {
     const now = await heights()
-    same = now.join() === stopped.join() ? same + 1 : 0
-    stopped = now
+    return seen.push(now) >= 4 && seen.slice(-4).every((each) => each.join() === now.join()) && now
   }
+  const stopped = await until('the same heights four times', isStill, { everyMs: 1_000 })
   const [first] = (await json(place, Status, ['status'])).validators
   const metrics = await (await fetch(`http://${first?.httpAddress}/metrics`)).text()
   assert.match(metrics, /shardnet_network_link_rules\{[^}]*\} 2/)
   assert.match(metrics, /shaped_frames_total\{direction="outbound",verdict="dropped"[^}]*\} [1-9]/)
   const cleared = await json(place, Faults, ['fault', 'clear'])
   assert.equal(cleared[0]?.state, 'cleared')
-  while (Math.min(...(await heights())) <= Math.max(...stopped)) {
-    signal.throwIfAborted()
-    await delay(200)
-  }
+  await until('a new block', heights, { holds: (now) => Math.min(...now) > Math.max(...stopped) })
   await json(place, Faults, 'fault kill --validator 3 --for 10m'.split(' '))
-  while ((await json(place, Faults, ['fault', 'ls'])).at(-1)?.state !== 'active')
-    signal.throwIfAborted()
+  await until('the kill', () => json(place, Faults, ['fault', 'ls']), {
+    holds: (faults) => faults.at(-1)?.state === 'active',
+  })
   const futile = await place.run('fault pause --validator 3 --for 1m'.split(' '))
   assert.match(futile.output, /scheduled .* no validator affected yet/)
 })

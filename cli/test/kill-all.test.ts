@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import {
   ArrivalsSpec,
   arrivalsOf,
@@ -12,6 +11,7 @@ import {
   type LoadProgress,
 } from '@shardnet/load-generator'
 import { statusOf, type LocalPlace, type TestnetStatus } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { loadNetworkOf, targetsOf } from '../src/run/load-network.ts'
 import { Workplace } from './shardnet.ts'
 
@@ -22,6 +22,7 @@ import { Workplace } from './shardnet.ts'
 const KILLS = 4
 /** For a test that fails: eight cold processes on slow cores take as long as they take. */
 const WAIT_MS_MAX = 900_000
+const PATIENCE = { withinMs: WAIT_MS_MAX, everyMs: 50 }
 /** Transactions that clients were told are durable, since the kill before. */
 const ACKNOWLEDGED_MIN = 1_000
 /** Of them not yet committed in every shard they touch, at the moment of the kill. */
@@ -116,35 +117,32 @@ class Killer {
   }
 
   async #until(what: string, isSo: (now: LoadProgress) => boolean): Promise<void> {
-    for (const signal = AbortSignal.timeout(WAIT_MS_MAX); !isSo(this.#now());) {
-      assert(!signal.aborted, `${what}: ${JSON.stringify(this.#now())}`)
-      await delay(50)
-    }
+    await until(what, () => this.#now(), { holds: isSo, ...PATIENCE })
   }
 
   /**
    * All eight, each a process; what ended one of them beside our own kills is told with the result.
    */
-  async #whole(): Promise<TestnetStatus> {
-    for (const signal = AbortSignal.timeout(WAIT_MS_MAX); ;) {
-      signal.throwIfAborted()
+  #whole(): Promise<TestnetStatus> {
+    const poll = async () => {
       const status = await statusOf(this.#place, 'kill')
       for (const { name, lastEnd } of status.validators) {
         if (lastEnd !== null && lastEnd !== 'signal SIGKILL')
           this.otherEnds.add(`${name}: ${lastEnd}`)
       }
-      if (pidsOf(status).length === 8) return status
-      await delay(50)
+      return status
     }
+    return until('eight processes', poll, {
+      holds: (seen) => pidsOf(seen).length === 8,
+      ...PATIENCE,
+    })
   }
 
   async #restarted(before: ReadonlySet<number>): Promise<void> {
-    for (const signal = AbortSignal.timeout(WAIT_MS_MAX); ;) {
-      signal.throwIfAborted()
-      const pids = pidsOf(await statusOf(this.#place, 'kill'))
-      if (pids.length === 8 && pids.every((pid) => !before.has(pid))) return
-      await delay(50)
-    }
+    await until('eight new processes', async () => pidsOf(await statusOf(this.#place, 'kill')), {
+      holds: (pids) => pids.length === 8 && pids.every((pid) => !before.has(pid)),
+      ...PATIENCE,
+    })
   }
 }
 

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@shardnet/client'
 import { RpcClient } from '@shardnet/client/rpc'
+import { until } from '@shardnet/node/until'
 import { type Running, textOf } from './shardnet.ts'
 import { Session } from './typed-session.ts'
 
@@ -42,9 +42,7 @@ async function timedOut(user: Session, line: (turn: number) => string, expected:
 }
 
 async function metricAppears(validator: RpcClient, series: RegExp): Promise<void> {
-  for (const signal = AbortSignal.timeout(300_000); !signal.aborted; await delay(200))
-    if (series.test((await validator.get('/metrics')).text)) return
-  assert.fail(`no metric matches ${series}`)
+  await until(`a metric ${series}`, async () => series.test((await validator.get('/metrics')).text))
 }
 
 async function interrupted(running: Running, signal: NodeJS.Signals, said = /Sending .*\n/) {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@shardnet/client'
 import { observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { expect, Workplace } from './shardnet.ts'
 
 const PATIENT = { timeoutMs: 600_000 }
@@ -19,12 +19,16 @@ test('clients and a load that knows one address join a testnet whose validators 
   const testnet = await connect(addresses, PATIENT)
   const [from, to] = [testnet.fundedAccount(0, 1), testnet.fundedAccount(1, 1)]
   let balance = await testnet.balance(to, PATIENT)
-  for (const signal = AbortSignal.timeout(600_000); ; await delay(300, null, { signal })) {
-    assert.equal((await testnet.transfer({ from, to, amount: 1 }, PATIENT)).result, 'OK')
-    balance += 1n
-    const proved = await testnet.proveRandomness(undefined, PATIENT)
-    if (proved.kind === 'proved' && proved.committees[0]?.some((id) => id.startsWith('1/'))) break
-  }
+  await until(
+    'a validator of shard 1 in shard 0',
+    async () => {
+      assert.equal((await testnet.transfer({ from, to, amount: 1 }, PATIENT)).result, 'OK')
+      balance += 1n
+      const proved = await testnet.proveRandomness(undefined, PATIENT)
+      return proved.kind === 'proved' && proved.committees[0]?.some((id) => id.startsWith('1/'))
+    },
+    { everyMs: 300 },
+  )
   assert.match(await run('verify account 1/1 --timeout 10m'), new RegExp(`balance ${balance}\n`))
 
   // The verdict of so short a run depends on the machine, and so does whether it meets a change.

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { RpcClient } from '@shardnet/client/rpc'
 import { fetchKeyClaim } from '@shardnet/node/client'
 import { type ObservedStatus, observeStatus, type ValidatorStatus } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { ScaledTestnet, signalAll } from './reshard/scaled-testnet.ts'
 import { Workplace } from './shardnet.ts'
 
@@ -16,20 +16,15 @@ const REPLACED = /^0 .*votes with new keys/s
 const PATIENCE_MS = 180_000
 const PAYEE = 'f'.repeat(64)
 
-async function untilSeen(local: ScaledTestnet, expected: RegExp): Promise<ObservedStatus> {
-  for (const signal = AbortSignal.timeout(PATIENCE_MS); ; await delay(300)) {
-    const seen = await observeStatus(await local.status())
-    const text = `${seen.summary}. ${seen.message}`
-    if (expected.test(text)) return seen
-    assert.ok(!signal.aborted, `never ${expected}: ${text}`)
-  }
+function untilSeen(local: ScaledTestnet, expected: RegExp): Promise<ObservedStatus> {
+  return until(String(expected), async () => observeStatus(await local.status()), {
+    holds: ({ summary, message }) => expected.test(`${summary}. ${message}`),
+    withinMs: PATIENCE_MS,
+  })
 }
 
-async function claimOf({ httpAddress }: ValidatorStatus) {
-  for (const signal = AbortSignal.timeout(PATIENCE_MS); ; await delay(100, null, { signal })) {
-    const claim = await fetchKeyClaim(httpAddress)
-    if (claim !== null) return claim
-  }
+function claimOf({ httpAddress }: ValidatorStatus) {
+  return until('a key claim', () => fetchKeyClaim(httpAddress), { withinMs: PATIENCE_MS })
 }
 
 async function validatorOf(local: ScaledTestnet, index: number): Promise<ValidatorStatus> {

@@ -3,30 +3,26 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
 import { programFile } from '@shardnet/node/config'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 /** Not of the genesis, and in the last shard of every layout. */
 const STRANGER = 'f'.repeat(64)
 const GENESIS = { accountsPerShard: 200, balance: '50000' }
 
-/** The limit only ends a test that fails. */
-async function until(place: Workplace, name: string, isSo: (status: ObservedStatus) => boolean) {
-  for (const signal = AbortSignal.timeout(300_000); ; await delay(200, undefined, { signal })) {
-    const status = await observeTestnet(place.local, name)
-    if (isSo(status)) return status
-  }
+function untilObserved(place: Workplace, name: string, holds: (status: ObservedStatus) => boolean) {
+  return until(String(holds), () => observeTestnet(place.local, name), { holds })
 }
 
 /** Until every validator has the snapshot of an epoch that ended after this call. */
 async function untilSnapshots(place: Workplace, name: string): Promise<void> {
   const isKnown = ({ validators }: ObservedStatus) =>
     validators.every(({ epoch }) => epoch !== null)
-  const before = await until(place, name, isKnown)
-  await until(place, name, ({ validators }) =>
+  const before = await untilObserved(place, name, isKnown)
+  await untilObserved(place, name, ({ validators }) =>
     validators.every(({ epoch }, at) => (epoch ?? 0) > (before.validators[at]?.epoch ?? 0) + 2),
   )
 }
@@ -45,7 +41,7 @@ async function exportSource(place: Workplace): Promise<string> {
   const protocol = { epochBlocks: 8, idleBlockIntervalMs: 250 }
   place.writeTestnet('source', { shards: 2, genesis: GENESIS, protocol })
   await expect(place, 'up source.json --detach', /^0 /)
-  const { networkId } = await until(
+  const { networkId } = await untilObserved(
     place,
     'source',
     ({ validators }) => (validators[0]?.epoch ?? 0) > 1,
@@ -97,7 +93,11 @@ test('snapshots of two shards seed a testnet of one, which is used, restarted, r
   const up = `up --name copy --shards 1 --detach --genesis ${source} --snapshot 1 0.gz`
   await expect(place, up, /^0 .*accounts 403, cells 1.*Every shard commits/s)
   const mustHave = async (balance: number) => {
-    const { networkId: id } = await until(place, 'copy', ({ state }) => state === 'Available')
+    const { networkId: id } = await untilObserved(
+      place,
+      'copy',
+      ({ state }) => state === 'Available',
+    )
     assert.notEqual(id, source)
     await expect(
       place,
@@ -113,14 +113,14 @@ test('snapshots of two shards seed a testnet of one, which is used, restarted, r
   )
   assert.equal(load.code, 0, load.output + load.errors)
 
-  const { validators, folder, networkId } = await until(place, 'copy', () => true)
+  const { validators, folder, networkId } = await untilObserved(place, 'copy', () => true)
   const sent = await expect(place, `send --from 0/1 --to ${STRANGER} --amount 5`, /^0 /)
   await expect(place, 'down --check', /^0 .*Safety check passed/s)
   rmSync(validators[3]?.dataDirectory ?? assert.fail('no validator'), { recursive: true })
   await expect(place, 'up --detach', /^0 /)
   const proof = `verify transaction ${/[0-9a-f]{64}/.exec(sent)?.[0]} --genesis ${networkId}`
   await expect(place, proof, /^0 .*: OK\nProved/)
-  await until(place, 'copy', (status) => status.validators[3]?.state === 'ready')
+  await untilObserved(place, 'copy', (status) => status.validators[3]?.state === 'ready')
   await mustHave(12)
 
   await expect(place, 'scale 2 --drain-timeout 1h', /^0 /)

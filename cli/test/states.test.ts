@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { expect, runMeasured, Workplace } from './shardnet.ts'
 
 const MINE = 'mine.txt'
@@ -13,21 +13,19 @@ async function upSmall(place: Workplace): Promise<ObservedStatus> {
   const spec = { genesis: { accountsPerShard: 200 }, protocol: { epochBlocks: 10 } }
   place.writeTestnet('other', spec, 'st.json')
   await expect(place, 'up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
-  return until(place, 'Available')
+  return untilSummary(place, 'Available')
 }
 
-/** The limit only ends a test that fails. */
-async function until(place: Workplace, wanted: string | (() => boolean)): Promise<ObservedStatus> {
-  for (const signal = AbortSignal.timeout(300_000); ; await delay(200)) {
-    const seen = await observeTestnet(place.local, 'st')
-    if (typeof wanted === 'string' ? seen.summary === wanted : wanted()) return seen
-    assert.ok(!signal.aborted, `never ${String(wanted)}: ${seen.summary}. ${seen.message}`)
-  }
+function untilSummary(place: Workplace, wanted: string): Promise<ObservedStatus> {
+  return until(wanted, () => observeTestnet(place.local, 'st'), {
+    holds: ({ summary }) => summary === wanted,
+    everyMs: 200,
+  })
 }
 
 /** The text of `ls` and `status`, and the JSON of both, have one state. */
 async function mustAllSay(place: Workplace, summary: string, message: RegExp): Promise<void> {
-  assert.match((await until(place, summary)).message, message)
+  assert.match((await untilSummary(place, summary)).message, message)
   await expect(place, 'ls', new RegExp(`^0 .*\nst +${summary} `))
   await expect(place, 'status', new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`))
   for (const line of ['ls --json -', 'status --json -'])
@@ -71,7 +69,7 @@ test('every command reports the same testnet state, under faults and after the s
   }
   await expect(place, 'logs', /^0 .*st-g1-shard-0-0/s)
   await expect(place, 'fault clear', /^0 /)
-  await until(place, 'Available')
+  await untilSummary(place, 'Available')
   process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')
   await mustAllSay(place, 'Stopped: SupervisorDied', /To resume it/)
   const stopped = /^3 shardnet: Testnet st does not run. To resume it: .* --name st /
@@ -85,7 +83,7 @@ test('import and up refuse a shard that lost its quorum of logs, and restoring t
   const { networkId, validators } = await upSmall(place)
   const folders = validators.map(({ dataDirectory }) => dataDirectory)
   const home = dirname(folders[0] ?? '')
-  await until(place, () => globSync(join(home, 'data/snapshot/*.state')).length > 0)
+  await until('a snapshot', () => globSync(join(home, 'data/snapshot/*.state')).length > 0)
   await expect(place, 'down', /^0 /)
   await expect(place, `snapshot export ${home} state`, /^0 /)
   for (const folder of folders) renameSync(folder, `${folder}.away`)
@@ -95,7 +93,7 @@ test('import and up refuse a shard that lost its quorum of logs, and restoring t
     /^2 .*could never commit, and nothing.*--snapshot/,
   )
   await expect(place, 'up --detach', /^3 .*Unavailable: VotersMissing.*move them back.*--snapshot/s)
-  await until(place, 'Stopped')
+  await untilSummary(place, 'Stopped')
   for (const folder of folders) {
     rmSync(folder, { recursive: true })
     renameSync(`${folder}.away`, folder)

@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, globSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { LoadResult } from '@shardnet/load-generator'
 import { networkIdOf, parseGenesis } from '@shardnet/node/config'
 import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
+import { until } from '@shardnet/node/until'
 import { runMeasured, textOf, Workplace } from './shardnet.ts'
 
 const Status = z.object({
@@ -110,7 +110,7 @@ describe('start', () => {
     await run.says(/First block/)
     const processes = await processesOf(place, 'local')
     run.child.kill('SIGKILL')
-    await waitUntil(() => Promise.resolve(!processes.some(isAlive)))
+    await until('the end of all processes', () => !processes.some(isAlive))
     const { code, output } = await runMeasured(4, (seconds) =>
       place.run(['start', '--shards', '1', ...gentle(seconds)]),
     )
@@ -147,7 +147,10 @@ describe('in steps', () => {
     const { supervisor, validators } = await statusOf(place, 'steps')
     assert.deepEqual([supervisor?.pid, ...validators.map(({ pid }) => pid)], processes)
     process.kill(validators[2]?.pid ?? assert.fail('no process'), 'SIGKILL')
-    await waitUntil(async () => (await askSupervisor(place, 'steps')).validators[2]?.restarts === 1)
+    await until(
+      'a restart',
+      async () => (await askSupervisor(place, 'steps')).validators[2]?.restarts === 1,
+    )
     assert.equal((await statusOf(place, 'steps')).validators[2]?.restarts, 1)
     const load = await runMeasured(4, (seconds) => place.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
@@ -164,7 +167,7 @@ describe('in steps', () => {
     )
 
     const snapshots = join(place.home, 'testnets/steps/*/shard-0/validator-0/data/snapshot/*.state')
-    await waitUntil(() => Promise.resolve(globSync(snapshots).length > 0))
+    await until('a snapshot', () => globSync(snapshots).length > 0)
     const down = await place.run(['down', 'steps', '--check'])
     assert.equal(down.code, 0, down.output)
     assert.match(down.output, /9 processes stopped/)
@@ -240,12 +243,4 @@ function copyAsFromCluster(place: Workplace, generation: string): readonly strin
     cpSync(data, join(evidence, claim), { recursive: true })
     return join(evidence, claim)
   })
-}
-
-/** Polls until a condition holds. The limit only ends a test that fails. */
-async function waitUntil(isSo: () => Promise<boolean>): Promise<void> {
-  for (const signal = AbortSignal.timeout(600_000); !(await isSo());) {
-    signal.throwIfAborted()
-    await delay(50)
-  }
 }

@@ -7,15 +7,12 @@ import { type AddressInfo, connect, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import type { TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { createServer as createTls } from 'node:tls'
 import { statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { localPlace } from '../src/place.ts'
 import { runHere } from './run-here.ts'
 import { type Running, textOf, Workplace } from './shardnet.ts'
-
-/** Only ends a test that fails. */
-const WAIT_MS = 300_000
 
 /** A user's commands on one small testnet, whose accounts have 5000 each. */
 export class Session {
@@ -59,12 +56,11 @@ export class Session {
   }
 
   /** Repeats a command until it matches. */
-  async until(line: string, expected: RegExp): Promise<string> {
-    for (const signal = AbortSignal.timeout(WAIT_MS); ; await delay(200)) {
-      const text = await this.run(line)
-      if (expected.test(text)) return text
-      assert.ok(!signal.aborted, `${line}: ${text}`)
-    }
+  until(line: string, expected: RegExp): Promise<string> {
+    return until(`${line} prints ${expected}`, () => this.run(line), {
+      holds: (text) => expected.test(text),
+      everyMs: 200,
+    })
   }
 
   /** The balances of accounts, in their order. */

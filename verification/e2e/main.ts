@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { StuckError } from '@shardnet/node/until'
 import { KUBERNETES_DEFAULT, kubernetesProblem } from './cluster/build/tool-set.ts'
 import { E2eError } from './cluster/e2e-error.ts'
 import { runSuites } from './runner/run-suites.ts'
@@ -85,7 +86,7 @@ try {
   process.exitCode = await main()
 } catch (error) {
   const isMisspelt = error instanceof TypeError && 'code' in error
-  if (!(error instanceof E2eError) && !isMisspelt) throw error
+  if (!(error instanceof E2eError || error instanceof StuckError) && !isMisspelt) throw error
   process.stderr.write(`${error.message}\n`)
   process.exitCode = isMisspelt ? 2 : 3
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { RpcClient } from '@shardnet/client/rpc'
 import type { ValidatorStatus } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
 
 const EVERY_MS = 3_000
@@ -18,29 +18,31 @@ function ask(validators: readonly ValidatorStatus[]) {
 /** Freezes two members of a shard between two draws, so that neither is on its way to the other. */
 async function stop(testnet: ScaledTestnet, shard: number, signal: AbortSignal) {
   const { validators } = await testnet.status()
-  for (; ; await delay(200, null, { signal })) {
+  const tryToFreeze = async () => {
     const before = await ask(validators)
     const configuration = before[0]?.configuration ?? 0
     const isAtRest = ({ reconfiguration: next, ...own }: (typeof before)[number]) =>
       own.configuration === configuration && next?.isDrawing === false && next.waitsFor.length === 0
     if (configuration === 0 || !before.every((one) => isAtRest(one) && one.notReady === null))
-      continue
+      return null
     const frozen = validators.filter((_, at) => before[at]?.shard === shard).slice(0, 2)
     const resume = testnet.freeze(frozen)
     const after = await ask(validators.filter((one) => !frozen.includes(one)))
     if (after.every(isAtRest)) return { configuration, [Symbol.dispose]: resume }
     resume()
+    return null
   }
+  return until('a pause between draws', tryToFreeze, { withinMs: Infinity, everyMs: 200, signal })
 }
 
 test('while one shard stalls for five periods the other commits, and status names the stalled one', async (context) => {
   const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: `${EVERY_MS}ms` } })
-  const untilStatus = async (isWanted: (text: string) => boolean): Promise<string> => {
-    for (; ; context.signal.throwIfAborted()) {
-      const text = await testnet.expect('status', /./)
-      if (isWanted(text)) return text
-    }
-  }
+  const untilStatus = (holds: (text: string) => boolean): Promise<string> =>
+    until(String(holds), () => testnet.expect('status', /./), {
+      holds,
+      withinMs: Infinity,
+      signal: context.signal,
+    })
   const numberIn = (text: string) => Number(/^Configuration (\d+)/m.exec(text)?.[1])
   /** Returns the newest configuration: shard 0 draws one more while another shard stands. */
   const stand = async (shard: number, sentence: string): Promise<number> => {

@@ -1,4 +1,5 @@
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { ScaledTestnet } from './scaled-testnet.ts'
 
 test(
@@ -10,7 +11,11 @@ test(
       /^0 .*\nConfiguration \d+; committees change every 3s\..*with probability.* ID +SEAT +CONFIG +STATE /s
     const moved = / 1\/\d +0\/\d +\d+ +ready/
     // In each draw, two validators change places with a probability of one half.
-    while (!moved.test(await testnet.expect('status', described))) context.signal.throwIfAborted()
+    await until('a validator that has moved', () => testnet.expect('status', described), {
+      holds: (text) => moved.test(text),
+      withinMs: Infinity,
+      signal: context.signal,
+    })
     await testnet.expect(testnet.scale('1'), /^0 .*generation 2,/s)
     await testnet.mustHaveLedger()
     await testnet.mustPassAudit(2)

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { AdminClient } from '@shardnet/node/client'
 import { formatAddressBook, loadNodeConfig, tokenOf, writeFileDurably } from '@shardnet/node/config'
 import {
@@ -12,10 +11,9 @@ import {
   type TestnetStatus,
   type ValidatorStatus,
 } from '@shardnet/operator/local'
+import { until } from '@shardnet/node/until'
 import { type Running, textOf, Workplace } from '../shardnet.ts'
 
-/** Only ends a test that fails. */
-const WAIT_MS = 300_000
 const ACCOUNTS_PER_SHARD = 1_000
 /** Not of the genesis, and in the last slot: it is in the last shard of every layout. */
 const STRANGER = 'f'.repeat(64)
@@ -67,15 +65,14 @@ export class ScaledTestnet {
   }
 
   async until(what: string, isSo: (status: TestnetStatus) => boolean): Promise<TestnetStatus> {
-    let last: TestnetStatus | null = null
-    for (const signal = AbortSignal.timeout(WAIT_MS); !signal.aborted; await delay(200)) {
-      last = await this.status().catch((error: unknown) => {
+    const poll = () =>
+      this.status().catch((error: unknown) => {
         if (error instanceof LocalError) return null // Its supervisor is starting or dying.
         throw error
       })
-      if (last !== null && isSo(last)) return last
-    }
-    return assert.fail(`never ${what}: ${JSON.stringify([last?.resharding, last?.problem])}`)
+    return (
+      (await until(what, poll, { holds: (seen) => seen !== null && isSo(seen) })) ?? assert.fail()
+    )
   }
 
   untilPhase(phase: ReshardingStatus['phase'], message = /./): Promise<TestnetStatus> {

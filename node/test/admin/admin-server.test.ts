@@ -14,6 +14,7 @@ import { FaultApi } from '../../src/host/admin/fault-api.ts'
 import { HoldStore } from '../../src/host/admin/hold-store.ts'
 import { LinkRuleStore } from '../../src/host/admin/link-rule-store.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
+import { until } from '../until.ts'
 
 const HOLDER = { generation: 1, shard: 0, validator: 0 }
 const TOKEN = tokenOf('admin', HOLDER)
@@ -167,7 +168,7 @@ test('holds keep the next process waiting until each is released or over', async
   assert.equal(await wait(Promise.resolve('SIGTERM')), false, 'it stops when it is asked to')
   const waited = wait(never)
   const held = new AdminClient(listen, TOKEN)
-  while ((await held.links().catch(() => null)) === null);
+  await until('the admin API', () => held.links().catch(() => null), { everyMs: 1 })
   await held.release('one')
   assert.deepEqual(await held.hold('two', 50), { isRunning: false }, 'the other one still holds')
   assert.equal(await waited, true)

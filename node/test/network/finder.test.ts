@@ -25,6 +25,7 @@ import {
 import { routingOptionsOf } from '../../src/host/validator/routing-options.ts'
 import { fixedBundle } from '../wire/support/shard-vectors.ts'
 import { stopAfterTest, TestPeer } from './fixture.ts'
+import { until } from '../until.ts'
 
 const { genesis, keys } = createGenesis({
   instance: '00'.repeat(16),
@@ -130,7 +131,7 @@ test('a seat that the book lacks is found in two steps, and again after it has m
   giveBook(moved, [c.line, moved.line])
   const isLinked = () =>
     a.network.peers().some((peer) => seatName(peer) === seatName(target) && peer.isConnected)
-  while (isLinked()) await new Promise(setImmediate)
+  await until('the end of the link', () => !isLinked())
   a.finder.push(target, BUNDLE)
   await once(moved.events, 'bundle')
   assert.equal(a.network.addresses.of(target), moved.line.address)

@@ -5,6 +5,7 @@ import { ForeignLinkSlots } from '../../src/host/network/foreign-link-slots.ts'
 import { protocolOf } from '../../src/host/network/purpose.ts'
 import { committeesOf, peerSeedOf, shareAddresses, TestPeer } from './fixture.ts'
 import { closed, dial, startRawPeer } from './raw-peer.ts'
+import { until } from '../until.ts'
 
 const committees = committeesOf(3, 4)
 const HOUR_MS = 3_600_000
@@ -28,10 +29,6 @@ function foreignOf({ network }: TestPeer): string[] {
     .map(seatName)
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await new Promise(setImmediate)
-}
-
 test('a link to another shard is made by its first frame, and the least used one goes', async () => {
   const [a, ...others] = await start([A, far(0), far(1), far(2)])
   assert.ok(a)
@@ -43,7 +40,10 @@ test('a link to another shard is made by its first frame, and the least used one
   assert.deepEqual(foreignOf(a), ['1/1', '1/2'])
   const [first] = others
   assert.ok(first)
-  await until(() => !first.network.peers().some((peer) => peer.shard === 0 && peer.isConnected))
+  await until(
+    'the end of the link',
+    () => !first.network.peers().some((peer) => peer.shard === 0 && peer.isConnected),
+  )
   a.network.send(far(0), 'crossshard', FRAME)
   await first.when(() => first.count('crossshard', A) === 2)
   assert.equal(a.network.send({ shard: 1, validator: 4 }, 'crossshard', FRAME), false)
@@ -69,7 +69,7 @@ test('members of other shards who fill all places keep out no relay and no own m
   for (let validator = 0; validator < 4; validator++) {
     const squatter = await startRawPeer(peerSeedOf({ shard: 2, validator }))
     connections.push(await dial(squatter, a.address))
-    await until(() => foreignOf(a).includes(`2/${validator}`))
+    await until(`a link to 2/${validator}`, () => foreignOf(a).includes(`2/${validator}`))
   }
   await Promise.all(connections.slice(0, 2).map(closed))
   relay.network.send(A, 'crossshard', FRAME)
@@ -99,7 +99,7 @@ test('an idle link is closed with what waits on it, and the own shard stays', as
   assert.ok(a)
   a.network.send(far(0), 'crossshard', FRAME)
   assert.deepEqual(foreignOf(a), ['1/0'])
-  await until(() => foreignOf(a).length === 0)
+  await until('the end of all foreign links', () => foreignOf(a).length === 0)
   assert.equal(a.network.traffic.crossshard.framesDropped, 1)
   assert.equal(a.network.peers().length, 3)
 })

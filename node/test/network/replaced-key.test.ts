@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { peerKeyOfSeed } from '../../src/config/validator-keys.ts'
 import { committeesOf, shareAddresses, startPeers, TestPeer } from './fixture.ts'
+import { until } from '../until.ts'
 
 const A = { shard: 0, validator: 0 }
 const B = { shard: 0, validator: 1 }
@@ -21,14 +21,16 @@ test('a replaced key loses its connection and gets no other, and the new key has
     const refused: number = a.network.refusedConnections
     a.network.updateAddressBook([])
     for (const { network } of [a, next]) network.replaceKey(B, hexOf(peerKeyOfSeed(peerSeed)))
-    for (
-      const signal = AbortSignal.timeout(60_000);
-      a.network.refusedConnections === refused;
-      await delay(20, null, { signal })
-    ) {
-      former.network.send(A, 'consensus', Uint8Array.of(9))
-      assert.equal(a.frames.length, round)
-    }
+    await until(
+      'the former key is refused',
+      () => {
+        if (a.network.refusedConnections !== refused) return true
+        former.network.send(A, 'consensus', Uint8Array.of(9))
+        assert.equal(a.frames.length, round)
+        return false
+      },
+      { withinMs: 60_000, everyMs: 20 },
+    )
     await former.network.stop()
     await next.network.start()
     shareAddresses([A, B], [a, next])

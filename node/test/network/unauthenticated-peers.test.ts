@@ -14,6 +14,7 @@ import { FrameReader } from '../../src/host/network/frame-reader.ts'
 import { protocolOf, PURPOSES } from '../../src/host/network/purpose.ts'
 import { committeesOf, NETWORK_ID, peerSeedOf, startPeers, TestPeer } from './fixture.ts'
 import { belowMuxer, closed, dial, listenAddressOf, startRawPeer } from './raw-peer.ts'
+import { until } from '../until.ts'
 
 const A = { shard: 0, validator: 0 }
 const B = { shard: 0, validator: 1 }
@@ -67,7 +68,7 @@ test('another validator at the address of a seat does not get its frames', async
   await a.network.start()
   a.network.send(B, 'consensus', Uint8Array.of(7))
   const statusOfB = () => a.network.peers().find(({ validator }) => validator === 1)
-  while (statusOfB()?.lastError === null) await new Promise(setImmediate)
+  await until('a failed dial', () => statusOfB()?.lastError !== null, { everyMs: 1 })
   assert.match(statusOfB()?.lastError ?? '', /identity/i)
   assert.equal(impostor.frames.length, 0)
   // The right validator at the right place gets what waited.
@@ -123,7 +124,8 @@ test('unauthenticated peers who connect and say nothing keep no validator out', 
   await a.network.start()
   a.network.send(B, 'data', Uint8Array.of(1))
   const errorOfB = () => a.network.peers().find(({ validator }) => validator === 1)?.lastError
-  while (b.count('data', A) === 0 && errorOfB() === null) await new Promise(setImmediate)
+  const isOver = () => b.count('data', A) > 0 || errorOfB() !== null
+  await until('the end of the first dial', isOver, { everyMs: 1 })
   assert.equal(errorOfB(), null, 'the first attempt succeeds')
   for (const socket of idlers) socket.destroy()
 })

@@ -18,7 +18,7 @@ import { formatGenesis } from '../../src/config/genesis.ts'
 import { createValidatorKeys, loadValidatorKeys } from '../../src/config/validator-keys.ts'
 import { certifyDraw, registryWith } from '../config/test-ceremony.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
-import { until } from './until.ts'
+import { until } from '../until.ts'
 
 // The test is the coordinator of four validators with empty disks. Each case goes on from the last.
 const testnet = await ProcessTestnet.create(tmpdir(), {
@@ -53,11 +53,15 @@ async function restart(seat: TestValidator): Promise<void> {
 }
 
 function reportOf(seat: TestValidator, holds: (report: CeremonyReport) => boolean = () => true) {
-  return until(async () => {
-    assert.ok(seat.child, testnet.logOf(seat))
-    const report = await fetchCeremonyReport(seat.http)
-    return report !== null && holds(report) && report
-  })
+  return until(
+    `a report with ${String(holds)}`,
+    async () => {
+      assert.ok(seat.child, testnet.logOf(seat))
+      const report = await fetchCeremonyReport(seat.http)
+      return report !== null && holds(report) && report
+    },
+    { everyMs: 50 },
+  )
 }
 
 test('a validator makes its keys once, and is live but not ready', async () => {
@@ -112,12 +116,20 @@ test('three of four draw, although all are killed in the root group, and keep th
     testnet.seat(0, 1).dataDirectory,
     `ceremony/${registryHashOf(registry)}/log/00000001.log`,
   )
-  await until(async () => existsSync(log) && (await readFile(log)).filter(Boolean).length > 1_500)
+  await until(
+    'records in the log',
+    async () => existsSync(log) && (await readFile(log)).filter(Boolean).length > 1_500,
+    { everyMs: 50 },
+  )
   await Promise.all(three.map(restart))
-  const drawn = await until(async () => {
-    const reports = await Promise.all(three.map((seat) => reportOf(seat)))
-    return three.find((_, at) => reports[at]?.proof)
-  })
+  const drawn = await until(
+    'a validator with the proof',
+    async () => {
+      const reports = await Promise.all(three.map((seat) => reportOf(seat)))
+      return three.find((_, at) => reports[at]?.proof)
+    },
+    { everyMs: 50 },
+  )
   await Promise.all(three.map((seat) => testnet.kill(seat)))
   await restart(drawn)
   const proof = must((await reportOf(drawn, (report) => report.proof !== null)).proof, 'a proof')
@@ -135,7 +147,11 @@ test('all vote in their drawn seats: the absent one, and one killed before its k
   await rm(join(first.dataDirectory, 'key'))
   await cp(copy, folder, { recursive: true })
   await testnet.startAll()
-  await until(async () => (await ask(last, 'shardnet_status'))['committedHeight'] !== 0)
+  await until(
+    'a committed block',
+    async () => (await ask(last, 'shardnet_status'))['committedHeight'] !== 0,
+    { everyMs: 50 },
+  )
   for (const seat of seats) {
     const expected = { ...firstSeatOf(genesis, seat), votesFromEpoch: 0 }
     assert.partialDeepStrictEqual(await ask(seat, 'shardnet_status'), expected)

@@ -17,6 +17,7 @@ import { arbitraries, damage, damaged } from '@shardnet/protocol/testing/wire'
 import { codecs } from '../wire/support/all-codecs.ts'
 import { clientKinds } from '../wire/support/stream-arbitraries.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
+import { until } from '../until.ts'
 
 /**
  * The decoders' fuzz against a real process: whatever comes to its ports, it must neither end nor
@@ -159,7 +160,11 @@ test('the port of peers: messages of a committee member with random damage', asy
       sent++
     }
   }
-  while ((await receivedFrames()) < sent) assert.equal(hasEnded, false)
+  await until(`${sent} received frames`, async () => {
+    if ((await receivedFrames()) >= sent) return true
+    assert.equal(hasEnded, false)
+    return false
+  })
 })
 
 /** Frames that the validator took from its peers. */

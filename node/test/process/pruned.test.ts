@@ -16,7 +16,8 @@ import {
 } from '../../src/client/stream-protocol.ts'
 import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { type Status, untilStatus, WAIT_MS } from './until.ts'
+import { type Status, untilStatus } from './status.ts'
+import { WAIT_MS } from '../until.ts'
 
 const FAR = 10_000_000
 const UNKNOWN_ID = '00'.repeat(32)

@@ -3,8 +3,6 @@ import { copyFile, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
-import { inspect } from 'node:util'
 import { AccountSigner } from '@shardnet/client'
 import { networkIdOf } from '@shardnet/client/genesis'
 import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
@@ -14,7 +12,8 @@ import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { encodeExportHead, parseExport } from '../../src/host/snapshot/exported-file.ts'
 import { exportSnapshot, importSnapshot, verifySnapshot } from '../../src/host/snapshot/offline.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { type Status, WAIT_MS } from './until.ts'
+import type { Status } from './status.ts'
+import { until, WAIT_MS } from '../until.ts'
 
 // One history in several steps, on an idle network that reconfigures as often as it can.
 
@@ -44,15 +43,16 @@ const hasMoved = ({ id, shard }: Status) => id.shard !== shard
 
 /** The statuses of all running validators, once they are ready under one configuration. */
 async function settled(isWanted: (status: Status) => boolean = () => true, { seats } = testnet) {
-  const signal = AbortSignal.timeout(WAIT_MS)
-  for (; ; await delay(100)) {
+  const poll = async () => {
     const running = seats.filter(({ child }) => child !== null)
     const all = await Promise.all(running.map((one) => clientOf(one).status()))
-    const { configuration } = must(all[0], 'one runs')
-    const isSettled = all.every((one) => isReady(one) && one.configuration === configuration)
-    if (isSettled && all.some(isWanted)) return { all, configuration }
-    assert.ok(!signal.aborted, inspect(all))
+    return { all, configuration: must(all[0], 'one runs').configuration }
   }
+  return until('one configuration', poll, {
+    holds: ({ all, configuration }) =>
+      all.every((one) => isReady(one) && one.configuration === configuration) && all.some(isWanted),
+    everyMs: 100,
+  })
 }
 
 async function afterConfigurations(count: number) {
@@ -151,13 +151,10 @@ test('a successor inherits from those who have the seats now, and reconfigures t
   )
   const successor = { networkId: networkIdOf(next.genesis), shards: 1 }
   const request = owner.reshardRequest({ attempt: 1, successor })
-  const signal = AbortSignal.timeout(WAIT_MS)
   // It ends BUSY while a configuration is being applied.
-  for (
-    let { all } = await settled();
-    all.every(({ drain }) => drain === null);
-    { all } = await settled()
-  ) {
+  const requestUnlessDraining = async () => {
+    const { all } = await settled()
+    if (all.some(({ drain }) => drain !== null)) return true
     const { id } = must(
       all.find(({ shard }) => shard === 0),
       'shard 0 has members',
@@ -165,8 +162,9 @@ test('a successor inherits from those who have the seats now, and reconfigures t
     await clientOf(testnet.seat(id.shard, id.validator))
       .sendTransaction(request)
       .catch((error: unknown) => assert.ok(error instanceof RpcCallError))
-    await delay(100, undefined, { signal })
+    return false
   }
+  await until('a drain', requestUnlessDraining, { everyMs: 100 })
   const { all } = await settled(({ configuration }) => configuration > 0, next)
   assert.deepEqual(
     all.map(({ accounts }) => accounts),

@@ -4,8 +4,7 @@ import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
-import { inspect, isDeepStrictEqual } from 'node:util'
+import { isDeepStrictEqual } from 'node:util'
 import { bytesOfHash, hexOf, must } from '@shardnet/protocol/primitives'
 import { addressOf, drainRound, shardOfKey, transactionIdOf } from '@shardnet/protocol/wire'
 import { AccountSigner, connect } from '@shardnet/client'
@@ -16,7 +15,8 @@ import { accountSeed, accountSlot, networkIdOf } from '@shardnet/client/genesis'
 import { formatAddressBook } from '../../src/config/node-config.ts'
 import { ownerSeedOf } from '../../src/config/validator-keys.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { type Status, WAIT_MS } from './until.ts'
+import type { Status } from './status.ts'
+import { until, WAIT_MS } from '../until.ts'
 
 // One history in several steps: two shards become one.
 
@@ -50,11 +50,9 @@ const sourceOf = (seat: TestValidator) => ({ client: clientOf(seat), timeoutMs: 
 const termsOf = (nonce: number) => ({ nonce, validUntil: 5_000, fee: FEE })
 
 /** Resolves when the status of each validator has been as wanted. */
-async function until(seats: readonly TestValidator[], isWanted: (status: Status) => boolean) {
-  const signal = AbortSignal.timeout(WAIT_MS)
+async function untilEach(seats: readonly TestValidator[], isWanted: (status: Status) => boolean) {
   for (const seat of seats)
-    for (let status; !isWanted((status = await clientOf(seat).status())); await delay(25))
-      assert.ok(!signal.aborted, `${isWanted.toString()}: ${inspect(status)}`)
+    await until(String(isWanted), () => clientOf(seat).status(), { holds: isWanted, everyMs: 25 })
 }
 
 const isReady = ({ notReady }: Status) => notReady === null
@@ -118,21 +116,21 @@ const afterPayments = (count: number) => [
 /** Sends a payment, and waits until its payee has it. */
 async function pay(testnet: ProcessTestnet, nonce: number): Promise<void> {
   assert.equal(await send(testnet, 0, paymentOf(testnet, nonce)), 'OK')
-  const signal = AbortSignal.timeout(WAIT_MS)
-  while (!isDeepStrictEqual(await proved(testnet), afterPayments(nonce + 1)))
-    await delay(25, undefined, { signal })
+  await until('the payment is proved', () => proved(testnet), {
+    holds: (seen) => isDeepStrictEqual(seen, afterPayments(nonce + 1)),
+  })
 }
 
 test('a successor stands by only while it reaches its predecessor and its committee', async () => {
   const first = next.seat(0, 0)
   await next.start(first)
-  await until([first], ({ standby }) =>
+  await untilEach([first], ({ standby }) =>
     /genesis has not arrived.*unreachable/.test(`${standby?.waitsFor}`),
   )
   await old.startAll()
-  await until([first], ({ standby }) => /connected to 0 of the 2/.test(`${standby?.waitsFor}`))
+  await untilEach([first], ({ standby }) => /connected to 0 of the 2/.test(`${standby?.waitsFor}`))
   await next.startAll()
-  await until(next.seats, ({ standby }) => standby?.phase === 'standingBy')
+  await untilEach(next.seats, ({ standby }) => standby?.phase === 'standingBy')
   const client = clientOf(first)
   assert.partialDeepStrictEqual(await client.status(), { accounts: null, inherited: null })
   assert.deepEqual(
@@ -147,7 +145,7 @@ test('a successor stands by only while it reaches its predecessor and its commit
 })
 
 test('a balance, a used nonce and a cell are proved; a stranger begins no resharding', async () => {
-  await until(old.seats, isReady)
+  await untilEach(old.seats, isReady)
   const { signer, cell } = accountOf(old, 1, 1)
   const put = signer.cellTransaction(termsOf(0), { kind: 'put', cell, value: VALUE })
   assert.equal(await send(old, 1, put), 'OK')
@@ -160,18 +158,21 @@ test('a balance, a used nonce and a cell are proved; a stranger begins no reshar
 
 test('with a shard dead the drain names it, and a cancel lets the others go on', async () => {
   await Promise.all(seatsOf(old, 1).map((seat) => old.kill(seat)))
-  await until(next.seats, ({ standby }) =>
+  await untilEach(next.seats, ({ standby }) =>
     /predecessor's shard 1 answer/.test(`${standby?.waitsFor}`),
   )
   assert.equal(await send(old, 0, requestOf(1)), 'OK')
-  await until(seatsOf(old, 0), ({ drain }) => drain?.round === 'stopped' && drain.waitsFor[0] === 1)
+  await untilEach(
+    seatsOf(old, 0),
+    ({ drain }) => drain?.round === 'stopped' && drain.waitsFor[0] === 1,
+  )
   assert.equal(await send(old, 0, paymentOf(old, 1)), 'RESHARDING')
   assert.equal(await send(old, 0, requestOf(1)), 'NONCE_USED')
   assert.equal(await send(old, 0, requestOf(1, true)), 'OK')
   await old.startAll()
-  await until(old.seats, (status) => status.drain?.round === 'open' && isReady(status))
+  await untilEach(old.seats, (status) => status.drain?.round === 'open' && isReady(status))
   await pay(old, 1)
-  await until(next.seats, ({ standby }) => standby?.phase === 'standingBy')
+  await untilEach(next.seats, ({ standby }) => standby?.phase === 'standingBy')
 })
 
 test('the successor inherits them, and the old network proves none any more', async (t) => {
@@ -180,9 +181,9 @@ test('the successor inherits them, and the old network proves none any more', as
   const present = next.seats.slice(0, 3)
   const startMs = performance.now()
   assert.equal(await send(old, 0, requestOf(2)), 'OK')
-  await until([old.seat(0, 0)], ({ drain }) => drain?.round === 'decided')
+  await untilEach([old.seat(0, 0)], ({ drain }) => drain?.round === 'decided')
   const drainMs = performance.now() - startMs
-  await until(present, isReady)
+  await untilEach(present, isReady)
   t.diagnostic(
     `decided after ${drainMs | 0} ms, ready after ${(performance.now() - startMs) | 0} ms`,
   )
@@ -220,7 +221,7 @@ test('without the predecessor a late validator joins, a killed one starts, a wip
   await old.end()
   const [killed, wiped, late] = [next.seat(0, 1), next.seat(0, 2), next.seat(0, 3)]
   await next.start(late)
-  await until([late], isReady)
+  await untilEach([late], isReady)
   assert.equal((await clientOf(late).status()).inherited, null)
   await Promise.all([next.kill(killed), next.kill(wiped)])
   assert.ok(!existsSync(join(killed.dataDirectory, 'inheritance')), 'the fetched files are gone')
@@ -228,10 +229,10 @@ test('without the predecessor a late validator joins, a killed one starts, a wip
   await next.startAll()
   // No quorum without the votes of the late and the killed one.
   await pay(next, 2)
-  await until([wiped], ({ notReady }) => notReady?.startsWith('observing') === true)
+  await untilEach([wiped], ({ notReady }) => notReady?.startsWith('observing') === true)
   assert.equal((await clientOf(killed).status()).inherited?.cells, 1)
   const { executedHeight } = await clientOf(next.seat(0, 0)).status()
-  await until([wiped], (status) => status.executedHeight >= executedHeight)
+  await untilEach([wiped], (status) => status.executedHeight >= executedHeight)
   assert.deepEqual(await proved(next, wiped.validator), afterPayments(3))
 })
 
@@ -251,17 +252,16 @@ test('a used-up disk budget holds no drain up, and a kill before the first block
   old = await ProcessTestnet.create(parent, { ...size, accountsPerShard: 2 * ACCOUNTS, protocol })
   next = await ProcessTestnet.create(parent, { ...size, predecessor: old })
   const full = old.seat(0, 3)
-  const signal = AbortSignal.timeout(WAIT_MS)
   await old.startAll()
   const snapshots = () => readdir(join(full.dataDirectory, 'snapshot'))
   do {
     if (full.child === null) await old.start(full)
-    while (!isTwo(await snapshots())) await delay(25, undefined, { signal })
+    await until('two snapshots', snapshots, { holds: isTwo, everyMs: 25 })
     await old.stop(full)
   } while (!isTwo(await snapshots()))
   const huge = await useUpBudget(full)
   await old.start(full)
-  while ((await snapshots()).includes(huge)) await delay(25, undefined, { signal })
+  await until('the long snapshot is gone', snapshots, { holds: (names) => !names.includes(huge) })
   assert.equal(await send(old, 0, requestOf(1)), 'OK')
 
   const book = formatAddressBook([{ shard: 0, validator: 3, address: full.http }])
@@ -271,17 +271,17 @@ test('a used-up disk budget holds no drain up, and a kill before the first block
   for (const seat of quorum) {
     await next.start(seat)
     if (seat.validator === 0) {
-      await until([seat], ({ standby }) => /names no validator/.test(`${standby?.waitsFor}`))
+      await untilEach([seat], ({ standby }) => /names no validator/.test(`${standby?.waitsFor}`))
       await writeFile(join(next.folder, 'predecessor.json'), book)
     }
-    await until([seat], ({ inherited }) => inherited?.accounts === 2 * ACCOUNTS)
+    await untilEach([seat], ({ inherited }) => inherited?.accounts === 2 * ACCOUNTS)
     await next.kill(seat)
   }
   assert.notEqual(full.child, null)
   await old.end()
   await rm(join(next.seat(0, 0).dataDirectory, 'state'), { recursive: true })
   await Promise.all(quorum.map((seat) => next.start(seat)))
-  await until(quorum, isReady)
+  await untilEach(quorum, isReady)
 })
 
 function isTwo(names: readonly string[]): boolean {

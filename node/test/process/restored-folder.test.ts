@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { initialise } from '../../src/host/storage/activate.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { type Status, until, untilStatus } from './until.ts'
+import { type Status, untilStatus } from './status.ts'
+import { until } from '../until.ts'
 
 const parent = await mkdtemp(join(tmpdir(), 'shardnet-process-'))
 after(() => rm(parent, { recursive: true, force: true }))
@@ -71,7 +72,9 @@ test('a halt ends every later start with code 4, until its file is removed', asy
   const children = new Map(others.map((seat) => [seat, seat.child]))
   const started = testnet.start(old).catch(() => {})
   children.set(old, old.child)
-  const [halted] = await until(() => [...children].find(([, child]) => child?.exitCode === 4))
+  const [halted] = await until('a validator that halts', () =>
+    [...children].find(([, child]) => child?.exitCode === 4),
+  )
   await started
   await Promise.all(testnet.seats.map((seat) => testnet.kill(seat)))
   const file = join(halted.dataDirectory, 'halted')

@@ -27,7 +27,7 @@ import {
 import { addressOf, type CellOperation, dealIdOf, transactionIdOf } from '@shardnet/protocol/wire'
 import { exportSnapshot, importSnapshot } from '../../src/host/snapshot/offline.ts'
 import { ask, ProcessTestnet } from './testnet.ts'
-import { until, WAIT_MS } from './until.ts'
+import { until, WAIT_MS } from '../until.ts'
 
 const ACCOUNTS = 20
 
@@ -74,8 +74,7 @@ async function send(index: number, operation: CellOperation, validator = 0): Pro
 async function sendBytes(bytes: Uint8Array, validator = 0): Promise<Hash> {
   const client = must(clients[validator], 'a client')
   // A busy machine may be late with an answer: the same bytes again do no harm.
-  for (const signal = AbortSignal.timeout(WAIT_MS); !(await isTaken(client, bytes));)
-    signal.throwIfAborted()
+  await until('a validator takes the transaction', () => isTaken(client, bytes))
   return transactionIdOf(bytesOfHash(networkIdOf(testnet.genesis)), bytes)
 }
 
@@ -127,7 +126,7 @@ const [one, two] = [Buffer.from('one'), Buffer.from('two')]
 // The escrow stays open for the restarts and the snapshot below.
 test('the metrics show an escrow that waits for a payer, and the supply includes it', async () => {
   await sendDeal(16, 1)
-  const valueOf = await until(async () => {
+  const valueOf = await until('metrics of an escrow', async () => {
     const { text } = await must(clients[0], 'a client').get('/metrics', { timeoutMs: WAIT_MS })
     const read = (name: string) =>
       Number(new RegExp(`^shardnet_ledger_${name}\\{.* (\\S+)$`, 'm').exec(text)?.[1])
@@ -172,7 +171,7 @@ test('the value that a get read is proved by its receipt to somebody who knows o
   const id = await send(1, { kind: 'get', cell: cell() }, 3)
   const source = { client: must(clients[2], 'a client'), timeoutMs: WAIT_MS }
   const question = { id, receipt: false, fromHeight: (await outcomeOf(id)).height }
-  await until(() => source.client.call('shardnet_getTransaction', question))
+  await until('the transaction', () => source.client.call('shardnet_getTransaction', question))
   const verdict = await verifyTransaction(id, trustOf(testnet.genesis), source)
   assert.ok(verdict.kind === 'proved')
   assert.deepEqual([verdict.result, Buffer.from(must(verdict.read, 'a read'))], ['OK', two])
@@ -184,7 +183,7 @@ test('one validator proves state of a later epoch from the genesis hash, busy or
   assert.ok(genesis.kind === 'trusted')
   const trust = trustOf(genesis.genesis)
   const { slot, key } = signerOf(12)
-  await until(async () => {
+  await until('a proof of a later epoch', async () => {
     const [verdict] = await Promise.all([
       verifyAccount(addressOf(slot, key), trust, source),
       execute(12, { kind: 'get', cell: cell() }),
@@ -200,7 +199,7 @@ test('one validator proves state of a later epoch from the genesis hash, busy or
 
 test('a cell is shown with a proof under the state root of a certified header', async () => {
   const client = must(clients[1], 'a client')
-  const verdict = await until(async () => {
+  const verdict = await until('a proof of the cell', async () => {
     const reply = await client.call('shardnet_getCell', { key: hexOf(cell()), proof: true })
     const proof = decodeWith(bytesOfHex(must(reply?.proof, 'a proof')), readCellProof)
     assert.ok(reply !== null && proof.kind === 'value')
@@ -243,7 +242,9 @@ test('every method answers what the table of methods says, and no field more', a
   }
   for (const [method, { result }] of Object.entries(rpcMethods)) {
     // This validator may be behind those that agreed on the outcome.
-    const answer = await until(() => ask(seat, method, Reflect.get(params, method)))
+    const answer = await until(`an answer to ${method}`, () =>
+      ask(seat, method, Reflect.get(params, method)),
+    )
     assert.deepEqual(namesIn(result.parse(answer)), namesIn(answer), method)
   }
 })
@@ -254,7 +255,7 @@ test('a result, its receipt and a decision outlive kill -9, an orderly end, and 
   const source = { client: must(clients[2], 'a client'), timeoutMs: WAIT_MS }
   const fromHeight = (await outcomeOf(lock)).height
   const known = async () => {
-    const decision = await until(() =>
+    const decision = await until('the decision of the deal', () =>
       source.client.call('shardnet_getDeal', { id: deal, fromHeight }),
     )
     const verdict = await verifyTransaction(lock as Hash, trustOf(testnet.genesis), source)
@@ -264,7 +265,7 @@ test('a result, its receipt and a decision outlive kill -9, an orderly end, and 
   assert.equal(before[1], 'LOCKED')
   // The header that proves it has to be durable before the others go.
   const { executedHeight } = await source.client.status()
-  await until(async () =>
+  await until('the next executed block', async () =>
     (await source.client.status()).executedHeight > executedHeight ? true : null,
   )
   await Promise.all(testnet.seats.map((one) => testnet.kill(one)))
@@ -326,15 +327,17 @@ function namesIn(value: unknown): unknown {
 /** The state root that a committed header shows for an executed height; null if headers skip it. */
 async function stateRootAt(client: RpcClient, height: number): Promise<string | null> {
   for (let above = height + 1; ; above++) {
-    const { executed } = await until(() => client.call('shardnet_getBlock', { height: above }))
+    const { executed } = await until(`block ${above}`, () =>
+      client.call('shardnet_getBlock', { height: above }),
+    )
     if (executed.height >= height) return executed.height === height ? executed.state : null
   }
 }
 
 /** A block that its child committed has no certificate of its own. */
 function certifiedHeightOf(client: RpcClient): Promise<number> {
-  return until(async () => {
+  return until('a certified block', async () => {
     const { committedHeight: height } = await client.status()
-    return (await client.call('shardnet_getCertificate', { height })) && height
+    return (await client.call('shardnet_getCertificate', { height })) && height > 0 && height
   })
 }

@@ -4,7 +4,6 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { inspect } from 'node:util'
 import { AccountSigner } from '@shardnet/client'
 import { accountSeed, accountSlot, networkIdOf } from '@shardnet/client/genesis'
 import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
@@ -12,7 +11,8 @@ import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { addressOf } from '@shardnet/protocol/wire'
 import { DISK_BYTES_MIN, diskReserveOf } from '../../src/config/disk-budget.ts'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { untilStatus, WAIT_MS } from './until.ts'
+import { untilStatus } from './status.ts'
+import { until } from '../until.ts'
 
 /** What waited in the queue when the disk got low has no answer until it is ample again. */
 const ANSWER_MS = 3_000
@@ -59,9 +59,7 @@ function senderOf(testnet: ProcessTestnet): () => Promise<ReadonlySet<unknown>> 
 }
 
 async function untilAnswered(send: ReturnType<typeof senderOf>, answer: string): Promise<void> {
-  const signal = AbortSignal.timeout(WAIT_MS)
-  for (let answers; !(answers = await send()).has(answer);)
-    assert.ok(!signal.aborted, `no ${answer}, but ${inspect(answers)}`)
+  await until(`the answer ${answer}`, send, { holds: (answers) => answers.has(answer), everyMs: 1 })
 }
 
 async function setBudget({ configFile }: TestValidator, diskBytesMax: number): Promise<void> {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { ProcessTestnet, type TestValidator } from './testnet.ts'
-import { untilStatus } from './until.ts'
+import { untilStatus } from './status.ts'
 
 /** Idle blocks come one a second, and a checkpoint every five. */
 const HEIGHT = 12

@@ -13,7 +13,7 @@ import { joinBytes, bytesOfHash } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { privateKeyOfSeed } from '../../src/config/validator-keys.ts'
 import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
-import { untilStatus } from './until.ts'
+import { untilStatus } from './status.ts'
 
 const ACCOUNTS = 400
 

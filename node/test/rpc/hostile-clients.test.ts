@@ -7,6 +7,7 @@ import { RpcClient } from '@shardnet/client/rpc'
 import { encodeClientFrame } from '../../src/client/stream-protocol.ts'
 import { REQUEST_DEPTH_MAX } from '../../src/host/rpc/request-json.ts'
 import { startServer, valueOf, type Running } from './fixture.ts'
+import { until } from '../until.ts'
 
 const HOUR_MS = 3_600_000
 /** So that a connection is closed by the limit under test, and not by one of these. */
@@ -180,7 +181,7 @@ test('a subscriber that does not read falls out of the ring and is disconnected;
   ) {
     running.api.commit(200_000)
     commits++
-    while (seen.length < running.api.height) await new Promise(setImmediate)
+    await until('the event', () => seen.length >= running.api.height, { everyMs: 1 })
   }
   assert.ok(commits > 100, `${commits} commits`)
   slow.resume()

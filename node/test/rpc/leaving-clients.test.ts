@@ -5,10 +5,11 @@ import { test } from 'node:test'
 import { WebSocket } from 'ws'
 import { RpcClient } from '@shardnet/client/rpc'
 import { startServer, valueOf, type Running } from './fixture.ts'
+import { until } from '../until.ts'
 
 async function untilConnections({ metrics }: Running, kind: string, count: number): Promise<void> {
-  while ((await valueOf(metrics, `shardnet_rpc_connections{kind="${kind}"}`)) !== count)
-    await new Promise(setImmediate)
+  const poll = () => valueOf(metrics, `shardnet_rpc_connections{kind="${kind}"}`)
+  await until(`${count} connections of ${kind}`, poll, { holds: (seen) => seen === count })
 }
 
 test('a socket error during an upgrade closes that connection alone', async () => {

@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { WebSocket } from 'ws'
 import { domainHash } from '@shardnet/protocol/primitives'
 import { startServer, type Running } from './fixture.ts'
+import { until } from '../until.ts'
 
 interface Message {
   readonly id?: unknown
@@ -69,14 +70,14 @@ test('prepared blocks are a topic of their own', async () => {
   const running = await startServer()
   const client = await connect(running)
   await client.call('shardnet_subscribe', { topic: 'prepared' })
-  while (running.api.prepared.size === 0) await new Promise(setImmediate)
+  await until('a listener', () => running.api.prepared.size > 0)
   for (const listener of running.api.prepared)
     listener({ height: 5, view: 6, blockHash: running.api.identity.networkId })
   await client.when(() => client.notices().length === 1)
   assert.equal(client.notices()[0]?.params?.result.height, 5)
   client.socket.close()
   await once(client.socket, 'close')
-  while (running.api.prepared.size > 0) await new Promise(setImmediate)
+  await until('no listener', () => running.api.prepared.size === 0)
 })
 
 test('every HTTP method works here; subscriptions are bounded and checked', async () => {
@@ -122,7 +123,7 @@ test('blocks are told while lookups of others take all that they may have', asyn
   const [greedy, modest] = [await connect(running), await connect(running)]
   await modest.call('shardnet_subscribe', { topic: 'commits' })
   for (let i = 0; i < 10; i++) void greedy.call('shardnet_getAccount', { address: '00'.repeat(32) })
-  while (waiting.length < 8) await new Promise(setImmediate)
+  await until('eight waiting calls', () => waiting.length >= 8)
   running.api.commit()
   await modest.when(() => modest.notices().length === 1)
 })

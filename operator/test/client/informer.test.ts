@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { ApiClient } from '../../src/client/api-client.ts'
 import type { ApiError } from '../../src/client/api-error.ts'
 import { Informer, type InformerTiming } from '../../src/client/informer.ts'
@@ -7,7 +8,6 @@ import { RESOURCES } from '../../src/client/resource.ts'
 import { WatchedList } from '../../src/client/watched-list.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { serverFor } from './fake-api-server.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const COLLECTION = '/apis/shardnet.dev/v1alpha1/namespaces/default/shards'
 const QUICK: InformerTiming = {
@@ -46,10 +46,10 @@ test('a copy follows what others do', async (context) => {
   await informer.synced()
   assert.equal(informer.get('default/one')?.kind, 'Shard', 'items of lists get their kind')
   assert.deepEqual(changes, ['default/one'])
-  await waitUntil(() => server.watches === 1, 'a watch')
+  await until('a watch', () => server.watches === 1)
   server.put(`${COLLECTION}/two`, shard('two'))
   server.remove(`${COLLECTION}/one`)
-  await waitUntil(() => informer.get('default/one') === undefined, 'the deletion')
+  await until('the deletion', () => informer.get('default/one') === undefined)
   assert.deepEqual(
     informer.all().map(({ metadata }) => metadata.name),
     ['two'],
@@ -72,11 +72,11 @@ test('a watch that is cut loses nothing: what was missed comes out of the next l
   const { server, informer, changes } = await follow(context)
   server.put(`${COLLECTION}/gone`, shard('gone'))
   informer.start()
-  await waitUntil(() => server.watches === 1, 'a watch')
+  await until('a watch', () => server.watches === 1)
   server.put(`${COLLECTION}/missed`, shard('missed'), false)
   server.remove(`${COLLECTION}/gone`, false)
   server.cutWatches()
-  await waitUntil(() => changes.includes('default/missed'), 'what the watch did not tell')
+  await until('what the watch did not tell', () => changes.includes('default/missed'))
   assert.equal(informer.get('default/gone'), undefined)
   assert.equal(changes.filter((key) => key === 'default/gone').length, 2, 'it came, and it went')
 })
@@ -85,14 +85,11 @@ test('a version that is too old is followed by a list at once', async (context) 
   const { server, informer, errors } = await follow(context)
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
-  await waitUntil(() => server.watches === 1, 'a watch')
+  await until('a watch', () => server.watches === 1)
   server.put(`${COLLECTION}/two`, shard('two'), false)
   server.forgottenBelow = 3
   server.endWatches()
-  await waitUntil(
-    () => informer.get('default/two') !== undefined,
-    'what was told while nobody watched',
-  )
+  await until('what was told while nobody watched', () => informer.get('default/two') !== undefined)
   assert.deepEqual(
     errors.map(({ status }) => status),
     [410],
@@ -106,9 +103,9 @@ test('a watch that says nothing, not even a bookmark, is cut and is no error', a
   informer.start()
   await informer.synced()
   server.put(`${COLLECTION}/two`, shard('two'))
-  await waitUntil(
-    () => informer.get('default/two') !== undefined,
+  await until(
     'what the silent watch kept to itself',
+    () => informer.get('default/two') !== undefined,
   )
   assert.deepEqual(errors, [])
 })
@@ -117,7 +114,7 @@ test('everything is told again from time to time, in case somebody overlooked it
   const { server, informer, changes } = await follow(context, { resyncMs: 30 })
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
-  await waitUntil(() => changes.length >= 4, 'the same object again')
+  await until('the same object again', () => changes.length >= 4)
 })
 
 test('an answer to a write of ours counts until the watch tells something newer', async (context) => {
@@ -142,31 +139,31 @@ for (const way of ['watch', 'list', 'refresh']) {
     const path = `${COLLECTION}/one`
     server.put(path, shard('one'))
     informer.start()
-    await waitUntil(() => server.watches === 1, 'a watch')
+    await until('a watch', () => server.watches === 1)
     server.put(path, shard('one', 2), false)
     const answer = server.get(path) ?? assert.fail()
     server.remove(path, way === 'watch')
     if (way === 'list') server.cutWatches()
     if (way === 'refresh') await informer.refresh('default', 'one')
-    await waitUntil(() => informer.all().length === 0, 'the deletion')
+    await until('the deletion', () => informer.all().length === 0)
     informer.note(answer)
     assert.deepEqual(informer.all(), [])
     // As one that gets back the label by which it is selected.
     server.put(path, shard('one', 3))
-    await waitUntil(() => informer.all().length === 1, 'its return')
+    await until('its return', () => informer.all().length === 1)
   })
 }
 
 test('what we wrote ourselves is told at once, and not again by its event', async (context) => {
   const { server, informer, changes } = await follow(context)
   informer.start()
-  await waitUntil(() => server.watches === 1, 'a watch')
+  await until('a watch', () => server.watches === 1)
   const written = { ...shard('one'), metadata: { ...shard('one').metadata, resourceVersion: '2' } }
   informer.note(written)
   assert.deepEqual(changes, ['default/one'])
   server.put(`${COLLECTION}/one`, shard('one'))
   server.put(`${COLLECTION}/two`, shard('two'))
-  await waitUntil(() => informer.get('default/two') !== undefined, 'the second one')
+  await until('the second one', () => informer.get('default/two') !== undefined)
   assert.deepEqual(changes, ['default/one', 'default/two'])
 })
 
@@ -175,7 +172,7 @@ test('what a watch did not tell of is known after one object was read anew', asy
   for (const name of ['one', 'two', 'three']) server.put(`${COLLECTION}/${name}`, shard(name))
   informer.start()
   await informer.synced()
-  await waitUntil(() => server.watches === 1, 'a watch')
+  await until('a watch', () => server.watches === 1)
   server.put(`${COLLECTION}/one`, shard('one', 2), false)
   server.remove(`${COLLECTION}/two`, false)
   changes.length = 0

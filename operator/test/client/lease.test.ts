@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { ApiClient } from '../../src/client/api-client.ts'
 import { Lease, leaseTiming } from '../../src/client/lease.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
@@ -7,7 +8,6 @@ import { LeaseLostError, Writer } from '../../src/client/writer.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { type FakeApiServer, serverFor } from './fake-api-server.ts'
 import { stillClock } from '../still-clock.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const PATH = '/apis/coordination.k8s.io/v1/namespaces/default/leases/operator'
 /** Whole seconds, as a Lease has them. */
@@ -26,7 +26,7 @@ async function startFixture(context: TestContext) {
  */
 async function nextAttempt(server: FakeApiServer, isOver = () => false): Promise<void> {
   const before = server.requests.length
-  await waitUntil(() => server.requests.length >= before + 3 || isOver(), 'another attempt')
+  await until('another attempt', () => server.requests.length >= before + 3 || isOver())
 }
 
 function leaseOf(context: TestContext, server: FakeApiServer, identity: string): Lease {
@@ -59,7 +59,7 @@ test('of two that want it at once, one holds it; released, the other has it soon
   assert.ok(!other.isHeld)
   await first.release()
   assert.ok(!first.isHeld)
-  await waitUntil(() => other.isHeld, 'the other holds the lease')
+  await until('the other holds the lease', () => other.isHeld)
   await other.release()
 })
 
@@ -85,14 +85,14 @@ test('a renewal reads only after somebody else wrote the lease, and makes it ane
   const reads = () => server.requests.filter((request) => request.startsWith('GET')).length
   const writes = () => server.requests.length - reads()
   const [readsBefore, writesBefore] = [reads(), writes()]
-  await waitUntil(() => writes() >= writesBefore + 3, 'three more writes')
+  await until('three more writes', () => writes() >= writesBefore + 3)
   assert.equal(reads(), readsBefore)
   const found = server.get(PATH)
   assert.ok(found !== undefined)
   server.put(PATH, { ...found, metadata: { ...found.metadata, labels: { by: 'another' } } })
-  await waitUntil(() => reads() > readsBefore, 'another read')
+  await until('another read', () => reads() > readsBefore)
   server.remove(PATH)
-  await waitUntil(() => holderOf(server) === 'one', 'the first holds the lease')
+  await until('the first holds the lease', () => holderOf(server) === 'one')
   assert.ok(lease.isHeld)
   await lease.release()
 })
@@ -109,12 +109,12 @@ test('a holder that is cut off stops before another begins', async (context) => 
   const taken = young.acquire(() => undefined)
   pass(TIMING.renewDeadlineMs)
   assert.ok(!old.isHeld)
-  await waitUntil(() => isLost, 'the old one is told')
+  await until('the old one is told', () => isLost)
   isCut = false
   await nextAttempt(server)
   assert.ok(!young.isHeld, 'there is a time in which nobody writes')
   pass(TIMING.durationMs + 1)
-  await waitUntil(() => young.isHeld, 'the young one holds the lease')
+  await until('the young one holds the lease', () => young.isHeld)
   await taken
   assert.equal(holderOf(server), 'young')
   await Promise.all([old.release(), young.release()])

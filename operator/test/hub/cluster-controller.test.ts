@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { ClusterStatus } from '../../src/api/testnet-status.ts'
 import { ClusterController } from '../../src/hub/cluster-controller.ts'
@@ -11,7 +12,6 @@ import { RESOURCES } from '../../src/client/resource.ts'
 import { testnetLabels } from '../../src/objects/labels.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 import { joinCluster } from './hub-fixture.ts'
 
 const KEY = 'default/west'
@@ -49,13 +49,13 @@ async function startController(context: TestContext, user: object) {
 
 /** Gives the controller turn after turn, as its queue would, until a condition holds. */
 function reconcileUntil(controller: ClusterController, holds: () => boolean, what: string) {
-  return waitUntil(async () => {
+  return until(what, async () => {
     await controller.reconcile(KEY).catch((error: unknown) => {
       // Its copy of the Cluster may be behind.
       if (!isApiError(error, 409)) throw error
     })
     return holds()
-  }, what)
+  })
 }
 
 function readyIn(hub: FakeApiServer) {
@@ -82,7 +82,7 @@ test('a Cluster counts its validators as they come', async (context) => {
   const { hub, west, controller } = await startController(context, { token: 'secret' })
   const counted = (): number | undefined =>
     (hub.get(CLUSTER)?.['status'] as ClusterStatus | undefined)?.validators
-  const becomes = (count: number): Promise<void> =>
+  const becomes = (count: number) =>
     reconcileUntil(controller, () => counted() === count, `${count} validators`)
   await becomes(0)
   const metadata = { name: 'demo-g1-shard-0', namespace: 'default', labels: testnetLabels('demo') }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { OWN, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const OTHER = `${OWN}/testnets/other`
 
@@ -23,8 +23,8 @@ test('of two testnets that are made at once, a cluster with room for one takes o
     JSON.stringify(hub.get(path) ?? {}).includes('InsufficientCapacity')
   const shardsOf = (name: string): number =>
     [0, 1].filter((shard) => west.get(`${OWN}/shards/${name}-g1-shard-${shard}`)).length
-  await waitUntil(() => isBlocked(TESTNET) || isBlocked(OTHER), 'that one has no room')
-  await waitUntil(() => shardsOf('demo') + shardsOf('other') === 2, 'all shards of one')
+  await until('that one has no room', () => isBlocked(TESTNET) || isBlocked(OTHER))
+  await until('all shards of one', () => shardsOf('demo') + shardsOf('other') === 2)
   assert.equal(shardsOf('demo') * shardsOf('other'), 0, 'none of the other one')
   assert.notEqual(isBlocked(TESTNET), isBlocked(OTHER), 'one of them')
 })

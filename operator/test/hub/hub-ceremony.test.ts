@@ -6,11 +6,11 @@ import { test, type TestContext } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { createEntry, createValidatorKeys, type Genesis } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { admitKey } from '../../src/hub/validator-marks.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
 import { shownEntry } from '../plan/shown-entry.ts'
-import { waitUntil } from '../wait-until.ts'
 import { GENESIS, MAPS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
@@ -43,7 +43,7 @@ async function startCeremony(context: TestContext, beforeAnswer = (_hub: FakeApi
   }
   const { hub } = await startHub(context, { spec, only: 'hub', addressOf, prepare })
   const says = (text: RegExp) =>
-    waitUntil(() => text.test(JSON.stringify(hub.get(TESTNET))), String(text))
+    until(String(text), () => text.test(JSON.stringify(hub.get(TESTNET))))
   await says(/CeremonyRefused.*refused by validators 0\/0, 0\/1/)
   return { hub, says }
 }
@@ -58,7 +58,7 @@ test('a ceremony gives no Shard a key, and a deleted registry comes back as it w
   ])
   const registry = draftIn(hub)
   hub.remove(GENESIS)
-  await waitUntil(() => draftIn(hub) !== null, 'the ConfigMap')
+  await until('the ConfigMap', () => draftIn(hub) !== null)
   assert.deepEqual(draftIn(hub), registry)
 })
 
@@ -95,7 +95,7 @@ test('an edit during the first ceremony begins another one', async (context) => 
   const testnet = must(hub.get(TESTNET), 'a Testnet')
   const metadata = { ...testnet.metadata, generation: 2 }
   hub.put(TESTNET, { ...testnet, metadata, spec: { ...spec, shards: 1 } })
-  await waitUntil(() => hub.get(GENESIS) === undefined, 'the end of generation 1')
+  await until('the end of generation 1', () => hub.get(GENESIS) === undefined)
   assert.doesNotMatch(JSON.stringify(hub.get(`${MAPS}/demo-g2-genesis-0`)), /predecessor/)
   assert.equal(hub.get(`${MAPS}/demo-g3-genesis-0`), undefined)
 })

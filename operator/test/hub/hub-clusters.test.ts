@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/clusters/east`
 const WEST = `${OWN}/clusters/west`
@@ -23,18 +23,18 @@ const statusOf = (server: FakeApiServer, path: string): string =>
 
 test('a Cluster that is deleted stays, and says for whom, until no testnet has anything there', async (context) => {
   const { hub, west } = await startHub(context)
-  await waitUntil(() => hub.get(WEST)?.metadata.finalizers?.length === 1, 'its finalizer')
+  await until('its finalizer', () => hub.get(WEST)?.metadata.finalizers?.length === 1)
   askToGo(hub, WEST)
-  await waitUntil(() => statusOf(hub, WEST).includes('InUse'), 'why it stays')
+  await until('why it stays', () => statusOf(hub, WEST).includes('InUse'))
   assert.match(
     statusOf(hub, WEST),
     /testnet demo.*placement\.clusters.*shardnet\.dev\/abandon=true/,
   )
   askToGo(hub, TESTNET)
-  await waitUntil(() => isReleased(hub, TESTNET), 'the end of the testnet')
+  await until('the end of the testnet', () => isReleased(hub, TESTNET))
   assert.equal(west.get(SHARD_OF_WEST), undefined, 'nothing is left behind')
   hub.remove(TESTNET)
-  await waitUntil(() => isReleased(hub, WEST), 'the end of the cluster')
+  await until('the end of the cluster', () => isReleased(hub, WEST))
   assert.notEqual(hub.get(EAST)?.metadata.finalizers?.length, 0, 'the other one stays')
 })
 
@@ -44,10 +44,10 @@ test('a Cluster goes at once when nothing is there, or when what is there is to 
     only: 'west',
   })
   for (const path of [EAST, WEST])
-    await waitUntil(() => hub.get(path)?.metadata.finalizers?.length === 1, 'its finalizer')
+    await until('its finalizer', () => hub.get(path)?.metadata.finalizers?.length === 1)
   askToGo(hub, EAST)
-  await waitUntil(() => isReleased(hub, EAST), 'the end of the unused one')
+  await until('the end of the unused one', () => isReleased(hub, EAST))
   askToGo(hub, WEST, { 'shardnet.dev/abandon': 'true' })
-  await waitUntil(() => isReleased(hub, WEST), 'the end of the other one')
+  await until('the end of the other one', () => isReleased(hub, WEST))
   assert.notEqual(west.get(SHARD_OF_WEST), undefined, 'what is there stays')
 })

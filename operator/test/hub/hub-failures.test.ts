@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { CLUSTERS, type HubServers, OWN, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = `${OWN}/shards/`
 const FORBIDDEN = {
@@ -32,7 +32,7 @@ test('a step that one cluster refuses keeps nothing back in another one, and the
     only: 'west',
     onlyShards: [1],
   })
-  await waitUntil(() => degradedOf(servers).startsWith('True StepFailed'), 'what failed')
+  await until('what failed', () => degradedOf(servers).startsWith('True StepFailed'))
   assert.match(
     degradedOf(servers),
     /Cluster "east" refused a step: .*no right to patch\. Upgrade the chart there/,
@@ -40,11 +40,8 @@ test('a step that one cluster refuses keeps nothing back in another one, and the
   assert.equal(servers.east.get(`${SHARDS}demo-g1-shard-0`), undefined)
   mend()
   servers.hub.put(`${OWN}/clusters/east`, servers.hub.get(`${OWN}/clusters/east`) as never)
-  await waitUntil(
-    () => servers.east.get(`${SHARDS}demo-g1-shard-0`) !== undefined,
-    'the other shard',
-  )
-  await waitUntil(() => !degradedOf(servers).startsWith('True StepFailed'), 'the end of the word')
+  await until('the other shard', () => servers.east.get(`${SHARDS}demo-g1-shard-0`) !== undefined)
+  await until('the end of the word', () => !degradedOf(servers).startsWith('True StepFailed'))
 })
 
 test('what cannot be kept right in one cluster is told, and kept right in the other one', async (context) => {
@@ -53,9 +50,8 @@ test('what cannot be kept right in one cluster is told, and kept right in the ot
   const policies = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/demo-g1'
   refuse(servers, policies, { status: 404, body: { reason: 'NotFound', message } })
   for (const name of CLUSTERS) servers[name].remove(policies)
-  await waitUntil(() => servers.west.get(policies) !== undefined, 'the policy in the west')
-  await waitUntil(
-    () => degradedOf(servers).includes('namespace and the CRDs must exist'),
-    'what failed',
+  await until('the policy in the west', () => servers.west.get(policies) !== undefined)
+  await until('what failed', () =>
+    degradedOf(servers).includes('namespace and the CRDs must exist'),
   )
 })

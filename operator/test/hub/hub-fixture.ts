@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { pino } from 'pino'
+import { until } from '@shardnet/node/until'
 import { OURS } from '../../src/client/cluster-session.ts'
 import { HubRole } from '../../src/hub/hub-role.ts'
 import type { OperatorMetrics } from '../../src/client/operator-metrics.ts'
@@ -11,7 +12,6 @@ import { RESOURCES } from '../../src/client/resource.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 export const OWN = '/apis/shardnet.dev/v1alpha1/namespaces/default'
 export const TESTNET = `${OWN}/testnets/demo`
@@ -85,7 +85,7 @@ export async function startHub(context: TestContext, settings: HubSettings = {})
             servers[settings.only ?? 'east'].get(`${OWN}/shards/demo-g1-shard-${shard}`) !==
             undefined,
         )
-  await waitUntil(isThere, 'the network')
+  await until('the network', isThere)
   return servers
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { OWN, startHub, setStatus, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = { east: `${OWN}/shards/demo-g1-shard-0`, west: `${OWN}/shards/demo-g1-shard-1` }
 const LONG_AGO = '2020-01-01T00:00:00Z'
@@ -32,7 +32,7 @@ test('a hub that was away for longer than idleAfter takes nothing down for it', 
 test('a testnet of which all shards told that they were idle is taken down, says so, and is not made anew', async (context) => {
   const { hub, east, west } = await startHub(context, { spec: { idleAfter: '100ms' } })
   let height = 0
-  await waitUntil(() => {
+  await until('the end of both shards', () => {
     height += 1
     for (const [server, path] of [
       [east, SHARDS.east],
@@ -42,10 +42,10 @@ test('a testnet of which all shards told that they were idle is taken down, says
       setStatus(server, path, { readyValidators: 4, height, committedPerSecond: 0 })
     }
     return [east.get(SHARDS.east), west.get(SHARDS.west)].every((shard) => shard === undefined)
-  }, 'the end of both shards')
+  })
   const statusNow = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
   // The last word comes from a look that found nothing any more.
-  await waitUntil(() => statusNow().includes('"state":"Ended"'), 'its end')
+  await until('its end', () => statusNow().includes('"state":"Ended"'))
   assert.match(statusNow(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
   assert.equal(east.get(SHARDS.east), undefined)
 })

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, POLICY, setStatus, startHub } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
 const KEYS = '/api/v1/namespaces/default/secrets/demo-g1-shard-0-keys'
@@ -24,7 +24,7 @@ test('keys that came late are not written again because their member has not rea
   reportMissingKeys(east)
   for (let poll = 0; poll < 2; poll++) {
     east.remove(POLICY)
-    await waitUntil(() => east.get(POLICY) !== undefined, 'another look of the hub')
+    await until('another look of the hub', () => east.get(POLICY) !== undefined)
   }
   assert.equal(east.requests.filter((request) => request === `PATCH ${KEYS}`).length, 1)
 })
@@ -43,8 +43,8 @@ test('keys are put back by a manager of their own, which takes nothing away from
       }
     },
   })
-  await waitUntil(() => managers.length === 1, 'the first write, which fails')
+  await until('the first write, which fails', () => managers.length === 1)
   reportMissingKeys(east)
-  await waitUntil(() => east.get(KEYS) !== undefined, 'the keys')
+  await until('the keys', () => east.get(KEYS) !== undefined)
   assert.deepEqual(managers, ['shardnet-hub', 'shardnet-hub-keys'])
 })

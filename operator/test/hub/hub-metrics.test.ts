@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { renderState } from '../../src/client/state-metrics.ts'
 import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
-import { waitUntil } from '../wait-until.ts'
 import { OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
 
 const DEMO = 'namespace="default",testnet="demo"'
@@ -13,10 +13,10 @@ test('the leading hub exports what is wanted and what its members report, while 
   const metrics = new OperatorMetrics()
   const { hub, east, west } = await startHub(context, { metrics })
   const exports = (...lines: readonly string[]) =>
-    waitUntil(async () => {
+    until(lines.join(''), async () => {
       const text = await metrics.render(true)
       return lines.every((line) => text.includes(line))
-    }, lines.join(''))
+    })
   await exports(
     `shardnet_testnet_phase{${DEMO}} 0`,
     ofShard('desired', 1, 4),
@@ -48,7 +48,7 @@ test('the leading hub exports what is wanted and what its members report, while 
   const testnet = hub.get(TESTNET) ?? assert.fail()
   const larger = { ...(testnet['spec'] as object), shards: 3, validatorsPerShard: 7 }
   hub.put(TESTNET, { ...testnet, spec: larger, metadata: { ...testnet.metadata, generation: 2 } })
-  await waitUntil(() => east.get(`${OWN}/shards/demo-g2-shard-0`) !== undefined, 'the successor')
+  await until('the successor', () => east.get(`${OWN}/shards/demo-g2-shard-0`) !== undefined)
   const desired = (await metrics.render(true)).match(/^shardnet_shard_desired.*\n/gm)
   assert.deepEqual(desired, [ofShard('desired', 0, 4), ofShard('desired', 1, 4)])
 
@@ -67,10 +67,10 @@ test('the verdict is that of the latest load test, and there is none while the n
       status: { generators: 1, verdict, completionTime: `${year}-01-01T00:00:00Z` },
     })
   const becomes = (verdicts: string) =>
-    waitUntil(async () => {
+    until(`the verdicts "${verdicts}"`, async () => {
       const found = (await metrics.render(true)).match(/(?<=verdict=")\w+/g) ?? []
       return found.join() === verdicts
-    }, `the verdicts "${verdicts}"`)
+    })
   put('of-another', 'other', 'Error', 3003)
   put('second', 'demo', 'Failed', 3002)
   put('first', 'demo', 'Passed', 3001)

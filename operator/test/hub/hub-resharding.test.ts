@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
+import { until } from '@shardnet/node/until'
 import { Shard } from '../../src/api/index.ts'
 import { type LoadTestStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
 import { CUT_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { COMMITTING } from '../plan/hub-snapshot.ts'
-import { waitUntil } from '../wait-until.ts'
 import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
 import { JOBS, PlayedJobs } from './played-jobs.ts'
 
@@ -36,8 +36,8 @@ function edit(hub: FakeApiServer, changes: object): void {
   hub.put(TESTNET, { ...testnet, metadata, spec: { ...(testnet['spec'] as object), ...changes } })
 }
 
-function shows(hub: FakeApiServer, state: string): Promise<void> {
-  return waitUntil(() => statusIn(hub).state === state, state)
+function shows(hub: FakeApiServer, state: string) {
+  return until(state, () => statusIn(hub).state === state)
 }
 
 /** A testnet of one shard in east; the tests report in place of the members. */
@@ -51,7 +51,7 @@ async function serving(context: TestContext) {
 async function movingWest(context: TestContext) {
   const servers = await serving(context)
   edit(servers.hub, placedIn('west'))
-  await waitUntil(() => servers.west.get(NEW) !== undefined, 'the successor')
+  await until('the successor', () => servers.west.get(NEW) !== undefined)
   assert.equal(specOf(servers.east, OLD).gateways, 3)
   await shows(servers.hub, 'Resharding: standby 0/4')
   return servers
@@ -62,7 +62,7 @@ test('a ledger moves to another cluster, and its old Shard goes only when the ne
   const old = { ...SERVING, gateways: [{ validator: 0, address: 'a:1', http: '192.0.2.7:31001' }] }
   setStatus(east, OLD, old)
   const book = () => JSON.stringify(west.get(`${MAPS}/demo-g2-predecessor`)?.['data'] ?? {})
-  await waitUntil(() => book().includes('192.0.2.7:31001'), 'the predecessor’s address in west')
+  await until('the predecessor’s address in west', () => book().includes('192.0.2.7:31001'))
   setStatus(west, NEW, STANDING_BY)
   await shows(hub, 'Resharding: draining 0/1')
   const available = () => statusIn(hub).conditions?.find(({ type }) => type === 'Available')?.status
@@ -81,11 +81,11 @@ test('a ledger moves to another cluster, and its old Shard goes only when the ne
   const { metadata } = await jobs.job('demo-g2-cut')
   assert.equal(metadata.ownerReferences?.[0]?.name, 'demo-g1-genesis-0', 'it goes with the old')
   assert.match(JSON.stringify(hub.get(`${MAPS}/demo-g2-cut-g1-0`)), /192\.0\.2\.7:31001/)
-  await waitUntil(() => statusIn(hub).cutCheck?.result === 'Pending', 'a word of the check')
+  await until('a word of the check', () => statusIn(hub).cutCheck?.result === 'Pending')
   assert.deepEqual([statusIn(hub).generation, east.get(OLD) !== undefined], [2, true])
   await jobs.complete('demo-g2-cut', PASSED)
-  await waitUntil(() => hub.get(`${MAPS}/demo-g1-genesis-0`) === undefined, 'the end of the old')
-  await waitUntil(() => statusIn(hub).cutCheck?.result === 'Passed', 'the result of the check')
+  await until('the end of the old', () => hub.get(`${MAPS}/demo-g1-genesis-0`) === undefined)
+  await until('the result of the check', () => statusIn(hub).cutCheck?.result === 'Passed')
   assert.equal(east.get(OLD), undefined)
   assert.equal(available(), 'True')
   assert.partialDeepStrictEqual(statusIn(hub), {
@@ -119,7 +119,7 @@ async function discardOld(hub: FakeApiServer, east: FakeApiServer): Promise<void
   const annotations = { 'shardnet.dev/discard-generation': '1' }
   hub.put(TESTNET, { ...testnet, metadata: { ...testnet.metadata, annotations } })
   await shows(hub, 'Available')
-  await waitUntil(() => east.get(OLD) === undefined, 'the end of the predecessor')
+  await until('the end of the predecessor', () => east.get(OLD) === undefined)
 }
 
 /** The safety of a LoadTest whose own check lacks the predecessor, as its status tells it. */
@@ -136,7 +136,7 @@ async function safetyOfLoad(jobs: PlayedJobs): Promise<string> {
   const alone = { ...PASSED, kind: 'notChecked', reason: 'no files', uncomparedCuts: [2] }
   await jobs.complete('run-safety', alone)
   const status = () => (jobs.hub.get(path)?.['status'] ?? {}) as LoadTestStatus
-  await waitUntil(() => status().verdict !== undefined, 'a verdict')
+  await until('a verdict', () => status().verdict !== undefined)
   return `${status().verdict}: ${status().message}`
 }
 
@@ -177,7 +177,7 @@ test('a check of the cut that sees too little is repeated with a new Job', async
   const { hub, jobs } = await takenOver(context)
   await jobs.complete('demo-g2-cut', { ...PASSED, kind: 'notChecked', reason: 'shard 0 is silent' })
   await shows(hub, 'Degraded: CutNotChecked (Resharding: checking)')
-  await waitUntil(() => hub.get(`${JOBS}/demo-g2-cut`) === undefined, 'the end of the first Job')
+  await until('the end of the first Job', () => hub.get(`${JOBS}/demo-g2-cut`) === undefined)
   const map = hub.get(RECORD) ?? assert.fail('no record')
   const rested = {
     ...JSON.parse(map.metadata.annotations?.[CUT_ANNOTATION] ?? ''),
@@ -197,11 +197,11 @@ test('a hub that has missed another’s attempt cannot remove the successor, and
   hub.put(RECORD, { ...record, metadata: { ...record.metadata, annotations } }, false)
   edit(hub, placedIn('east'))
   const isCancelled = () => specOf(east, OLD).drain?.isCancelled === true
-  await waitUntil(() => isCancelled() || west.get(NEW) === undefined, 'a cancel')
+  await until('a cancel', () => isCancelled() || west.get(NEW) === undefined)
   assert.ok(west.get(NEW) !== undefined, 'the successor stays')
   const drain = { attempt: 1, round: 'open', successor: specOf(west, NEW).networkId }
   setStatus(east, OLD, { ...SERVING, drain })
-  await waitUntil(() => hub.get(RECORD) === undefined, 'the end of the successor')
+  await until('the end of the successor', () => hub.get(RECORD) === undefined)
   assert.equal(specOf(east, OLD).drain, undefined)
 })
 
@@ -215,7 +215,7 @@ test('without its root Secret a testnet cannot reshard, and stays as it is until
   assert.match(degraded() ?? '', /Secret demo-root .* was replaced/)
   hub.remove(ROOT)
   edit(hub, { shards: 3 })
-  await waitUntil(() => degraded()?.includes('was deleted') === true, 'a word of the loss')
+  await until('a word of the loss', () => degraded()?.includes('was deleted') === true)
   assert.deepEqual([east.get(NEW), hub.get(RECORD)], [undefined, undefined])
   hub.put(ROOT, root)
   edit(hub, { shards: 2 })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { TestnetStatus } from '../../src/api/testnet-status.ts'
 import { NETWORK_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { GENESIS, OWN, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/shards/demo-g1-shard-0`
 const WEST = `${OWN}/shards/demo-g1-shard-1`
@@ -18,15 +18,15 @@ test('a testnet whose ttl is taken away while its end is half done gets a new ge
   const spec = testnet['spec'] as Readonly<Record<string, unknown>>
   const creationTimestamp = '2020-01-01T00:00:00Z'
   hub.put(TESTNET, { ...testnet, metadata: { ...testnet.metadata, creationTimestamp } })
-  await waitUntil(() => west.get(WEST) === undefined, 'the end of one shard')
+  await until('the end of one shard', () => west.get(WEST) === undefined)
   assert.notEqual(east.get(EAST), undefined, 'the other one is there still')
 
   const seen = west.requests.length
   const { ttl: _ttl, ...immortal } = spec
   hub.put(TESTNET, { ...(hub.get(TESTNET) as KubernetesObject), spec: immortal })
-  await waitUntil(() => west.get(`${OWN}/shards/demo-g2-shard-1`) !== undefined, 'a new generation')
+  await until('a new generation', () => west.get(`${OWN}/shards/demo-g2-shard-1`) !== undefined)
   east.interfere = interfere
-  await waitUntil(() => hub.get(GENESIS) === undefined, 'the end of the old one')
+  await until('the end of the old one', () => hub.get(GENESIS) === undefined)
   assert.equal(east.get(EAST), undefined)
   const written = west.requests.slice(seen).filter((request) => request === `PATCH ${WEST}`)
   assert.deepEqual(written, [], 'what was removed is not made anew')
@@ -45,7 +45,7 @@ test('an edit is told of before anything is done about it, because keys of a lar
   const spec = { ...(object['spec'] as object), shards: 3 }
   hub.put(TESTNET, { ...object, metadata: { ...metadata, generation: 2 }, spec })
   const statusNow = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
-  await waitUntil(() => statusNow().observedGeneration === 2, 'that it is known')
+  await until('that it is known', () => statusNow().observedGeneration === 2)
   assert.partialDeepStrictEqual(statusNow(), {
     state: 'Resharding: standby 0/12',
     generation: 1,

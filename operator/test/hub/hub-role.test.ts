@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { TESTNET_UID, testnetLabels } from '../../src/objects/labels.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { BOOK, GENESIS, MAPS, OWN, POLICY, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 function bookIn(server: FakeApiServer): string {
   const data = server.get(BOOK)?.['data'] as Readonly<Record<string, string>> | undefined
@@ -25,18 +25,18 @@ function reportGateway(server: FakeApiServer, shard: string, address: string): v
 test('what a network has in another cluster is put back when somebody takes or changes it there, and not written otherwise', async (context) => {
   const { east, west } = await startHub(context)
   reportGateway(west, 'demo-g1-shard-1', '10.0.0.2:30001')
-  await waitUntil(() => bookIn(east).includes('10.0.0.2:30001'), 'the gateway in the book')
+  await until('the gateway in the book', () => bookIn(east).includes('10.0.0.2:30001'))
   const paths = [GENESIS, POLICY, BOOK]
   const written = paths.map((path) => writesTo(east, path))
   assert.deepEqual(written.slice(0, 2), [1, 1], 'once each')
 
   for (const path of paths) {
     east.remove(path)
-    await waitUntil(() => east.get(path) !== undefined, `${path} again`)
+    await until(`${path} again`, () => east.get(path) !== undefined)
   }
   const book = bookIn(east)
   east.put(BOOK, { ...(east.get(BOOK) as KubernetesObject), data: { 'peers.json': '{}' } })
-  await waitUntil(() => bookIn(east) === book, 'the book as it was')
+  await until('the book as it was', () => bookIn(east) === book)
   assert.deepEqual(
     paths.map((path) => writesTo(east, path)),
     written.map((count, index) => count + (paths[index] === BOOK ? 2 : 1)),
@@ -58,7 +58,7 @@ test('an address book that another operator wrote since we looked is looked at a
   }
   const written = writesTo(east, BOOK)
   reportGateway(west, 'demo-g1-shard-1', '10.0.0.2:30001')
-  await waitUntil(() => bookIn(east).includes('10.0.0.2:30001'), 'the gateway in the book')
+  await until('the gateway in the book', () => bookIn(east).includes('10.0.0.2:30001'))
   assert.notEqual(versions[0], versions[1])
   assert.equal(writesTo(east, BOOK) - written, 2, 'refused once')
 })
@@ -79,17 +79,17 @@ test('what comes to another cluster after its network was removed is taken out a
   })
   const other = `${MAPS}/demo-g7-peers`
   east.put(other, late(7))
-  await waitUntil(() => east.get(other) === undefined, 'the end of a book of no generation')
+  await until('the end of a book of no generation', () => east.get(other) === undefined)
   assert.notEqual(east.get(BOOK), undefined, 'that of this one stays')
 
   const object = hub.get(TESTNET) as KubernetesObject
   const deletionTimestamp = new Date().toISOString()
   hub.put(TESTNET, { ...object, metadata: { ...object.metadata, deletionTimestamp } })
   const finalizers = (): readonly string[] => hub.get(TESTNET)?.metadata.finalizers ?? []
-  await waitUntil(() => finalizers().length === 0, 'the end of all that was made')
+  await until('the end of all that was made', () => finalizers().length === 0)
   hub.remove(TESTNET)
   east.put(BOOK, late(1))
-  await waitUntil(() => east.get(BOOK) === undefined, 'the end of a book of no testnet')
+  await until('the end of a book of no testnet', () => east.get(BOOK) === undefined)
 })
 
 test('a testnet comes to its end although nothing tells of that of its genesis', async (context) => {
@@ -102,7 +102,7 @@ test('a testnet comes to its end although nothing tells of that of its genesis',
   const object = hub.get(TESTNET) as KubernetesObject
   const deletionTimestamp = new Date().toISOString()
   hub.put(TESTNET, { ...object, metadata: { ...object.metadata, deletionTimestamp } })
-  await waitUntil(() => hub.get(TESTNET)?.metadata.finalizers?.length === 0, 'its end')
+  await until('its end', () => hub.get(TESTNET)?.metadata.finalizers?.length === 0)
 })
 
 const AT_HOME = { spec: { placement: { clusters: [] } }, only: 'hub' } as const
@@ -134,7 +134,7 @@ test('a testnet begins when the last validator of an earlier one of its name is 
   const polls = (): number =>
     server?.requests.filter((request) => request === 'GET /api/v1/namespaces/default/pods')
       .length ?? 0
-  await waitUntil(() => polls() > 1, 'a second look')
+  await until('a second look', () => polls() > 1)
   assert.equal(server?.get(GENESIS), undefined)
   server?.remove(path)
   await starting
@@ -155,6 +155,6 @@ test('what another hub has in the same cluster is left alone', async (context) =
     data: { 'peers.json': '{}' },
   })
   east.remove(POLICY)
-  await waitUntil(() => east.get(POLICY) !== undefined, 'another look')
+  await until('another look', () => east.get(POLICY) !== undefined)
   assert.notEqual(east.get(path), undefined)
 })

@@ -3,9 +3,9 @@ import { test, type TestContext } from 'node:test'
 import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { tokenHashesOf } from '@shardnet/node/config'
+import { until } from '@shardnet/node/until'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { waitUntil } from '../wait-until.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 
@@ -35,7 +35,7 @@ class Run extends PlayedJobs {
   }
 
   async verdict(): Promise<string> {
-    await waitUntil(() => this.status().verdict !== undefined, 'a verdict')
+    await until('a verdict', () => this.status().verdict !== undefined)
     return `${this.status().verdict}: ${this.status().message}`
   }
 }
@@ -51,14 +51,14 @@ async function started(context: TestContext, spec: object = {}, testnet: object 
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
   const run = new Run(hub)
   run.create('run', spec)
-  await waitUntil(() => run.status().generators === 1, 'its start')
+  await until('its start', () => run.status().generators === 1)
   return { run, west }
 }
 
 async function checking(context: TestContext) {
   const { run, west } = await started(context)
   await run.complete('run-load', passingResult())
-  await waitUntil(() => run.status().state === 'Checking safety', 'its check')
+  await until('its check', () => run.status().state === 'Checking safety')
   return { run, west }
 }
 
@@ -79,15 +79,14 @@ test('a LoadTest is checked before its verdict, also when its generators are gon
   run.hub.remove(`${CORE}/pods/run-load`)
   run.hub.remove(`${JOBS}/run-load`)
   run.create('next')
-  await waitUntil(
-    () => /when LoadTest run has ended/.test(JSON.stringify(run.status('next'))),
-    'its turn',
+  await until('its turn', () =>
+    /when LoadTest run has ended/.test(JSON.stringify(run.status('next'))),
   )
   assert.equal(run.status().verdict, undefined)
   await run.complete('run-safety', outcome('passed'))
   assert.doesNotMatch(await run.verdict(), /^(?!Passed)|Safety/)
   await run.job('next-load')
-  await waitUntil(() => run.hub.get(`${MAPS}/run-measured`) === undefined, 'only one result')
+  await until('only one result', () => run.hub.get(`${MAPS}/run-measured`) === undefined)
 })
 
 const OUT_OF_MEMORY = {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { operatorConfig } from '../../src/operator-config.ts'
-import { waitUntil } from '../wait-until.ts'
 import { OWN, startHub } from './hub-fixture.ts'
 
 const JOB = '/apis/batch/v1/namespaces/default/jobs/first-load'
@@ -20,7 +20,7 @@ async function hubWith(context: TestContext, environment: Record<string, string>
       ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { chain } },
       metadata: { name, namespace: 'default', uid: name, generation: 1 },
     })
-    return waitUntil(() => JSON.stringify(hub.get(path)).includes(words), words)
+    return until(words, () => JSON.stringify(hub.get(path)).includes(words))
   }
   return { hub, metrics, create }
 }
@@ -45,5 +45,5 @@ test('where they are allowed, those of one chain run in turn, and its verdict is
   hub.remove(`${OWN}/loadtests/second`)
   hub.remove(JOB)
   const series = 'testnet="evm-1",verdict="Aborted"'
-  await waitUntil(async () => (await metrics.render(true)).includes(series), series)
+  await until(series, async () => (await metrics.render(true)).includes(series))
 })

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { resultLines } from '@shardnet/load-generator/pod'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { waitUntil } from '../wait-until.ts'
 import { setStatus } from './hub-fixture.ts'
 
 export const CORE = '/api/v1/namespaces/default'
@@ -24,7 +24,7 @@ export class PlayedJobs {
   }
 
   async job(name: string): Promise<KubernetesObject> {
-    await waitUntil(() => this.hub.get(`${JOBS}/${name}`) !== undefined, `the Job ${name}`)
+    await until(`the Job ${name}`, () => this.hub.get(`${JOBS}/${name}`) !== undefined)
     return this.hub.get(`${JOBS}/${name}`) ?? assert.fail()
   }
 

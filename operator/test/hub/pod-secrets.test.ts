@@ -5,10 +5,10 @@ import { dataSecretOf, tokenOf } from '@shardnet/node/config'
 import { intrude } from '@shardnet/node/intruder'
 import { startPodPorts } from '@shardnet/node/pod-ports'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { servedDocument } from '../../src/api/cluster-object.ts'
 import { shardChildren } from '../../src/objects/shard-children.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { waitUntil } from '../wait-until.ts'
 import { OWN, startHub } from './hub-fixture.ts'
 
 const SECRETS = '/api/v1/namespaces/default/secrets'
@@ -43,7 +43,7 @@ async function startPods(context: TestContext, genesis: object) {
   const spec = { placement: {}, genesis: { accountsPerShard: 10, ...genesis } }
   const { hub } = await startHub(context, { spec, only: 'hub' })
   const hasKeys = (shard: number) => hub.get(`${SECRETS}/demo-g1-shard-${shard}-keys`) !== undefined
-  await waitUntil(() => [0, 1].every(hasKeys), 'the Secrets')
+  await until('the Secrets', () => [0, 1].every(hasKeys))
   const mountedIn = (shard: number): Record<string, string> =>
     Object.assign({}, ...(podOf(hub, shard).volumes ?? []).map((each) => filesOf(hub, each)))
   const peers = await Promise.all(

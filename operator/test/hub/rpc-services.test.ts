@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 
@@ -26,17 +26,17 @@ test('the Service of a testnet leads to the network that serves, and to the next
   const { hub } = await startHub(context, OWN_CLUSTER)
   const ready = async (generation: number): Promise<void> => {
     const shards = [0, 1].map((shard) => `${OWN}/shards/demo-g${generation}-shard-${shard}`)
-    await waitUntil(() => shards.every((path) => hub.get(path) !== undefined), 'the network')
+    await until('the network', () => shards.every((path) => hub.get(path) !== undefined))
     for (const path of shards) setStatus(hub, path, { readyValidators: 4, validators: 4 })
   }
   await ready(1)
-  await waitUntil(() => endpointsOf(hub) !== undefined, 'the endpoints')
+  await until('the endpoints', () => endpointsOf(hub) !== undefined)
   assert.deepEqual(endpointsOf(hub), {
     rpc: 'http://demo.default.svc:8080',
     validators: 'http://demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}.default.svc:8080',
   })
   hub.remove(SERVICE)
-  await waitUntil(() => generationBehind(hub) === '1', 'the Service again')
+  await until('the Service again', () => generationBehind(hub) === '1')
 
   const testnet = hub.get(TESTNET) as KubernetesObject
   const spec = {
@@ -46,7 +46,7 @@ test('the Service of a testnet leads to the network that serves, and to the next
   }
   hub.put(TESTNET, { ...testnet, spec })
   const next = `${OWN}/shards/demo-g2-shard-1`
-  await waitUntil(() => hub.get(next) !== undefined, 'another network')
+  await until('another network', () => hub.get(next) !== undefined)
   assert.equal(generationBehind(hub), '1', 'nobody is ready there')
   const led: (string | undefined)[] = []
   const { interfere } = hub
@@ -55,7 +55,7 @@ test('the Service of a testnet leads to the network that serves, and to the next
     return interfere(method, path, query)
   }
   await ready(2)
-  await waitUntil(() => led.length > 0, 'the end of the first network')
+  await until('the end of the first network', () => led.length > 0)
   assert.equal(led[0], '2', 'clients went over before')
 })
 
@@ -70,8 +70,8 @@ test('a Service of that name which is not ours stays, and the testnet runs witho
           : interfere(method, path, query)
     },
   })
-  await waitUntil(() => hub.requests.includes(`PATCH ${SERVICE}`), 'that it was tried')
-  await waitUntil(() => hub.get(TESTNET)?.['status'] !== undefined, 'a status')
+  await until('that it was tried', () => hub.requests.includes(`PATCH ${SERVICE}`))
+  await until('a status', () => hub.get(TESTNET)?.['status'] !== undefined)
   assert.equal(hub.get(SERVICE), undefined)
   assert.equal(endpointsOf(hub), undefined)
 })

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { Condition } from '../../src/api/condition.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
 import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { startRole } from '../run/role-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const FAULT = `${OWN}/faults/cut`
 const LOAD = `${OWN}/loadtests/load`
@@ -29,7 +29,7 @@ test('a Fault that is created in a member says that it belongs in the hub', asyn
   server.put(FAULT, madeAMinuteAgo('Fault', 'cut', spec))
   const stopMember = await startRole(server, 'member')
   try {
-    await waitUntil(() => saidOf(server, FAULT)?.reason === 'NoHub', 'that nobody is there')
+    await until('that nobody is there', () => saidOf(server, FAULT)?.reason === 'NoHub')
     assert.match(saidOf(server, FAULT)?.message ?? '', /in the hub; selector\.clusters/)
   } finally {
     await stopMember()
@@ -44,17 +44,17 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
   const isReady = () =>
     JSON.stringify(hub.get(`${OWN}/testnets/demo`)).includes('AllValidatorsReady')
-  await waitUntil(isReady, 'the testnet')
+  await until('the testnet', isReady)
   const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
   hub.put(LOAD, madeAMinuteAgo('LoadTest', 'load', { testnet: 'demo', arrivals }))
-  await waitUntil(() => saidOf(hub, LOAD)?.reason === 'OutOfReach', 'why it does not start')
+  await until('why it does not start', () => saidOf(hub, LOAD)?.reason === 'OutOfReach')
   const gateways = [0, 1, 2].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { ...status, gateways })
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, { ...status, gateways })
   const job = '/apis/batch/v1/namespaces/default/jobs/load-load'
-  await waitUntil(() => hub.get(job) !== undefined, 'its Job, once there is a way')
+  await until('its Job, once there is a way', () => hub.get(job) !== undefined)
   const book = JSON.stringify(hub.get(`${MAPS}/load-load-validators-0`))
   assert.match(book, /192\.0\.2\.7:31002/)
   assert.doesNotMatch(book, /31000/, 'the port of validators')

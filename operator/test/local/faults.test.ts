@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { FaultPlan } from '../../src/api/index.ts'
 import {
   clearFaults,
@@ -14,7 +15,6 @@ import {
 } from '../../src/local/index.ts'
 import { FaultScheduler } from '../../src/local/fault-scheduler.ts'
 import { smallTestnet, createPlace } from './local-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
@@ -46,19 +46,16 @@ test('a kill is restarted at once, one with a length stays down so long, and nei
   const before = await validatorOf(place, 'killing', 1)
   const [fault] = await putFaults(place, 'killing', [on(1, { action: 'kill' })])
   assert.deepEqual(fault?.targets, [before.name])
-  await waitUntil(async () => {
+  await until('it is back', async () => {
     const now = await validatorOf(place, 'killing', 1)
     return now.state === 'running' && now.pid !== before.pid
-  }, 'it is back')
+  })
   const [long] = await putFaults(place, 'killing', [on(1, { action: 'kill', for: '10m' })])
-  await waitUntil(
-    async () => (await validatorOf(place, 'killing', 1)).state === 'down',
-    'it is down',
-  )
+  await until('it is down', async () => (await validatorOf(place, 'killing', 1)).state === 'down')
   await clearFaults(place, 'killing', long?.id ?? '')
-  await waitUntil(
-    async () => (await validatorOf(place, 'killing', 1)).state === 'running',
+  await until(
     'it is back',
+    async () => (await validatorOf(place, 'killing', 1)).state === 'running',
   )
   const states = (await faultsOf(place, 'killing')).map(({ state }) => state)
   assert.deepEqual(states, ['over', 'cleared'])
@@ -74,13 +71,13 @@ test('a pause stops the process where it stands and ends by itself; overlapping 
   const [longer] = await pause('10m')
   assert.equal(letterOf(pid)[0], 'T')
   assert.equal((await validatorOf(place, 'pausing', 2)).state, 'paused')
-  await waitUntil(
-    async () => (await faultsOf(place, 'pausing'))[0]?.state === 'over',
+  await until(
     'the first is over',
+    async () => (await faultsOf(place, 'pausing'))[0]?.state === 'over',
   )
   assert.equal(letterOf(pid)[0], 'T')
   await clearFaults(place, 'pausing', longer?.id ?? '')
-  await waitUntil(() => letterOf(pid)[0] !== 'T', 'it goes on')
+  await until('it goes on', () => letterOf(pid)[0] !== 'T')
   assert.equal((await validatorOf(place, 'pausing', 2)).pid, pid)
 })
 
@@ -93,7 +90,7 @@ test('a scheduled fault begins at its time without whoever asked for it, and can
   ])
   assert.equal(never?.state, 'scheduled')
   await clearFaults(place, 'later', never?.id ?? '')
-  await waitUntil(async () => (await validatorOf(place, 'later', 0)).pid !== pid, 'it was killed')
+  await until('it was killed', async () => (await validatorOf(place, 'later', 0)).pid !== pid)
   const [, cleared] = await faultsOf(place, 'later')
   assert.deepEqual([cleared?.state, cleared?.targets], ['cleared', []])
 })
@@ -103,7 +100,7 @@ test('a validator that is paused when its supervisor is killed is continued, see
   const { pid } = await validatorOf(place, 'orphan', 0)
   await putFaults(place, 'orphan', [on(0, { action: 'pause', for: '1s' })])
   process.kill(testnet.supervisor.pid, 'SIGKILL')
-  await waitUntil(() => letterOf(pid) === '' || letterOf(pid).startsWith('Z'), 'it ended')
+  await until('it ended', () => letterOf(pid) === '' || letterOf(pid).startsWith('Z'))
 })
 
 test('a fault on links that nobody takes is tried until its end and then told as failed', async (context) => {
@@ -111,7 +108,7 @@ test('a fault on links that nobody takes is tried until its end and then told as
   const [fault] = await putFaults(place, 'deaf', [
     on(0, { action: 'loss', share: '5%', for: '800ms' }),
   ])
-  await waitUntil(async () => (await faultsOf(place, 'deaf'))[0]?.state === 'failed', 'it is over')
+  await until('it is over', async () => (await faultsOf(place, 'deaf'))[0]?.state === 'failed')
   const [status] = await faultsOf(place, 'deaf')
   assert.equal(status?.id, fault?.id)
   assert.match(status?.notes.join() ?? '', /could not be reached/)
@@ -141,7 +138,7 @@ test('a fault that is cleared while its validator is down is undone when that is
   await scheduler.add([on(0, { action: 'partition', for: '1h' })])
   await scheduler.clear(null)
   assert.equal(rules.size, 1)
-  await waitUntil(() => rules.size === 0, 'the rule is gone')
+  await until('the rule is gone', () => rules.size === 0)
 })
 
 test('a selector beyond the testnet takes no fault at all', async (context) => {

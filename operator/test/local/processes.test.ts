@@ -6,6 +6,7 @@ import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
+import { until } from '@shardnet/node/until'
 import {
   applyTo,
   type LaunchedTestnet,
@@ -23,7 +24,6 @@ import {
   waitForEnd,
 } from '../../src/local/process-identity.ts'
 import { smallTestnet, createPlace } from './local-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
@@ -68,11 +68,11 @@ test('a validator that is killed comes back, later each time, on the same ports 
     assert.ok(pid)
     process.kill(pid, 'SIGKILL')
     const killedAt = performance.now()
-    await waitUntil(async () => {
+    await until('restarted', async () => {
       status = await statusOf(place, 'back')
       const now = status.validators[2]
       return now?.state === 'running' && now.pid !== pid
-    }, 'restarted')
+    })
     down.push(performance.now() - killedAt)
     assert.equal(status.validators[2]?.restarts, death)
     assert.match(status.validators[2]?.lastEnd ?? '', /SIGKILL/)
@@ -249,7 +249,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
     message: /spec.shards: expected 1, got 2: .*spec.reshard is Never.*\n.*--reshard Live/,
   })
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
-  await waitUntil(() => !old.some(isRunning), 'the old generation is gone')
+  await until('the old generation is gone', () => !old.some(isRunning))
   const after = await launched.waitUntilReady(soon())
   assert.equal(after.network?.generation, 2)
   assert.equal(after.validators.length, 8)

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { FaultReport, FaultStatus } from '../../src/api/fault-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { NAME, startMember } from './member-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const FAULT = '/apis/shardnet.dev/v1alpha1/namespaces/default/faults/strike'
 const PODS = '/api/v1/namespaces/default/pods'
@@ -30,7 +30,7 @@ function reportIn(server: FakeApiServer): FaultReport | undefined {
 test('a kill is over once its pods went, and says who had none', async (context) => {
   const server = await startMember(context)
   order(server, { selector: { validators: [1, 2] } })
-  await waitUntil(() => reportIn(server)?.over === true, 'its end')
+  await until('its end', () => reportIn(server)?.over === true)
   assert.deepEqual(reportIn(server)?.targets, ['0/2'])
   assert.equal(reportIn(server)?.problem, `${NAME}-1 had no pod to kill`)
   const writes = server.requests.filter((each) => /^(PATCH|DELETE) .*(faults|pods)/.test(each))
@@ -40,7 +40,7 @@ test('a kill is over once its pods went, and says who had none', async (context)
 test('a Fault of an earlier testnet of the same name hits nobody', async (context) => {
   const server = await startMember(context)
   order(server, { selector: { validators: [2] } }, 'earlier')
-  await waitUntil(() => reportIn(server)?.over === true, 'its end')
+  await until('its end', () => reportIn(server)?.over === true)
   assert.deepEqual(reportIn(server)?.targets, [])
   assert.notEqual(server.get(`${PODS}/${NAME}-2`), undefined)
 })
@@ -48,12 +48,12 @@ test('a Fault of an earlier testnet of the same name hits nobody', async (contex
 test('a validator that cannot be held down is not killed, and its deleted Fault is released', async (context) => {
   const server = await startMember(context)
   order(server, { for: '1h', selector: { validators: [2] } })
-  await waitUntil(() => reportIn(server)?.problem !== undefined, 'why it is not hit')
+  await until('why it is not hit', () => reportIn(server)?.problem !== undefined)
   assert.match(reportIn(server)?.problem ?? '', /no answer from the admin API/)
   assert.notEqual(server.get(`${PODS}/${NAME}-2`), undefined)
   const fault = server.get(FAULT) as KubernetesObject
   assert.equal(fault.metadata.finalizers?.length, 1)
   const deletionTimestamp = new Date().toISOString()
   server.put(FAULT, { ...fault, metadata: { ...fault.metadata, deletionTimestamp } })
-  await waitUntil(() => server.get(FAULT)?.metadata.finalizers?.length === 0, 'its release')
+  await until('its release', () => server.get(FAULT)?.metadata.finalizers?.length === 0)
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
 import { ShardChildren } from '../../src/member/shard-children.ts'
 import { ShardController } from '../../src/member/shard-controller.ts'
@@ -7,7 +8,6 @@ import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { base64, NAME, SECRET, SHARD, startMember } from './member-fixture.ts'
 import { stillClock } from '../still-clock.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
 const BUDGET = `/apis/policy/v1/namespaces/default/poddisruptionbudgets/${NAME}`
@@ -43,7 +43,7 @@ function followTurns(context: TestContext): (ready: number) => Promise<void> {
   const turns = context.mock.method(ShardController.prototype, 'reconcile').mock
   return async (ready) => {
     const isSeen = () => reports.calls.some(({ result }) => result?.ready === ready)
-    await waitUntil(isSeen, `a look at ${ready} that are ready`)
+    await until(`a look at ${ready} that are ready`, isSeen)
     await turns.calls.at(-1)?.result
   }
 }
@@ -58,17 +58,17 @@ test('a set whose validators come one by one costs two statuses, no list of pods
   stillClock(context)
   const turnWith = followTurns(context)
   const server = await startMember(context)
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
-  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await until('the set', () => server.get(SET) !== undefined)
+  await until('that it is on its way', () => isTrue(server, 'Progressing'))
   for (let ready = 1; ready < VALIDATORS; ready++) {
     assert.equal(server.get(BUDGET), undefined, 'it would allow nothing yet')
     becomeReady(server, ready)
     await turnWith(ready)
   }
-  await waitUntil(() => server.get(BUDGET) !== undefined, 'the budget: one may be away')
+  await until('the budget: one may be away', () => server.get(BUDGET) !== undefined)
   assert.equal(activationsIn(server), 'open')
   becomeReady(server, VALIDATORS)
-  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
+  await until('Ready', () => isTrue(server, 'Ready'))
   const calls = (what: string) => server.requests.filter((request) => request === what).length
   assert.equal(calls(`PATCH ${SHARD}/status`), 2)
   assert.equal(calls(PODS), 0)
@@ -80,7 +80,7 @@ test('a set whose validators come one by one costs two statuses, no list of pods
 
 test('activations are closed and the budget is there before it is said that a shard was activated, whenever its last validator came', async (context) => {
   const server = await startMember(context)
-  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await until('that it is on its way', () => isTrue(server, 'Progressing'))
   const set = server.get(SET) as KubernetesObject
   server.interfere = (method, path) => {
     if (method !== 'PATCH' || path !== SET) return null
@@ -91,7 +91,7 @@ test('activations are closed and the budget is there before it is said that a sh
     return { status: 200, body: server.get(SET) ?? {} }
   }
   server.remove(SET)
-  await waitUntil(() => statusOf(server).activated === true, 'its activation')
+  await until('its activation', () => statusOf(server).activated === true)
   assert.equal(activationsIn(server), 'closed')
   const reported = server.requests.lastIndexOf(`PATCH ${SHARD}/status`)
   for (const path of [BUDGET, SECRET]) {
@@ -102,7 +102,7 @@ test('activations are closed and the budget is there before it is said that a sh
 
 test('while one validator never comes up, those that were ready are not activated again', async (context) => {
   const server = await startMember(context)
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   const columnDefinitions = ['Name', 'Ready', 'Status', 'Node'].map((name) => ({ name }))
   let ready = [0, 1, 2]
   server.interfere = (method, path) => {
@@ -116,55 +116,49 @@ test('while one validator never comes up, those that were ready are not activate
     return { status: 200, body: { columnDefinitions, rows } }
   }
   becomeReady(server, 3)
-  await waitUntil(() => activationsIn(server) !== 'open', 'an end of their activations')
+  await until('an end of their activations', () => activationsIn(server) !== 'open')
   assert.equal(activationsIn(server), '3')
   // A disk is lost, and the one that was missing comes: whoever was ready stays out for ever.
   ready = [1, 2, 3]
-  await waitUntil(() => activationsIn(server) !== '3', 'the end of the last activation')
+  await until('the end of the last activation', () => activationsIn(server) !== '3')
   assert.equal(activationsIn(server), 'closed')
 })
 
 test('the set of a Shard that changed is applied once, also where nothing is wanted that it lacks: a field may be gone', async (context) => {
   const server = await startMember(context)
-  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await until('that it is on its way', () => isTrue(server, 'Progressing'))
   const applied = () => server.requests.filter((request) => request === `PATCH ${SET}`).length
   assert.equal(applied(), 1)
   const shard = server.get(SHARD) as KubernetesObject
   const generation = (shard.metadata.generation ?? 0) + 1
   server.put(SHARD, { ...shard, metadata: { ...shard.metadata, generation } })
-  await waitUntil(
-    () => statusOf(server).observedGeneration === generation,
-    'a status of the change',
-  )
+  await until('a status of the change', () => statusOf(server).observedGeneration === generation)
   assert.equal(applied(), 2)
 })
 
 test('keys that are lost after the activation are missed once a validator waits for them, and are known to be back without an activation', async (context) => {
   const server = await startMember(context)
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   becomeReady(server, VALIDATORS)
-  await waitUntil(
-    () => isTrue(server, 'Ready') && activationsIn(server) === 'closed',
-    'its activation',
-  )
+  await until('its activation', () => isTrue(server, 'Ready') && activationsIn(server) === 'closed')
   const secret = server.get(SECRET) as KubernetesObject
   server.remove(SECRET)
   becomeReady(server, VALIDATORS - 1)
   const reason = () => statusOf(server).conditions?.find(({ type }) => type === 'Degraded')?.reason
-  await waitUntil(() => reason() === 'KeysMissing', 'what lacks')
+  await until('what lacks', () => reason() === 'KeysMissing')
   // The hub applies what it knows, which says nothing of activations.
   server.put(SECRET, { ...secret, data: { secret: base64('secret') } })
-  await waitUntil(() => reason() !== 'KeysMissing', 'that the keys are back')
+  await until('that the keys are back', () => reason() !== 'KeysMissing')
   assert.equal(activationsIn(server), 'closed', 'a disk that was lost is not activated again')
   becomeReady(server, VALIDATORS)
-  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
+  await until('Ready', () => isTrue(server, 'Ready'))
 })
 
 test('a rollout carries out an eviction that was granted and then cut off: no other one is granted meanwhile', async (context) => {
   const server = await startMember(context)
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   becomeReady(server, VALIDATORS)
-  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
+  await until('Ready', () => isTrue(server, 'Ready'))
   const pods = PODS.replace('GET ', '')
   const status = { conditions: [{ type: 'Ready', status: 'True' }] }
   const labels = { 'controller-revision-hash': 'old' }
@@ -183,7 +177,7 @@ test('a rollout carries out an eviction that was granted and then cut off: no ot
     path.endsWith('/eviction') ? { status: 429, body: { reason: 'TooManyRequests' } } : null
   const set = server.get(SET) as KubernetesObject
   server.put(SET, { ...set, status: { ...ALL_READY, updatedReplicas: 0, updateRevision: 'new' } })
-  await waitUntil(() => server.get(`${pods}/${NAME}-2`) === undefined, 'the end of the one let go')
+  await until('the end of the one let go', () => server.get(`${pods}/${NAME}-2`) === undefined)
   const isReplacement = (request: string) => /^(DELETE|POST) .*\/pods\//.test(request)
   assert.deepEqual(server.requests.filter(isReplacement), [`DELETE ${pods}/${NAME}-2`])
 })
@@ -198,10 +192,10 @@ test('a part without a budget of its own says that its machine is being drained,
   const rows = [{ cells: [`${NAME}-3`, 'Running', 'machine'] }]
   server.interfere = (method, path) =>
     `${method} ${path}` === PODS ? { status: 200, body: { columnDefinitions, rows } } : null
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   const set = server.get(SET) as KubernetesObject
   server.put(SET, { ...set, status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 } })
-  await waitUntil(() => statusOf(server).draining === true, 'that it is to be emptied')
+  await until('that it is to be emptied', () => statusOf(server).draining === true)
   // With the budget that it is lent it still says so: else it would be taken back at once.
   const lend = (maxUnavailable: number) => {
     const shard = server.get(SHARD) as KubernetesObject
@@ -211,18 +205,18 @@ test('a part without a budget of its own says that its machine is being drained,
   const polls = () => server.requests.filter((request) => request === `GET ${machine}`).length
   const before = polls()
   lend(1)
-  await waitUntil(() => polls() > before, 'another look')
+  await until('another look', () => polls() > before)
   assert.equal(statusOf(server).draining, true)
   server.put(machine, { ...node, spec: {} })
   lend(1)
-  await waitUntil(() => statusOf(server).draining === undefined, 'the end of the drain')
+  await until('the end of the drain', () => statusOf(server).draining === undefined)
 })
 
 const CLAIMS = '/api/v1/namespaces/default/persistentvolumeclaims'
 
 /** A set whose disks are there, and a Shard that wants them larger. */
 async function withLargerDisks(server: FakeApiServer): Promise<readonly string[]> {
-  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await until('that it is on its way', () => isTrue(server, 'Progressing'))
   const claims = [0, 1, 2, 3].map((ordinal) => `${CLAIMS}/data-${NAME}-${ordinal}`)
   // Of an earlier testnet, whose disks were kept.
   for (const path of [...claims, `${CLAIMS}/data-old-${NAME}-0`]) {
@@ -245,7 +239,7 @@ function budgetIn(server: FakeApiServer): number {
 test('disks grow before their validators count on it, and the template of their set stays as it was', async (context) => {
   const server = await startMember(context)
   const claims = await withLargerDisks(server)
-  await waitUntil(() => budgetIn(server) === 16, 'the larger budget')
+  await until('the larger budget', () => budgetIn(server) === 16)
   const written = server.requests.filter((request) =>
     /^PATCH .*(claims|statefulsets)/.test(request),
   )
@@ -267,7 +261,7 @@ test('where disks may not grow it is said why, and validators keep the budget th
         }
       : null
   await withLargerDisks(server)
-  await waitUntil(() => isTrue(server, 'Degraded'), 'the problem')
+  await until('the problem', () => isTrue(server, 'Degraded'))
   const { reason, message = '' } =
     statusOf(server).conditions?.find(({ type }) => type === 'Degraded') ?? {}
   assert.equal(reason, 'DisksCannotGrow')
@@ -284,7 +278,7 @@ test('a set that an API server refuses for what its pods are to be is told of, i
       : null
   // Applied anew, whether or not the first one was faster.
   server.remove(SET)
-  await waitUntil(() => isTrue(server, 'Degraded'), 'the problem')
+  await until('the problem', () => isTrue(server, 'Degraded'))
   const degraded = statusOf(server).conditions?.find(({ type }) => type === 'Degraded')
   assert.equal(degraded?.reason, 'PodsRefused')
   assert.ok(degraded?.message.includes(message))
@@ -293,6 +287,6 @@ test('a set that an API server refuses for what its pods are to be is told of, i
 test('validators pull a digest alone from the repository of their own operator', async (context) => {
   const image = `sha256:${'a'.repeat(64)}`
   const server = await startMember(context, { image })
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   assert.ok(JSON.stringify(server.get(SET)).includes(`"image":"image@${image}"`))
 })

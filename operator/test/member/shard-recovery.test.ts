@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { EventInput } from '../../src/client/event-recorder.ts'
@@ -10,7 +11,6 @@ import { LABEL } from '../../src/objects/labels.ts'
 import type { VotingReport } from '../../src/plan/recovery.ts'
 import { type FakeApiServer, serverFor } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 import { NAME, SHARD, startMember } from './member-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
@@ -152,26 +152,25 @@ test('an observer is reported also where nobody saw its disk go, and a restart i
 test('a member replaces a pod that waits for a claim that is gone, and grows a small new claim', async (context) => {
   const server = await startMember(context)
   const evicted = populate(server)
-  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await until('the set', () => server.get(SET) !== undefined)
   const report = (readyReplicas: number) => {
     const status = { replicas: 4, updatedReplicas: 4, readyReplicas }
     server.put(SET, { ...(server.get(SET) as KubernetesObject), status })
   }
   report(4)
-  await waitUntil(
-    () => JSON.stringify(server.get(SHARD)).includes('"activated":true'),
-    'its activation',
+  await until('its activation', () =>
+    JSON.stringify(server.get(SHARD)).includes('"activated":true'),
   )
   putPod(server, 2, 'PodScheduled', 'False')
   putClaim(server, 2, DELETED)
-  await waitUntil(() => server.requests.includes(`GET ${CORE}/pods`), 'that the deletion is seen')
+  await until('that the deletion is seen', () => server.requests.includes(`GET ${CORE}/pods`))
   report(3)
   server.remove(claimPath(2))
-  await waitUntil(() => evicted.length > 0, 'the eviction')
+  await until('the eviction', () => evicted.length > 0)
   assert.deepEqual(evicted, [2])
   putClaim(server, 2, {}, '1Gi')
   report(3)
-  await waitUntil(() => JSON.stringify(server.get(claimPath(2))).includes('10Gi'), 'its growth')
+  await until('its growth', () => JSON.stringify(server.get(claimPath(2))).includes('10Gi'))
 })
 
 test('with reconfiguration a disk is given up only while the pods of all sets vote', async (context) => {

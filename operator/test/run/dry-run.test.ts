@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { pino } from 'pino'
+import { until } from '@shardnet/node/until'
 import { OperatorConfig } from '../../src/operator-config.ts'
 import { printPlan } from '../../src/run/dry-run.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { answerVersion, joinCluster, OWN, setStatus, TESTNET } from '../hub/hub-fixture.ts'
 import { startRole } from './role-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
 
@@ -98,10 +98,10 @@ test('after an edit of a running testnet a dry run prints what was edited, and n
   const stop = await startRole(hub, 'both')
   const set = '/apis/apps/v1/namespaces/default/statefulsets/demo-g1-shard-0'
   const status = { replicas: 4, updatedReplicas: 4, readyReplicas: 4 }
-  await waitUntil(() => hub.get(set) !== undefined, 'the set')
+  await until('the set', () => hub.get(set) !== undefined)
   setStatus(hub, set, status)
   const isReady = () => JSON.stringify(hub.get(TESTNET)).includes('AllValidatorsReady')
-  await waitUntil(isReady, 'a ready testnet')
+  await until('a ready testnet', isReady)
   await stop()
   assert.equal(await planOf(context, hub, 'both'), 'Nothing to do.\n')
 

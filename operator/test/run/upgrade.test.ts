@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { resultLines } from '@shardnet/load-generator/pod'
 import { exampleResult } from '@shardnet/load-generator/testing'
+import { until } from '@shardnet/node/until'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
 import { OURS } from '../../src/client/cluster-session.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, setStatus, TESTNET, trueConditions } from '../hub/hub-fixture.ts'
-import { waitUntil } from '../wait-until.ts'
 import { startRole } from './role-fixture.ts'
 
 const SETS = '/apis/apps/v1/namespaces/default/statefulsets'
@@ -28,7 +28,7 @@ function put(server: FakeApiServer, kind: string, name: string, spec: object): v
 }
 
 async function found(server: FakeApiServer, path: string): Promise<KubernetesObject> {
-  await waitUntil(() => server.get(path) !== undefined, path)
+  await until(path, () => server.get(path) !== undefined)
   return server.get(path) ?? assert.fail()
 }
 
@@ -59,7 +59,7 @@ async function startTestnet(context: TestContext) {
   await found(server, FIRST)
   setStatus(server, FIRST, { replicas: 4, updatedReplicas: 4, readyReplicas: 4 })
   const status = () => JSON.stringify(server.get(`${OWN}/shards/demo-g1-shard-0`)?.['status'] ?? {})
-  await waitUntil(() => status().includes('"activated":true'), 'its activation')
+  await until('its activation', () => status().includes('"activated":true'))
   return { server, operate }
 }
 
@@ -106,7 +106,7 @@ test('after an upgrade a load and its safety check run the image of their testne
 async function eventOf(server: FakeApiServer, reason: string, kind: string): Promise<string> {
   const last = () => server.get('/apis/events.k8s.io/v1/namespaces/default/events/undefined')
   const isThere = () => last()?.['reason'] === reason
-  await waitUntil(isThere, `${reason} about a ${kind}`)
+  await until(`${reason} about a ${kind}`, isThere)
   assert.partialDeepStrictEqual(last(), { type: 'Warning', regarding: { kind } })
   return String(last()?.['note'])
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { copyFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { StuckError } from '@shardnet/node/until'
 import { type Cluster, startCluster } from './cluster.ts'
 import { E2eError } from './e2e-error.ts'
 
@@ -49,7 +50,7 @@ try {
   if (values.help) process.stdout.write(USAGE)
   else await keep()
 } catch (error) {
-  if (!(error instanceof E2eError)) throw error
+  if (!(error instanceof E2eError || error instanceof StuckError)) throw error
   process.stderr.write(`${error.message}\n`)
   process.exitCode = 3
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { waitUntil } from '../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import type { Sample } from './promtool-answers.ts'
 
 /** One query that a board or a rule asks, with Grafana's variables filled in. */
@@ -116,14 +116,13 @@ export class PrometheusClient {
     without: readonly string[] = [],
   ): Promise<void> {
     let empty: readonly string[] = []
-    await waitUntil(
+    await until(
       'data for every query',
-      withinMs,
       async () => {
         empty = await this.#emptyOf(queries)
         return isDeepStrictEqual(empty, without)
       },
-      () => `none for ${empty.join(', ')}`,
+      { withinMs, explain: () => `none for ${empty.join(', ')}` },
     )
   }
 
@@ -136,26 +135,27 @@ export class PrometheusClient {
   }
 
   /** Waits until an expression has a series. */
-  untilSeries(expression: string, withinMs: number): Promise<void> {
-    return waitUntil(
-      `data for ${expression}`,
+  async untilSeries(expression: string, withinMs: number): Promise<void> {
+    await until(`data for ${expression}`, async () => (await this.seriesOf(expression)) > 0, {
       withinMs,
-      async () => (await this.seriesOf(expression)) > 0,
-    )
+    })
   }
 
   /** Waits until an alert with those labels fires, or none does any more. */
-  untilAlert({ name, labels }: AlertSought, isFiring: boolean, withinMs: number): Promise<void> {
+  async untilAlert(
+    { name, labels }: AlertSought,
+    isFiring: boolean,
+    withinMs: number,
+  ): Promise<void> {
     let seen: readonly ActiveAlert[] = []
-    return waitUntil(
+    await until(
       `${name} ${JSON.stringify(labels)} ${isFiring ? 'firing' : 'resolved'}`,
-      withinMs,
       async () => {
         seen = await this.alerts()
         const fires = seen.some((alert) => isSought(alert, { name, labels }))
         return fires === isFiring
       },
-      () => JSON.stringify(seen),
+      { withinMs, explain: () => JSON.stringify(seen) },
     )
   }
 

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { alertRuleFile, alerts, recordingGroups, recordingRuleFile } from '@shardnet/dashboards'
 import { findFreePorts } from '@shardnet/operator/ports'
 import { stringify } from 'yaml'
+import { until } from '@shardnet/node/until'
 import { Processes } from '../cluster/process/processes.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 import { PrometheusClient } from './prometheus-client.ts'
 import { prometheusProgram } from './prometheus-programs.ts'
 import { shortPace, shortWindows } from './short-pace.ts'
@@ -50,10 +50,14 @@ export class WatchingPrometheus {
     const client = new PrometheusClient(`http://127.0.0.1:${port}`)
     const started = new WatchingPrometheus(client, processes)
     try {
-      await waitUntil('Prometheus', STARTS_MAX_MS, async () => {
-        await processes.mustRun('prometheus')
-        return client.isReady()
-      })
+      await until(
+        'Prometheus',
+        async () => {
+          await processes.mustRun('prometheus')
+          return client.isReady()
+        },
+        { withinMs: STARTS_MAX_MS },
+      )
       return started
     } catch (error) {
       await started.stop()

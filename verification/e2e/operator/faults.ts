@@ -1,5 +1,5 @@
+import { until } from '@shardnet/node/until'
 import type { Cluster } from '../cluster/cluster.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 
 const MAX_MS = 120_000
 
@@ -36,7 +36,10 @@ export class FaultHandle {
       said = `${status?.state}: ${status?.conditions?.[0]?.message}`
       return pattern.test(said)
     }
-    await waitUntil(`a Fault that says ${String(pattern)}`, MAX_MS, matches, () => said)
+    await until(`a Fault that says ${String(pattern)}`, matches, {
+      withinMs: MAX_MS,
+      explain: () => said,
+    })
   }
 
   async isIn({ api }: Cluster): Promise<boolean> {
@@ -45,7 +48,7 @@ export class FaultHandle {
 
   async leaves(cluster: Cluster): Promise<void> {
     const what = `no Fault ${this.#name} in ${cluster.name}`
-    await waitUntil(what, MAX_MS, async () => !(await this.isIn(cluster)))
+    await until(what, async () => !(await this.isIn(cluster)), { withinMs: MAX_MS })
   }
 
   async remove(): Promise<void> {

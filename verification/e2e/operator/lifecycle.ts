@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
-import { setTimeout as delay } from 'node:timers/promises'
+import { StuckError, until } from '@shardnet/node/until'
 import { type ApiCall, isWrite, labelOf } from '../cluster/api-proxy/api-call.ts'
 import { ApiProxy } from '../cluster/api-proxy/api-proxy.ts'
 import type { Interference } from '../cluster/api-proxy/interference.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 import type { OperatorProcess } from './operator-process.ts'
 import { differences, type Snapshot } from './snapshot.ts'
 import type { Fixture } from './fixture.ts'
@@ -160,7 +159,9 @@ export async function lateWriteLifecycle(
     if (succession !== null) {
       // With its last writes a lifecycle may be over before the lease is: then nobody has taken
       // over yet.
-      await waitUntil('a successor', CONVERGED_MAX_MS, () => fixture.isLedByAnother(first))
+      await until('a successor', () => fixture.isLedByAnother(first), {
+        withinMs: CONVERGED_MAX_MS,
+      })
       const before = await snapshotBeside(fixture, bare)
       problems.push(...differences(golden.ready, before))
       gate.resolve()
@@ -203,11 +204,9 @@ async function wake({ proxy }: Fixture, operator: OperatorProcess): Promise<read
     },
   }
   operator.signal('SIGCONT')
-  await waitUntil(
-    'the end of an operator that lost its lease',
-    CONVERGED_MAX_MS,
-    () => !operator.isRunning,
-  )
+  await until('the end of an operator that lost its lease', () => !operator.isRunning, {
+    withinMs: CONVERGED_MAX_MS,
+  })
   return accepted.map((call) => `written after waking: ${labelOf(call)}`)
 }
 
@@ -247,18 +246,26 @@ async function roll({ cluster, namespace }: Fixture, demo: TestnetHandle): Promi
   await demo.apply({ image: NEW_IMAGE })
   // Pod by pod: a slow machine stretches a rollout, and only one that stands is a failure.
   for (let count = 1; count <= 8; count++)
-    await waitUntil(`the new image on ${count} of 8 pods`, CONVERGED_MAX_MS, async () => {
-      const images = await demo.images()
-      return images.filter((image) => image === NEW_IMAGE).length >= count
-    })
+    await until(
+      `the new image on ${count} of 8 pods`,
+      async () => {
+        const images = await demo.images()
+        return images.filter((image) => image === NEW_IMAGE).length >= count
+      },
+      { withinMs: CONVERGED_MAX_MS },
+    )
   await demo.becomes('Progressing', 'False', CONVERGED_MAX_MS)
   await demo.becomes('Ready', 'True', CONVERGED_MAX_MS)
   const path = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`
-  await waitUntil('budgets that let somebody go again', CONVERGED_MAX_MS, async () => {
-    const items = await cluster.api.list<Budget>(path)
-    const ours = items.filter(({ metadata }) => metadata.name.startsWith('demo-'))
-    return ours.length === 2 && ours.every(({ status }) => (status?.disruptionsAllowed ?? 0) > 0)
-  })
+  await until(
+    'budgets that let somebody go again',
+    async () => {
+      const items = await cluster.api.list<Budget>(path)
+      const ours = items.filter(({ metadata }) => metadata.name.startsWith('demo-'))
+      return ours.length === 2 && ours.every(({ status }) => (status?.disruptionsAllowed ?? 0) > 0)
+    },
+    { withinMs: CONVERGED_MAX_MS },
+  )
 }
 
 interface Budget {
@@ -269,20 +276,23 @@ interface Budget {
 /** A second generation, which has one more shard, takes the place of the first. */
 async function reshard(fixture: Fixture, demo: TestnetHandle): Promise<void> {
   await demo.apply({ shards: 3, reshard: 'Recreate' })
-  await waitUntil('the second generation alone', CONVERGED_MAX_MS, async () => {
-    const names = await demo.shards()
-    return names.length === 3 && names.every((name) => name.startsWith('demo-g2-'))
-  })
+  await until(
+    'the second generation alone',
+    async () => {
+      const names = await demo.shards()
+      return names.length === 3 && names.every((name) => name.startsWith('demo-g2-'))
+    },
+    { withinMs: CONVERGED_MAX_MS },
+  )
   await demo.becomes('Progressing', 'False', CONVERGED_MAX_MS)
   await demo.becomes('Ready', 'True', CONVERGED_MAX_MS)
   const left = async (kind: string): Promise<readonly string[]> =>
     (await namesOf(fixture, kind)).filter((name) => name.includes('demo-g1'))
   for (const kind of ['persistentvolumeclaims', 'pods', 'configmaps', 'secrets'])
-    await waitUntil(
+    await until(
       `the end of the ${kind} of the first generation`,
-      CONVERGED_MAX_MS,
       async () => (await left(kind)).length === 0,
-      async () => (await left(kind)).join(),
+      { withinMs: CONVERGED_MAX_MS, explain: async () => (await left(kind)).join() },
     )
 }
 
@@ -301,16 +311,17 @@ async function leftOver(fixture: Fixture, bare: Snapshot): Promise<readonly stri
     const lists = [namesOf(fixture, 'pods'), namesOf(fixture, 'persistentvolumeclaims')]
     return (await Promise.all(lists)).flat().filter((name) => name.includes('demo-'))
   }
-  await waitUntil(
-    'the end of all pods and disks',
-    CONVERGED_MAX_MS,
-    async () => (await names()).length === 0,
-    async () => (await names()).join(),
-  )
-  const until = performance.now() + CONVERGED_MAX_MS
-  for (;;) {
-    const left = differences(bare, await fixture.contents.read())
-    if (left.length === 0 || performance.now() > until) return left
-    await delay(LEFT_EVERY_MS)
-  }
+  await until('the end of all pods and disks', async () => (await names()).length === 0, {
+    withinMs: CONVERGED_MAX_MS,
+    explain: async () => (await names()).join(),
+  })
+  let left: readonly string[] = []
+  const isBare = async () => (left = differences(bare, await fixture.contents.read())).length === 0
+  await until('a bare cluster', isBare, {
+    withinMs: CONVERGED_MAX_MS,
+    everyMs: LEFT_EVERY_MS,
+  }).catch((error: unknown) => {
+    if (!(error instanceof StuckError)) throw error
+  })
+  return left
 }

@@ -2,10 +2,10 @@ import { isRunning } from '@shardnet/operator/process-identity'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { until } from '@shardnet/node/until'
 import { kubeconfigText } from '../cluster/api/kubeconfig.ts'
 import type { ApiAccess } from '../cluster/api/api-client.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 import { RELEASE } from './install.ts'
 
 /**
@@ -96,7 +96,7 @@ export class OperatorProcess {
   /** At once, wherever it is; resolves when it is gone. */
   async kill(): Promise<void> {
     this.signal('SIGKILL')
-    await waitUntil(`the end of ${this.name}`, START_MAX_MS, () => !this.isRunning)
+    await until(`the end of ${this.name}`, () => !this.isRunning, { withinMs: START_MAX_MS })
   }
 
   log(): Promise<string> {

@@ -1,5 +1,5 @@
+import { until } from '@shardnet/node/until'
 import type { ApiAnswer, ApiClient } from '../cluster/api/api-client.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 
 /** One Testnet, by the API. */
 export class TestnetHandle {
@@ -58,27 +58,25 @@ export class TestnetHandle {
   ): Promise<ConditionSeen> {
     let seen: TestnetSeen | null = null
     let found: ConditionSeen | undefined
-    await waitUntil(
+    await until(
       `${type}=${status} of ${this.name}`,
-      maxMs,
       async () => {
         seen = (await this.read()).body as TestnetSeen
         found = seen.status?.conditions?.find((condition) => condition.type === type)
         const isNew = found?.observedGeneration === seen.metadata?.generation
         return isNew && found?.status === status && found.reason === (reason ?? found.reason)
       },
-      () => JSON.stringify(seen?.status?.conditions ?? seen),
+      { withinMs: maxMs, explain: () => JSON.stringify(seen?.status?.conditions ?? seen) },
     )
     return found as ConditionSeen
   }
 
   async isGone(maxMs: number): Promise<void> {
     let answer: ApiAnswer | null = null
-    await waitUntil(
+    await until(
       `the end of ${this.name}`,
-      maxMs,
       async () => (answer = await this.read()).status === 404,
-      () => JSON.stringify(answer?.body),
+      { withinMs: maxMs, explain: () => JSON.stringify(answer?.body) },
     )
   }
 }

@@ -6,9 +6,9 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text as textOf } from 'node:stream/consumers'
+import { until } from '@shardnet/node/until'
 import { mustCapture } from '../cluster/process/capture.ts'
 import type { Processes } from '../cluster/process/processes.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 
 /** The logins that follow from the tokens of `infra/test/recorded-outputs.ts`. */
 export const LOGINS = {
@@ -104,10 +104,14 @@ export class CloudRegistry {
     await writeFile(this.#file('config'), JSON.stringify(settings))
     const name = `registry-${this.#cloud}`
     this.#processes.start(name, ['docker-registry', 'serve', this.#file('config')])
-    await waitUntil(name, 60_000, async () => {
-      await this.#processes.mustRun(name)
-      return existsSync(this.#file('socket'))
-    })
+    await until(
+      name,
+      async () => {
+        await this.#processes.mustRun(name)
+        return existsSync(this.#file('socket'))
+      },
+      { withinMs: 60_000 },
+    )
   }
 
   async #serve(ask: IncomingMessage, answer: ServerResponse, caller: Caller): Promise<void> {

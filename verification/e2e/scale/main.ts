@@ -3,6 +3,7 @@ import { NOTHING_OBSERVED, planTestnet } from '@shardnet/operator/plan'
 import { CommanderError } from 'commander'
 import { writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
+import { StuckError } from '@shardnet/node/until'
 import { E2eError } from '../cluster/e2e-error.ts'
 import { type ScaleOptions, parseOptions } from './options.ts'
 import { type Layout, layouts } from './layout.ts'
@@ -111,7 +112,7 @@ try {
   process.exitCode = await main()
 } catch (error) {
   if (error instanceof CommanderError) process.exitCode = error.exitCode && 2
-  else if (error instanceof E2eError) {
+  else if (error instanceof E2eError || error instanceof StuckError) {
     say(error.message)
     process.exitCode = 3
   } else throw error

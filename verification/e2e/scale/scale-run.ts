@@ -3,11 +3,11 @@ import { findFreePorts } from '@shardnet/operator/ports'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@shardnet/node/until'
 import { kubeconfigText } from '../cluster/api/kubeconfig.ts'
 import type { ApiClient } from '../cluster/api/api-client.ts'
 import { type Cluster, startCluster } from '../cluster/cluster.ts'
 import { E2eError } from '../cluster/e2e-error.ts'
-import { waitUntil } from '../cluster/process/wait-until.ts'
 import { buildApplicationTree } from '../image/application-tree.ts'
 import { install, NAMESPACE, operatorToken, RELEASE } from '../operator/install.ts'
 import { OperatorProcess } from '../operator/operator-process.ts'
@@ -224,7 +224,9 @@ async function startOperators(
     })
     const pid = cluster.processes.identityOf(operator.name)?.pid ?? 0
     const base = `http://127.0.0.1:${port}`
-    await waitUntil(`${operator.name} to be ready`, 60_000, () => answers(`${base}/readyz`))
+    await until(`${operator.name} to be ready`, () => answers(`${base}/readyz`), {
+      withinMs: 60_000,
+    })
     watched.push({ pid, metrics: `${base}/metrics` })
   }
   return watched

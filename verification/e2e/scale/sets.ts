@@ -1,6 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@shardnet/node/until'
 import type { ApiClient } from '../cluster/api/api-client.ts'
-import { E2eError } from '../cluster/e2e-error.ts'
 import { NAMESPACE } from '../operator/install.ts'
 
 const SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets`
@@ -47,24 +46,30 @@ export async function podTimes(
   let firstSetSeconds = 0
   let createdSeconds = 0
   let saidMs = startMs
-  for (;;) {
+  let created = 0
+  const poll = async () => {
     const sets = (await Promise.all(apis.map(setsOf))).flat()
-    const created = sets.reduce((sum, { status }) => sum + (status?.replicas ?? 0), 0)
+    created = sets.reduce((sum, { status }) => sum + (status?.replicas ?? 0), 0)
     if (firstSetSeconds === 0 && sets.length > 0) firstSetSeconds = seconds()
     if (createdSeconds === 0 && created >= pods) createdSeconds = seconds()
     const isCreated = createdSeconds > 0
     if (isCreated && (await Promise.all(apis.map(hasNothingToSchedule))).every(Boolean)) {
       return { firstSetSeconds, createdSeconds, scheduledSeconds: seconds() }
     }
-    if (performance.now() - startMs > maxMs)
-      throw new E2eError(`${created} of ${pods} pods were created within ${maxMs / 1_000} s`)
     if (performance.now() - saidMs > SAY_EVERY_MS) {
       saidMs = performance.now()
       const ready = sets.reduce((sum, { status }) => sum + (status?.readyReplicas ?? 0), 0)
       say(`${Math.round(seconds())} s: ${sets.length} sets, ${created} pods, ${ready} ready`)
     }
-    await delay(POLL_EVERY_MS, undefined, { signal })
+    return null
   }
+  const explain = () => `${created} were created`
+  return until(`${pods} scheduled pods`, poll, {
+    withinMs: maxMs,
+    everyMs: POLL_EVERY_MS,
+    explain,
+    signal,
+  })
 }
 
 async function hasNothingToSchedule(api: ApiClient): Promise<boolean> {

@@ -6,9 +6,9 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { must } from '@shardnet/protocol/primitives'
+import { until } from '@shardnet/node/until'
 import { BenchError } from '../bench-error.ts'
 import { benchHome } from '../bench-testnet.ts'
 import { parseStatus } from './cometbft-answers.ts'
@@ -171,9 +171,8 @@ async function failureOf({ child, closed }: RunningNode): Promise<never> {
 
 /** Waits until a node has a block; resolves with when it was seen to answer. */
 async function firstBlockAt(address: string, signal: AbortSignal) {
-  const deadlineMs = performance.now() + START_MS_MAX
   let answeredMs: number | null = null
-  while (performance.now() < deadlineMs) {
+  const poll = async () => {
     // It does not listen at first.
     const answer = await post(address, callOf('status'), signal).catch(() => null)
     const status = answer === null ? null : parseStatus(answer)
@@ -182,7 +181,11 @@ async function firstBlockAt(address: string, signal: AbortSignal) {
       answeredMs ??= nowMs
       if (status.height > 0) return { answeredMs, blockMs: nowMs }
     }
-    await delay(POLL_EVERY_MS, undefined, { signal })
+    return null
   }
-  throw new BenchError(`CometBFT made no block within ${START_MS_MAX / 1_000} s`)
+  return until('a block of CometBFT', poll, {
+    withinMs: START_MS_MAX,
+    everyMs: POLL_EVERY_MS,
+    signal,
+  })
 }

@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { evmAddressOf } from '@shardnet/load-generator/bench'
+import { until } from '@shardnet/node/until'
 import { BenchError } from '../bench-error.ts'
 import { toolFolder } from './tools.ts'
 
@@ -77,8 +77,8 @@ export class EvmNode implements Disposable {
       gasPrice,
       value: `0x${wei.toString(16)}`,
     })
-    while ((await this.call('eth_getBalance', address, 'latest')) === '0x0')
-      await delay(POLL_EVERY_MS)
+    const balance = () => this.call('eth_getBalance', address, 'latest')
+    await until('funds', balance, { holds: (seen) => seen !== '0x0', everyMs: POLL_EVERY_MS })
     return { key, address }
   }
 

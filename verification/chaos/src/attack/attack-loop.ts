@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { StuckError, until } from '@shardnet/node/until'
 import { HalfCore } from './half-core.ts'
 
 /** An attacker's report of its own activity. */
@@ -48,12 +49,14 @@ export async function untilAllTried(
   waitMsMax: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const deadlineMs = performance.now() + waitMsMax
-  while (performance.now() < deadlineMs) {
+  const hasTriedAll = () => {
     const latest = reportOf(folder)
-    if (latest !== null && untriedOf(latest).length === 0) return
-    await delay(POLL_EVERY_MS, undefined, { signal })
+    return latest !== null && untriedOf(latest).length === 0
   }
+  const options = { withinMs: waitMsMax, everyMs: POLL_EVERY_MS, signal }
+  await until('every kind of attack', hasTriedAll, options).catch((error: unknown) => {
+    if (!(error instanceof StuckError)) throw error
+  })
 }
 
 /**
@@ -65,7 +68,10 @@ export async function runAttackLoop(
   prepare: (order: string) => Promise<ReadonlyMap<string, AttackAction>>,
 ): Promise<void> {
   const triggerFile = triggerFileOf(folder)
-  while (!existsSync(triggerFile)) await delay(POLL_EVERY_MS)
+  await until('the trigger', () => existsSync(triggerFile), {
+    withinMs: Infinity,
+    everyMs: POLL_EVERY_MS,
+  })
   const actions = await prepare(readFileSync(triggerFile, 'utf8'))
   const half = new HalfCore()
   const done = new Map([...actions.keys()].map((name) => [name, 0]))

@@ -3,11 +3,11 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { until } from '@shardnet/node/until'
 import { ApiClient, type ApiAccess } from '../api/api-client.ts'
 import { kubeconfigText } from '../api/kubeconfig.ts'
 import { kubernetesTools } from '../build/tool-set.ts'
 import type { Processes } from '../process/processes.ts'
-import { waitUntil } from '../process/wait-until.ts'
 import {
   API_ADDRESS_FOR_NODES,
   apiServerFlags,
@@ -81,19 +81,27 @@ export class ControlPlane {
   /** Resolves once the API server says that it is ready and pods can be made in `default`. */
   async ready(): Promise<void> {
     await this.answers()
-    await waitUntil('the default service account', START_MAX_MS, async () => {
-      await this.#mustRun(PROGRAMS)
-      const path = '/api/v1/namespaces/default/serviceaccounts/default'
-      return (await askOrNull(this.api, path)) === 200
-    })
+    await until(
+      'the default service account',
+      async () => {
+        await this.#mustRun(PROGRAMS)
+        const path = '/api/v1/namespaces/default/serviceaccounts/default'
+        return (await askOrNull(this.api, path)) === 200
+      },
+      { withinMs: START_MAX_MS },
+    )
   }
 
   /** Resolves once the API server says that it is ready. */
   async answers(): Promise<void> {
-    await waitUntil('the API server', START_MAX_MS, async () => {
-      await this.#mustRun(['etcd', 'kube-apiserver'])
-      return (await askOrNull(this.api, '/readyz')) === 200
-    })
+    await until(
+      'the API server',
+      async () => {
+        await this.#mustRun(['etcd', 'kube-apiserver'])
+        return (await askOrNull(this.api, '/readyz')) === 200
+      },
+      { withinMs: START_MAX_MS },
+    )
   }
 
   async #mustRun(programs: readonly Program[]): Promise<void> {
@@ -146,10 +154,14 @@ export async function startControlPlane(options: ControlPlaneOptions): Promise<C
   }
   // The API server signs a certificate for itself as it starts; who signed it is in the same file.
   const certificate = join(files.certificates, 'apiserver.crt')
-  await waitUntil('a certificate of the API server', START_MAX_MS, async () => {
-    await processes.mustRun('kube-apiserver')
-    return existsSync(certificate) && existsSync(join(files.certificates, 'apiserver.key'))
-  })
+  await until(
+    'a certificate of the API server',
+    async () => {
+      await processes.mustRun('kube-apiserver')
+      return existsSync(certificate) && existsSync(join(files.certificates, 'apiserver.key'))
+    },
+    { withinMs: START_MAX_MS },
+  )
   const access: ApiAccess = {
     url: `https://127.0.0.1:${api}`,
     certificateAuthority: await readFile(certificate, 'utf8'),

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { until } from '@shardnet/node/until'
 import type { ApiClient } from '../api/api-client.ts'
 import { isReady, type WithConditions } from '../api/readiness.ts'
 import type { ControlPlane } from '../control-plane/control-plane.ts'
 import { runtimeVariables } from '../control-plane/flags.ts'
 import type { Processes } from '../process/processes.ts'
-import { waitUntil } from '../process/wait-until.ts'
 
 export interface FakeNodes {
   readonly count: number
@@ -91,15 +91,14 @@ export async function addFakeNodes(
   }
   await Promise.all(Array.from({ length: AT_ONCE }, worker))
   let ready = 0
-  await waitUntil(
+  await until(
     `${count} fake nodes`,
-    READY_MAX_MS,
     async () => {
       const nodes = await api.list<WithConditions>('/api/v1/nodes?resourceVersion=0')
       ready = nodes.filter(isReady).length
       return ready >= count
     },
-    () => `${ready} are ready`,
+    { withinMs: READY_MAX_MS, explain: () => `${ready} are ready` },
   )
 }
 

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { until } from '@shardnet/node/until'
 import { kubeconfigText } from '../api/kubeconfig.ts'
 import { storageClassPath } from '../api/paths.ts'
 import { isReady, type WithConditions } from '../api/readiness.ts'
 import type { ControlPlane } from '../control-plane/control-plane.ts'
 import { mustCapture } from '../process/capture.ts'
 import type { Processes } from '../process/processes.ts'
-import { waitUntil } from '../process/wait-until.ts'
 import { LAN_ADDRESS, lanNames, type RealNode, realNodesOf } from './addresses.ts'
 import { cniConfiguration } from './cni.ts'
 import { killControlGroup, makeControlGroup } from './control-groups.ts'
@@ -155,11 +155,15 @@ export class RealNodes {
       void this.#processes.start(`${name}-${node.name}`, command, inside)
     start('containerd', ['containerd', '--config', file('containerd.toml')])
     // A kubelet that finds no runtime ends at once, and nothing here would start it again.
-    await waitUntil(`containerd of ${node.name}`, START_MAX_MS, async () => {
-      await this.#processes.mustRun(`containerd-${node.name}`)
-      const log = await readFile(this.#processes.logOf(`containerd-${node.name}`), 'utf8')
-      return log.includes(RUNTIME_READY) && isAnswering(containerdSocket(node))
-    })
+    await until(
+      `containerd of ${node.name}`,
+      async () => {
+        await this.#processes.mustRun(`containerd-${node.name}`)
+        const log = await readFile(this.#processes.logOf(`containerd-${node.name}`), 'utf8')
+        return log.includes(RUNTIME_READY) && isAnswering(containerdSocket(node))
+      },
+      { withinMs: START_MAX_MS },
+    )
     start('kubelet', [
       join(tools, 'kubelet'),
       `--config=${file('kubelet.yaml')}`,
@@ -175,12 +179,16 @@ export class RealNodes {
   }
 
   async #ready(name: string, { api }: ControlPlane): Promise<void> {
-    await waitUntil(`node ${name}`, START_MAX_MS, async () => {
-      await this.#processes.mustRun(`kubelet-${name}`)
-      await this.#processes.mustRun(`kube-proxy-${name}`)
-      const { status, body } = await api.ask({ path: `/api/v1/nodes/${name}` })
-      return status === 200 && isReady(body as WithConditions)
-    })
+    await until(
+      `node ${name}`,
+      async () => {
+        await this.#processes.mustRun(`kubelet-${name}`)
+        await this.#processes.mustRun(`kube-proxy-${name}`)
+        const { status, body } = await api.ask({ path: `/api/v1/nodes/${name}` })
+        return status === 200 && isReady(body as WithConditions)
+      },
+      { withinMs: START_MAX_MS },
+    )
   }
 
   /**

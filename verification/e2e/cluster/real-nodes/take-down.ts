@@ -1,8 +1,8 @@
 import { endProcesses, identityOf } from '@shardnet/operator/process-identity'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { until } from '@shardnet/node/until'
 import { capture } from '../process/capture.ts'
-import { waitUntil } from '../process/wait-until.ts'
 import { killControlGroup, removeControlGroup } from './control-groups.ts'
 
 const END_MAX_MS = 20_000
@@ -29,7 +29,9 @@ export async function takeDownNodes(folder: string): Promise<void> {
   await endProcesses(await shimsOf(folder), 1_000)
   for (const group of groups) {
     await killControlGroup(group)
-    await waitUntil(`the end of the pods of ${group}`, END_MAX_MS, () => removeControlGroup(group))
+    await until(`the end of the pods of ${group}`, () => removeControlGroup(group), {
+      withinMs: END_MAX_MS,
+    })
   }
   await unmountBelow(folder)
   for (const namespace of namespaces) await capture('ip', ['netns', 'delete', namespace])

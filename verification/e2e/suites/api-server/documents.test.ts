@@ -7,9 +7,9 @@ import {
 } from '@shardnet/operator/crd'
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import type { ApiAnswer } from '../../cluster/api/api-client.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { startWithoutNodes, suiteCluster } from '../../operator/suite-cluster.ts'
 
 const NAMESPACE = 'documents'
@@ -76,14 +76,13 @@ describe('the API server, with the chart of CRDs', () => {
     // The API server publishes what `explain` reads a moment after the kind is established, and
     // says nothing when it has.
     let explained = { code: null as number | null, text: '' }
-    await waitUntil(
+    await until(
       'the description of kinds',
-      EXPLAINED_MAX_MS,
       async () => {
         explained = await cluster.run('kubectl', ['explain', 'testnet.spec.shards'])
         return explained.code === 0
       },
-      () => explained.text,
+      { withinMs: EXPLAINED_MAX_MS, explain: () => explained.text },
     )
     assert.match(explained.text, /FIELD: shards <integer>/)
     assert.match(explained.text, /DESCRIPTION:\s+\S+/)
@@ -98,7 +97,7 @@ describe('the API server, with the chart of CRDs', () => {
     }
     // A controller adds the rights of the kinds to Kubernetes' own roles.
     const isAllowed = async () => (await may('create', 'testnets.shardnet.dev')) === 'yes'
-    await waitUntil('the right to create testnets', RIGHTS_MAX_MS, isAllowed)
+    await until('the right to create testnets', isAllowed, { withinMs: RIGHTS_MAX_MS })
     assert.equal(await may('patch', 'testnets.shardnet.dev', '--subresource=scale'), 'yes')
     assert.equal(await may('get', 'clusters.shardnet.dev'), 'yes')
     assert.equal(await may('create', 'clusters.shardnet.dev'), 'no')

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { kubeconfigText } from '../../cluster/api/kubeconfig.ts'
 import { ApiProxy } from '../../cluster/api-proxy/api-proxy.ts'
 import { type Cluster, startCluster } from '../../cluster/cluster.ts'
 import { capture } from '../../cluster/process/capture.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { dryRun } from '../../operator/dry-run.ts'
 import { FaultHandle } from '../../operator/faults.ts'
 import { installKinds, installOperator, operatorToken } from '../../operator/install.ts'
@@ -169,10 +169,14 @@ describe('a testnet over two member clusters', () => {
     const before = await uids()
     assert.equal(before.length, names.length)
     await east.mustRun('kubectl', ['delete', ...names, '--namespace', NAMESPACE])
-    await waitUntil('all of it again', MAX_MS, async () => {
-      const now = await uids()
-      return now.length === names.length && now.every((uid) => !before.includes(uid))
-    })
+    await until(
+      'all of it again',
+      async () => {
+        const now = await uids()
+        return now.length === names.length && now.every((uid) => !before.includes(uid))
+      },
+      { withinMs: MAX_MS },
+    )
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
@@ -223,7 +227,9 @@ describe('a testnet over two member clusters', () => {
       }
       return status.conditions.find(({ type }) => type === 'Ready')?.status
     }
-    await waitUntil('a word about the cluster', MAX_MS, async () => (await ready()) === 'False')
+    await until('a word about the cluster', async () => (await ready()) === 'False', {
+      withinMs: MAX_MS,
+    })
     const kill = new FaultHandle(hub, NAMESPACE, 'meanwhile')
     await kill.create({ action: 'kill', selector: { validators: [3] } })
     await kill.says(
@@ -231,7 +237,7 @@ describe('a testnet over two member clusters', () => {
     )
     west.interference = {}
     await kill.says(/^Undone: Killed .* validator 3 of shard 1 in east, west\.$/)
-    await waitUntil('the cluster again', MAX_MS, async () => (await ready()) === 'True')
+    await until('the cluster again', async () => (await ready()) === 'True', { withinMs: MAX_MS })
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
@@ -267,9 +273,9 @@ describe('a testnet over two member clusters', () => {
       return cluster.mustRun('kubectl', words)
     }
     const has = (cluster: Cluster, object: string, path: string, pattern: RegExp) =>
-      waitUntil(`${path} of ${object}`, MAX_MS, async () =>
-        pattern.test(await read(cluster, object, path)),
-      )
+      until(`${path} of ${object}`, async () => pattern.test(await read(cluster, object, path)), {
+        withinMs: MAX_MS,
+      })
     // Fake nodes run no validators, so the test says what a member would have heard from them.
     const report = (cluster: Cluster, object: string, status: object): Promise<string> => {
       const words = ['patch', object, '-n', NAMESPACE, '--subresource=status', '--type=merge']
@@ -304,7 +310,7 @@ describe('a testnet over two member clusters', () => {
     const leftIn = async (cluster: Cluster) =>
       (await cluster.mustRun('kubectl', ['get', 'shards,configmaps,networkpolicies', ...ours])) !==
       ''
-    await waitUntil('nothing in east', MAX_MS, async () => !(await leftIn(east)))
+    await until('nothing in east', async () => !(await leftIn(east)), { withinMs: MAX_MS })
     await demo.remove()
     await demo.isGone(MAX_MS)
     for (const cluster of [west, north]) assert.ok(!(await leftIn(cluster)), cluster.name)
@@ -346,12 +352,18 @@ describe('a testnet over two member clusters', () => {
       assert.equal(await budgetInWest(), '0')
       const image = 'localhost/shardnet:2'
       await demo.apply({ ...spread, image })
-      await waitUntil('the new image on every pod', MAX_MS, async () => {
-        const parts = members.map(({ api }) => new TestnetHandle(api, NAMESPACE, 'demo').images())
-        const images = (await Promise.all(parts)).flat()
-        return images.length === 4 && images.every((each) => each === image)
+      await until(
+        'the new image on every pod',
+        async () => {
+          const parts = members.map(({ api }) => new TestnetHandle(api, NAMESPACE, 'demo').images())
+          const images = (await Promise.all(parts)).flat()
+          return images.length === 4 && images.every((each) => each === image)
+        },
+        { withinMs: MAX_MS },
+      )
+      await until('the budget as it was', async () => (await budgetInWest()) === '0', {
+        withinMs: MAX_MS,
       })
-      await waitUntil('the budget as it was', MAX_MS, async () => (await budgetInWest()) === '0')
       await demo.becomes('Ready', 'True', MAX_MS)
     })
 
@@ -360,7 +372,9 @@ describe('a testnet over two member clusters', () => {
       const flags = ['--ignore-daemonsets', '--delete-emptydir-data', '--force']
       await inWest('drain', node, ...flags, `--timeout=${MAX_MS}ms`)
       await inWest('uncordon', node)
-      await waitUntil('the budget as it was', MAX_MS, async () => (await budgetInWest()) === '0')
+      await until('the budget as it was', async () => (await budgetInWest()) === '0', {
+        withinMs: MAX_MS,
+      })
     })
   })
 })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { isWrite, labelOf } from '../../cluster/api-proxy/api-call.ts'
 import { ApiProxy } from '../../cluster/api-proxy/api-proxy.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { OperatorProcess } from '../../operator/operator-process.ts'
 import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
@@ -40,8 +40,13 @@ describe('two operators, of which one holds the lease', () => {
   })
 
   test('only the holder writes', async () => {
-    await waitUntil('the copies of the other', MAX_MS, () =>
-      fixture.proxy.calls.some(({ verb, resource }) => verb === 'watch' && resource === 'testnets'),
+    await until(
+      'the copies of the other',
+      () =>
+        fixture.proxy.calls.some(
+          ({ verb, resource }) => verb === 'watch' && resource === 'testnets',
+        ),
+      { withinMs: MAX_MS },
     )
     assert.deepEqual(fixture.proxy.calls.filter(isWrite).map(labelOf), [])
   })
@@ -50,11 +55,10 @@ describe('two operators, of which one holds the lease', () => {
     first.signal('SIGSTOP')
     // In the middle of work: the second one has to finish what the first one knows of.
     await demo.apply({ image: 'localhost/shardnet:2' })
-    await waitUntil(
+    await until(
       'the first write of the successor',
-      MAX_MS,
       () => fixture.proxy.calls.filter(isWrite).some(({ resource }) => resource === 'statefulsets'),
-      () => second.log(),
+      { withinMs: MAX_MS, explain: () => second.log() },
     )
     await demo.becomes('Ready', 'True', MAX_MS)
     firstProxy.forget()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, afterEach, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { type ApiCall, isWrite, labelOf } from '../../cluster/api-proxy/api-call.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import type { OperatorProcess } from '../../operator/operator-process.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { Fixture } from '../../operator/fixture.ts'
@@ -43,14 +43,13 @@ describe('a testnet on a cluster', () => {
   /** Waits until this is all that differs from the namespace as it was. */
   async function leaves(wanted: string): Promise<void> {
     let found: readonly string[] = []
-    await waitUntil(
+    await until(
       `only this: "${wanted}"`,
-      MAX_MS,
       async () => {
         found = differences(bare, await fixture.contents.read())
         return found.join() === wanted
       },
-      () => found.join('\n'),
+      { withinMs: MAX_MS, explain: () => found.join('\n') },
     )
   }
   afterEach(async (context) => {
@@ -115,26 +114,34 @@ describe('a testnet on a cluster', () => {
       '-p',
       '{"spec":{"maxUnavailable":3}}',
     )
-    await waitUntil('the service', MAX_MS, async () => {
-      const { code } = await fixture.cluster.run('kubectl', [
-        '-n',
-        fixture.namespace,
-        'get',
-        'service',
-        'demo-g1-shard-0',
-      ])
-      return code === 0
-    })
-    await waitUntil('the budget', MAX_MS, async () => {
-      const output = await kubectl(
-        'get',
-        'pdb',
-        'demo-g1-shard-1',
-        '-o',
-        'jsonpath={.spec.maxUnavailable}',
-      )
-      return output === '1'
-    })
+    await until(
+      'the service',
+      async () => {
+        const { code } = await fixture.cluster.run('kubectl', [
+          '-n',
+          fixture.namespace,
+          'get',
+          'service',
+          'demo-g1-shard-0',
+        ])
+        return code === 0
+      },
+      { withinMs: MAX_MS },
+    )
+    await until(
+      'the budget',
+      async () => {
+        const output = await kubectl(
+          'get',
+          'pdb',
+          'demo-g1-shard-1',
+          '-o',
+          'jsonpath={.spec.maxUnavailable}',
+        )
+        return output === '1'
+      },
+      { withinMs: MAX_MS },
+    )
   })
 
   test('gets keys back that somebody deletes, and no activation with them', async () => {
@@ -148,7 +155,9 @@ describe('a testnet on a cluster', () => {
     const activations = 'jsonpath={.data.activations}'
     const words = ['get', 'secret', 'demo-g1-shard-0-keys', '--ignore-not-found', '-o', activations]
     const closed = Buffer.from('closed').toString('base64')
-    await waitUntil('closed activations', MAX_MS, async () => (await kubectl(...words)) === closed)
+    await until('closed activations', async () => (await kubectl(...words)) === closed, {
+      withinMs: MAX_MS,
+    })
     await kubectl('delete', 'quota', 'full')
     await demo.becomes('Ready', 'True', MAX_MS)
     assert.equal(await kubectl(...words), closed)
@@ -156,14 +165,13 @@ describe('a testnet on a cluster', () => {
 
   test('gets a new image a few validators at a time', { skip: NO_NEXT_IMAGE }, async () => {
     await demo.apply({ image: NEXT_IMAGE })
-    await waitUntil(
+    await until(
       'the new image on every pod',
-      MAX_MS,
       async () => {
         const images = await demo.images()
         return images.length === 8 && images.every((image) => image === NEXT_IMAGE)
       },
-      () => kubectl('get', 'pods', '-o', 'wide'),
+      { withinMs: MAX_MS, explain: () => kubectl('get', 'pods', '-o', 'wide') },
     )
     await demo.becomes('Ready', 'True', MAX_MS)
   })
@@ -185,10 +193,14 @@ describe('a testnet on a cluster', () => {
     )
     const failed = ['get', 'events', '--field-selector=reason=FailedRescale', '-o', 'yaml']
     let said = ''
-    await waitUntil('why it may not', MAX_MS, async () => {
-      said = await kubectl(...failed)
-      return said.includes('FailedRescale')
-    })
+    await until(
+      'why it may not',
+      async () => {
+        said = await kubectl(...failed)
+        return said.includes('FailedRescale')
+      },
+      { withinMs: MAX_MS },
+    )
     assert.match(said.replaceAll(/\s+/g, ' '), /spec\.reshard is Never: set it to Live/)
     assert.deepEqual(await demo.shards(), before)
     await kubectl('delete', 'hpa', 'demo')
@@ -226,14 +238,13 @@ describe('a testnet on a cluster', () => {
     const consent = '{"spec":{"reshard":"Recreate"}}'
     await kubectl('patch', 'tn/demo', '--type=merge', '--patch', consent)
     assert.match(await kubectl('scale', 'tn/demo', '--replicas=3'), /scaled/)
-    await waitUntil(
+    await until(
       'three shards of the second generation',
-      MAX_MS,
       async () => {
         const names = await demo.shards()
         return names.length === 3 && names.every((name) => name.includes('demo-g2-shard-'))
       },
-      () => kubectl('get', 'shards,tn', '-o', 'wide'),
+      { withinMs: MAX_MS, explain: () => kubectl('get', 'shards,tn', '-o', 'wide') },
     )
     await demo.becomes('Ready', 'True', MAX_MS)
   })
@@ -246,10 +257,14 @@ describe('a testnet on a cluster', () => {
   test('is taken down when its time to live is over, and says so', async () => {
     const brief = new TestnetHandle(fixture.cluster.api, fixture.namespace, 'brief')
     await brief.apply({ ttl: '10s' })
-    await waitUntil('the end', MAX_MS, async () => {
-      const { reason } = await brief.becomes('Ready', 'False', MAX_MS)
-      return reason === 'TakenDown'
-    })
+    await until(
+      'the end',
+      async () => {
+        const { reason } = await brief.becomes('Ready', 'False', MAX_MS)
+        return reason === 'TakenDown'
+      },
+      { withinMs: MAX_MS },
+    )
     // With its root, which remembers what its validators signed, and the Service that clients know:
     // the Testnet may be given more time.
     await leaves('left: Secret brief-root,left: Service brief,left: Testnet brief')
@@ -261,9 +276,13 @@ describe('a testnet on a cluster', () => {
 
 /** Resolves when nothing but leases was written for some seconds. */
 async function quiet({ proxy }: Fixture): Promise<void> {
-  await waitUntil('a steady operator', MAX_MS, async () => {
-    proxy.forget()
-    await new Promise((resolve) => setTimeout(resolve, 5_000))
-    return proxy.calls.filter(isWrite).every(({ resource }) => resource === 'leases')
-  })
+  await until(
+    'a steady operator',
+    async () => {
+      proxy.forget()
+      await new Promise((resolve) => setTimeout(resolve, 5_000))
+      return proxy.calls.filter(isWrite).every(({ resource }) => resource === 'leases')
+    },
+    { withinMs: MAX_MS },
+  )
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { caseChoice, countOf, inOrder } from '../../operator/case-choice.ts'
 import type { OperatorProcess } from '../../operator/operator-process.ts'
 import { Fixture } from '../../operator/fixture.ts'
@@ -64,20 +64,22 @@ describe('an operator that is killed while a fault and a load test run', () => {
     const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
     await apply(LOAD, 'LoadTest', { testnet: 'demo', arrivals })
     const jobs = new Set<string>()
-    await waitUntil('the end of both', MAX_MS, async () => {
-      const [fault, job] = await Promise.all([FAULT, JOB].map(read))
-      if (job?.metadata?.uid !== undefined) jobs.add(job.metadata.uid)
-      // Nobody can give the log of its pod, which is a fake one: that it ran is what counts.
-      return fault?.status?.state === 'Undone' && job?.status?.succeeded === 1
-    })
+    await until(
+      'the end of both',
+      async () => {
+        const [fault, job] = await Promise.all([FAULT, JOB].map(read))
+        if (job?.metadata?.uid !== undefined) jobs.add(job.metadata.uid)
+        // Nobody can give the log of its pod, which is a fake one: that it ran is what counts.
+        return fault?.status?.state === 'Undone' && job?.status?.succeeded === 1
+      },
+      { withinMs: MAX_MS },
+    )
     assert.equal(jobs.size, 1, 'one load')
     for (const path of [FAULT, LOAD]) await api.must({ method: 'DELETE', path })
     for (const path of [FAULT, LOAD, JOB])
-      await waitUntil(
-        `the end of ${path}`,
-        MAX_MS,
-        async () => (await api.ask({ path })).status === 404,
-      )
+      await until(`the end of ${path}`, async () => (await api.ask({ path })).status === 404, {
+        withinMs: MAX_MS,
+      })
   }
 
   async function runKilled(point: KillPoint): Promise<boolean> {

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core'
+import { until } from '@shardnet/node/until'
 import { BrowserTestnet } from '../../browser/browser-testnet.ts'
 import { chromiumProgram } from '../../browser/chromium.ts'
 import { type DrawnText, faintTexts } from '../../browser/contrast.ts'
@@ -57,17 +58,6 @@ const tile = (page: Page, name: string): Promise<string> =>
 
 const numberOf = (text: string): number => Number(text.replaceAll(',', ''))
 
-/** Asks until it holds; a page that never shows it fails with what it showed last. */
-async function until<T>(poll: () => Promise<T>, holds: (seen: T) => boolean): Promise<T> {
-  const endsAtMs = performance.now() + WAIT_MS_MAX
-  for (;;) {
-    const seen = await poll()
-    if (holds(seen)) return seen
-    assert.ok(performance.now() < endsAtMs, `still ${JSON.stringify(seen)}`)
-    await new Promise((resolve) => setTimeout(resolve, 100))
-  }
-}
-
 describe('the live page in a real browser', () => {
   test('shows a testnet under load, and asks nobody but its validator', async () => {
     const { page, complaints, asked } = await open()
@@ -75,20 +65,23 @@ describe('the live page in a real browser', () => {
     const height = (): Promise<number> => tile(page, 'Height').then(numberOf)
     const first = await height()
     const loading = testnet.load(['--rate=40', '--duration=40s', '--cross-shard=50%'])
-    await until(height, (seen) => seen > first + 2)
-    await until(
-      () => tile(page, 'Transactions a second').then(numberOf),
-      (rate) => rate > 0,
-    )
-    await until(
-      () => tile(page, 'From proposal to commit'),
-      (text) => text.endsWith('s'),
-    )
+    await until('a higher block', height, {
+      holds: (seen) => seen > first + 2,
+      withinMs: WAIT_MS_MAX,
+    })
+    await until('a rate', () => tile(page, 'Transactions a second').then(numberOf), {
+      holds: (rate) => rate > 0,
+      withinMs: WAIT_MS_MAX,
+    })
+    await until('a latency', () => tile(page, 'From proposal to commit'), {
+      holds: (text) => text.endsWith('s'),
+      withinMs: WAIT_MS_MAX,
+    })
     const bars = (): Promise<number> =>
       page.locator('#chart rect').evaluateAll((all) => {
         return all.filter((bar) => Number(bar.getAttribute('height')) > 0).length
       })
-    await until(bars, (seen) => seen > 0)
+    await until('bars in the chart', bars, { holds: (seen) => seen > 0, withinMs: WAIT_MS_MAX })
     assert.match((await page.locator('#chart').getAttribute('aria-label')) ?? '', /largest [\d,]+/)
 
     assert.equal(await tile(page, 'Peers connected'), '3 of 3')
@@ -98,10 +91,10 @@ describe('the live page in a real browser', () => {
       '● connected',
     ])
     const otherShard = page.locator('#shards tr:nth-child(2) td:nth-child(2)')
-    await until(
-      () => otherShard.innerText(),
-      (text) => numberOf(text) > 0,
-    )
+    await until('a height of the other shard', () => otherShard.innerText(), {
+      holds: (text) => numberOf(text) > 0,
+      withinMs: WAIT_MS_MAX,
+    })
     const ordered = page.locator('#transactions tr', { hasText: 'OK' })
     await ordered.first().waitFor()
     const blocks = await page.locator('#blocks tr').count()
@@ -164,10 +157,10 @@ describe('the live page in a real browser', () => {
     const before = asked.length
     await page.keyboard.press('p')
     await page.locator('#state', { hasText: 'ready' }).waitFor()
-    await until(
-      async () => asked.length,
-      (now) => now > before,
-    )
+    await until('another request', async () => asked.length, {
+      holds: (now) => now > before,
+      withinMs: WAIT_MS_MAX,
+    })
     await page.context().close()
   })
 
@@ -188,10 +181,10 @@ describe('the live page in a real browser', () => {
     await page.clock.fastForward(60_000)
     assert.equal(askedData(), before, 'a minute passes in the page, and it asks nothing')
     await setHidden(false)
-    await until(
-      async () => askedData(),
-      (now) => now > before,
-    )
+    await until('another request for data', async () => askedData(), {
+      holds: (now) => now > before,
+      withinMs: WAIT_MS_MAX,
+    })
     await page.context().close()
   })
 

@@ -9,8 +9,8 @@ import { test } from 'node:test'
 import { alertRuleFile, alerts } from '@shardnet/dashboards'
 import { findFreePorts, LOCAL_HOST } from '@shardnet/operator/ports'
 import { parse, stringify } from 'yaml'
+import { until } from '@shardnet/node/until'
 import { Processes } from '../../cluster/process/processes.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { type ChartObject, renderChart } from '../../monitoring/chart.ts'
 import { PrometheusClient } from '../../monitoring/prometheus-client.ts'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
@@ -92,10 +92,14 @@ test('the chart’s Prometheus pages through a real Alertmanager, and keeps its 
   const fromSeconds = Math.floor(Date.now() / 1_000)
   processes.start('prometheus', command)
 
-  await waitUntil('a page', MAX_MS, async () => {
-    await Promise.all(['prometheus', 'alertmanager'].map((name) => processes.mustRun(name)))
-    return requests.has('/page') && requests.has('/hosted/api/v2/alerts')
-  })
+  await until(
+    'a page',
+    async () => {
+      await Promise.all(['prometheus', 'alertmanager'].map((name) => processes.mustRun(name)))
+      return requests.has('/page') && requests.has('/hosted/api/v2/alerts')
+    },
+    { withinMs: MAX_MS },
+  )
   assert.partialDeepStrictEqual(JSON.parse(requests.get('/page')?.body ?? ''), {
     status: 'firing',
     commonLabels: { alertname: ALERT, severity: 'warning', cluster: 'hub' },
@@ -111,6 +115,6 @@ test('the chart’s Prometheus pages through a real Alertmanager, and keeps its 
   processes.signal('prometheus', 'SIGKILL')
   await processes.stop('prometheus')
   processes.start('prometheus', command)
-  await waitUntil('Prometheus', MAX_MS, () => prometheus.isReady())
+  await until('Prometheus', () => prometheus.isReady(), { withinMs: MAX_MS })
   assert.deepEqual(await history(), before)
 })

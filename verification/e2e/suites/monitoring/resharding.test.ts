@@ -18,17 +18,18 @@ test('the Prometheus of `up --monitor` follows a resharding under load', async (
   })
   const prometheus = testnet.ofPeople
   const load = testnet.load('--rate=20', '--duration=10m')
-  const until = (expression: string) => load.during(prometheus.untilSeries(expression, MAX_MS))
-  await until(`${SUPPLY} and ${COMMITTED} > 0`)
+  const untilSeries = (expression: string) =>
+    load.during(prometheus.untilSeries(expression, MAX_MS))
+  await untilSeries(`${SUPPLY} and ${COMMITTED} > 0`)
   const fromSeconds = Math.ceil(Date.now() / 1_000)
 
   await load.during(testnet.scale(2))
   const mark = boardQueries.find(({ where }) => where.endsWith('annotation New generations'))
-  await until(filledIn(mark ?? assert.fail('no annotation')).expression)
-  await until('count(shard:shardnet_committed:rate{generation="2"} > 0) == 2')
-  await until('count(shard:shardnet_supply:amount{generation="2"}) == 2')
-  await until(`testnet:shardnet_reported_supply:amount and ${SHARDS} == 2`)
-  await until('absent(up{generation="1"})')
+  await untilSeries(filledIn(mark ?? assert.fail('no annotation')).expression)
+  await untilSeries('count(shard:shardnet_committed:rate{generation="2"} > 0) == 2')
+  await untilSeries('count(shard:shardnet_supply:amount{generation="2"}) == 2')
+  await untilSeries(`testnet:shardnet_reported_supply:amount and ${SHARDS} == 2`)
+  await untilSeries('absent(up{generation="1"})')
 
   const span = { fromSeconds, toSeconds: Math.floor(Date.now() / 1_000) }
   /** The values of a series one after the other; it must have one in every second. */

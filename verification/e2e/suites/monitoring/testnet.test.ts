@@ -6,7 +6,7 @@ import { after, afterEach, before, describe, test } from 'node:test'
 import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { canMount, SmallDisks } from '@shardnet/chaos/small-disk'
 import { DEFAULT_PROTOCOL, diskReserveOf } from '@shardnet/node/config'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import {
   boardQueries,
   isAnnotation,
@@ -93,9 +93,13 @@ describe('a real Prometheus on a real testnet', () => {
     const alert = ofValidator('ShardnetDiskFilling', '0/1')
     await resolves(alert)
     await testnet.fault('kill', '--shard=0', '--validator=1', '--for=2m')
-    await waitUntil('the end of 0/1', MAX_MS, async () => {
-      return (await testnet.validator(0, 1)).state === 'down'
-    })
+    await until(
+      'the end of 0/1',
+      async () => {
+        return (await testnet.validator(0, 1)).state === 'down'
+      },
+      { withinMs: MAX_MS },
+    )
     const { dataDirectory } = await testnet.validator(0, 1)
     const log = join(dataDirectory, 'log')
     const usedBytes = await bytesIn(log)

@@ -6,6 +6,7 @@ import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { startWithoutNodes } from '../../operator/suite-cluster.ts'
 import { UserMachine } from '../../packages/user-machine.ts'
@@ -114,8 +115,9 @@ describe('every command, installed into a project on Node 24', () => {
     const sent = await prints('send --from 0/1 --to 0/2 --amount 5', /\bOK\b/)
     await prints(`transaction ${/(?<=Transaction )[0-9a-f]{64}/.exec(sent)?.[0]}`, /\bOK\b/)
     await prints(`verify account ${found(/address (\w+)/)} ${genesis}`, /balance/i)
-    // Until the first epoch has ended.
-    while (/has no snapshot/.test((await user.run(line('snapshot export 0/0 state'))).text));
+    await until('the end of the first epoch', () => user.run(line('snapshot export 0/0 state')), {
+      holds: ({ text }) => !/has no snapshot/.test(text),
+    })
     await prints(`snapshot verify state ${genesis}`, /epoch/i)
     await prints('check', /passed/)
     await prints('balance 0/2', /\d/)

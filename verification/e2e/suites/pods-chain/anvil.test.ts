@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto'
 import { copyFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { SHARDNET_IMAGE } from '../../image/image-archive.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 
@@ -115,7 +115,7 @@ describe('a LoadTest on anvil behind a Service', () => {
     const lent = had - (await balance())
     await fixture.kubectl('delete', 'loadtest/long')
     const isGone = async () => (await fixture.podsOf('shardnet.dev/loadtest=long')).length === 0
-    await waitUntil('the end of its pods', MAX_MS, isGone)
+    await until('the end of its pods', isGone, { withinMs: MAX_MS })
     assert.ok(had - (await balance()) < lent / 50n)
   })
 })

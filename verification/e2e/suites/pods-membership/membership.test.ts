@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { isReady } from '../../cluster/api/readiness.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
 import { MAX_MS, NAMESPACE, PodFixture } from '../pods/pod-fixture.ts'
 
@@ -31,8 +31,8 @@ after(async () => {
   await fixture.stop()
 })
 
-const until = (what: string, holds: () => boolean | Promise<boolean>) =>
-  waitUntil(what, MAX_MS, holds, () => fixture.account())
+const untilOnPods = (what: string, holds: () => boolean | Promise<boolean>) =>
+  until(what, holds, { withinMs: MAX_MS, explain: () => fixture.account() })
 const field = (object: string, path: string) =>
   fixture.kubectl('get', object, '-o', `jsonpath={${path}}`)
 const killOperator = () =>
@@ -83,7 +83,7 @@ describe('real pods with a dealer', () => {
     const old = new Set((await fixture.validators('dealt')).map(({ metadata }) => metadata.uid))
     await fixture.kubectl('patch', 'testnet', 'dealt', '--type=merge', '--patch', patch)
     for (let count = 1; count <= old.size; count++) {
-      await until(`new pod ${count}`, async () => {
+      await untilOnPods(`new pod ${count}`, async () => {
         const pods = await fixture.validators('dealt')
         const fresh = pods.filter(({ metadata }) => !old.has(metadata.uid))
         assert.ok(pods.filter(isReady).length >= old.size - 1, 'at most f are away')
@@ -99,11 +99,11 @@ describe('real pods without a dealer', () => {
   after(async () => console.log(await fixture.kubectl('events', '--for', 'testnet/demo')))
 
   test('wait for a missing validator by name, and start under another operator', async () => {
-    await until('no claims', async () => (await field('pvc', '.items[*].kind')) === '')
+    await untilOnPods('no claims', async () => (await field('pvc', '.items[*].kind')) === '')
     await fixture.kubectl('create', 'quota', 'seven', '--hard=persistentvolumeclaims=7')
     const genesis = { ...SPEC.genesis, keys: 'Distributed' }
     await fixture.apply('Testnet', 'demo', { ...SPEC, genesis })
-    await until('its name', async () =>
+    await untilOnPods('its name', async () =>
       /waits for the keys of validator \d\/\d\./.test(await field('tn/demo', '.status.message')),
     )
     await killOperator()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { tiles } from '../../monitoring/tiles.ts'
 import { MAX_MS, NAMESPACE } from '../pods/pod-fixture.ts'
 import type { MonitoredPods } from './monitored-pods.ts'
@@ -48,7 +48,7 @@ export async function untilAccount(pods: MonitoredPods, expected: ExpectedAccoun
     })
   }
   const what = PARTS.map((part) => expected[part]).join(' | ')
-  await waitUntil(what, MAX_MS, holds, () => pods.fixture.account())
+  await until(what, holds, { withinMs: MAX_MS, explain: () => pods.fixture.account() })
 }
 
 async function accountOf(pods: MonitoredPods): Promise<Account> {

@@ -1,7 +1,7 @@
 import { alertRuleFile, alerts, recordingGroups, recordingRuleFile } from '@shardnet/dashboards'
 import { cp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { buildProgramImage } from '../../image/image-archive.ts'
 import { type GrafanaDisplay, loadGrafanaDisplay } from '../../monitoring/grafana-display.ts'
 import { PrometheusClient } from '../../monitoring/prometheus-client.ts'
@@ -42,15 +42,16 @@ export async function startMonitoredPods(): Promise<MonitoredPods> {
     await Promise.all([createTestnet(fixture), installMonitoring(fixture)])
     const grafana = await loadGrafanaDisplay()
     const address = () => /127\.0\.0\.1:\d+/.exec(text())?.[0]
-    await waitUntil('a proxy of the API server', MAX_MS, () => address() !== undefined, text)
+    await until('a proxy of the API server', () => address() !== undefined, {
+      withinMs: MAX_MS,
+      explain: text,
+    })
     const path = `/api/v1/namespaces/${NAMESPACE}/pods/${PROMETHEUS_POD}:9090/proxy`
     const prometheus = new PrometheusClient(`http://${address()}${path}`)
-    await waitUntil(
-      'Prometheus',
-      MAX_MS,
-      () => prometheus.isReady(),
-      () => fixture.account(),
-    )
+    await until('Prometheus', () => prometheus.isReady(), {
+      withinMs: MAX_MS,
+      explain: () => fixture.account(),
+    })
     return { fixture, prometheus, grafana, [Symbol.asyncDispose]: stop }
   } catch (error) {
     await stop()

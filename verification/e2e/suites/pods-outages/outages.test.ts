@@ -1,7 +1,7 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { MAX_MS } from '../pods/pod-fixture.ts'
 import { type ExpectedAccount, untilAccount } from './accounts.ts'
 import {
@@ -182,7 +182,9 @@ describe('outages of a monitored testnet of real pods', () => {
     const { verdict, marks } = await recover('operator')
     assert.equal(verdict.kind, 'passed')
     assert.match(marks.map(({ text }) => text).join('\n'), /operator/)
-    await waitUntil('a new observation', MAX_MS, async () => (await observedMs()) > goneMs)
+    await until('a new observation', async () => (await observedMs()) > goneMs, {
+      withinMs: MAX_MS,
+    })
   })
 
   test('Prometheus: its metrics outlive its pod', async () => {
@@ -197,12 +199,10 @@ describe('outages of a monitored testnet of real pods', () => {
     const recorded = await heights()
     assert.equal(recorded.length, 2)
     await kubectl('delete', 'pod', PROMETHEUS_POD)
-    await waitUntil(
-      'Prometheus',
-      MAX_MS,
-      () => prometheus.isReady(),
-      () => fixture.account(),
-    )
+    await until('Prometheus', () => prometheus.isReady(), {
+      withinMs: MAX_MS,
+      explain: () => fixture.account(),
+    })
     assert.deepEqual(new Set(await heights()), new Set(recorded))
     await untilAccount(pods, HEALTHY)
     assert.deepEqual(await prometheus.ruleErrors(), [])

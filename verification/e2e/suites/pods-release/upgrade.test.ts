@@ -3,8 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { startCluster } from '../../cluster/cluster.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { typeDocumented } from '../../release/documented.ts'
 import { buildRelease, type Release, releaseIn } from '../../release/release-files.ts'
 import { MAX_MS, PodFixture, SLOW } from '../pods/pod-fixture.ts'
@@ -40,9 +40,9 @@ describe('a release on real pods, from its files alone', () => {
 
   /** Waits until only operators of a release run, and their leader has restored a Service. */
   async function leads({ image }: Release): Promise<void> {
-    const until = (what: string, holds: () => Promise<boolean>) =>
-      waitUntil(what, MAX_MS, holds, () => fixture.account())
-    await until(`a leader of ${image}`, async () => {
+    const untilOnPods = (what: string, holds: () => Promise<boolean>) =>
+      until(what, holds, { withinMs: MAX_MS, explain: () => fixture.account() })
+    await untilOnPods(`a leader of ${image}`, async () => {
       const pods = await fixture.podsOf(OPERATORS)
       if (pods.some(({ spec }) => spec.containers[0]?.image !== image)) return false
       const leader = await field('lease/shardnet-operator', '.spec.holderIdentity')
@@ -51,7 +51,7 @@ describe('a release on real pods, from its files alone', () => {
     // One is the hub's and one the member's, which writes it in the same pass as the StatefulSet.
     for (const object of ['service/demo', 'poddisruptionbudget/demo-g1-shard-0']) {
       await fixture.kubectl('delete', object)
-      await until(object, async () => (await field(object, '.metadata.uid')) !== '')
+      await untilOnPods(object, async () => (await field(object, '.metadata.uid')) !== '')
     }
   }
 

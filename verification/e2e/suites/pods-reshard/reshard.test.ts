@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
@@ -52,8 +52,8 @@ describe('a testnet of real pods that is resharded', () => {
 
   const status = async () => (await fixture.read('testnet', 'demo')) as unknown as Status
   const events = () => fixture.kubectl('events', '--for', 'testnet/demo')
-  const until = (what: string, holds: () => boolean | Promise<boolean>) =>
-    waitUntil(what, MAX_MS, holds, () => fixture.account())
+  const untilOnPods = (what: string, holds: () => boolean | Promise<boolean>) =>
+    until(what, holds, { withinMs: MAX_MS, explain: () => fixture.account() })
   const killOperator = () =>
     fixture.kubectl('delete', 'pod', '-l', 'app.kubernetes.io/name=shardnet-operator', '--now')
 
@@ -101,7 +101,7 @@ describe('a testnet of real pods that is resharded', () => {
       result: 'OK',
       credits: [{ status: 'credited' }],
     })
-    await until('the payment', async () => (await provedBalance()) === AMOUNT)
+    await untilOnPods('the payment', async () => (await provedBalance()) === AMOUNT)
   })
 
   test('goes from 2 to 4 to 2 shards under one LoadTest, as the Kubernetes how-to shows', async () => {
@@ -110,7 +110,7 @@ describe('a testnet of real pods that is resharded', () => {
     let generation = 1
     for (const { command } of typedIn(page, HEADING)) {
       if (command.includes('--replicas='))
-        await until(
+        await untilOnPods(
           'a stage to measure',
           async () => ((await status()).height ?? 0) >= (STAGE_BLOCKS[generation - 1] ?? 0),
         )
@@ -142,7 +142,7 @@ describe('a testnet of real pods that is resharded', () => {
 
   /** For whoever reads the log: which Shards stand by at that moment is left to chance. */
   async function printStandby(): Promise<void> {
-    await until('a standby', () => /standby [1-9]\d|draining|starting/.test(watch.text()))
+    await untilOnPods('a standby', () => /standby [1-9]\d|draining|starting/.test(watch.text()))
     console.log(`$ kubectl get shards\n${await fixture.kubectl('get', 'shards')}`)
   }
 
@@ -152,7 +152,7 @@ describe('a testnet of real pods that is resharded', () => {
     await fixture.apply('Fault', 'cut', cut)
     await fixture.until('jsonpath={.status.state}=Active', 'fault/cut')
     await fixture.kubectl('scale', 'testnet', 'demo', '--replicas=1')
-    await until('a drain that waits for shard 1', async () => {
+    await untilOnPods('a drain that waits for shard 1', async () => {
       const available = (await status()).conditions.find(({ type }) => type === 'Available')
       return available?.status === 'False' && available.message.includes('waits for shard 1')
     })
@@ -162,7 +162,7 @@ describe('a testnet of real pods that is resharded', () => {
     await fixture.until('condition=Ready', 'testnet/demo')
     await fixture.kubectl('delete', 'fault', 'cut')
     assert.partialDeepStrictEqual(await status(), { generation, ready: '8/8' })
-    await until('the balance', async () => (await provedBalance()) === AMOUNT)
+    await untilOnPods('the balance', async () => (await provedBalance()) === AMOUNT)
     assert.match(await events(), /ReshardingCancelled/)
   })
 
@@ -172,7 +172,7 @@ describe('a testnet of real pods that is resharded', () => {
     await fixture.kubectl('create', 'quota', 'no-jobs', '--hard=count/jobs.batch=0')
     const patch = JSON.stringify({ spec: { validatorsPerShard: 7 } })
     await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
-    await until('the pause', () => /draining|starting/.test(watch.text().slice(seen)))
+    await untilOnPods('the pause', () => /draining|starting/.test(watch.text().slice(seen)))
     await killOperator()
     await fixture.until('condition=Ready', 'testnet/demo')
     // The successor that was given up has used a number.
@@ -181,10 +181,13 @@ describe('a testnet of real pods that is resharded', () => {
     assert.equal((await disks()).length, 8 + 14, 'the predecessor keeps its disks')
     await fixture.kubectl('delete', 'quota', 'no-jobs')
     await cutBecomes('Passed')
-    await until('the end of all older disks', async () => (await disks()).length === 14)
+    await untilOnPods('the end of all older disks', async () => (await disks()).length === 14)
     const checks = () =>
       fixture.kubectl('get', 'jobs,secrets', '-l', 'shardnet.dev/cut', '-o', 'name')
-    await until('the end of the checks’ objects', async () => !(await checks()).includes('-cut'))
+    await untilOnPods(
+      'the end of the checks’ objects',
+      async () => !(await checks()).includes('-cut'),
+    )
   })
 
   test('has told the pause and the check of each resharding', async () => {

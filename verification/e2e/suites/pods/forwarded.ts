@@ -1,7 +1,7 @@
 import { RpcClient } from '@shardnet/client/rpc'
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { MAX_MS, NAMESPACE, type PodFixture } from './pod-fixture.ts'
 
 /** A `kubectl` that runs until it is disposed of. */
@@ -29,6 +29,9 @@ export async function forwarded(
 ): Promise<Disposable & { readonly address: string; readonly client: RpcClient }> {
   const forward = runningKubectl(fixture, 'port-forward', pod, ':8080')
   const address = () => /127\.0\.0\.1:\d+/.exec(forward.text())?.[0]
-  await waitUntil(`a port to ${pod}`, MAX_MS, () => address() !== undefined, forward.text)
+  await until(`a port to ${pod}`, () => address() !== undefined, {
+    withinMs: MAX_MS,
+    explain: forward.text,
+  })
   return { ...forward, address: address() ?? '', client: new RpcClient(address() ?? '') }
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { globSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { type Cluster, startCluster } from '../../cluster/cluster.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { SHARDNET_IMAGE } from '../../image/image-archive.ts'
 import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
 
@@ -23,12 +23,10 @@ describe('real nodes', () => {
   before(async () => {
     cluster = await suiteCluster('nodes', startRealNodes)
     await cluster.mustRun('kubectl', ['apply', '-f', '-'], JSON.stringify(echo))
-    await waitUntil(
-      'two ready pods',
-      POD_MAX_MS,
-      async () => (await readyReplicas()) === 2,
-      () => cluster.mustRun('kubectl', ['describe', 'pods']),
-    )
+    await until('two ready pods', async () => (await readyReplicas()) === 2, {
+      withinMs: POD_MAX_MS,
+      explain: () => cluster.mustRun('kubectl', ['describe', 'pods']),
+    })
   })
   after(async () => {
     const ours = ['statefulsets,services,pvc', '--selector=app=echo', '--wait=false']
@@ -72,7 +70,9 @@ describe('real nodes', () => {
   test('keep the disk of a pod that is replaced', async () => {
     await inside('echo-1', "require('node:fs').writeFileSync('/data/mark', 'kept')")
     await cluster.mustRun('kubectl', ['delete', 'pod', 'echo-1'])
-    await waitUntil('both pods again', POD_MAX_MS, async () => (await readyReplicas()) === 2)
+    await until('both pods again', async () => (await readyReplicas()) === 2, {
+      withinMs: POD_MAX_MS,
+    })
     const read = "console.log(require('node:fs').readFileSync('/data/mark', 'utf8'))"
     assert.equal(await inside('echo-1', read), 'kept\n')
   })

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
 import { access, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { after, before, describe, test } from 'node:test'
 import { tokenOf } from '@shardnet/node/config'
+import { until } from '@shardnet/node/until'
 import { isReady } from '../../cluster/api/readiness.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
@@ -248,9 +247,8 @@ describe('a testnet of real pods', () => {
     await fixture.kubectl('delete', 'pods', operators, '--wait=false')
     const patch = JSON.stringify({ spec: { image: NEXT_IMAGE } })
     await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
-    await waitUntil(
+    await until(
       'eight ready validators of the new image',
-      MAX_MS,
       async () => {
         const pods = await validators()
         const ready = readyByShard(pods, 2)
@@ -260,7 +258,7 @@ describe('a testnet of real pods', () => {
         const images = pods.filter(isReady).map(({ spec }) => spec.containers[0]?.image)
         return images.filter((image) => image === NEXT_IMAGE).length === 8
       },
-      () => fixture.account(),
+      { withinMs: MAX_MS, explain: () => fixture.account() },
     )
     const { verdict } = await fixture.read('loadtest', 'rolled')
     assert.equal(verdict, undefined, 'the load goes on until the last validator was replaced')
@@ -303,20 +301,23 @@ describe('a testnet of real pods', () => {
   )
 
   async function oldServesUntilNewIsReady(): Promise<void> {
-    const endMs = performance.now() + MAX_MS
     let hasBegun = false
-    for (;;) {
+    const isReplaced = async () => {
       const pods = await validators()
       const ready = (generation: number) =>
         pods.filter((pod) => generationOf(pod) === generation && isReady(pod)).length
       const isNewReady = ready(2) === 12
       hasBegun ||= pods.some((pod) => generationOf(pod) === 2)
-      if (isNewReady && !pods.some((pod) => generationOf(pod) === 1)) return
+      if (isNewReady && !pods.some((pod) => generationOf(pod) === 1)) return true
       if (hasBegun && pods.filter((pod) => generationOf(pod) === 1).length < 8)
         assert.ok(isNewReady, `the old network goes while ${ready(2)} of 12 are ready`)
-      if (performance.now() > endMs) assert.fail(await fixture.account())
-      await delay(POLL_EVERY_MS)
+      return false
     }
+    await until('the second generation alone', isReplaced, {
+      withinMs: MAX_MS,
+      everyMs: POLL_EVERY_MS,
+      explain: () => fixture.account(),
+    })
   }
 
   test('is deleted, and nothing is left but results, which can be fetched and removed', async () => {
@@ -326,14 +327,13 @@ describe('a testnet of real pods', () => {
     assert.match(fetched.text, /all\/light-\w+-result-\w+\/report\.html/)
     await fixture.shardnet('report', 'rm', '--cluster', '--all', '-n', NAMESPACE)
     let left: readonly string[] = []
-    await waitUntil(
+    await until(
       'the namespace as it was',
-      MAX_MS,
       async () => {
         left = differences(withoutOperators(bare), withoutOperators(await fixture.contents.read()))
         return left.length === 0
       },
-      () => left.join('\n'),
+      { withinMs: MAX_MS, explain: () => left.join('\n') },
     )
   })
 
@@ -368,14 +368,17 @@ describe('a testnet of real pods', () => {
       const reasons = ['VolumeLost', 'ValidatorJoining', 'ValidatorVoting']
       return reasons.every((reason) => events.includes(reason))
     }
-    await waitUntil(`the events of ${pod}`, MAX_MS, isReported, () => fixture.account())
+    await until(`the events of ${pod}`, isReported, {
+      withinMs: MAX_MS,
+      explain: () => fixture.account(),
+    })
     assert.notEqual(await uidOfClaim(), lost)
     const script = "fetch('http://127.0.0.1:8080/metrics').then((a) => a.text()).then(console.log)"
     const hasVoted = async () => {
       const text = await fixture.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
       return /^shardnet_consensus_votes_total.*vote="commit".* [1-9]/m.test(text)
     }
-    await waitUntil(`votes of ${pod}`, MAX_MS, hasVoted, () => fixture.account())
+    await until(`votes of ${pod}`, hasVoted, { withinMs: MAX_MS, explain: () => fixture.account() })
     await fixture.until('condition=Ready', 'testnet/mended')
     await fixture.kubectl('delete', 'testnet', 'mended', '--cascade=foreground', WAIT)
   })

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { after, before, describe, test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { ensureTools } from '../../cluster/build/build-tools.ts'
 import { kubernetesTools } from '../../cluster/build/tool-set.ts'
 import { mustCapture } from '../../cluster/process/capture.ts'
 import { Processes } from '../../cluster/process/processes.ts'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { type Release, releaseIn, workflowStep } from '../../release/release-files.ts'
 
 const [USER, PASSWORD] = ['publisher', 'of a test']
@@ -139,11 +139,15 @@ async function startRegistry(processes: Processes) {
   await writeFile(file('registry.yaml'), JSON.stringify(configuration))
   processes.start('registry', ['docker-registry', 'serve', file('registry.yaml')])
   let host = ''
-  await waitUntil('the registry', 120_000, async () => {
-    await processes.mustRun('registry')
-    const log = await readFile(processes.logOf('registry'), 'utf8')
-    host = /(?<=listening on )[\d.:]+/.exec(log)?.[0] ?? ''
-    return host !== ''
-  })
+  await until(
+    'the registry',
+    async () => {
+      await processes.mustRun('registry')
+      const log = await readFile(processes.logOf('registry'), 'utf8')
+      host = /(?<=listening on )[\d.:]+/.exec(log)?.[0] ?? ''
+      return host !== ''
+    },
+    { withinMs: 120_000 },
+  )
   return { host, certificate }
 }

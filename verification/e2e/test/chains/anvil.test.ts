@@ -5,7 +5,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { evm, startNode } from './evm.ts'
 import { ROOT, WAIT_MS } from './user.ts'
 
@@ -92,15 +92,19 @@ test('dropped transactions are sent again, with the nonces behind them', async (
   const chain = await evm(context, 'anvil', '--block-time 1')
   const load = chain.load('--rate 50 --duration 20s --accounts 20')
   let dropped = 0
-  await waitUntil('ten drops', WAIT_MS, async () => {
-    type Pool = { pending: Record<string, Record<string, Parameters<typeof chain.isOfLoad>[0]>> }
-    const { pending } = await chain.node.call<Pool>('txpool_content')
-    const one = Object.values(pending)
-      .flatMap((each) => Object.values(each))
-      .find(chain.isOfLoad)
-    if (one !== undefined && (await chain.node.call('anvil_dropTransaction', one.hash))) dropped++
-    return dropped === 10
-  })
+  await until(
+    'ten drops',
+    async () => {
+      type Pool = { pending: Record<string, Record<string, Parameters<typeof chain.isOfLoad>[0]>> }
+      const { pending } = await chain.node.call<Pool>('txpool_content')
+      const one = Object.values(pending)
+        .flatMap((each) => Object.values(each))
+        .find(chain.isOfLoad)
+      if (one !== undefined && (await chain.node.call('anvil_dropTransaction', one.hash))) dropped++
+      return dropped === 10
+    },
+    { withinMs: WAIT_MS, everyMs: 50 },
+  )
   const run = await load.report()
   assert.equal(run.counts.committed, run.counts.sent)
   // One that is dropped while its block is made is mined all the same.
@@ -135,7 +139,9 @@ test('a node that is back at its genesis is noticed', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.5')
   await chain.node.call('anvil_mine', 300)
   const load = chain.load('--rate 20 --duration 10s')
-  await waitUntil('the load', WAIT_MS, async () => (await chain.loadOnChain(300)).length > 40)
+  await until('the load', async () => (await chain.loadOnChain(300)).length > 40, {
+    withinMs: WAIT_MS,
+  })
   await chain.node.call('anvil_reset')
   const run = await load.report()
   assert.notEqual(run.code, 0)

@@ -1,7 +1,7 @@
 import { buildCometbft, withCometbft } from '@shardnet/bench/peers'
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { User, WAIT_MS } from './user.ts'
 
 type Plan = Parameters<typeof withCometbft>[0]
@@ -33,7 +33,7 @@ test('with one of four validators killed, each transaction counts once', async (
       `--chain cometbft --target ${rpcAddresses.join(' ')} --rate 20 --duration 20s`,
     )
     const onChain = async () => new Set(await transactionsAt(rpcAddresses[1])).size
-    await waitUntil('the load', WAIT_MS, async () => (await onChain()) > 40)
+    await until('the load', async () => (await onChain()) > 40, { withinMs: WAIT_MS })
     kill(0)
     const { code, counts, output } = await load.report()
     assert.equal(code, 0)

@@ -2,7 +2,7 @@ import { EvmNode } from '@shardnet/bench/peers'
 import type { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { User, WAIT_MS } from './user.ts'
 
 interface Transaction {
@@ -35,7 +35,7 @@ export async function evm(context: TestContext, name: 'anvil' | 'geth', flags: s
     load: (more: string) => user.load(`--chain evm --target ${node.url} --key-file key ${more}`),
     /** Waits until blocks hold so many transactions of a load. */
     loaded: (count: number) =>
-      waitUntil('the load', WAIT_MS, async () => (await loadOnChain()).length >= count),
+      until('the load', async () => (await loadOnChain()).length >= count, { withinMs: WAIT_MS }),
     /** Holds a result against the receipt of each transaction in the blocks of its run. */
     async recount({ counts, shards: [heights] }: Pick<LoadResult, 'counts' | 'shards'>) {
       const found = { committed: 0, failed: 0 }

@@ -1,7 +1,7 @@
 import { API_VERSION } from '@shardnet/operator/api'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { until } from '@shardnet/node/until'
 import { evm, startNode } from './evm.ts'
 import { WAIT_MS } from './user.ts'
 
@@ -72,7 +72,7 @@ test('a load whose terminal is closed pays back', async (context) => {
   const terminal = user.typeInTerminal(`load ${flags} --out run`)
   await chain.loaded(20)
   terminal.kill('SIGKILL')
-  await waitUntil('the report', WAIT_MS / 5, () => user.has('run/report.html'))
+  await until('the report', () => user.has('run/report.html'), { withinMs: WAIT_MS / 5 })
   await chain.mustBePaidBack()
 })
 
@@ -80,7 +80,7 @@ test('Ctrl-C while senders are funded pays back those in the pool too', async (c
   const chain = await evm(context, 'anvil', '--block-time 1 --gas-limit 420000')
   const load = chain.load('--rate 10 --duration 10m --accounts 100')
   const paid = () => chain.node.call('eth_getTransactionCount', chain.address, 'latest')
-  await waitUntil('a payment', WAIT_MS, async () => (await paid()) !== '0x0')
+  await until('a payment', async () => (await paid()) !== '0x0', { withinMs: WAIT_MS })
   load.kill('SIGINT')
   assert.equal((await load.ended).code, 130)
   assert.deepEqual(await chain.node.call('txpool_status'), { pending: '0x0', queued: '0x0' })

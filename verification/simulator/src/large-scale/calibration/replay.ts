@@ -6,6 +6,7 @@ import { threadTimesBetween, threadTimesOf, type ThreadTimes } from '@shardnet/n
 import { catalogue, type Scrape } from '@shardnet/node/metrics'
 import { must } from '@shardnet/protocol/primitives'
 import { encodePeerMessage, seatName } from '@shardnet/protocol/wire'
+import { until } from '@shardnet/node/until'
 import type { RealNetwork } from './real-keys.ts'
 import { type RealValidator, startRealValidator } from './real-validator.ts'
 import type { Reading, Recording } from './record.ts'
@@ -13,7 +14,6 @@ import { ReplayPeer } from './replay-peer.ts'
 
 /** A scrape costs the validator CPU time, so they are few. */
 const POLL_MS = 500
-const WAIT_MS_MAX = 600_000
 /** Of the stretches after the replay: the period of a connection's pings. */
 const STRETCH_MS = 10_000
 const BURST_FRAMES = 5_000
@@ -74,12 +74,12 @@ async function connect(
   members: readonly ReplayPeer[],
   foreign: readonly ReplayPeer[],
 ): Promise<void> {
-  await waitUntil('dial its committee', async () => members.every((peer) => peer.isConnected))
+  await until('links to the committee', () => members.every((peer) => peer.isConnected))
   for (const peer of [...members, ...foreign]) peer.learn(validator.p2p)
   for (const peer of members) peer.send('data', IGNORED)
   for (const peer of foreign) peer.send('crossshard', IGNORED)
   const waiting = new Set(foreign)
-  await waitUntil('accept the peers of other shards', async () => {
+  await until('links to other shards', () => {
     for (const peer of waiting) if (peer.isConnected) waiting.delete(peer)
     return waiting.size === 0
   })
@@ -136,20 +136,7 @@ export function runningMsOf(threads: ThreadTimes): number {
   return [...threads.values()].reduce((sum, { running }) => sum + running, 0) / 1_000
 }
 
-async function scrapeAt(validator: RealValidator, height: number): Promise<Scrape> {
-  let scrape: Scrape | null = null
-  await waitUntil(`execute block ${height}`, async () => {
-    scrape = await validator.scrape()
-    return scrape.total(catalogue.executedHeight.name) >= height
-  })
-  return must<Scrape>(scrape, 'it was scraped')
-}
-
-async function waitUntil(what: string, isDone: () => Promise<boolean>): Promise<void> {
-  const endMs = performance.now() + WAIT_MS_MAX
-  while (!(await isDone())) {
-    if (performance.now() > endMs)
-      throw new Error(`the real validator did not ${what} within ${WAIT_MS_MAX / 1_000} s`)
-    await sleep(POLL_MS)
-  }
+function scrapeAt(validator: RealValidator, height: number): Promise<Scrape> {
+  const holds = (scrape: Scrape) => scrape.total(catalogue.executedHeight.name) >= height
+  return until(`block ${height}`, () => validator.scrape(), { holds, everyMs: POLL_MS })
 }
