@@ -39,7 +39,7 @@ var EVERYTHING = 'development'
 var programs = {
   test: { testnets: true, needs: EVERYTHING, file: 'tools/test.ts' },
   pack: { needs: EVERYTHING, file: 'tools/pack.ts' },
-  suites: { needs: EVERYTHING, file: 'tools/suites.ts' },
+  suites: { testnets: true, needs: EVERYTHING, file: 'tools/suites.ts' },
   'check:code': { needs: EVERYTHING, file: 'tools/check.ts' },
   fmt: { needs: EVERYTHING, file: 'tools/format.ts' },
   generate: { needs: EVERYTHING, file: 'tools/generate.ts' },
@@ -48,7 +48,6 @@ var programs = {
   sim: { needs: RUN_TIME, file: 'verification/simulator/src/run/main.ts' },
   prove: { needs: RUN_TIME, file: 'verification/proof/main.ts' },
   chaos: { testnets: true, needs: RUN_TIME, file: 'verification/chaos/src/main.ts' },
-  e2e: { testnets: true, needs: EVERYTHING, file: 'verification/e2e/main.ts' },
   image: { needs: EVERYTHING, file: 'tools/image.ts' },
   release: { needs: EVERYTHING, file: 'tools/release.ts' },
 }

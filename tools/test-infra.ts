@@ -31,7 +31,7 @@ async function install(): Promise<number> {
 
 async function test(): Promise<number> {
   const status = await install()
-  // `npm run e2e -- infra-engine` starts the program, and needs its packages alone.
+  // The steps with Pulumi's real engine start the program, and need only its packages.
   if (status !== 0 || process.argv.includes('--install-only')) return status
   const types = await run(installed('tsc'), ['-p', join(folder, 'tsconfig.json')])
   if (types !== 0) return types

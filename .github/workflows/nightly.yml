@@ -24,7 +24,7 @@ jobs:
       - id: list
         shell: bash
         run: |
-          suites=$(.ci/run --all --list | jq --raw-input --null-input --compact-output '[inputs | split(" ")[0]]')
+          suites=$(.ci/run --all --list | jq --raw-input --null-input --compact-output '[inputs | split("\t")[0]]')
           echo "suites=$suites" >>"$GITHUB_OUTPUT"
 
   suite:
@@ -37,6 +37,7 @@ jobs:
       matrix:
         suite: ${{ fromJSON(needs.list.outputs.suites) }}
     env:
+      # One step with its options, such as "api-server --kubernetes newest".
       SUITE: ${{ matrix.suite }}
     steps:
       - uses: actions/checkout@v5
@@ -53,10 +54,12 @@ jobs:
         with:
           init-shell: none
       - run: sudo modprobe br_netfilter
-      - if: matrix.suite != 'kernel' && matrix.suite != 'proof' && matrix.suite != 'release'
-        run: sudo env "PATH=$PATH" .ci/run --exhaustive "$SUITE"
+      - if: matrix.suite != 'native:kernel' && matrix.suite != 'proof' && matrix.suite != 'release:files'
+        run: |
+          read -ra words <<<"$SUITE"
+          sudo env "PATH=$PATH" .ci/run --exhaustive "${words[@]}"
       # These need Debian 12: its versions of Rust and Coq, and its libraries for arm64.
-      - if: matrix.suite == 'kernel' || matrix.suite == 'proof' || matrix.suite == 'release'
+      - if: matrix.suite == 'native:kernel' || matrix.suite == 'proof' || matrix.suite == 'release:files'
         run: |
           docker run --rm --init --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
             --workdir /shardnet node:24-bookworm \

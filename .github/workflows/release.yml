@@ -51,7 +51,7 @@ jobs:
     timeout-minutes: 45
     strategy:
       matrix:
-        suite: [ci, packages, release, pods-release]
+        suite: [ci, 'release:packages', 'release:files', 'pods:release']
     env:
       SUITE: ${{ matrix.suite }}
     steps:
@@ -62,7 +62,7 @@ jobs:
         with:
           node-version-file: .node-version
       # It compiles Prometheus, for the installed command's --monitor.
-      - if: matrix.suite == 'packages'
+      - if: matrix.suite == 'release:packages'
         uses: actions/setup-go@v6
         with:
           go-version: '1.26'
@@ -78,7 +78,7 @@ jobs:
       - if: matrix.suite == 'ci'
         run: sudo env "PATH=$PATH" .ci/run
       - if: matrix.suite != 'ci'
-        run: sudo env "PATH=$PATH" "SHARDNET_RELEASE=$PWD/dist" npm run e2e -- "$SUITE" --install
+        run: sudo env "PATH=$PATH" "SHARDNET_RELEASE=$PWD/dist" npm run suites -- "$SUITE"
 
   # One job for each place, so that each has only its own credentials. None installs a package: the runner has skopeo,
   # Helm, npm, jq and gh.

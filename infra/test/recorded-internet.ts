@@ -1,5 +1,5 @@
 // Test equipment: address services, ACR's token exchange, and skopeo with the messages of its
-// version 1.9. The suite `infra-engine` runs the real skopeo against a real registry.
+// version 1.9. The step `infra:engine` runs the real skopeo against a real registry.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { CLOUD_TOKENS, TENANT } from './recorded-outputs.ts'
 import type { TestImage } from './test-image.ts'

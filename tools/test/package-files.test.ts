@@ -41,7 +41,7 @@ const WAYS: readonly (readonly [RegExp, (named: string, source: string) => boole
   ],
 ]
 
-/** Sources that compute what they name. The suite `packages` runs each of them. */
+/** Sources that compute what they name. The suite `release` runs each of them. */
 const COMPUTING = [
   'cli/src/index.ts',
   'cli/src/place.ts',

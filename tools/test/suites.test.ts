@@ -1,81 +1,95 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
-import { fixedSuites, slowSuites } from '../suites/list.ts'
-import { runSuite } from '../suites/run-suite.ts'
+import { allSteps, fixedList, stepsByName, stepsByPath } from '../suites/choose.ts'
+import { runProcess } from '../suites/process.ts'
+import type { ChosenStep } from '../suites/step.ts'
+import { E2E_FOLDER, suites } from '../suites/table.ts'
 
-const allSuites = [...fixedSuites, ...slowSuites]
-const namesOf = (suites: readonly { readonly name: string }[]) => suites.map(({ name }) => name)
+const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8')
+const labels = (steps: readonly ChosenStep[]) =>
+  steps.map(({ name, options }) => [name, ...options].join(' '))
+const files = (steps: readonly ChosenStep[]) =>
+  steps.flatMap(({ step }) => ('files' in step ? step.files : []))
 
-describe('a suite', () => {
-  async function run(script: string, silenceMsMax = 600_000) {
-    const { passed, failed, reasons } = await runSuite(`sh -c '${script}'`, {
-      root: tmpdir(),
-      interruption: new AbortController().signal,
-      print: () => {},
-      silenceMsMax,
-    })
-    return [passed, failed, reasons] as const
-  }
-
-  test('fails by its exit code, or by running no test', async () => {
-    assert.deepEqual(await run('echo 3 passed, 0 failed'), [3, 0, ''])
-    assert.deepEqual(await run('echo seed 7 breaks I1; exit 1'), [0, 1, 'seed 7 breaks I1'])
-    assert.deepEqual(await run('echo 0 passed, 0 failed'), [0, 1, '0 passed, 0 failed'])
+test('a process that stays silent is killed', async () => {
+  const { code, log } = await runProcess('tail', ['-f', '/dev/null'], {
+    env: process.env,
+    interruption: new AbortController().signal,
+    print: () => {},
+    silenceMsMax: 60,
   })
-
-  test('is killed when it stays silent', async () => {
-    const [passed, failed, reasons] = await run('tail -f /dev/null', 60)
-    assert.deepEqual([passed, failed], [0, 1])
-    assert.match(reasons, /killed after .* without output/)
-  })
+  assert.equal(code, 1)
+  assert.match(log, /killed after .* without output/)
 })
 
-describe('the list of suites', () => {
-  function listed(...words: readonly string[]) {
+describe('the command line', () => {
+  function list(...words: readonly string[]) {
     const main = join(projectRoot, 'tools/suites.ts')
-    const { status, stdout, stderr } = spawnSync(process.execPath, [main, '--list', ...words], {
-      encoding: 'utf8',
-    })
-    return { status, stdout, stderr, names: stdout.match(/^\S+/gm) ?? [] }
+    return spawnSync(process.execPath, [main, '--list', ...words], { encoding: 'utf8' })
   }
 
-  test('is the fixed one without a name, and else what was named', () => {
-    assert.deepEqual(listed().names, namesOf(fixedSuites))
-    assert.deepEqual(listed('--all').names, namesOf(allSuites))
-    assert.deepEqual(listed('pods', 'check').names, ['check', 'pods'])
+  test('chooses the fixed list without a name, and otherwise the named steps', () => {
+    assert.deepEqual(list().stdout.match(/^[^\t\n]+/gm), labels(fixedList({})))
+    assert.deepEqual(labels(stepsByName(['pods:chain', 'check'], {})), [
+      'check:code',
+      'check:generated',
+      'pods:chain',
+    ])
     assert.match(
-      listed('seeds', '--exhaustive').stdout,
-      /^seeds +npm run sim -- --seeds 50000 --first \d+\n$/,
+      list('simulator:seeds', '--exhaustive').stdout,
+      /^simulator:seeds --exhaustive\tnpm run sim -- --seeds 50000 --first \d+\n$/,
     )
   })
 
-  test('refuses a name that it lacks, also beside a right one', () => {
-    const { status, stdout, stderr } = listed('check', 'pod')
+  test('refuses an unknown name, also beside a known one, and a form that does not exist', () => {
+    const { status, stdout, stderr } = list('check', 'pod')
     assert.deepEqual([status, stdout], [2, ''])
-    assert.match(stderr, /^pod: expected a suite, one of\n {2}check\n/)
-    assert.equal(listed('--all', 'pods').status, 2)
+    assert.match(stderr, /^pod: expected a suite or a step, one of\n {2}check:code\n/)
+    assert.equal(list('--all', 'pods').status, 2)
+    assert.equal(list('pods', '--kubernetes', '1.*').status, 2)
+    assert.throws(() => stepsByName(['proof'], { short: true }), /with a short form/)
+  })
+
+  test('includes the tests that need a cluster only for a path within their folder', () => {
+    const isE2e = (file: string) => file.startsWith(E2E_FOLDER)
+    assert.ok(!files(stepsByPath(['verification/e2e'], {})).some(isE2e))
+    assert.deepEqual(labels(stepsByPath([`${E2E_FOLDER}/pods`], {})), ['pods:testnet'])
+  })
+})
+
+describe('the table of suites', () => {
+  const all = allSteps({})
+
+  test('runs every end-to-end file, and both ends of the supported Kubernetes', () => {
+    const existing = globSync(`${E2E_FOLDER}/**/*.test.ts`, { cwd: projectRoot })
+    assert.deepEqual([...new Set(existing).difference(new Set(files(all)))], [])
+    const on = (version: string) =>
+      all.filter(({ kubernetes }) => kubernetes === version).map(({ name }) => name)
+    assert.deepEqual(on('oldest'), ['api-server', 'pods:testnet'])
+    assert.deepEqual(on('newest'), ['api-server', 'control-plane:operator', 'pods:testnet'])
   })
 
   test('names only scripts and paths that exist', () => {
-    const { scripts } = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8'))
-    const commands = allSuites.map(({ command, exhaustive = '' }) => `${command} ${exhaustive}`)
-    const text = commands.join(' ')
+    const { scripts } = JSON.parse(read('package.json'))
+    const steps = [...all, ...allSteps({ exhaustive: true }), ...fixedList({})]
+    const text = steps.map(({ step }) => ('command' in step ? step.command : '')).join(' ')
     for (const [script] of text.matchAll(/(?<=npm run )\S+/g)) assert.ok(script in scripts, script)
     for (const [path] of text.matchAll(/\S+\/\S+/g))
       assert.ok(globSync(path, { cwd: projectRoot }).length > 0, path)
   })
 
-  test('has the slow suites that the table of CONTRIBUTING.md names, and no others', () => {
-    const page = readFileSync(join(projectRoot, 'CONTRIBUTING.md'), 'utf8')
-    const [table = ''] = /^\| After a change to.*?\n\n/ms.exec(page) ?? []
-    const cells = table.split('\n').map((row) => row.split('|')[2] ?? '')
-    const named = cells.flatMap((cell) => cell.match(/(?<=`)[a-z][^`]*(?=`)/g) ?? [])
-    const names = new Set(named.flatMap((words) => words.split(' ')))
-    assert.deepEqual([...names].toSorted(), namesOf(slowSuites).toSorted())
+  test('has the steps that the workflows name', () => {
+    const text = read('.github/workflows/nightly.yml') + read('.github/workflows/release.yml')
+    const named = text.match(/(?<=')[a-z-]+:[a-z-]+(?=')/g) ?? []
+    assert.ok(stepsByName(named, {}).length > 0)
+  })
+
+  test('has the suites that the table of CONTRIBUTING.md names, and no others', () => {
+    const [table = ''] = /^\| Suite .*?\n\n/ms.exec(read('CONTRIBUTING.md')) ?? []
+    assert.deepEqual(table.match(/(?<=^\| `)[^`]+/gm), Object.keys(suites))
   })
 })

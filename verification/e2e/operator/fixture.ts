@@ -35,7 +35,7 @@ export class Fixture {
     this.token = token
   }
 
-  /** In the user's own cluster, where there is one: `KUBECONFIG=… npm run e2e`. */
+  /** In the user's own cluster, where there is one: `KUBECONFIG=… npm test -- FILE`. */
   static async createAnywhere(name: string): Promise<Fixture> {
     const kubeconfig = process.env['KUBECONFIG']
     if (kubeconfig === undefined) return Fixture.create(name)

@@ -50,7 +50,7 @@ test('figures and the width of columns differ from run to run, and words do not'
   assert.notEqual(formOf(seen), formOf(`${later}\nmore`))
 })
 
-test('the README reshards with commands that the suite pods-reshard types, in their order', async () => {
+test('the README reshards with commands that the step pods:reshard types, in their order', async () => {
   const commandsOf = async (file: string, heading: string) => {
     const page = await readFile(join(import.meta.dirname, '../../..', file), 'utf8')
     return typedIn(page, heading).map(({ command }) => command)

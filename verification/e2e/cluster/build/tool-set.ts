@@ -42,16 +42,10 @@ export interface CompiledTools {
 }
 
 /** The version of Kubernetes that the suites run on unless `SHARDNET_KUBERNETES` has another. */
-export const KUBERNETES_DEFAULT = '1.34.3'
+const KUBERNETES_DEFAULT = '1.34.3'
 
 /** A release of the oldest Kubernetes that is supported. */
 const KUBERNETES_OLDEST = '1.31.4'
-
-/** Why a text names no Kubernetes for `kubernetesTools`; null when it does. */
-export function kubernetesProblem(version: string): string | null {
-  if (/^(?:1\.\d+\.\d+|oldest|newest)$/.test(version)) return null
-  return `expected a version such as ${KUBERNETES_DEFAULT}, oldest or newest, got "${version}"`
-}
 
 const CLUSTER_MODULE = join(import.meta.dirname, '..', 'tools')
 const CLUSTER_PROGRAMS = [
@@ -69,10 +63,12 @@ const CLUSTER_PROGRAMS = [
 export function kubernetesTools(
   version = process.env['SHARDNET_KUBERNETES'] ?? KUBERNETES_DEFAULT,
 ): ToolSet {
-  const problem = kubernetesProblem(version)
-  if (problem !== null) throw new E2eError(`SHARDNET_KUBERNETES: ${problem}`)
   if (version === 'newest') return newestKubernetes
   if (version === 'oldest') return kubernetesTools(KUBERNETES_OLDEST)
+  if (!/^1\.\d+\.\d+$/.test(version))
+    throw new E2eError(
+      `SHARDNET_KUBERNETES: expected a version such as ${KUBERNETES_DEFAULT}, oldest or newest, got "${version}"`,
+    )
   return {
     kind: 'packaged',
     name: 'kubernetes',

@@ -16,24 +16,24 @@ const HOW_TO = await pageOf('docs/how-to/kubernetes.md')
 /** Commands that need more than a control plane, each with the suite that covers it. */
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm test$/, 'test'],
-  [/^npm start$/, 'start'],
+  [/^npm start$/, 'test:start'],
   [/^npm start -- --reconfigure-every 10s$/, 'cli, with up'],
   [/^npm start -- --keys distributed$/, 'cli'],
-  [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'packages'],
+  [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'release:packages'],
   [/^npm run release$|^kubectl apply -f install\.yaml$/, 'release'],
-  [/^npx shardnet scale 4$/, 'reshard'],
+  [/^npx shardnet scale 4$/, 'membership:reshard'],
   [/^npx shardnet load --chain evm .* --search$/, 'chains'],
   [/^npx shardnet join NAME --context THIS --hub-context HUB /, 'control-plane'],
   [/^npx shardnet operator$/, 'control-plane'],
-  [/^pulumi up$/, 'infra-engine'],
-  [/^npm run generate$/, 'generated'],
+  [/^pulumi up$/, 'infra:engine'],
+  [/^npm run generate$/, 'check:generated'],
   [/^npm run image$/, 'pods'],
-  [/^npm run pack$/, 'packages'],
-  [/^kubectl port-forward -n shardnet service\/demo 8080$/, 'pods-reshard, to a pod'],
-  [/^docker buildx build /, 'dockerfile, with buildah'],
+  [/^npm run pack$/, 'release:packages'],
+  [/^kubectl port-forward -n shardnet service\/demo 8080$/, 'pods:reshard, to a pod'],
+  [/^docker buildx build /, 'release:dockerfile, with buildah'],
 ]
 
-/** Waits need an operator and pods: the suites pods and pods-reshard type these blocks. */
+/** Waits need an operator and pods: the suite pods types these blocks. */
 const TYPED_ON_PODS = new Set(
   ['A testnet, from creation to deletion', 'Resharding']
     .flatMap((heading) => typedIn(HOW_TO, heading))

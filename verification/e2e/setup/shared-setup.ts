@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import type { Shared } from '../../../tools/suites/step.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { capture } from '../cluster/process/capture.ts'
 import { buildApplicationTree } from '../image/application-tree.ts'
@@ -10,10 +11,9 @@ import {
 } from '../operator/suite-cluster.ts'
 import { packedFolder, RELEASE_VARIABLE } from '../packages/packed-files.ts'
 import { workflowStep } from '../release/release-files.ts'
-import type { SuiteName } from './suite.ts'
 
 /**
- * The cluster and the operator build that all files of a suite share. A file that runs alone
+ * The cluster and the operator build that all files of a step share. A file that runs alone
  * creates its own.
  */
 export class SharedSetup {
@@ -26,19 +26,19 @@ export class SharedSetup {
     this.#cluster = cluster
   }
 
-  /** @param folder for its files; whoever gives it takes it away. */
-  static async of(suite: SuiteName, folder: string): Promise<SharedSetup> {
-    if (suite === 'pods' || suite === 'api-server') {
-      const cluster = await (suite === 'pods' ? startRealNodes() : startWithoutNodes())
+  /** @param folder receives its files; the caller removes it. */
+  static async start(shared: Shared | undefined, folder: string): Promise<SharedSetup> {
+    if (shared === 'real-nodes' || shared === 'api-server') {
+      const cluster = await (shared === 'real-nodes' ? startRealNodes() : startWithoutNodes())
       return new SharedSetup(sharingOf(cluster), cluster)
     }
-    if (suite === 'packages')
+    if (shared === 'packages')
       return new SharedSetup({ [RELEASE_VARIABLE]: await packedFolder(folder) }, null)
-    if (suite === 'release' && process.env[RELEASE_VARIABLE] === undefined) {
+    if (shared === 'release' && process.env[RELEASE_VARIABLE] === undefined) {
       await workflowStep('build', join(folder, 'release'))
       return new SharedSetup({ [RELEASE_VARIABLE]: join(folder, 'release') }, null)
     }
-    if (suite !== 'control-plane') return new SharedSetup({}, null)
+    if (shared !== 'fake-nodes') return new SharedSetup({}, null)
     if (process.env['KUBECONFIG'] !== undefined)
       return new SharedSetup(await shippedOperator(folder), null)
     const [cluster, operator] = await Promise.allSettled([

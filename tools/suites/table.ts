@@ -1,0 +1,191 @@
+import { availableParallelism } from 'node:os'
+import type { CommandStep, Need, Step, TestStep } from './step.ts'
+
+const CORES = availableParallelism()
+
+/** The folder of the tests that need programs beyond Node. */
+export const E2E_FOLDER = 'verification/e2e/suites'
+
+function e2e(folder: string, ...needs: readonly Need[]): TestStep {
+  return { files: [`${E2E_FOLDER}/${folder}`], needs }
+}
+
+function onPods(folder: string, ...needs: readonly Need[]): TestStep {
+  return e2e(folder, 'kubernetes', 'real-nodes', ...needs)
+}
+
+/** The exhaustive form takes other seeds each day, and so finds more over time. */
+function simulation(flags: string, count: number, exhaustiveCount: number): CommandStep {
+  const first = Math.floor(Date.now() / 86_400_000) * exhaustiveCount
+  return {
+    command: `npm run sim -- ${flags} ${count}`,
+    exhaustive: `npm run sim -- ${flags} ${exhaustiveCount} --first ${first}`,
+  }
+}
+
+function chaos(scenario: string, flags: string, exhaustiveFlags: string): CommandStep {
+  const command = `npm run chaos -- --scenario ${scenario}`
+  return {
+    command: `${command} ${flags}`.trim(),
+    exhaustive: `${command} ${exhaustiveFlags}`.trim(),
+  }
+}
+
+/**
+ * Every suite with its steps, in the order in which they run. `npm test` runs the test files that
+ * no step names. The steps with a `short` form are the fixed list, which compiles nothing and has
+ * to end within 30 minutes on a new machine with two slow cores.
+ */
+export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
+  check: {
+    code: { command: 'npm run check', short: {} },
+    generated: { command: 'npm run generate -- --check', short: {} },
+  },
+  test: {
+    quick: { command: 'npm test', exhaustive: 'npm test -- --exhaustive', short: {} },
+    start: { command: 'npm start -- --rate 50 --duration 10s', short: {} },
+  },
+  audit: {
+    tests: {
+      files: ['audit/test/*-corruption.test.ts', 'audit/test/*.property.test.ts'],
+      atOnce: CORES,
+      short: {},
+    },
+  },
+  simulator: {
+    tests: { files: ['verification/simulator/test'], atOnce: CORES },
+    seeds: {
+      ...simulation('--seeds', 2_000, 50_000),
+      short: { command: 'npm run sim -- --seeds 200' },
+    },
+    reshard: {
+      ...simulation('--reshard --seeds', 2_000, 20_000),
+      short: { command: 'npm run sim -- --reshard --seeds 40 --first 21' },
+    },
+    reconfigure: {
+      ...simulation('--reconfigure --seeds', 2_000, 10_000),
+      short: { command: 'npm run sim -- --reconfigure --seeds 32' },
+    },
+    twins: simulation('--twins', 20_000, 250_000),
+  },
+  mutants: {
+    bugs: {
+      command: 'npm run sim -- --mutants --quick --within 300',
+      exhaustive: 'npm run sim -- --mutants',
+    },
+  },
+  proof: { coq: { command: 'npm run prove -- --install' } },
+  native: {
+    kernel: { command: 'native/check.sh --install' },
+    signatures: { files: ['node/test/signatures/differential.test.ts'] },
+    'wrong-lanes': { files: ['node/test/signatures/wrong-lanes.test.ts'] },
+  },
+  node: {
+    processes: {
+      files: [
+        'node/test/process',
+        'operator/test/local',
+        'operator/test/run/program.test.ts',
+        'audit/test/running-copies.test.ts',
+      ],
+    },
+    client: { files: ['node/test/client/testnet'], atOnce: CORES },
+    transport: { files: ['node/test/network/slow-links.test.ts'] },
+    'live-page': e2e('live-page', 'chromium'),
+  },
+  chaos: {
+    faults: { command: 'npm run chaos -- --seed 1 --for 1m' },
+    epochs: chaos('epochs', '--seed 1 --rate 40', '--epochs 200'),
+    moves: chaos('moves', '--seed 1 --rate 40', ''),
+    deals: chaos('deals', '--seed 1 --rate 40', ''),
+    'hostile-clients': chaos('hostile-clients', '', ''),
+    'hostile-member': chaos('hostile-member', '', '--for 630s'),
+    'slow-links': chaos('slow-links', '--seed 1', '--for 10m'),
+  },
+  infra: {
+    mocks: { command: 'npm run test:infra', short: {} },
+    engine: e2e('infra-engine', 'kubernetes', 'fake-nodes', 'pulumi'),
+    clouds: onPods('clouds', 'pulumi'),
+  },
+  cli: {
+    commands: {
+      files: ['cli/test/*.test.ts', 'verification/bench/test/command.test.ts'],
+      short: {
+        files: ['launch', 'npx', 'testnet', 'fault'].map((name) => `cli/test/${name}.test.ts`),
+      },
+    },
+    tutorial: { files: ['verification/e2e/test/tutorial.test.ts'] },
+    soak: { files: ['cli/test/soak'] },
+  },
+  membership: {
+    reshard: { files: ['cli/test/reshard'] },
+    reconfigure: { files: ['cli/test/reconfigure'] },
+  },
+  loads: {
+    testnets: {
+      files: [
+        'load-generator/test/run-load.e2e.test.ts',
+        'load-generator/test/sight.e2e.test.ts',
+        'load-generator/test/resharding',
+        'load-generator/test/share',
+      ],
+    },
+    verdicts: {
+      files: ['load-generator/test/search', 'load-generator/test/analysis'],
+      atOnce: CORES,
+    },
+  },
+  chains: {
+    tests: {
+      files: ['verification/e2e/test/chains'],
+      short: { files: ['verification/e2e/test/chains/short.test.ts'] },
+    },
+  },
+  'api-server': {
+    tests: {
+      ...e2e('api-server', 'kubernetes'),
+      shared: 'api-server',
+      // Tests wait for their cluster most of the time, so two cores carry several files.
+      atOnce: 4,
+      alsoOnNewest: true,
+      short: {},
+    },
+  },
+  'control-plane': {
+    operator: {
+      ...e2e('control-plane', 'kubernetes', 'fake-nodes'),
+      shared: 'fake-nodes',
+      atOnce: 5,
+      // The seed chooses the same kills and lost events each time.
+      variables: { SHARDNET_SEED: '7', SHARDNET_CASES: '20' },
+      alsoOnNewest: true,
+    },
+    scale: { command: 'npm run bench -- --operator --check' },
+  },
+  pods: {
+    testnet: {
+      ...onPods('pods'),
+      shared: 'real-nodes',
+      atOnce: 2,
+      alsoOnNewest: true,
+      short: { files: [`${E2E_FOLDER}/pods/testnet.test.ts`], variables: { SHARDNET_SHORT: '1' } },
+    },
+    reshard: onPods('pods-reshard'),
+    membership: onPods('pods-membership'),
+    release: onPods('pods-release'),
+    outages: onPods('pods-outages', 'prometheus', 'grafana'),
+    chain: onPods('pods-chain'),
+  },
+  monitoring: {
+    tests: e2e('monitoring', 'kubernetes', 'fake-nodes', 'prometheus', 'grafana', 'alertmanager'),
+  },
+  release: {
+    files: { ...e2e('release', 'kubernetes', 'release-tools'), shared: 'release', atOnce: 2 },
+    packages: {
+      ...e2e('packages', 'kubernetes', 'oldest-node', 'prometheus', 'chromium'),
+      shared: 'packages',
+    },
+    dockerfile: e2e('dockerfile', 'buildah'),
+    workflows: { command: '.ci/lint' },
+  },
+}
