@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
-import { createConnection } from 'node:net'
+import { createConnection, type Socket } from 'node:net'
 import { test } from 'node:test'
 import { WebSocket } from 'ws'
 import { RpcClient } from '@shardnet/client/rpc'
@@ -12,23 +13,28 @@ async function untilConnections({ metrics }: Running, kind: string, count: numbe
   await until(`${count} connections of ${kind}`, poll, { holds: (seen) => seen === count })
 }
 
-test('a socket error during an upgrade closes that connection alone', async () => {
+test('a socket error during an upgrade closes only that connection', async (t) => {
   const running = await startServer()
-  const status = running.api.status()
-  // Each probe takes a whole turn of the event loop, so that the upgrade waits behind them.
-  running.api.status = () => {
-    const before = process.threadCpuUsage()
-    while (process.threadCpuUsage(before).user < 10_000);
-    return status
+  const accepted = Promise.withResolvers<Socket>()
+  const onAccepted = (message: unknown) => accepted.resolve((message as { socket: Socket }).socket)
+  subscribe('net.server.socket', onAccepted)
+  t.after(() => unsubscribe('net.server.socket', onAccepted))
+  running.server.setPaused(true)
+  const client = createConnection({ host: '127.0.0.1', port: running.port })
+  const socket = await accepted.promise
+  await untilConnections(running, 'http', 1)
+  client.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
+  await untilConnections(running, 'http', 0)
+
+  try {
+    socket.emit('error', new Error('injected by the test'))
+    assert.equal(socket.destroyed, true)
+  } finally {
+    // The server cannot stop while this connection is open.
+    socket.destroy()
+    client.destroy()
   }
-  const connect = () => createConnection({ host: '127.0.0.1', port: running.port })
-  const probes = Array.from({ length: 20 }, connect)
-  const socket = connect()
-  await untilConnections(running, 'http', probes.length + 1)
-  for (const probe of probes) probe.resume().write('GET /readyz HTTP/1.1\r\nHost: a\r\n\r\n')
-  socket.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
-  await untilConnections(running, 'http', probes.length)
-  socket.resetAndDestroy()
+  running.server.setPaused(false)
   assert.equal((await new RpcClient(running.address).get('/livez')).ok, true)
   assert.deepEqual(running.errors, [])
 })

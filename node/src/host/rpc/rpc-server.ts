@@ -184,7 +184,7 @@ export class RpcServer {
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // An error of the socket closes this connection alone, also while it waits for its turn.
+    // Limits the effect of a socket error to this connection.
     socket.on('error', () => socket.destroy())
     const client = this.#connections.onUpgrade(request.socket)
     this.#own(client, socket, () => this.#webSockets.open(request, socket, head, client))
