@@ -9,4 +9,3 @@ export interface SharedWork {
   /** The ledger at height 0 of a first generation; it is the caller's own. */
   readonly loadFirstLedger?: (setup: NodeSetup) => Promise<Ledger>
 }
-
