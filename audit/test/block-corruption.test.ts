@@ -191,7 +191,7 @@ testCorruptions({
   },
 })
 
-test('a block may order things eight heights ahead of execution, and nothing from the ninth on', async () => {
+test('a block with content passes eight heights ahead of execution, and is a finding at nine', async () => {
   const network = buildNetwork()
   const shard = network.shard(0)
   const { executed } = must(shard.blocks.at(-1), 'a block').header

@@ -135,7 +135,7 @@ test('each rule of the form refuses a lock that breaks it', () => {
   }
 })
 
-test('a deal that does not pay all or nobody is found, whatever the roots are', () => {
+test('a deal that pays only some of its parties, or is decided twice, is a finding', () => {
   const [deal, payer, payee] = ['d'.repeat(32), 'a'.repeat(32), 'b'.repeat(32)]
   const move = (from: string, to: string) => ({
     ...readMessage(Buffer.alloc(96)),

@@ -160,7 +160,7 @@ test('through any drains, the replay and the ledger agree on every root', () => 
   )
 })
 
-test('both wait for escrows that one block cannot time out', () => {
+test('replay and ledger both delay a drain until all escrows have timed out', () => {
   const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
   const twins = new Twins(network, 0, 100_000, 512)
   const payers = [0, 1].map((index) => ({ shard: 0, index, amount: 1 }))
@@ -181,7 +181,7 @@ test('both wait for escrows that one block cannot time out', () => {
   )
 })
 
-test('both displace the same escrows, and so does a replay that starts from them', () => {
+test('replay and ledger displace the same escrows, as does a replay restored from them', () => {
   const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
   const twins = new Twins(network, 0, 100_000, 4)
   const payers = [0, 1].map((index) => ({ shard: 0, index, amount: 1 }))
@@ -195,7 +195,7 @@ test('both displace the same escrows, and so does a replay that starts from them
   assert.deepEqual(started.nextDisplaced(), deals.escrows.nextDisplaced())
 })
 
-test('both find room up to the last account and the last cell', () => {
+test('replay and ledger accept a successor up to its account and cell limits, and not beyond', () => {
   const network = new FixtureNetwork({ accounts: ACCOUNTS })
   const roundAfter = (accounts: number, cells: number) => {
     const [zero, one] = [new Twins(network, 0), new Twins(network, 1)]
@@ -214,7 +214,7 @@ test('both find room up to the last account and the last cell', () => {
   assert.deepEqual(rounds, [4, 0, 0])
 })
 
-test('a system cell takes no place of the clients', () => {
+test('a system cell does not count against the limit on client cells', () => {
   const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
   const { replay } = new Twins(network, 0)
   for (let cell = 1; cell < CELLS_MAX; cell++)
@@ -230,7 +230,7 @@ test('a system cell takes no place of the clients', () => {
   assert.deepEqual([replay.results.OK, replay.results.FULL], [2, 1])
 })
 
-test('both take and refuse the same requests and keys, whichever byte is changed', () => {
+test('audit and protocol accept the same resharding requests and cell keys, whichever byte is changed', () => {
   const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
   const ownerKey = Buffer.from(network.created.genesis.ownerKey, 'hex')
   const rules = {

@@ -87,7 +87,7 @@ for (const [title, [hidden, message]] of Object.entries(WRONG_CUTS)) {
   })
 }
 
-test('a successor that was funded anew lacks accounts and cells, also by its notes alone', async () => {
+test('a successor that was funded anew is found as cutWrong, also from inherited.json alone', async () => {
   const [first, second] = decided({ epochLimits: { epochBlocks: 1 } })
   startWrongly(second.shard(0), fundedAnew(second))
   assertFound(
@@ -106,14 +106,14 @@ test('a successor that was funded anew lacks accounts and cells, also by its not
   )
 })
 
-test("a successor's supply is that of the first generation", async () => {
+test('a successor with another supply than the first generation is found as supplyBroken', async () => {
   const [, second] = decided()
   const { parameters } = second.shard(0).ledger
   startWrongly(second.shard(0), Ledger.genesis(parameters, second.table, 1_000_001, tableHash))
   assertFound(await run(second), ['supplyBroken'], /8000008 .* supply 8000000/)
 })
 
-test('a note of another attempt, and one that cannot be read', async () => {
+test('an inherited.json with the wrong attempt, or an unreadable one, is a finding', async () => {
   const [first, second] = decided()
   start(second, first)
   const { notes } = second.shard(0)
@@ -127,7 +127,7 @@ test('a note of another attempt, and one that cannot be read', async () => {
   )
 })
 
-test('a successor that runs without a decision', async () => {
+test('a successor that runs without a decision is found as successorUndecided', async () => {
   const [first, second] = decided()
   start(second, first)
   const undecided = new FixtureNetwork({ shards: 1 })
@@ -152,7 +152,7 @@ test('two successors are found, also without their predecessor', async () => {
   assertFound(await run(rival, { predecessors: [second] }), ['twoSuccessors'])
 })
 
-test('a predecessor that is not the named one, or has another seed or other accounts', async () => {
+test('a predecessor with another id, seed or accounts is found as predecessorWrong', async () => {
   const other = new FixtureNetwork({ shards: 1, instance: 'cd'.repeat(16) })
   step(other, 0)
   const [first, second] = decided()
@@ -166,7 +166,7 @@ test('a predecessor that is not the named one, or has another seed or other acco
   )
 })
 
-test('a transaction with effect in a drained shard', async () => {
+test('a transaction that takes effect in a drained shard is found as executedWhileStopped', async () => {
   const [first] = decided()
   step(first, 0, pay(first, 1))
   first.shard(0).extend(showing((roots) => ({ ...roots, state: OTHER, result: OTHER })))
@@ -177,13 +177,13 @@ test('a transaction with effect in a drained shard', async () => {
   )
 })
 
-test('a header that hides the drain', async () => {
+test('a header that omits the drain is found as drainWrong', async () => {
   const [first] = decided()
   first.shard(0).extend(showing(({ state, outbox, result }) => ({ state, outbox, result })))
   assertFound(await run(first), ['drainWrong'], /no drain for executed height 4/)
 })
 
-test("an epoch that stays open after the last round, and a successor's open epoch 0", async () => {
+test("an epoch left open after a drain, or in a successor's epoch 0, is found as epochEndWrong", async () => {
   const late = new FixtureNetwork({ shards: 1 })
   step(late, 0, late.request(1, successorOf(late, { shards: 1 })))
   for (let block = 0; block < 2; block++) late.shard(0).extend()
@@ -194,7 +194,7 @@ test("an epoch that stays open after the last round, and a successor's open epoc
   assertFound(await run(second, { predecessors: [first] }), ['epochEndWrong'], /closing height 0/)
 })
 
-test('a marker of no round', async () => {
+test('a marker with an invalid round is found as importMalformed', async () => {
   const network = new FixtureNetwork()
   step(network, 0, network.request(1, successorOf(network, { shards: 1 })))
   for (const shard of [0, 1]) step(network, shard)
@@ -234,7 +234,7 @@ function decidedEarly(hasEscrow: boolean) {
   return { network, drainOther: () => one.extend({ imports: [markers] }) }
 }
 
-test('a decision while a shard is open, while money is under way, and money that comes after it', async () => {
+test('a decision with an open shard, money in flight or a later credit is found as cutUnsettled', async () => {
   const { network } = decidedEarly(false)
   const codes: FindingCode[] = ['cutUnsettled', 'supplyBroken']
   step(network, 0)
@@ -250,7 +250,7 @@ test('a decision while a shard is open, while money is under way, and money that
   assertFound(await run(other.network), codes, /shard 1: 9 are under way to shard 0/)
 })
 
-test('an escrow after the decision', async () => {
+test('an escrow that remains after the decision is found as cutUnsettled', async () => {
   const { network, drainOther } = decidedEarly(true)
   drainOther()
   const report = await run(network)

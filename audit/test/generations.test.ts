@@ -116,7 +116,7 @@ test('a drain may be stopped in any round, and replayed from a snapshot of that 
     assert.ok(seen.has(`round ${round}`), `a snapshot in round ${round}`)
 })
 
-test('a successor of which one shard has only inherited, and another stands by', async () => {
+test('a successor without blocks passes, and only its shard that has inherited is compared', async () => {
   const first = new FixtureNetwork({ shards: 1 })
   const second = successorOf(first, { shards: 2 })
   drainFor(first, second)
@@ -131,7 +131,7 @@ test('a successor of which one shard has only inherited, and another stands by',
   assert.equal(report.checked.folders, 8)
 })
 
-test('after pruning, the cut is held against what is left, and against nothing it has not passed', async () => {
+test('after pruning, the cut is compared with inherited.json, or reported as not checked without it', async () => {
   const [first, second] = smallHistory()
   const shard = second.shard(0)
   step(second, 0)
@@ -179,7 +179,7 @@ test('a successor with neither predecessor nor snapshot has a supply that is not
   assert.match(linesOf(report)[0] ?? '', /^supply: not checked/)
 })
 
-test('a successor in standby proves nothing by itself', async () => {
+test('a successor in standby, audited alone, is found as nothingCommitted', async () => {
   const alone = successorOf(new FixtureNetwork({ shards: 1 }), { shards: 1 })
   assert.deepEqual(codesOf(await run(alone)), ['nothingCommitted'])
 })

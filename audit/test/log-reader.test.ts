@@ -71,7 +71,7 @@ test('the log that a validator writes is read record by record, over all segment
   assert.deepEqual(records, written)
 })
 
-test('places name the bytes of their record', async () => {
+test('the file, offset and length reported for a record locate its bytes', async () => {
   const { folder, written } = await realLog('places', true)
   const places: { file: string; offset: number; length: number; bytes: string }[] = []
   await readLog(folder, NETWORK, (bytes, place) => {
@@ -113,7 +113,7 @@ test('any flipped byte is damage, except in the last group of a log that was not
   assert.equal((await read(folder)).reading.problem, null)
 })
 
-test('in one segment, only what lies in the last group can be a torn tail', async () => {
+test('a flipped bit is a torn tail in the last group of a segment, and damage before it', async () => {
   const folder = join(directory, 'one')
   const payloads = ['first', 'second', 'third'].map((text) => [Buffer.from(text)])
   const groups = await writeLogFolder(folder, NETWORK, payloads, { isClosed: false })

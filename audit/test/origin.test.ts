@@ -59,7 +59,7 @@ async function auditOf(network: FixtureNetwork, options: { originDirectory?: str
   return `${codesOf(report).join()}/${cut?.value}`
 }
 
-test('a network that began with snapshots is held to the audit’s own settlement of them', async () => {
+test('a network seeded from snapshots passes only if it starts with the cut that the audit computes', async () => {
   const honest = seededWith((cut) => {
     assert.deepEqual([cut.delivered.length, cut.refunded.length], [1, 2])
     return cut
@@ -73,7 +73,7 @@ test('a network that began with snapshots is held to the audit’s own settlemen
   assert.match(await auditOf(misdirected, { originDirectory }), /^cutWrong\/failed/)
 })
 
-test('without its snapshots the supply is checked, and other files are not taken for them', async () => {
+test('wrong origin snapshots are not used, and the supply is still checked', async () => {
   const lossy = seededWith((cut) => ({ ...cut, refunded: [], blocks: cut.blocks.toReversed() }))
   const said = await auditOf(lossy, { originDirectory })
   assert.match(said, /^supply\w+\/not checked: .* is not the snapshot that the genesis names/)

@@ -60,7 +60,7 @@ test('a running check names validators by id, whether they were read or not', as
   )
 })
 
-test('who is on its way back to a shard has no height from its former seat there', async () => {
+test('a validator that moves back to a shard is reported at height 0, not at its former height', async () => {
   const network = new ReconfiguredNetwork()
   const firstLogs = network.shards.map(({ logs }) => [...logs])
   const { chain } = network

@@ -109,7 +109,7 @@ function flipBit(shard: FixtureShard, kind: string, which: number, at: number): 
       group[group.indexOf(chosen)] = decoded.value
 }
 
-test('whatever bit a validator changes, the check passes or names that validator alone', async () => {
+test('a bit flipped in the files of one validator either passes or blames only that validator', async () => {
   const kinds = fc.constantFrom('snapshot', 'batch', 'import', 'proposal', 'epochStart', 'vote')
   const place = fc.noBias(fc.nat(5_000))
   const property = fc.asyncProperty(fc.nat(1), kinds, place, place, async (index, ...bit) => {

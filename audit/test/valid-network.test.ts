@@ -73,7 +73,7 @@ test('the order in which folders are listed changes nothing', async () => {
   assert.deepEqual(reversed, await run(buildNetwork()))
 })
 
-test('a write that was cut off at the end is no damage, and the validator is behind by what it lost', async () => {
+test('a torn last write is no finding, and the validator is reported at its lower height', async () => {
   const network = buildNetwork()
   const shard = network.shard(0)
   // A vote that was cut off left nobody: the certificates of the last view are by the others.
@@ -147,7 +147,7 @@ test('a network of one shard has no pairs and passes', async () => {
   )
 })
 
-test('the replay checks every limit as the ledger does: at it and one beyond it', async () => {
+test('the replay gives the expected result code at each ledger limit and one beyond it', async () => {
   const network = new FixtureNetwork()
   const shard = network.shard(0)
   const pay = (index: number, nonce: number, amounts: readonly number[], to = 0) => ({
@@ -214,7 +214,7 @@ test('an account table that the genesis does not name is refused before anything
   )
 })
 
-test('no folders are no proof', async () => {
+test('an audit without validator folders fails', async () => {
   const report = await run(buildNetwork(), {
     damage: (written) => Promise.resolve({ ...written, validators: [] }),
   })

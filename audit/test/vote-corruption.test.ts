@@ -234,7 +234,7 @@ function changeVote(
   })
 }
 
-test('a log that is cut off owes no votes', async () => {
+test('votes missing from a truncated log are not found as signatureUnwritten', async () => {
   const cut = await run(buildNetwork(), {
     damage: (written) => changeLog(written, 1, (bytes) => bytes.subarray(0, bytes.length / 2)),
   })

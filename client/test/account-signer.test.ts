@@ -37,7 +37,7 @@ test('transactions of an account are encoded as they are, and signed with its ke
   }
 })
 
-test('a cell of one’s own lies in one’s own slot, another one under each name', () => {
+test('ownCell returns a key in the slot of the account, and a different key for each name', () => {
   assert.deepEqual([...signer.ownCell('a').subarray(0, 2)], [2, 1])
   assert.notDeepEqual(signer.ownCell('a'), signer.ownCell('b'))
 })

@@ -36,7 +36,7 @@ test('a validator is tried at its own address, and then through the one that nam
   assert.deepEqual(routesBy(local, '127.0.0.1:2'), ['http://127.0.0.1:2/', local])
 })
 
-test('a remote validator names none of our ports, however it spells the host', () => {
+test('a remote validator cannot direct the client to a loopback address, in any spelling', () => {
   const names = ['LOCALHOST', 'localhost.', 'a.localhost']
   const numbers = ['127.0.0.1', '2130706433', '0', '[::1]', '[::]', '[::ffff:127.0.0.1]']
   for (const remote of ['https://example.com/rpc', 'http://127.example.com/']) {

@@ -6,7 +6,7 @@ import { Nonces } from '../src/testnet/nonces.ts'
 
 const windowOf = (nonceBase: number, nonceBitmap = 0n) => ({ nonceBase, nonceBitmap })
 
-test('sends take the free nonces of the window in order, whatever one validator says', () => {
+test('sends take the free nonces of the window in order, ignoring one lying validator', () => {
   const nonces = new Nonces()
   const windows = [windowOf(5, 0b10n), windowOf(5, 0b10n), windowOf(900)]
   const taken = Array.from({ length: NONCE_WINDOW }, () => nonces.take(windows, 2, 0))
@@ -23,7 +23,7 @@ test('sends take the free nonces of the window in order, whatever one validator 
   assert.equal(nonces.take([windowOf(0), windowOf(0)], 2, 0), 70, 'an old answer leads not back')
 })
 
-test('a window of sends runs at once, and one that gives up waiting keeps no place', async () => {
+test('at most one nonce window of sends runs at once, and an aborted send leaves the queue', async () => {
   const nonces = new Nonces()
   const [patient, impatient] = [new AbortController(), new AbortController()]
   const running: (() => void)[] = []

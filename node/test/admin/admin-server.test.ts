@@ -38,7 +38,7 @@ async function startServer(context: TestContext, folder?: string) {
   return { home, file, shaper, lines, address, client: new AdminClient(address, TOKEN) }
 }
 
-test('no web page is admitted, not even with the token', async (context) => {
+test('the admin API sends no CORS headers, even for a request with the token', async (context) => {
   const { address } = await startServer(context)
   const headers = { origin: 'https://app.example.com', authorization: `Bearer ${TOKEN}` }
   for (const method of ['OPTIONS', 'GET']) {
@@ -79,7 +79,7 @@ test('rules are put, listed, replaced and cleared, and each change is a log line
   ])
 })
 
-test('rules outlive the process until their own end, and a damaged file ends them', async (context) => {
+test('link rules survive a restart until they expire, and a damaged file discards them', async (context) => {
   const first = await startServer(context)
   await first.client.putLinks([
     { id: 'long', peers: 'all', loss: 0.5, forMs: 60_000 },
@@ -96,7 +96,7 @@ test('rules outlive the process until their own end, and a damaged file ends the
   assert.match(third.lines.join(''), /link rules cannot be read/)
 })
 
-test('every problem of a body is told at once, and nothing of it is put', async (context) => {
+test('an invalid request reports all its problems at once, and sets none of its rules', async (context) => {
   const { client, shaper } = await startServer(context)
   const bad = client.putLinks([
     { id: 'UPPER', peers: 'all', latencyMs: 5, forMs: 0 },
@@ -135,7 +135,7 @@ test('the number of rules is bounded over several requests', async (context) => 
   )
 })
 
-test('nobody without the token gets in, nor a page of a browser', async (context) => {
+test('a request without the token or with an Origin header gets 401', async (context) => {
   const { address } = await startServer(context)
   const url = `http://${address}/v1/links`
   const attempts: RequestInit[] = [
@@ -153,7 +153,7 @@ test('nobody without the token gets in, nor a page of a browser', async (context
   assert.equal((await fetch(url, large)).status, 413)
 })
 
-test('holds keep the next process waiting until each is released or over', async (context) => {
+test('holds delay the next start of a validator until each is released or expires', async (context) => {
   const { client, home } = await startServer(context)
   assert.deepEqual(await client.hold('one', 3_600_000), { isRunning: true })
   await client.hold('two', 3_600_000)

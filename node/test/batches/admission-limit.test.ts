@@ -12,25 +12,25 @@ function after(pace: number, seconds: number, limit = new AdmissionLimit(8_192))
   return limit
 }
 
-test('at rest it takes what a validator can take at once', () => {
+test('an idle admission limit is 2,048 transactions, or the configured limit if that is smaller', () => {
   assert.equal(new AdmissionLimit(8_192).count, 2_048)
   assert.equal(new AdmissionLimit(500).count, 500, 'a smaller configured limit wins')
 })
 
-test('it follows the pace: a second and a half of work, never more than configured', () => {
+test('the admission limit grows to 1.5 s of throughput, up to the configured limit', () => {
   assert.equal(after(500, 30).count, 2_048)
   const quick = after(3_000, 30).count
   assert.ok(quick > 4_200 && quick < 4_800, `${quick}`)
   assert.equal(after(50_000, 30).count, 8_192)
 })
 
-test('it shrinks again when the pace falls', () => {
+test('the admission limit shrinks when throughput falls', () => {
   const limit = after(5_000, 30)
   for (let i = 1; i <= 300; i++) limit.onLeft(10, 30_000 + i * 100)
   assert.equal(limit.count, 2_048)
 })
 
-test('those who are turned away queue up in time: each is told when the ones before have had their turn', () => {
+test('each refused submission is told to retry after those that were refused before it', () => {
   const limit = after(1_000, 30)
   limit.turnAway(client, 1, 2_048, 30_000)
   for (let i = 1; i <= 50; i++) limit.onLeft(100, 30_000 + i * 100)
@@ -42,7 +42,7 @@ test('those who are turned away queue up in time: each is told when the ones bef
   assert.ok(limit.turnAway(client, 1, 2_048, 45_000) < 520, 'an old reservation holds nobody up')
 })
 
-test('a validator at rest does not take its idle pace for its capacity', () => {
+test('the low throughput of an idle validator does not lengthen the retry delay', () => {
   assert.ok(after(2, 30).turnAway(client, 1, 2_048, 30_000) < 500)
 })
 
@@ -57,7 +57,7 @@ test('a queue that is empty while a client waits does not tell it to wait longer
   }
 })
 
-test('a validator that shows to be slow says so, up to half a minute', () => {
+test('low throughput under load lengthens the retry delay, up to 30 s', () => {
   const limit = new AdmissionLimit(8_192)
   for (let i = 1; i <= 300; i++) {
     limit.turnAway(client, 1, 2_048, i * 100)
@@ -69,7 +69,7 @@ test('a validator that shows to be slow says so, up to half a minute', () => {
   assert.equal(limit.turnAway(client, 1, 2_048, 30_000), 30_000)
 })
 
-test('whatever leaves when: the limit stays within its bounds', () => {
+test('the admission limit and the retry delay stay within their bounds for any traffic', () => {
   const steps = fc.array(fc.record({ count: fc.nat(10_000), gapMs: fc.nat(5_000) }), {
     maxLength: 100,
   })
@@ -88,7 +88,7 @@ test('whatever leaves when: the limit stays within its bounds', () => {
   )
 })
 
-test('what one client sends in vain makes another one wait for its own part of the pace', () => {
+test('refused submissions of other clients delay a client only by its own share of throughput', () => {
   const limit = after(1_000, 30)
   for (let i = 0; i < 100; i++) limit.turnAway(connectionOf(`other ${i}`), 5_000, 2_048, 30_000)
   for (let i = 0; i < 100; i++) limit.turnAway(client, 5_000, 2_048, 30_000)

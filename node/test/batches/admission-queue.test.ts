@@ -129,7 +129,7 @@ function submit(
   })
 }
 
-test('batches that are not executed bound what is checked, whatever the replica takes', async () => {
+test('checked and unexecuted transactions are bounded together, even if the replica accepts more', async () => {
   const counts: number[] = []
   let executed = 0
   let most = 0
@@ -155,7 +155,7 @@ test('batches that are not executed bound what is checked, whatever the replica 
   queue.close()
 })
 
-test('who knows a public key alone takes no nonce from its owner', async () => {
+test('forged transactions do not reserve the nonces of their payer', async () => {
   const queue = openQueue()
   const owner = payerOf(1)
   const nonces = Array.from({ length: 50 }, (_, nonce) => nonce)
@@ -172,7 +172,7 @@ test('who knows a public key alone takes no nonce from its owner', async () => {
   queue.close()
 })
 
-test('what is refused among others changes nothing for them', async () => {
+test('refused transactions do not affect the others of their submission', async () => {
   const queue = openQueue()
   const transactions = [1, 2, 3, 4].map((nonce) => transferBy(payerOf(3), nonce))
   transactions[0]?.fill(9, 4, 8)
@@ -221,7 +221,7 @@ test('batches hold exactly the good transactions of a mixed frame, in their orde
   queue.close()
 })
 
-test('what came too early for its nonce is packed again, and keeps its nonce', async () => {
+test('a transaction that ends AHEAD is packed again, and keeps its nonce reserved', async () => {
   let onPacked: AdmissionPorts['pack'] = () =>
     void setImmediate(() => queue.onBatchLogged(digestOf(1), null))
   const queue: AdmissionQueue = openQueue({ pack: (packed) => onPacked(packed) })
@@ -251,7 +251,7 @@ test('a parcel is acknowledged when it is final, and settled by its place in the
   queue.close()
 })
 
-test('a parcel that comes back goes into a batch, and is acknowledged from the disk', async () => {
+test('a returned parcel goes into a batch, and is acknowledged once that is logged', async () => {
   let parcels = 0
   const queue: AdmissionQueue = openQueue({
     parcelCapacity: () => 1_000,
@@ -274,7 +274,7 @@ test('of two transactions that the owner signed for one nonce, one is taken', as
   queue.close()
 })
 
-test('what comes before the next block is due goes into one batch', async () => {
+test('transactions that arrive before the next block is due go into one batch', async () => {
   let dueAtMs = performance.now() + 3_600_000
   let onChecked = (): void => undefined
   const packed: number[] = []
@@ -313,7 +313,7 @@ test('a batch that was signed anew for the next epoch holds its nonces until it 
   queue.close()
 })
 
-test('a renewed batch from before a restart is not taken for one that waits for the disk', async () => {
+test('a renewed batch from before a restart is not mistaken for a newly packed one', async () => {
   const packed = Promise.withResolvers<void>()
   const queue = openQueue({ pack: () => packed.resolve() })
   const statuses = submit(queue, [transferBy(payerOf(6), 0)])

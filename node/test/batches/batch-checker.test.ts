@@ -16,7 +16,7 @@ function verdictOf(checker: BatchChecker, batch: Parameters<BatchChecker['check'
   return new Promise<BatchCheck>((done, failed) => checker.check(batch, { done, failed }))
 }
 
-test('a body that comes again while it is checked waits for that verdict', async () => {
+test('a body received twice during its check is verified once, and both get the verdict', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
   const { networkId, count } = signedBatch.header
   const checker = new BatchChecker(createSignaturePort(pool), networkId, formRules)
@@ -40,7 +40,7 @@ test('a batch for which the pool has no capacity is neither valid nor wrong, and
   assert.equal((await verdictOf(checker, batch)).verdict, 'valid')
 })
 
-test('a body that comes again costs no signature, and lends its verdict to no other', async () => {
+test('a repeated valid body is not verified again, and its verdict applies to no other body', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
   const { header } = signedBatch
   const bodies = new BatchChecker(createSignaturePort(pool), header.networkId, formRules)

@@ -39,7 +39,7 @@ function prove(queue: CheckQueue, client: ClientConnection): void {
   queue.settle(transaction, true)
 }
 
-test('with a queue full of five hundred others, a newcomer still gets in, and has its turn in the first round', () => {
+test('a new client is admitted to a queue filled by 500 others, and served in the first round', () => {
   const queue = new CheckQueue()
   for (let i = 0; i < 500; i++) fill(queue, client(), 10_000)
   const newcomer = client()
@@ -48,7 +48,7 @@ test('with a queue full of five hundred others, a newcomer still gets in, and ha
   assert.ok(taken.some(({ submission }) => submission.client === newcomer))
 })
 
-test('a client has at most its part of the capacity, in bytes as well as in transactions', () => {
+test('a client can queue at most its share of the capacity, in bytes and in transactions', () => {
   const queue = new CheckQueue()
   assert.equal(
     fill(queue, client(), 10_000, 65_536),
@@ -59,7 +59,7 @@ test('a client has at most its part of the capacity, in bytes as well as in tran
   assert.equal(fill(queue, client(), 10_000), Math.ceil(2_048 / 3))
 })
 
-test('behind a full backlog a client may hold as much as a flooder, up to its share', () => {
+test('with a full backlog a client can queue as much as a flooding client, up to its share', () => {
   const queue = new CheckQueue()
   const [flooder, other] = [client(), client()]
   const capacityOf = (one: Client) => queue.capacityFor(one, { ...CAPACITY, places: 256 })
@@ -71,7 +71,7 @@ test('behind a full backlog a client may hold as much as a flooder, up to its sh
   assert.equal(capacityOf(other), 1_024 - 300)
 })
 
-test('unauthenticated clients get a thousand checks a second together, and take none from those who are known', () => {
+test('unauthenticated clients share 1,000 checks a second, and do not slow known clients', () => {
   const queue = new CheckQueue()
   const known = client()
   prove(queue, known)
@@ -89,7 +89,7 @@ test('unauthenticated clients get a thousand checks a second together, and take 
   assert.ok(checked <= 2_048 + 10_000, `${checked} checks of forged signatures in 10 s`)
 })
 
-test('a client pays for each false signature with a true one, and cannot pay in advance', () => {
+test('a client becomes known again after one valid signature for each invalid one, sent afterwards', () => {
   const queue = new CheckQueue()
   const forger = client()
   const settle = (isGood: boolean, count: number) => queue.settle(runOf(forger, count), isGood)
@@ -117,7 +117,7 @@ test('a run is cut where the turn of its client ends, and its rest comes next', 
   assert.deepEqual(take(99).flat(), [...[3, 600, 7], ...[51, 200, 4]])
 })
 
-test('what unauthenticated clients left behind is forgotten when they hung up', () => {
+test('queued transactions of unauthenticated clients are dropped when they disconnect', () => {
   const queue = new CheckQueue()
   for (let i = 0; i < 1_000; i++) {
     const passing = client()
@@ -143,7 +143,7 @@ test('connections that become known one after the other do not each get the whol
   assert.equal(fill(queue, client(), 4), 4, 'a newcomer still gets in')
 })
 
-test('what known clients left behind is kept, but not in a queue that overflows', () => {
+test('queued transactions of known clients survive a disconnect, unless the queue overflows', () => {
   const queue = new CheckQueue()
   for (let nowMs = 0; nowMs < 2; nowMs++) fillAndProve(queue, nowMs).isOpen = false
   assert.equal(queue.waiting, 2 * (CAPACITY.placesMax - 1))

@@ -119,7 +119,7 @@ class Shard {
   }
 }
 
-test('a request and its cancel pass a full queue, and leave before all that waits', async (t) => {
+test('a resharding request and its cancel bypass a full queue, and are packed first', async (t) => {
   const shard = new Shard()
   t.after(() => shard.queue.close())
   await shard.submitChecked(0, 1, 2, 3)
@@ -152,7 +152,7 @@ test('replays and forgeries are not stored, and do not keep the cancel out', (t)
   assert.deepEqual(shard.bodies, [request(1), cancel(1)])
 })
 
-test('a stopped shard refuses what comes and what waits; after a cancel all may come again', async (t) => {
+test('a stopped shard refuses new and queued transactions, and accepts them again after a cancel', async (t) => {
   const shard = new Shard()
   t.after(() => shard.queue.close())
   shard.allow(1)

@@ -13,7 +13,7 @@ const decided = (number: number, code: keyof typeof decisionCode, height = 7) =>
   decisions: [{ deal: dealOf(number), tag: new Uint8Array(8), code: decisionCode[code] }],
 })
 
-test('another shard than the coordinator names it', async () => {
+test('shardnet_getDeal answers WRONG_SHARD with the coordinator shard of the deal', async () => {
   const { api, address } = await startServer()
   Object.assign(
     api.lookups,

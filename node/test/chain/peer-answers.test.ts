@@ -15,7 +15,7 @@ import { FaultyFiles } from '../log/faulty-files.ts'
 import { FOLDER, openLog } from '../log/open-log.ts'
 import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
-test('a damaged old record is told once and ends nothing; what is whole is still served', async () => {
+test('a damaged log record is reported once, and intact records are still served', async () => {
   const files = new FaultyFiles()
   const { log } = await openLog(files)
   const index = new ChainIndex(tableHash)

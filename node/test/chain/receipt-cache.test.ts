@@ -187,7 +187,7 @@ test('results are proved after a restart, under the first certified header that 
   assert.partialDeepStrictEqual(await chain.ask(8, true), { height: 8, receipt: null })
 })
 
-test('one read that failed costs one answer: others come meanwhile, and this one when the disk reads again', async () => {
+test('a failed block read fails only its own lookup, which succeeds once the block is readable', async () => {
   const chain = new Chain(3)
   chain.unreadable.add(2)
   await assert.rejects(chain.ask(2), /block 2/)
@@ -197,7 +197,7 @@ test('one read that failed costs one answer: others come meanwhile, and this one
   assert.equal((await chain.ask(2))?.height, 2)
 })
 
-test('who asks again reads the one batch that has the answer, and none for an unknown id', async () => {
+test('a repeated lookup reads only the batch with the result, and an unknown id reads none', async () => {
   const chain = new Chain(20)
   await chain.ask(7)
   chain.reads.length = 0
@@ -228,7 +228,7 @@ for (const [why, heights, claims, lowest] of [
   })
 }
 
-test('blocks without results displace none, and those with results do after 4,096', () => {
+test('the result history keeps 4,096 blocks, not counting blocks without results', () => {
   const history = new ResultHistory(0)
   const decisions = [{ deal: new Uint8Array(32), code: 1 }] as const
   const block = { previous: SOME_HASH, batches: [], decisions }

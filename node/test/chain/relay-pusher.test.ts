@@ -11,7 +11,7 @@ import { RelayPusher } from '../../src/host/chain/relay-pusher.ts'
 
 const [SENT, TAKEN] = [600, 300]
 
-test('a resend that no block can name is acknowledged, even if some of it is new', (context) => {
+test('a resent bundle that repeats too much to be ordered is acknowledged, even if part of it is new', (context) => {
   const source = genesisLedger(0, 2, { count: SENT, window: 1_024 })
   const destination = genesisLedger(1, 2, { window: 1_024 })
   const to = [{ address: testAccount(1, 2, 0).address, amount: 1 }]

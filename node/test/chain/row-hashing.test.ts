@@ -28,7 +28,7 @@ test('each way gives the digests of node:crypto for any number of rows, and writ
   }
 })
 
-test('a ledger hashes in the way that it is given, and has the same roots', () => {
+test('a ledger uses the hashRows that it is given, and computes the same roots', () => {
   const accounts = new Random(2, 'accounts').bytes(3_000 * 64)
   const rules = { networkId: ZERO_HASH, shard: 0, shards: 1, outboxWindow: 16, accountsMax: 4_000 }
   let hashed = 0
@@ -52,7 +52,7 @@ test('the add-on is taken on a processor with AVX2 only, and only when it loads'
   assert.equal(chooseRowHashing(MODERN, neverLoaded).name, 'wasm')
 })
 
-test('where the processor allows the add-on, it is installed and live', () => {
+test('the hashing add-on is in use wherever the processor supports it', () => {
   const cpuInfo = existsSync('/proc/cpuinfo') ? readFileSync('/proc/cpuinfo', 'latin1') : ''
   assert.equal(rowHashing.name, chooseRowHashing(cpuInfo, () => rowHashing.hashRows).name)
 })

@@ -6,7 +6,7 @@ import { KeyedHash } from '@shardnet/protocol/primitives'
 const POWER = 10
 const MASK = 2 ** POWER - 1
 
-test('nobody pushes the result of a transaction out by ids that were ground to lie beside it', () => {
+test('transaction ids with the same low bits do not evict another result from the index', () => {
   const index = new TransactionIndex(POWER, new KeyedHash(1, 2))
   const [high, low] = [0xcafe_f00d, 0x1234_5678]
   const result = { height: 1, batch: 2, position: 3, result: 0 }

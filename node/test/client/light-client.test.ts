@@ -166,7 +166,7 @@ test('a validator that never sends a header is given up', async () => {
   assert.equal(await codeOf(verifyAccount(address, trust, source)), 'noProof')
 })
 
-test('old headers are forgotten, whichever heights the later ones show', () => {
+test('the cache of certified headers evicts the oldest, whatever their executed heights', () => {
   const headers = new CertifiedHeaders(2)
   for (const height of [100, 201, 303])
     headers.add(certify(ledger, { executed: { height, roots: ledgerOf(0, height).roots } }))

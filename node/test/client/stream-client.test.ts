@@ -141,7 +141,7 @@ test('events come in full or as digests, from the height asked for, without a ga
   ])
 })
 
-test('a subscriber hears where the ring begins and gets the rest, and a new subscription replaces the old one', async () => {
+test('a subscriber is told which heights are missing and gets the rest; a new subscription replaces the old', async () => {
   const { api, address } = await startServer()
   for (let i = 0; i < 150; i++) api.commit(10)
   const { log, listener, when } = recorder()
@@ -161,7 +161,7 @@ test('a subscriber hears where the ring begins and gets the rest, and a new subs
   ])
 })
 
-test('the owner hears once that the stream ended', async () => {
+test('the listener gets one close event when the server stops', async () => {
   const { address, server } = await startServer()
   const { log, listener, when } = recorder()
   const client = await StreamClient.connect(address, listener)
@@ -173,7 +173,7 @@ test('the owner hears once that the stream ended', async () => {
   client.submit(1, new Uint8Array(0))
 })
 
-test('connect fails clearly: nobody there, silence, something else', async () => {
+test('connect rejects with a clear error for a closed port, a timeout, another protocol or an abort', async () => {
   const { listener } = recorder()
   const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
   await once(silent, 'listening')

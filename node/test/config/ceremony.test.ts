@@ -53,7 +53,7 @@ test('an id leads to its drawn seat and its keys', () => {
   }
 })
 
-test("only the first draw of a quorum of this registry's root group seats it", () => {
+test('a genesis is refused unless its ceremony proof is the first draw of a quorum of its root group', () => {
   const chosen = { ...ceremony, randomness: registryHashOf(registry) }
   assertRefused({ ...registry, ceremony: chosen }, /ceremony\.randomness: expected 0101/)
   assertRefused(drawn({ randomness, signers: 5 }), /ceremony\.proof/)

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { excerptOf } from '../../src/config/excerpt.ts'
 
-test('what is short is shown whole, as JSON', () => {
+test('an excerpt is the JSON of a value, truncated only if it exceeds the limit', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(value)
@@ -13,7 +13,7 @@ test('what is short is shown whole, as JSON', () => {
   )
 })
 
-test('of a value without an end, no more is walked than is shown', () => {
+test('an excerpt of an infinite value visits no more values than it shows', () => {
   let walked = 0
   const endless = (): object => ({
     get a(): object {

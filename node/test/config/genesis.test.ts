@@ -36,7 +36,7 @@ test('a genesis reads back as it was written, and the same secret creates the sa
   )
 })
 
-test('a text that was in order is not checked again, and another one is', () => {
+test('parseGenesis caches a valid text, and still checks a different one', () => {
   const text = formatGenesis(genesis)
   assert.equal(parseGenesis(text), parseGenesis(text))
   const other = withMember(0, 0, { proofOfPossession: '00'.repeat(96) })
@@ -44,7 +44,7 @@ test('a text that was in order is not checked again, and another one is', () => 
   assert.deepEqual(parseGenesis(text), genesis)
 })
 
-test('without an instance every genesis is another network with the same keys', () => {
+test('two genesis files created without an instance have the same keys and different network ids', () => {
   const rootSecret = new Secret(new Uint8Array(32))
   const accounts = { perShard: 10, balance: '1', tableHash: ZERO_HASH }
   const options = { seed: 'demo', shards: 1, validatorsPerShard: 4, accounts, rootSecret }
@@ -183,7 +183,7 @@ test('a genesis from before epochs, deals or resharding is refused with one sent
   assert.match(problemsOf({ ...genesis, format: 3 }).join(), /got 3, from before resharding; its/)
 })
 
-test('text that is no JSON is told with its place and without its content', () => {
+test('a genesis that is not JSON is refused with line and column, without quoting its content', () => {
   assert.throws(
     () => parseGenesis('{\n  "format": 1,\n  secret\n}', 'genesis.json'),
     (error) =>
@@ -244,7 +244,7 @@ test('an honest key with its proof cannot be registered a second time, in any sh
   ])
 })
 
-test('what the founder decides is checked before any key is made', () => {
+test('invalid options of a new genesis are all reported before any key is generated', () => {
   assert.throws(
     () =>
       createTestGenesis({

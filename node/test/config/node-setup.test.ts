@@ -72,7 +72,7 @@ test('a validator finds all that its configuration names, beside it', async () =
   })
 })
 
-test('all problems of a configuration at once', async () => {
+test('an invalid configuration reports all its problems at once', async () => {
   const changes = {
     format: 9,
     shard: -1,
@@ -176,7 +176,7 @@ test('an address book names each seat once', () => {
   assert.throws(() => parseAddressBook('{"format":1}'), /peers: expected an array, got nothing/)
 })
 
-test('addresses split into host and port, everything else is none', () => {
+test('splitAddress returns host and port, or null for anything but host:port', () => {
   assert.deepEqual(splitAddress('127.0.0.1:9000'), { host: '127.0.0.1', port: 9_000 })
   assert.deepEqual(splitAddress('[::1]:0'), { host: '::1', port: 0 })
   assert.deepEqual(splitAddress('shard-0.demo.svc:65535'), {

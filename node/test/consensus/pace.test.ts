@@ -34,7 +34,7 @@ test('at light load the pause follows the processor budget, between the genesis 
   assert.deepEqual(pausesMs, ['10,10', '30,30', '128,300'])
 })
 
-test('no f members make the pause longer, whatever they send', () => {
+test('f members cannot lengthen the block interval, however much CPU time their messages cost', () => {
   const stretchWith = (floodMs: number): number => {
     const pace = new Pace(50, 2)
     for (let block = 0; block < 200; block++) {

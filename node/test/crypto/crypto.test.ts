@@ -152,7 +152,7 @@ test('bytes that are no signature are refused: random, short, uncompressed, zero
   )
 })
 
-test('keys that are none are refused: zero, outside of the subgroup, another length', () => {
+test('invalid BLS keys are refused: zero, outside of the subgroup, or of the wrong length', () => {
   const good = aggregateOf([0])
   const zero = G1.ZERO.toHex(true)
   for (const key of ['', 'ab', 'zz'.repeat(48), '00'.repeat(48), zero, hexOf(pointOutsideOfG1())]) {
@@ -220,7 +220,7 @@ function pointOutside(length: number, decode: (bytes: Uint8Array) => unknown): U
   throw new Error('no point found')
 }
 
-test('a rogue key forges an aggregate, and its proof of possession is what refuses it', () => {
+test('a rogue key can forge an aggregate, but has no valid proof of possession', () => {
   const [honest, attacker] = seats
   assert.ok(honest !== undefined && attacker !== undefined)
   // The attacker publishes key - honest key, so that both together are a key of its own.

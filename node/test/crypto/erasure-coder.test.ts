@@ -42,7 +42,7 @@ test('the field is that of 0x11d: the line through (0, 0) and (1, 0x80) has 0x1d
   assert.deepEqual(erasureCoder.interpolate(known, [2]), [Uint8Array.of(0x1d)])
 })
 
-test('no known chunk, a repeated index and two lengths are defects of the caller', () => {
+test('interpolate throws a Defect for no chunks, a repeated index or unequal lengths', () => {
   const one = Uint8Array.of(1)
   assert.throws(() => erasureCoder.interpolate(new Map(), [1]), Defect)
   assert.throws(() => erasureCoder.interpolate(new Map([[1, one]]), [1]), Defect)

@@ -68,7 +68,7 @@ test('a paused validator neither sends nor receives, and what a stopped one had 
   assert.deepEqual(b.got, ['0:1'])
 })
 
-test('shapers of both ends decide, and frames that are delayed inbound hold the sender back', async () => {
+test('the link shapers of both ends apply, and frames delayed inbound cause backpressure', async () => {
   const board: Switchboard = new Map()
   const delayed: (() => void)[] = []
   const a = await started(board, 0, { shape: ({ peer }) => (peer.validator > 1 ? 'drop' : 'pass') })
@@ -117,7 +117,7 @@ test('frames that a stopped validator had delayed do not hold up those for its r
   assert.deepEqual(restarted.got, ['0:4'])
 })
 
-test('a frame is handled in the context of its receiver, who so owns what goes wrong', async () => {
+test('a frame handler runs in the async context of its receiver', async () => {
   const owner = new AsyncLocalStorage<string>()
   const board: Switchboard = new Map()
   const [a, b] = [await started(board, 0), await owner.run('b', () => started(board, 1))]

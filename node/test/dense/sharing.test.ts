@@ -39,7 +39,7 @@ test('a certificate is checked once, and its verdict holds for no other keys, st
   assert.equal(b.verifyAggregate(both, yes.slice(0, 1), Uint8Array.of(2, ...sum)), false)
 })
 
-test('a sum is that of its own signatures, and nobody can spoil it for the next', () => {
+test('a shared aggregate matches its own signatures, even after a caller has changed an earlier result', () => {
   const { a, b } = sharedPorts()
   const votes = [a.signVote(yes), b.signVote(yes)]
   a.aggregate(votes)?.fill(0)
@@ -71,7 +71,7 @@ test('a batch is checked once, unless a byte of the job differs or the pool was 
   assert.equal(asked.length, 6)
 })
 
-test('the parts of the validators add up to the process, also while one is down', () => {
+test('the CPU and memory shares of the validators add up to the process, also while one is down', () => {
   let user = 0
   const whole = {
     validators: () => 1,

@@ -36,11 +36,11 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
   return JSON.parse(JSON.stringify(liveView(reading)))
 }
 
-test('a shard whose blocks are meant to be far apart does not stand still', () => {
+test('a shard with a long block interval is not shown as stalled', () => {
   assert.equal(words.stateOf({ ...data(65_000), stallAfterMs: 72_000 }).state, 'good')
 })
 
-test('a validator is well, stands still, or says what it lacks', () => {
+test('the state of a validator is shown as ready, stalled, or with the reason why it is not ready', () => {
   assert.deepEqual(words.stateOf(data(5_000)), { state: 'good', text: 'ready' })
   assert.deepEqual(words.stateOf(data(4_000 + 61_000)), {
     state: 'bad',
@@ -105,7 +105,7 @@ test('the chart has sixty bars of the largest second, and reads each of them', (
   assert.equal(words.barReading([5, 0, 10], 0), '60 s ago: it did not run')
 })
 
-test('times and sizes are in the words of people', () => {
+test('durations and byte sizes are formatted with readable units', () => {
   assert.deepEqual(
     [5, 60, 3_700, 90_000].map((seconds) => words.span(seconds)),
     ['5 s', '1 min', '1 h 1 min', '25 h 0 min'],

@@ -155,7 +155,7 @@ test('any sectors of the unsynced write may be left, in any order', async () => 
   )
 })
 
-test('what a restarted process read and may have told others is still there after a power cut', async () => {
+test('records that a restarted process has read from the page cache survive a power cut', async () => {
   const files = new FaultyFiles()
   const first = await openLog(files)
   await first.log.append([recordOf(0)])

@@ -70,7 +70,7 @@ function asLogError(error: unknown): LogError {
   return error
 }
 
-test('damage is told with file, place and what to do, and the files stay as they are', async () => {
+test('a damaged log is reported with file, offset and remedy, and is left unchanged', async () => {
   const files = await writtenLog()
   const damaged = new FaultyFiles(
     changed(files, segmentPath(2), (bytes) => {

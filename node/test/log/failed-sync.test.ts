@@ -40,7 +40,7 @@ async function stopAtSync(failing: number): Promise<Stopped> {
   return { files: files.restarted(), acknowledged, hasFailed }
 }
 
-test('what only the page cache has after a failed sync is on the disk before a start tells of it', async () => {
+test('after a failed sync, the next start makes the records durable before it returns them', async () => {
   let unreported = 0
   for (let failing = 1; ; failing++) {
     const { files, acknowledged, hasFailed } = await stopAtSync(failing)
@@ -99,7 +99,7 @@ async function dieAtEachStep(failing: number, isKilled: boolean): Promise<void> 
   }
 }
 
-test('what is written again is what was checked, even when it leaves the cache meanwhile', async () => {
+test('recovery rewrites the bytes that it verified, even if they leave the page cache meanwhile', async () => {
   const { files, acknowledged } = await stopAtSync(3)
   const { recovered } = await WriteAheadLog.open({
     directory: FOLDER,
@@ -115,7 +115,7 @@ test('what is written again is what was checked, even when it leaves the cache m
   assert.deepEqual(textsOf((await openLog(files.crash(LOSES_ALL))).records), reported)
 })
 
-test('a disk that fails again stops the start; nothing of that try is used by the next', async () => {
+test('a sync that fails during recovery fails the start, and the next start discards its temporary file', async () => {
   const { files } = await stopAtSync(3)
   files.before = ({ kind }) => {
     if (kind === 'sync') throw diskError('EIO', 'fdatasync')

@@ -10,7 +10,7 @@ import { withFolder } from '../with-folder.ts'
 
 const HOLDER = new URL('./lock-holder.ts', import.meta.url).pathname
 
-test('one folder, one holder: the same process and another one are refused, and let in afterwards', async () => {
+test('a locked folder is refused to the same and to another process until it is unlocked', async () => {
   await withFolder(async (folder) => {
     const unlock = await lockFolder(folder)
     await assert.rejects(lockFolder(folder), isLogError('locked', /one process at a time/))

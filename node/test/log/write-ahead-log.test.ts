@@ -90,7 +90,7 @@ function kindsSince(files: FaultyFiles, first: number): string[] {
   return files.operations.slice(first).map(({ kind }) => kind)
 }
 
-test('synced resolves when everything appended so far is durable, and tells what stopped the log', async () => {
+test('synced resolves once all appends are durable, and rejects with the error that stopped the log', async () => {
   const files = new FaultyFiles()
   const { log } = await openLog(files)
   await log.synced()
@@ -119,7 +119,7 @@ test('synced resolves when everything appended so far is durable, and tells what
   await assert.rejects(log.synced(), isLogError('sync', /check the disk/))
 })
 
-test('what was acknowledged survives the meanest crash, whatever the schedule of appends', async () => {
+test('acknowledged records survive the loss of all unsynced data, for any schedule of appends', async () => {
   const schedule = fc.array(fc.array(fc.nat({ max: 300 }), { minLength: 1, maxLength: 4 }), {
     minLength: 1,
     maxLength: 25,
@@ -244,7 +244,7 @@ test('after close nothing is taken, and what was appended before it is durable',
   assert.deepEqual(textsOf((await openLog(files.crash(LOSES_ALL))).records), [hexOf(recordOf(0))])
 })
 
-test('a record that rotted on the disk is not served', async () => {
+test('reading a record that was corrupted on disk fails', async () => {
   const files = new FaultyFiles()
   const first = await openLog(files)
   const [position = 0] = await first.log.append([recordOf(0, 10_000)])

@@ -126,7 +126,7 @@ test('a member leaves only with the last link of its own committee', () => {
   assert.deepEqual(seen.moves, [moveOf(leaver, 1)])
 })
 
-test('the link in a file that was copied from another shard holds nobody back', () => {
+test('an epoch link from the membership file of another shard does not block a move', () => {
   const { seen, learn } = validatorOf(leaver, { link: lastLink(1, 0) })
   learn(first, lastLink(0, 0))
   assert.deepEqual(seen.moves, [moveOf(leaver, 1)])
@@ -160,7 +160,7 @@ test('a member that stays keeps its state, unless it has missed the last epoch',
   assert.deepEqual(behind.seen.moves, [moveOf(stayer, 1)])
 })
 
-test('who was away skips to the configuration before the newest, and if wiped without a vote', () => {
+test('a validator that was away moves to the configuration before the newest, without a vote if wiped', () => {
   for (const isWiped of [false, true]) {
     const { seen, learn } = validatorOf(leaver, { isWiped })
     learn(proofs)

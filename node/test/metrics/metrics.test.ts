@@ -54,7 +54,7 @@ test('every label value is there at zero before anything happened', async () => 
   assert.deepEqual(catalogue.refused.labels.code, REFUSAL_NAMES)
 })
 
-test('handles write what the scrape shows, and a running total never goes back', async () => {
+test('a scrape shows the values written through handles, and a running total never decreases', async () => {
   const { handles, render, onScrape } = createMetrics(catalogue, { constantLabels: { shard: '3' } })
   handles.votes.inc({ vote: 'prepare' })
   handles.votes.add(4, { vote: 'prepare' })

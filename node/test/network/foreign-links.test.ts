@@ -51,7 +51,7 @@ test('a link to another shard is made by its first frame, and the least used one
   assert.deepEqual(foreignOf(a), ['1/0', '1/2'])
 })
 
-test('a newcomer gets a lasting link for all purposes, and a leaver one that can be evicted', async () => {
+test('a new committee member gets a permanent link, and a former member an evictable one', async () => {
   const [a, newcomer] = await start([A, far(0)], 1)
   assert.ok(a && newcomer)
   for (const { network } of [a, newcomer])
@@ -62,7 +62,7 @@ test('a newcomer gets a lasting link for all purposes, and a leaver one that can
   assert.deepEqual(a.network.peers().map(seatName), ['0/2', '0/3', '1/0', '1/1'])
 })
 
-test('members of other shards who fill all places keep out no relay and no own member', async () => {
+test('members of other shards that fill all link slots do not lock out a relay or a committee member', async () => {
   const [a, relay] = await start([A, far(0)])
   assert.ok(a && relay)
   const connections = []
@@ -94,7 +94,7 @@ test('a member of another shard gets no stream but the one for bundles', async (
   assert.equal(a.count('data'), 0)
 })
 
-test('an idle link is closed with what waits on it, and the own shard stays', async () => {
+test('an idle link to another shard is closed and drops its frames; committee links stay', async () => {
   const [a] = await start([A], 2, 1)
   assert.ok(a)
   a.network.send(far(0), 'crossshard', FRAME)
@@ -118,7 +118,7 @@ test('frames in both directions count as use of a link', async () => {
   assert.deepEqual(foreignOf(a), ['1/0', '1/1', '1/3', '2/0', '2/1', '2/2'])
 })
 
-test('a newcomer outlasts half as many arrivals as there are places, whatever others send', () => {
+test('a new link is evicted only after half as many new links as there are slots, whatever others send', () => {
   const names = Array.from({ length: 256 }, (_, index) => `squatter ${index}`)
   const gone: string[] = []
   const places = new ForeignLinkSlots({ linksMax: 256, idleMs: HOUR_MS }, (name) => gone.push(name))

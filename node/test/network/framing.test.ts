@@ -83,7 +83,7 @@ const manyFrames = fc
   .array(fc.integer({ min: 20, max: 300 }), { minLength: 10, maxLength: 40 })
   .map((lengths) => lengths.map((length, i) => new Uint8Array(length).fill(i)))
 
-test('dropOldest never holds more than its bytes, loses the oldest, and never a frame in part', () => {
+test('a dropOldest queue stays within its byte limit, and drops only whole frames, oldest first', () => {
   fc.assert(
     fc.property(manyFrames, fc.nat({ max: 120 }), (sent, taken) => {
       // Space for a frame that is half sent and any other.
@@ -109,7 +109,7 @@ test('dropOldest never holds more than its bytes, loses the oldest, and never a 
   )
 })
 
-test('refuse never holds more than its bytes and loses nothing that it took', () => {
+test('a refuse queue stays within its byte limit, and delivers every frame that it accepted', () => {
   fc.assert(
     fc.property(manyFrames, fc.nat({ max: 120 }), (sent, taken) => {
       const queue = new FrameQueue(500, 'refuse')
@@ -176,7 +176,7 @@ test('the length and the pieces of a data frame are bounded, however its bytes a
   assert.throws(() => watch.see(inPieces(FRAME_PIECES_MAX + 1)), /too many pieces/)
 })
 
-test('window updates wait until they are worth a frame, and no sender waits for one', () => {
+test('window updates are batched, and never leave a sender blocked', () => {
   const window = 1_000
   const sizes = fc.array(fc.integer({ min: 1, max: 3 * window }), { maxLength: 60 })
   fc.assert(
@@ -200,7 +200,7 @@ test('window updates wait until they are worth a frame, and no sender waits for 
   )
 })
 
-test('what opens or ends a stream is sent at once, and each stream has its own count', () => {
+test('a window update with a flag is sent at once, and each stream batches its own updates', () => {
   const updates = new WindowUpdates(500)
   const update = { type: 1, flag: 0, streamID: 1, length: 499 }
   const acknowledgement = { ...update, flag: 2 }

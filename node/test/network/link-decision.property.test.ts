@@ -115,7 +115,7 @@ test('over any stretch of time no more bytes pass than the rate and one burst al
   fc.assert(property)
 })
 
-test('what does not fit the capacity is refused and leaves no trace on the link', () => {
+test('a frame above the capacity is refused, and does not change the state of the link', () => {
   const property = fc.property(
     condition,
     fc.array(frame, { maxLength: 30 }),

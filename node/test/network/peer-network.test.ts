@@ -220,7 +220,7 @@ test('a validator that restarts on its port is found again, in both directions',
   }
 })
 
-test('the link shaper sees every frame, and what it drops or delays is dropped or delayed', async () => {
+test('the link shaper sees every outbound frame, and its verdict is applied', async () => {
   const committees = committeesOf(1, 4)
   const verdicts: LinkVerdict[] = ['drop', 'later', 'refuse', 'pass']
   const seen: number[] = []

@@ -54,7 +54,7 @@ test('a rule ends at its own deadline, and says so once', () => {
   assert.equal(world.shaper.totals.dropped.outbound, 2)
 })
 
-test('what waits goes at once and in order when the last rule of its link goes', () => {
+test('delayed frames are delivered at once and in order when the last rule of their link is removed', () => {
   const world = new ShaperUnderTest()
   world.shaper.set([world.rule({ latencyMs: 60_000, forMs: 80_000 })])
   for (const number of [1, 2, 3]) assert.equal(world.send(number), 'later')

@@ -159,7 +159,7 @@ test('a stream that fills the socket does not starve the others', async () => {
   assert.ok(bodiesBefore < 200, `${bodiesBefore} bodies came first`)
 })
 
-test('a stream that stands on a working connection is aborted, counted and replaced', async () => {
+test('a stalled stream on a working connection is aborted, counted and replaced', async () => {
   const a = await startPeer(A)
   const stock = await startStock(a, FAST, 'ours')
   const streams = new Set<Stream>()

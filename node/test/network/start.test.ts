@@ -24,7 +24,7 @@ function higherLink(isCalled: () => boolean): { readonly dials: number } {
   return counts
 }
 
-test('a higher seat waits with its first dial while it is being called, but not for ever', (context) => {
+test('a higher seat delays its first dial while a connection is coming in, for a bounded time', (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] })
   let isCalled = true
   const [alone, called, besieged] = [() => false, () => isCalled, () => true].map(higherLink)
@@ -38,7 +38,7 @@ test('a higher seat waits with its first dial while it is being called, but not 
   assert.deepEqual(dialsAfter(6), [1, 1, 1])
 })
 
-test('a validator that waits for its peers keeps a caller waiting, and loses none of its frames', async () => {
+test('a starting validator holds an inbound connection until it is ready, and loses none of its frames', async () => {
   const [a, b] = [A, B].map((self) => new TestPeer({ self, committees }))
   assert.ok(a && b)
   await a.network.start()

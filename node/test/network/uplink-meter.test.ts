@@ -8,7 +8,7 @@ function sampleOf(nowMs: number, sentBytes: number, waiting: number, bytes = 10_
   return { nowMs, sentBytes, waitingBytes }
 }
 
-test('the uplink is what leaves while most queues wait, and is forgotten after 30 s', () => {
+test('the uplink rate is measured while most queues have a backlog, and expires after 30 s', () => {
   const meter = new UplinkMeter()
   assert.equal(meter.take(sampleOf(0, 0, 0)), null)
   // What the windows of the streams take at once says nothing of the uplink.

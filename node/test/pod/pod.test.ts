@@ -78,7 +78,7 @@ test('a pod makes the configuration of the validator that its name says, from wh
   assert.ok(pod.mayBeActivated)
 })
 
-test('a pod is activated only while its Secret says so: closed, missing or anything else is no', async (context) => {
+test('a pod may not be activated if the entry in its Secret is closed, missing or invalid', async (context) => {
   for (const activations of ['closed', 'OPEN ', null]) {
     const places = await mounted(context, activations)
     const pod = await setUpPod(POD, 0, places)
@@ -86,12 +86,12 @@ test('a pod is activated only while its Secret says so: closed, missing or anyth
   }
 })
 
-test('while some validators may still be activated, their numbers say which', () => {
+test('a list of validator numbers allows the activation of only those validators', () => {
   const may = [0, 1, 3, 13].map((validator) => mayBeActivated('3 13', validator))
   assert.deepEqual(may, [false, false, true, true])
 })
 
-test('with other clusters, those at home are found by name and those abroad by their gateways', async (context) => {
+test('a pod addresses peers of its own cluster by name, and those of other clusters by gateway', async (context) => {
   const places = await mounted(context, 'open')
   const book = {
     format: 1,
@@ -134,7 +134,7 @@ test('a pod leads clients to its peers, to gateways and to the Service, and has 
   assert.deepEqual([entryPoints, config.corsOrigins], [['demo:8080'], ['*']])
 })
 
-test('with hashes of tokens in its Secret, a pod opens the admin API to its own', async (context) => {
+test('a pod with token hashes in its Secret serves the admin API with its own hashes', async (context) => {
   const places = await mounted(context, 'open')
   const hashes = ['0', '1'].map((digit) => ({ admin: digit.repeat(64), data: 'd'.repeat(64) }))
   await writeFile(join(places.keys, 'token-hashes'), JSON.stringify(hashes))
@@ -144,7 +144,7 @@ test('with hashes of tokens in its Secret, a pod opens the admin API to its own'
   assert.deepEqual(config.admin?.tokenHashes, hashes[1])
 })
 
-test('what is wrong with a pod is told in one sentence', () => {
+test('an invalid pod configuration or pod name is refused with a message that names the problem', () => {
   assert.throws(() => parsePodConfig(undefined), /SHARDNET_POD.*the configuration of a pod/s)
   assert.throws(() => parsePodConfig('{"format":2,"shard":-1}'), /shard/)
   assert.throws(() => ordinalOf('validator'), /a name that ends in the validator’s index/)

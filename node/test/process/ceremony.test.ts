@@ -75,7 +75,7 @@ test('a validator makes its keys once, and is live but not ready', async () => {
   assert.deepEqual([await statusOf('/livez'), await statusOf('/readyz')], [200, 503])
 })
 
-test('it refuses a registry with an unproven key, or with another key in its place', async () => {
+test('a validator refuses a registry with an unproven key, or one that replaces its own key', async () => {
   const rogue = { ...strangerAt(3), blsKey: strangerAt(2).blsKey }
   await publish(registryWith(parameters, entries.with(3, rogue)))
   const answer = await reportOf(first, ({ refusal, registry }) => (refusal ?? registry) !== null)
@@ -138,7 +138,7 @@ test('three of four draw, although all are killed in the root group, and keep th
   genesis = { ...registry, ceremony: { randomness, proof } }
 })
 
-test('all vote in their drawn seats: the absent one, and one killed before its key file', async () => {
+test('all validators vote in their drawn seats, even if absent from the draw or killed before saving the key', async () => {
   const [folder, copy] = [join(first.dataDirectory, 'ceremony'), join(testnet.folder, 'copy')]
   await cp(folder, copy, { recursive: true })
   await publish(genesis, genesisFile)

@@ -99,7 +99,7 @@ async function sendAll(path: string, messages: readonly (string | Uint8Array)[])
   socket?.terminate()
 }
 
-test('HTTP: requests that are damaged or out of bounds, and bytes that are no HTTP', async () => {
+test('a validator survives damaged and oversized HTTP requests, and bytes that are not HTTP', async () => {
   const headers = { 'content-type': 'application/json' }
   const [host, port] = seat.http.split(':')
   const line = Buffer.from('GET /livez HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n\r\n')
@@ -122,12 +122,12 @@ test('HTTP: requests that are damaged or out of bounds, and bytes that are no HT
   ])
 })
 
-test('WebSocket: the same messages, as text and as bytes', async () => {
+test('a validator survives damaged WebSocket messages, as text and as bytes', async () => {
   const bytes = sample(requests, 100)
   await sendAll('/', [...bytes.map((message) => Buffer.from(message).toString('latin1')), ...bytes])
 })
 
-test('the binary stream: frames with random damage', async () => {
+test('a validator survives damaged frames on the binary stream', async () => {
   const frames = sample(fc.tuple(fc.oneof(...Object.values(clientKinds)), damage), 300)
   await sendAll(
     '/stream',
@@ -138,7 +138,7 @@ test('the binary stream: frames with random damage', async () => {
   )
 })
 
-test('the port of peers: messages of a committee member with random damage', async () => {
+test('a validator survives damaged peer messages from a committee member', async () => {
   const keys = await loadValidatorKeys(
     join(dirname(testnet.seat(0, 1).configFile), 'validator.key'),
   )

@@ -171,7 +171,7 @@ async function mustTellApart({ seats }: ProcessTestnet, seat: TestValidator): Pr
   }
 }
 
-test('every question by height tells pruned from not yet, also after kill -9', async () => {
+test('every lookup by height distinguishes pruned from future heights, also after kill -9', async () => {
   const seat = old.seat(0, 0)
   const { lowestBlockHeight } = await untilStatus(seat, (status) => status.lowestBlockHeight > 1)
   await mustTellApart(old, seat)
@@ -192,7 +192,7 @@ test('a validator that joined has nothing from before its snapshot', async () =>
   assert.ok(Math.min(...lowest) > executedHeight, lowest.join())
 })
 
-test('a successor begins at height 1, and a validator that came late behind its first snapshot', async () => {
+test('a successor serves history from height 1, and a late validator only from after its first snapshot', async () => {
   const [first, late] = [next.seat(0, 0), next.seat(0, 3)]
   await Promise.all(next.seats.slice(0, 3).map((seat) => next.start(seat)))
   assert.equal(await said(first, 'shardnet_getBlock', { height: 1 }), '[-32007,null]')

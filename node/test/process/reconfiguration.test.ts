@@ -86,7 +86,7 @@ test('after kill -9 of all, each finds its seat in its log', async () => {
   assert.equal((await afterConfigurations(1)).all.length, 8)
 })
 
-test('one is dead for five configurations, and then votes without having to ask', async () => {
+test('a validator that was dead for five configurations votes again without becoming an observer', async () => {
   const away = await findMoved()
   await testnet.kill(away)
   await afterConfigurations(5)

@@ -144,7 +144,7 @@ test('a successor stands by only while it reaches its predecessor and its commit
   assert.equal(await send(next, 0, paymentOf(next, 0)), 'NOT_VOTING')
 })
 
-test('a balance, a used nonce and a cell are proved; a stranger begins no resharding', async () => {
+test('the old network executes a put and a payment, and refuses invalid resharding requests', async () => {
   await untilEach(old.seats, isReady)
   const { signer, cell } = accountOf(old, 1, 1)
   const put = signer.cellTransaction(termsOf(0), { kind: 'put', cell, value: VALUE })
@@ -175,7 +175,7 @@ test('with a shard dead the drain names it, and a cancel lets the others go on',
   await untilEach(next.seats, ({ standby }) => standby?.phase === 'standingBy')
 })
 
-test('the successor inherits them, and the old network proves none any more', async (t) => {
+test('after the decision the successor proves the inherited state, and the old network no longer does', async (t) => {
   // Away for the whole resharding.
   await next.kill(next.seat(0, 3))
   const present = next.seats.slice(0, 3)
@@ -217,7 +217,7 @@ test('the successor inherits them, and the old network proves none any more', as
   assert.match(old.logOf(old.seat(1, 0)), /resharding: round drained/)
 })
 
-test('without the predecessor a late validator joins, a killed one starts, a wiped one observes', async () => {
+test('without the predecessor, a late validator joins, a killed one restarts and a wiped one observes', async () => {
   await old.end()
   const [killed, wiped, late] = [next.seat(0, 1), next.seat(0, 2), next.seat(0, 3)]
   await next.start(late)

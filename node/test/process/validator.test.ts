@@ -147,7 +147,7 @@ describe('a running validator', () => {
 })
 
 describe('a validator that cannot start says why in one sentence', () => {
-  test('a port in use', async () => {
+  test('when its port is in use', async () => {
     const seat = testnet.seat(0, 2)
     await testnet.stop(seat)
     const [host, port] = seat.http.split(':')
@@ -158,7 +158,7 @@ describe('a validator that cannot start says why in one sentence', () => {
     await testnet.start(seat)
   })
 
-  test('a data folder of another network', async () => {
+  test('when its data folder belongs to another network', async () => {
     const other = await ProcessTestnet.create(parent, {
       shards: 1,
       validatorsPerShard: 4,
@@ -172,7 +172,7 @@ describe('a validator that cannot start says why in one sentence', () => {
     await other.end()
   })
 
-  test('keys of another seat', async () => {
+  test('when its keys belong to another seat', async () => {
     const seat = testnet.seat(0, 2)
     await testnet.stop(seat)
     const keyFile = join(seat.configFile, '..', 'validator.key')

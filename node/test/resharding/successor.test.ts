@@ -161,7 +161,7 @@ test('in standby a peer that floods loses its own oldest frames, and none of ano
   assert.deepEqual(held.takeAll(), [])
 })
 
-test('no author answers for STOPPED, nor for what a stopped shard orders', () => {
+test('STOPPED results, and batches ordered by a stopped shard, do not count as idle transactions of an author', () => {
   const results = Uint8Array.of(resultCode.ok, resultCode.stopped, resultCode.stale)
   const idleCountIn = (drain: Drain) => {
     const block = { height: 1, roots: { drain }, event: { batches: [{ author: 0, results }] } }

@@ -75,7 +75,7 @@ test('no call goes round in a circle, to a seat outside of the book, or into ano
   }
 })
 
-test('whatever else the other validator sends is not passed on', async (t) => {
+test('a malformed or incomplete response to a forwarded call is not passed to the client', async (t) => {
   const signed = (response: string) =>
     `{"jsonrpc":"2.0","id":1,"result":{"response":"${response}","signature":"${'0'.repeat(128)}"}}`
   let answer = (response: ServerResponse): unknown => response.end(signed('x'))

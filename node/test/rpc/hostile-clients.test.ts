@@ -72,7 +72,7 @@ test('connections that say nothing hold no place: whoever comes gets one, probes
   assert.ok((await valueOf(running.metrics, dropped)) >= 54)
 })
 
-test('whoever sends the next request before it has an answer is hung up on', async () => {
+test('a client that sends a request before the previous response is disconnected', async () => {
   const running = await startServer(NO_TIMEOUTS)
   running.api.lookups.shardnet_getAccount = () => new Promise(() => undefined)
   const { socket, closed } = await connect(running)
@@ -93,7 +93,7 @@ test('a thousand connections of garbage leave the server as it was', async () =>
   assert.deepEqual(running.errors, [])
 })
 
-test('messages that nobody ends are bounded in sum, and whoever has most of them goes', async () => {
+test('incomplete messages share one byte limit, and connections are closed until it holds', async () => {
   const running = await startServer({ ...NO_TIMEOUTS, bufferBytesMax: 4_000_000 })
   const part = Buffer.alloc(900_000, ' ')
   const ends: Promise<unknown>[] = []
@@ -150,7 +150,7 @@ test('a stream client that never reads its replies is disconnected at its buffer
   await ended
 })
 
-test('a stream client that asks for far more than it gets is hung up on, and its requests fill no memory', async () => {
+test('a stream client with too many pending requests is disconnected', async () => {
   const running = await startServer()
   // Expensive to find, so that its turns are few.
   running.api.event = () => {
@@ -165,7 +165,7 @@ test('a stream client that asks for far more than it gets is hung up on, and its
   assert.equal(await ended, 1013)
 })
 
-test('a subscriber that does not read falls out of the ring and is disconnected; memory stays the ring', async () => {
+test('a subscriber that does not read is disconnected once its next event leaves the ring', async () => {
   const running = await startServer()
   const slow = await open(`ws://${running.address}/stream`)
   const fast = await open(`ws://${running.address}/stream`)
@@ -212,7 +212,7 @@ test('other origins and other paths are refused at the upgrade', async () => {
   assert.equal(await statusOf(`ws://${running.address}/other`), 404)
 })
 
-test('when all places for streams are taken, a newcomer gets that of the one who was silent for longest', async () => {
+test('when all stream slots are taken, a new client replaces the one that was idle longest', async () => {
   const running = await startServer({ streamsMax: 3 })
   const url = `ws://${running.address}/stream`
   const [first, second, third] = [await open(url), await open(url), await open(url)]
@@ -283,7 +283,7 @@ test('a request beyond the depth bound is refused, over HTTP and over WebSocket'
   assert.deepEqual(running.errors, [])
 })
 
-test('a ping does not hide a message that nobody ends', async () => {
+test('an incomplete message counts against the buffer limit even after a ping', async () => {
   const running = await startServer({ bufferBytesMax: 500_000 })
   const socket = await open(`ws://${running.address}/`)
   const ended = closing(socket)

@@ -25,7 +25,7 @@ function shapeOf(value: unknown): { depth: number; values: number } {
   }
 }
 
-test('JSON within the bounds is read as it is, whatever its strings hold, and what is beyond them is not', () => {
+test('parseRequest reads JSON within its bounds unchanged, and refuses JSON that is nested too deeply', () => {
   const strings = fc.string({
     unit: fc.constantFrom('[', ']', '{', '"', '\\', ',', 'a', 'é', '\n'),
   })

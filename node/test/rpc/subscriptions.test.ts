@@ -112,7 +112,7 @@ test('a client with too many calls in flight is disconnected', async () => {
   assert.equal((await ended)[0], 1013)
 })
 
-test('blocks are told while lookups of others take all that they may have', async () => {
+test('commit notices are delivered while other clients occupy all lookup slots', async () => {
   const running = await startServer()
   const waiting: object[] = []
   running.api.lookups.shardnet_getAccount = () => {
@@ -128,7 +128,7 @@ test('blocks are told while lookups of others take all that they may have', asyn
   await modest.when(() => modest.notices().length === 1)
 })
 
-test('a block is written down once for all who subscribed, and each gets it whole and in order', async () => {
+test('a commit event is serialized once, and every subscriber gets it whole and in order', async () => {
   const running = await startServer()
   const clients = await Promise.all(Array.from({ length: 20 }, () => connect(running)))
   for (const client of clients)

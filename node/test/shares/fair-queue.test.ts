@@ -24,7 +24,7 @@ function serve(queue: FairQueue<number>, fromMs: number, toMs: number): object[]
   return served
 }
 
-test('who asks for little hardly waits, however much five hundred others ask for', () => {
+test('a client with little work is served first, even beside 500 busy clients', () => {
   const queue = new FairQueue<number>(RULES)
   for (let i = 0; i < 500; i++) {
     const greedy = { name: 'greedy' }
@@ -36,14 +36,14 @@ test('who asks for little hardly waits, however much five hundred others ask for
   assert.deepEqual(serve(queue, 20_000, 21_000).slice(0, 3), [modest, modest, modest])
 })
 
-test('equals take turns', () => {
+test('clients with equal work are served alternately', () => {
   const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
   const [a, b] = [{ name: 'a' }, { name: 'b' }]
   for (const client of [a, b]) for (const ms of [1, 1, 1]) queue.add(client, ms)
   assert.deepEqual(serve(queue, 0, 100), [a, b, a, b, a, b])
 })
 
-test('all together get their part of the time and no more, also after a long rest', () => {
+test('all clients together get the configured share of time, plus at most one burst', () => {
   const queue = new FairQueue<number>(RULES)
   const client = {}
   for (let piece = 0; piece < 10_000; piece++) queue.add(client, 5)

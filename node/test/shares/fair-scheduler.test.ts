@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FairScheduler } from '../../src/host/common/fair-scheduler.ts'
 
-test('what a piece of work asks for begins after it, so that its time is charged once', async () => {
+test('work scheduled from within other work starts after it, so its time is charged once', async () => {
   const bounds = { share: { least: 0.3, most: 0.3 }, burstMs: 50 }
   const [messages, reads] = [new FairScheduler(bounds), new FairScheduler(bounds)]
   const client = {}

@@ -16,7 +16,7 @@ function filled(countMax: number, owners: readonly string[]) {
   return { places, guests, lost }
 }
 
-test('a newcomer takes the place of the one who has most, and was silent for longest there', () => {
+test('a new holder evicts the longest idle holder of the owner with the most slots', () => {
   const { places, guests, lost } = filled(5, ['x', 'y', 'y', 'y', 'z'])
   const [, first] = guests
   assert.ok(first)
@@ -27,7 +27,7 @@ test('a newcomer takes the place of the one who has most, and was silent for lon
   assert.deepEqual(lost, ['y2', 'y3'], 'its own owner pays when it has most')
 })
 
-test('whatever comes, goes and speaks: never too many, and who just came is there', () => {
+test('the slots never exceed their limit, and the newest holder always gets one', () => {
   const steps = fc.array(
     fc.record({
       owner: fc.constantFrom('a', 'b', 'c'),
@@ -51,7 +51,7 @@ test('whatever comes, goes and speaks: never too many, and who just came is ther
   )
 })
 
-test('a host of IPv6 has a whole network of addresses, and one owner', () => {
+test('all IPv6 addresses of one /64 prefix have the same owner', () => {
   assert.equal(ownerOf('::ffff:10.1.2.3'), '10.1.2.3')
   assert.equal(ownerOf('10.1.2.3'), '10.1.2.3')
   assert.equal(ownerOf('2001:db8:1:2:3:4:5:6'), ownerOf('2001:db8:1:2:ffff::1'))

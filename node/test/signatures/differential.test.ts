@@ -89,7 +89,7 @@ test('an honest batch is one equation, and a forged row is found by halving', ()
   }
 })
 
-test('with the verdict for all, one wrong row refuses every row and costs no search', () => {
+test('with the verdict mode all, one forged row refuses every row without single checks', () => {
   const rows = signedRows(5_000, 400)
   const verdictOf = (batch: readonly SignedRow[]): Uint8Array =>
     kernel.verifyRows({ ...jobOf(batch), verdict: 'all' })

@@ -29,7 +29,7 @@ test('an empty job has no verdicts, and no seeds give no keys', () => {
   assert.equal(kernel.derivePublicKeys(new Uint8Array(0)).length, 0)
 })
 
-test('a row that points outside of the bytes is a defect, and the kernel goes on after it', () => {
+test('a row that points outside of the input throws a Defect, and the kernel keeps working', () => {
   const job = jobOf(signedRows(3))
   const end = job.bytes.length
   const max = 0xffff_ffff
@@ -74,7 +74,7 @@ test('inputs up to the bound are taken, however large and small ones follow each
   }
 })
 
-test('fuzz: whatever lies in the input and whatever the lengths say, the kernel answers with a status', () => {
+test('fuzz: the kernel returns a status for any input bytes and lengths', () => {
   const instance = new WebAssembly.Instance(compileKernel()).exports as unknown as Kernel
   assert.equal(
     instance.reserve_input(KERNEL_INPUT_BYTES_MAX + 1),

@@ -44,7 +44,7 @@ test('a call with few rows goes to dalek, and jobs count together', () => {
   assert.equal(lanes.calls, 1)
 })
 
-test('dalek repeats one call in a hundred, and other ones in each kernel', () => {
+test('dalek rechecks about one call in a hundred, chosen independently in each kernel', () => {
   const job = jobOf(ROWS_MIN)
   const repeatedCalls = (): number[] => {
     const { kernel, dalek, state } = guarded(() => 1, 1)
@@ -67,7 +67,7 @@ test('a batch that both refuse leaves the lanes on', () => {
   assert.equal(state.defect, null)
 })
 
-test('lanes that refuse jobs together and accept each are switched off, and dalek decides', () => {
+test('lanes that refuse jobs together but accept each alone are switched off, and dalek decides', () => {
   for (const truth of [0, 1]) {
     const { kernel, state } = guarded((rows) => (rows === 16 ? 0 : 1), truth)
     const verdicts = kernel.verifyTogether([jobOf(8), jobOf(8)])

@@ -39,7 +39,7 @@ test('many jobs over two workers: each gets its own verdicts', async () => {
   assert.equal(pool.jobs, 0)
 })
 
-test('a job that one wrong row spoils is refused whole, also in a worker', async () => {
+test('a worker refuses a whole job for one forged row in the verdict mode all', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 4 })
   const rows = signedRows(6)
   const all = { verdict: 'all' } as const
@@ -117,7 +117,7 @@ test('a worker that crashes rejects every job without an answer and all later on
   await pool.close()
 })
 
-test('a crash while the pool closes ends the close', async () => {
+test('close resolves even if a worker crashes meanwhile', async () => {
   const pool = SignaturePool.start({ workers: 1, jobsMax: 4 })
   const answer = assert.rejects(pool.verify(brokenJob()), withCode('crashed'))
   await Promise.all([pool.close(), answer])

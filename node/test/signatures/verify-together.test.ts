@@ -36,7 +36,7 @@ test('a wrong row in one of several jobs refuses that job and no other', () => {
     assert.deepEqual(plain(kernel.verifyTogether(jobsWith(forged))), verdictsWith(forged))
 })
 
-test('a key that lies in the bytes of the neighbour only is a defect, although it would hold', () => {
+test('a row whose key offset points into the next job throws a Defect', () => {
   const [first, second] = [jobOf(signedRows(1)), jobOf(signedRows(1))]
   const rows = new Uint32Array(first.rows)
   rows[0] = first.bytes.length + (second.rows[0] ?? 0)
@@ -54,7 +54,7 @@ test('jobs under different prefixes are checked each under its own', () => {
   ])
 })
 
-test('jobs that wait in a worker are answered each for itself, whatever lies beside them', async () => {
+test('jobs that a worker verifies together each get their own verdicts', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 256 })
   const each = jobOf(signedRows(5).map((row, at) => (at === 2 ? tampered(row, 'key', 3) : row)))
   const turns = Array.from({ length: 30 }, (_, turn) => (turn % 7 === 3 ? 2 : null))

@@ -113,7 +113,7 @@ test('one worker switches the lanes off for all threads, and it is said once', {
 })
 
 test(
-  'a validator outlives such bytes of a client, with a log line and a metric',
+  'a validator survives signatures that reveal a defect of the lanes, and logs and counts it',
   { skip },
   async (t) => {
     const testnet = await ProcessTestnet.create(folder, { shards: 1, validatorsPerShard: 4 })

@@ -192,7 +192,7 @@ test('old parts of the log never take the space of the next snapshot', async () 
   assert.deepEqual(warnings, [])
 })
 
-test('short of space, history goes first, then the older snapshot with its part', async () => {
+test('when space is short, old log parts are pruned first, then the older snapshot with its part', async () => {
   let capacity = Infinity
   const { log, retention, manager, endEpochs, names } = await managerOf({
     diskBytesMax: 2 ** 30,
@@ -214,7 +214,7 @@ test('short of space, history goes first, then the older snapshot with its part'
   assert.deepEqual(await withSpace(999), [false, 1, 0])
 })
 
-test('the space that is left keeps back the next snapshot, before there was any', async () => {
+test('free space excludes a reserve for the next snapshot, even before the first one', async () => {
   const { retention } = await managerOf({ diskBytesMax: 2 ** 20 })
   const keptBytes = 2 ** 20 - retention.spaceBytes
   const { length } = snapshotOf(1)
@@ -251,7 +251,7 @@ test('a damaged snapshot is reported once, and a peer joins from the older one',
   }
 })
 
-test('a large snapshot takes a sixteenth of the thread until it is urgent, a small one all', () => {
+test('a large snapshot uses a sixteenth of the thread until it is urgent; a small one is not paced', () => {
   let isUrgent = false
   const pace = new SnapshotPace(() => isUrgent)
   const write = (workMs: number) => pace.pauseAfter({ kind: 'write' }, workMs)

@@ -68,7 +68,7 @@ test('a fresh folder holds nothing; what was saved is there after a restart', as
   })
 })
 
-test('any sequence of changes is what a map makes of it', async () => {
+test('any sequence of puts and deletes leaves the same entries as in a Map', async () => {
   const key = fc.uint8Array({ maxLength: 3 })
   const changes = fc.record({
     puts: fc.array(fc.record({ key, value: fc.uint8Array({ maxLength: 9 }) })),
@@ -139,7 +139,7 @@ test('kill -9 in the middle of saves leaves one height with exactly its changes'
   })
 })
 
-test('the folder of another network or shard, or with anything flipped in it, is not taken for ours', async () => {
+test('a state folder of another network or shard is refused, and a damaged one never yields wrong data', async () => {
   await withDirectory(async (directory) => {
     const store = await open(directory)
     await store.save({

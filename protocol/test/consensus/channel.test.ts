@@ -80,7 +80,7 @@ test('valid bundles without messages keep no money out, also after a restart', (
   cluster.checkAgreement()
 })
 
-test('a member that fills every table with bundles of its own keeps none out that two of ours got', () => {
+test('a Byzantine relay that floods all members does not keep out a bundle that two members received', () => {
   const { cluster, neighbour } = start(500)
   for (const seat of SEATS) {
     for (let at = 0; at < 260; at++) {
@@ -129,7 +129,7 @@ test('a disk holds no bundle that no block names, however many are pushed', () =
   }
 })
 
-test('what only a proposal asks for is forgotten after its view', () => {
+test('a bundle fetched only for a proposal is dropped after its view', () => {
   const cluster = new Cluster(4, 7, [NEIGHBOUR])
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 10)
   const forge = new Forge(cluster)
@@ -148,7 +148,7 @@ test('what only a proposal asks for is forgotten after its view', () => {
   }
 })
 
-test("a member of another shard that pushes bundles which prove nothing costs no more than the queue's share", () => {
+test('invalid bundles from a member of another shard cost a bounded number of signature checks', () => {
   const cluster = new Cluster(4, 7, [NEIGHBOUR])
   const options = cluster.optionsOf(0)
   const neighbour = new Neighbour(options.networkId, 10)

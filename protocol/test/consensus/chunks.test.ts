@@ -115,7 +115,7 @@ test('with too few chunks the batch is fetched whole', () => {
   assert.ok(cluster.kinds.has('fetchBatch'))
 })
 
-test('chunks that give another body reach no disk, and the body comes from who has it', () => {
+test('chunks that decode to a wrong body are refused, and the body is fetched from a member that has it', () => {
   const cluster = new CodedCluster()
   const wrong = cluster.chunksOf(OTHER_BODY)
   const { signed } = must(wrong[0], 'a chunk')
@@ -127,7 +127,7 @@ test('chunks that give another body reach no disk, and the body comes from who h
   assert.deepEqual(cluster.refusals, ['refused:badBody'])
 })
 
-test('two roots cost a fetch, and no carrier owes for them', () => {
+test('a batch whose author sends chunks under two roots is ordered, and no carrier is blamed', () => {
   const cluster = new CodedCluster()
   const second = cluster.chunksOf(OTHER_BODY)
   cluster.spread((chunk, from, to) =>
@@ -152,7 +152,7 @@ test('a carrier passes on the signatures that it checked, once', () => {
   assert.deepEqual(passed, [{ kind: 'chunk', chunk: own }])
 })
 
-test('nobody opens a place without both signatures of its author, or with the chunk of another', () => {
+test('a chunk is refused without both signatures of its author, or from the wrong carrier', () => {
   const cluster = new CodedCluster()
   const chunks = cluster.chunksOf(BODY)
   const chunk = must(chunks[1], 'a chunk')
@@ -183,7 +183,7 @@ test('a member that floods chunks is not heard any more, and the batch gets thro
   cluster.assertOrdered()
 })
 
-test('batches that never complete take the quota of their author, and their bytes go', () => {
+test('incomplete batches count against the quota of their author, and their chunks expire', () => {
   const cluster = new CodedCluster()
   for (let sequence = 1; sequence <= 12; sequence++)
     cluster.give(1, 2, cluster.chunksOf(BODY, sequence)[1])

@@ -183,7 +183,7 @@ test('old certificates are looked up, not searched for', () => {
   )
 })
 
-test('what a member repeats counts against its budget, however right it is', () => {
+test('repeated valid messages count against the budget of their sender', () => {
   const cluster = new Cluster(4, 58, [NEIGHBOUR])
   const forge = new Forge(cluster)
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 4_096)
@@ -208,7 +208,7 @@ test('what a member repeats counts against its budget, however right it is', () 
   }
 })
 
-test('a block is sent to a member that asks for it once in a while', () => {
+test('repeated requests of one member for a block get one answer, and other members are still answered', () => {
   const cluster = new Cluster(4, 59)
   const { feed } = voter(cluster, 0)
   const proposal = new Forge(cluster).proposal(3, {})

@@ -161,7 +161,7 @@ test('a part of the log restores a replica without the parts in front of it', ()
   }
 })
 
-test('voters refuse every other body at the end of an epoch, and a mark before it', () => {
+test('voters refuse a missing or wrong mark at an epoch end, and any mark before it', () => {
   const end = { kind: 'end', previous: ZERO_HASH } as const
   const forgeries: ((body: BlockBody) => BlockBody | null)[] = [
     ({ mark }) => (mark ? EMPTY_BODY : null),
@@ -216,7 +216,7 @@ test('a link proves only a committed end, and a second end stops the replica', (
   assert.equal(cluster.machine(0).halt, 'epoch 0 has a second end')
 })
 
-test('f members cannot send a validator to fetch the state, f + 1 do', () => {
+test('a validator fetches the state only after f + 1 members report its epoch as gone', () => {
   const cluster = clusterOf(9)
   const needsAfter = (from: number, epoch = 0) => {
     cluster.feed(0, { kind: 'message', from, message: { kind: 'gone', epoch } })
@@ -250,7 +250,7 @@ test('a wiped validator votes again, in an epoch that did not exist when it was 
   assert.ok(cluster.checkAgreement() > height + 1, 'the shard needs its votes')
 })
 
-test('a member that is behind, a Byzantine member and an old answer do not make an old epoch look open', () => {
+test('a wiped validator does not vote in an old epoch on lagging, Byzantine and replayed answers', () => {
   const cluster = clusterOf(11)
   cluster.connected = (from, to) => from !== 0 && to !== 0
   cluster.run(20_000)

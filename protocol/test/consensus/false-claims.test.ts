@@ -69,7 +69,7 @@ test('an acknowledgement of a true digest at a wrong place does not move the bat
   assert.deepEqual(lastSequences(cluster), [20, 20, 20])
 })
 
-test('who announces an old batch at a new place is asked for it once', () => {
+test('a member that announces an old batch under a new sequence number is asked for it only once', () => {
   const cluster = new Cluster(4, 7)
   const asker = 1
   let old: Extract<PeerMessage, { kind: 'batch' }> | null = null
@@ -99,7 +99,7 @@ test('who announces an old batch at a new place is asked for it once', () => {
   assert.equal(requests, 1)
 })
 
-test('an author with many batches for one place gets one of them onto a disk', () => {
+test('of many batches of an author with one sequence number, only one is logged', () => {
   const cluster = new Cluster(4, 7)
   const forge = new Forge(cluster)
   cluster.kill(BYZANTINE)

@@ -38,7 +38,7 @@ test('a view that was skipped although its block was prepared may become final t
   )
 })
 
-test('a request for the block of height 0, which nobody has, is refused and ends nobody', () => {
+test('a request for blocks from height 0 is refused as badHeight', () => {
   const cluster = new Cluster(4, 32)
   const { feed } = voter(cluster, 0)
   const effects = feed({ kind: 'fetchBlocks', fromHeight: 0 }, 1)
@@ -50,7 +50,7 @@ test('a request for the block of height 0, which nobody has, is refused and ends
   assert.ok(notes.some((note) => note.kind === 'refused' && note.code === 'badHeight'))
 })
 
-test('a final block of the future, which wrong clocks made together, stops nobody: the least time above it is good', () => {
+test('after a final block with a future time, only a block one millisecond later gets a PREPARE', () => {
   const cluster = new Cluster(4, 33)
   const forge = new Forge(cluster)
   const { feed } = voter(cluster, 0)

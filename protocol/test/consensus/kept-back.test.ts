@@ -37,7 +37,7 @@ test('a batch that was lost on its way is fetched while the shard is busy', () =
   assert(own > others - 12, `${own} batches ordered, and ${others} of another author`)
 })
 
-test('a member that keeps its blocks and votes from the next proposer takes no turn from that one', () => {
+test('a member that withholds its blocks and votes from the next proposer does not cost it its turn', () => {
   const [byzantine, next] = [0, 1]
   const cluster = start(62)
   const kept = new Set(['proposal', 'vote', 'certificate', 'certificates'])

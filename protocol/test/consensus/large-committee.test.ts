@@ -138,7 +138,7 @@ for (const count of [PUSHED_MESSAGES_MAX, PUSHED_MESSAGES_MAX + 1]) {
   })
 }
 
-test('a small bundle spreads from either first receiver alone, and sooner from one of them', () => {
+test('a small bundle reaches all members from either first receiver, one of which forwards it sooner', () => {
   const timesMs = [10, 30].map((receiver) => {
     const { cluster, neighbour } = withNeighbour(40, 5)
     const bundle = neighbour.bundle({ count: 5 })
@@ -221,7 +221,7 @@ test('first receivers pass a bundle on although a member gave it to them first',
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
 
-test('a Byzantine member of the source makes a first receiver send one bundle to all, and only offer the rest', () => {
+test('a first receiver broadcasts one bundle of a Byzantine relay, and only offers the others', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const countOf = countMessages(cluster)
   for (let first = 1; first <= 60; first += 2)

@@ -103,7 +103,7 @@ test('two old copies among four do not fork a shard while a member remembers the
   cluster.checkAgreement()
 })
 
-test('only an own signature that the log lacks stops a validator', () => {
+test('the log check stops a validator from voting only for an own signature that its log lacks', () => {
   const cluster = clusterOf(3)
   cluster.run(3_500)
   cluster.pack(0, 'logged')

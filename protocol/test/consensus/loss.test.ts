@@ -75,7 +75,7 @@ test('a healthy shard sends each vote once, however its delays vary within the b
   assert.equal(new Set(names).size, names.length)
 })
 
-test('a shard that comes to stand repeats early five times, and then only on the tick', () => {
+test('a member of a stalled shard sends only five early requests for certificates', () => {
   const cluster = clusterWithOneDead(1)
   cluster.kill(3)
   const sent = tap(cluster, 3)

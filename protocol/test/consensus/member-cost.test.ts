@@ -126,7 +126,7 @@ test('a proposer whose valid blocks reach one member only has one block of bundl
   assert(cluster.machine(0).notes.includes('refused:overAllowance'))
 })
 
-test('an honest proposer that has lost most of its allowance names what voters still allow it', () => {
+test('a proposer with little allowance left proposes only as many batches as voters accept', () => {
   const cluster = new Cluster(4, 62)
   // A batch counts as its length + 256 bytes: two short ones fit beside the lost one.
   const length = proposerAllowanceOf(BATCH_BYTES) - 256 - 2 * 336
@@ -152,7 +152,7 @@ test('an author with evidence against it gets no more batches logged unasked', (
   assert.equal(loggedBy(cluster, 0).batches, 80)
 })
 
-test('an author whose batches give way to final ones that it withholds gets one quota logged', () => {
+test('an author gets at most one quota logged, even if it replaces its batches with withheld final ones', () => {
   const { cluster, member } = start()
   member.awaitTurn()
   const { tamper } = cluster
@@ -251,7 +251,7 @@ test('answers that come after their bundle are no debt of the member that was as
   )
 })
 
-test('a debt stops the kind of message that caused it, and no vote', () => {
+test('a member that exceeds its budget for bundles still has its votes counted', () => {
   const cluster = new Cluster(4, 66, [NEIGHBOUR])
   const bundle = new Neighbour(cluster.optionsOf(0).networkId, 4_096).bundle({ count: 4_096 })
   const machine = cluster.machine(0)

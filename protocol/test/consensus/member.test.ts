@@ -124,7 +124,7 @@ test('a block that orders more than the quota of an author gets no vote, and its
   assert(cluster.checkAgreement([BYZANTINE]) >= 10)
 })
 
-test('a proposer that names other batches for one place each time, to each member others, fills no disk', () => {
+test('a proposer that names a different batch for one sequence number to each member does not fill the pool', () => {
   const cluster = new Cluster(4, 47)
   const forge = new Forge(cluster)
   const batches = new Map<Hash, PeerMessage>()
@@ -161,7 +161,7 @@ test('a proposer that names other batches for one place each time, to each membe
   assert(pool.size <= 2, `${pool.size} batches for one place`)
 })
 
-test('blocks of heights that nobody reaches are forgotten when their views are', () => {
+test('proposals with unreachable heights are dropped together with their views', () => {
   const cluster = new Cluster(4, 44)
   const forge = new Forge(cluster)
   cluster.tamper = (from, _, message) => {
@@ -193,7 +193,7 @@ test('a batch whose check found no capacity is not taken for bad, and is taken w
   assert.equal(replica.batches.get(digest)?.status, 'logging')
 })
 
-test('a replica that meets its own signature on a vote that its log lacks signs nothing any more', () => {
+test('a replica stops signing when it sees its own signature on a vote that its log lacks', () => {
   const cluster = new Cluster(4, 46)
   const forge = new Forge(cluster)
   const { replica, feed } = voter(cluster, 0)

@@ -310,7 +310,7 @@ for (const [name, proof] of [
     assert.deepEqual(effects, [{ kind: 'note', note }])
   })
 
-test('a new committee keeps no bundle that is too old, and nothing against a newcomer', () => {
+test('a new committee drops outdated bundles, and a newcomer inherits no timeouts or debt of its seat', () => {
   const { push, replica, link } = memberOf(STAYER, NOW + 1)
   push(bundleOf(NOW - 1))
   replica.proposerStats.end(4 + LEAVER, true)

@@ -108,7 +108,7 @@ test('a client that waits at one member gets a block within the idle interval, w
   assertNoSkip(cluster)
 })
 
-test('a lost word to the proposer is repeated before the view times out', () => {
+test('a lost wake-up message to the proposer is resent before the view times out', () => {
   const { cluster, seat } = asleep()
   cluster.connected = () => false
   cluster.feed(seat(1), { kind: 'awaited' })
@@ -116,7 +116,7 @@ test('a lost word to the proposer is repeated before the view times out', () => 
   assert(msUntilBlock(cluster) < 1_500)
 })
 
-test('a member that wakes all but the proposer does not cost that its turn', () => {
+test('a member that wakes everybody but the proposer causes no skipped view', () => {
   const { cluster, seat } = asleep()
   const message = { kind: 'awake', view: cluster.machine(0).replica.view } as const
   for (const to of [1, 2]) cluster.feed(seat(to), { kind: 'message', from: seat(3), message })

@@ -115,7 +115,7 @@ test('members with other counts of consecutive timeouts still wait in the same t
   }
 })
 
-test('no more members are given up than may be faulty, and those with most timeouts', () => {
+test('at most f proposers are given up, namely those with the most consecutive timeouts', () => {
   const size = 7
   const stats = new ProposerStats(size, 2)
   // The seats 0 to 4 were skipped 2 to 6 times in a row.
@@ -159,7 +159,7 @@ test('a member that hides its votes and batches from proposers costs them no tur
   }
 })
 
-test('a member that is given up does not lengthen the time of the one behind it', () => {
+test('a proposer that is given up does not lengthen the timeout of the next proposer', () => {
   const cluster = busyCluster(4)
   cluster.kill(2)
   load(cluster, 8_000)
@@ -184,7 +184,7 @@ test('members that are late on purpose cost no more than a few usual turns', () 
   assert(made >= 35, `${made} blocks`)
 })
 
-test('a member that is late with blocks that order nothing, though there is work, is late all the same', () => {
+test('a proposer that sends empty blocks late under load does not slow the shard for long', () => {
   const cluster = busyCluster(4)
   makeLate(cluster, [3])
   const { tamper } = cluster
@@ -196,7 +196,7 @@ test('a member that is late with blocks that order nothing, though there is work
   assert(made >= 35, `${made} blocks`)
 })
 
-test('a member that proposes in every second turn only does not get the full time in the others', () => {
+test('a member that proposes only in every second turn does not get the full timeout in the others', () => {
   const cluster = busyCluster(4)
   cluster.tamper = (from, _, message) => {
     if (from !== 3 || message.kind !== 'proposal') return [message]

@@ -183,7 +183,7 @@ test('a signer counts once, in however many partials and votes it comes', () => 
   assert.equal(cluster.checks, 1)
 })
 
-test('a collector keeps only what a head sums of its own group, for views that are near', () => {
+test('a collector accepts a partial only from a head, for its own group and a near view', () => {
   const { cluster, replica, sumOf, partial } = createCollector()
   const refused: [from: number, Certificate, code: string][] = [
     [4, sumOf([4, 5]), 'notOfGroup'],

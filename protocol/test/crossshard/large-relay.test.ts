@@ -101,7 +101,7 @@ function bundlesByBlock(stateAt: (block: number) => Parameters<Relays['commit']>
 
 const sumOf = (counts: readonly number[]) => counts.reduce((sum, count) => sum + count)
 
-test('among many shards a pair has one bundle in each period, and each block its share', () => {
+test('with many shards a pair gets one bundle in each period, spread evenly over the blocks', () => {
   for (const field of ['outSequence', 'inNext']) {
     const counts = bundlesByBlock((block) => ({ [field]: block }))
     assert(Math.abs(sumOf(counts) - 49 * 8) <= 49, `${field}: ${sumOf(counts)} bundles`)
@@ -109,7 +109,7 @@ test('among many shards a pair has one bundle in each period, and each block its
   }
 })
 
-test('a pair that would fill its window does not wait for the pace', () => {
+test('a pair whose outbox would fill its window is relayed without pacing', () => {
   const counts = bundlesByBlock((block) => ({ outSequence: block < 30 ? 0 : 2_048 }))
   assert.equal(counts[29], 49)
 })
@@ -119,7 +119,7 @@ test('bundles go on while the times of headers stand still', () => {
   assert(sumOf(counts) >= 49 * 4, `${sumOf(counts)} bundles`)
 })
 
-test('what the pace held back does not wait for the next block of an idle shard', () => {
+test('bundles delayed by pacing are sent on a tick, without waiting for the next block', () => {
   for (const field of ['outSequence', 'inNext']) {
     const relays = new Relays(9, 4)
     const destinationsOf = (sent: Sent[]) => sent.map(({ destination }) => destination)

@@ -88,7 +88,7 @@ test('each message is pushed once while acknowledgements come, and bundles follo
   }
 })
 
-test('nothing is pushed when nothing new is exposed, when the header is older, or when we have not executed that far', () => {
+test('nothing is pushed without new messages, for an older header, or for a height not yet executed', () => {
   const committee = new Committee()
   committee.commit(5, pairOf(10), 0)
   assert.deepEqual(committee.commit(5, pairOf(20), 10), [])
@@ -146,7 +146,7 @@ test('a long outbox is pushed as several bundles that follow each other', () => 
   )
 })
 
-test('what we took is told within a second, and at once after an eighth of the window; never when nothing advanced', () => {
+test('imports are acknowledged within a second, at once after an eighth of the window, and only when new', () => {
   const committee = new Committee()
   const early = committee.commit(3, pairOf(0, 5), 200)
   assert.deepEqual(early, [])
@@ -161,7 +161,7 @@ test('what we took is told within a second, and at once after an eighth of the w
   assert.equal(sendersOf(committee.commit(7, pairOf(0, 106), 9400)).length, 3)
 })
 
-test('a bundle with messages tells as well', () => {
+test('a bundle with messages carries the acknowledgement, so none is sent separately', () => {
   const committee = new Committee()
   committee.commit(3, pairOf(4, 5), 2000)
   committee.acknowledge(4)
@@ -177,7 +177,7 @@ test('an acknowledgement is the empty range behind all that its header shows', (
   )
 })
 
-test('who gets pushed what we have long answers alone, once a second, and without messages', () => {
+test('a relay answers an already imported bundle with an empty acknowledgement, at most once a second', () => {
   const committee = new Committee()
   committee.commit(3, pairOf(8, 5), 5000)
   const [relay] = committee.relays
@@ -199,7 +199,7 @@ test('validators that saw certificates of different blocks still agree on whose 
   assert.deepEqual(a, b)
 })
 
-test('of an outbox that escrows made long, four bundles are under way at a time', () => {
+test('a long outbox has at most four unacknowledged bundles in flight', () => {
   const committee = new Committee()
   const long = pairOf(500_000)
   const bundlesOf = (sent: readonly Sent[]) => [...new Set(sent.map(({ first }) => first / 4096))]

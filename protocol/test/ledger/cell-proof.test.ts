@@ -64,7 +64,7 @@ test('the proof of an account holds only with the root of the cells beside it', 
   )
 })
 
-test('a shard without cells proves that', () => {
+test('a shard without cells proves that a cell is absent', () => {
   const ledger = genesisLedger(1, 4)
   const proof = prove(ledger, keyOf(0))
   assert.equal(proof.found, null)

@@ -152,7 +152,7 @@ test('a transaction that ends STALE, AHEAD, EXPIRED or UNKNOWN neither reads nor
   assert.equal(ledger.roots.state, state)
 })
 
-test('a new cell has a least fee; writing to one that exists has none', () => {
+test('creating a cell requires a minimum fee, and writing to an existing cell does not', () => {
   const ledger = richLedger()
   const cheap = (nonce: number, operation: CellOperation) => ({ from: alice, nonce, operation })
   const executed = executeTransfers(ledger, [
@@ -165,7 +165,7 @@ test('a new cell has a least fee; writing to one that exists has none', () => {
   assert.deepEqual(resultsOf(executed), ['INSUFFICIENT', 'INSUFFICIENT', 'OK', 'OK', 'OK'])
 })
 
-test('who offers the creation fee and does not have it creates nothing', () => {
+test('a payer that cannot afford the creation fee gets INSUFFICIENT, and no cell is created', () => {
   const ledger = genesisLedger(0, 2, { balance: CELL_CREATION_FEE - 1 })
   const executed = executeTransfers(ledger, by([put(a)]))
   assert.deepEqual(resultsOf(executed), ['INSUFFICIENT'])
@@ -215,7 +215,7 @@ test('cells and accounts do not get in each other’s way, even under one key', 
   assert.equal(ledger.accountOf(cell), null)
 })
 
-test('a cell of another shard is nobody’s here', () => {
+test('cellOf returns null for a key of another shard', () => {
   assert.equal(richLedger().cellOf(remote.address), null)
 })
 

@@ -62,7 +62,7 @@ for (const edge of [31, 32, 33, 63]) {
   })
 }
 
-test('any order of nonces ends like a set of used ones with a base at the first gap', () => {
+test('the nonce window matches a set of used nonces for any order of nonces', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(200), { maxLength: 300 }), (nonces) => {
       const table = new AccountTable(TABLE_HASH, 1)

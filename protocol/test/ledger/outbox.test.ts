@@ -152,7 +152,7 @@ test('messages stay provable under the root of an older height while newer ones 
   assert.equal(source.bundleRange(exposed, 0, 0, 100), null, 'ourselves')
 })
 
-test('pairs stay known for 128 heights', () => {
+test('pairAt returns the counters of a shard pair for the last 128 heights', () => {
   const { source } = pair()
   send(source, 1)
   for (let i = 0; i < 127; i++) source.executeBlock(blockOf(source, {}))

@@ -37,7 +37,7 @@ test('the order of the reveals does not change the randomness', () => {
   assert.deepEqual(nextOf(network), nextOf(drawn()))
 })
 
-test('while a shard stands nothing more is drawn, and the next draw waits half a period', () => {
+test('no draw begins until every shard has applied the configuration, and then only after half a period', () => {
   const network = drawn().apply([0, 1], 1)
   network.idle(0, 99)
   assert.deepEqual(network.progress, { kind: 'applying', waitsFor: [2] })
@@ -72,7 +72,7 @@ test('a resharding is BUSY until the last report, but a cancel is not', () => {
   assert.equal(request(network.apply([2], 1), 2, 2), 'OK')
 })
 
-test('a stop pauses a draw, however long, so the owner cannot have another one', () => {
+test('stopping a shard pauses a draw without changing its randomness', () => {
   const network = new DrawingShards().begin().fix()
   assert.equal(request(network, 1, 2), 'OK')
   network.finish().idle(0, REVEAL_BLOCKS_MAX + 100)

@@ -65,7 +65,7 @@ test('a payee without an account gets one', () => {
   })
 })
 
-test('who pays oneself keeps the balance and loses the nonce', () => {
+test('a transfer to oneself keeps the balance and uses up the nonce', () => {
   const ledger = genesisLedger(0, 2)
   executeTransfers(ledger, [{ from: alice, to: [{ address: alice.address, amount: 1000 }] }])
   assert.deepEqual(ledger.accountOf(alice.address), {
@@ -188,7 +188,7 @@ test('a full outbox makes a transfer BUSY: nonce and fee are gone, the amount is
   assert.equal(ledger.unacknowledgedOf(1), 3)
 })
 
-test('a shard without capacity for another account says FULL to who needs one, and serves all others', () => {
+test('a shard at its account limit returns FULL for new payees, and executes other transfers', () => {
   // An account comes into being while fewer than 11 exist: there are three places.
   const ledger = genesisLedger(0, 2, { count: 8, accountsMax: 12 })
   const one = testAccount(0, 2, 20)
@@ -212,7 +212,7 @@ test('a shard without capacity for another account says FULL to who needs one, a
   assert.equal(ledger.accountCount, 12, 'the last place was for the account of fees')
 })
 
-test('what another shard sends to a new address of a full one goes to its fee account: a credit cannot fail', () => {
+test('a cross-shard credit to a new address in a full shard goes to the fee account', () => {
   const source = genesisLedger(0, 2)
   const full = genesisLedger(1, 2, { count: 3, accountsMax: 4 })
   const known = testAccount(1, 2, 0)

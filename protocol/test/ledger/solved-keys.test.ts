@@ -90,7 +90,7 @@ function besides(key: Uint8Array): Uint8Array[] {
  */
 const BRANCHES_MAX = 24
 
-test('nobody buys a long path: accounts beside an address leave few branches above it', () => {
+test('accounts with addresses chosen near another one do not make its proof long', () => {
   const ledger = genesisLedger(0, 2)
   const [payer, victim] = [testAccount(0, 2, 0), testAccount(0, 2, 1)]
   const addresses = besides(victim.address)
@@ -105,7 +105,7 @@ test('nobody buys a long path: accounts beside an address leave few branches abo
   assert.ok(branches > 0 && branches < BRANCHES_MAX, `${branches} branches`)
 })
 
-test('nobody buys a long path: cells beside another leave few branches above it', () => {
+test('cells with keys chosen near another one do not make its proof long', () => {
   const ledger = genesisLedger(0, 2, { balance: 100_000 })
   const from = testAccount(0, 2, 0)
   const value = Uint8Array.of(1)

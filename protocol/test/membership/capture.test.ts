@@ -34,7 +34,7 @@ test('every small population has the probability of the exact fraction', () => {
       for (let faulty = 0; faulty <= shards * size; faulty++) assertExact({ shards, size, faulty })
 })
 
-test('so have large ones, from below the smallest number to almost certain', () => {
+test('large populations have the exact capture probability, from below 1e-400 to almost 1', () => {
   for (const faulty of [124, 414, 4_144, 8_288, 10_360, 13_813, 30_000, 41_400])
     assertExact({ shards: 112, size: 370, faulty })
   const rare = { shards: 1_024, size: 512, faulty: 171 }

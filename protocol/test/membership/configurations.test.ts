@@ -12,7 +12,7 @@ const verifyAggregate: Trust['verifyAggregate'] = (...signed) => crypto.verifyAg
 const movesOf = (number: number, sizes: number[]) =>
   drawMoves({ number, randomness: hashOf('any') }, sizes)
 
-test('the logarithm of its size moves from a committee, and never more than f', () => {
+test('the number of movers is the logarithm of the committee size, and at most f', () => {
   assert.deepEqual([4, 7, 10, 16, 17, 64, 370].map(moversOf), [1, 2, 3, 4, 5, 6, 9])
 })
 

@@ -30,7 +30,7 @@ test('one validator cannot keep bundles from a member by claiming that it has le
   assert.deepEqual(router.holdersOf(OWN, SEAT), [NEWCOMER])
 })
 
-test('a validator speaks for its former seat only until that shard has surely reconfigured', () => {
+test('frames from the former seat of a validator are dropped once its shard is known to have reconfigured', () => {
   const { claim } = routerOf(NOW)
   assert.partialDeepStrictEqual(claim(LEAVER, NOW - 1), { from: SEAT })
   for (const id of [NEWCOMER, STAYER]) claim(id, NOW)

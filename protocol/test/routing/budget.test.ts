@@ -16,7 +16,7 @@ function flood(payers: number, payersMax: number) {
   return { perSecond: spent / 20, refused }
 }
 
-test('any number of payers spends no more than `payersMax` of them, and a modest one gets in', () => {
+test('all payers together spend at most `payersMax` budgets, and a modest payer is not refused', () => {
   for (const payersMax of [1, 4])
     for (const payers of [4, 7, 60]) {
       const { perSecond, refused } = flood(payers, payersMax)

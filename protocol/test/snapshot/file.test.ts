@@ -67,7 +67,7 @@ test('a store that got only some slices of all entries is refused', () => {
   assert.throws(() => Ledger.restore(small.parameters, entries, TABLE_HASH), StateStoreError)
 })
 
-test('the ledger changes and grows while its file is written', () => {
+test('a snapshot file is unaffected by changes to the ledger while it is written', () => {
   const ledger = ledgerOf()
   const context = snapshotContextOf(ledger, 400)
   const expected = fileOf(ledger, context)
@@ -107,7 +107,7 @@ test('a changed byte is refused also when all checksums fit', () => {
     )
 })
 
-test('another network, shard, committee, cut or format has its code', () => {
+test('a snapshot of another network, shard, committee, piece size or format is refused with its code', () => {
   const file = fileOf(small, smallContext)
   const { parameters, trust } = smallContext
   for (const [code, changes] of [

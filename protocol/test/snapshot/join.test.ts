@@ -105,7 +105,7 @@ test('a peer that answers first and falsifies any byte of any answer costs no ti
   }
 })
 
-test('nor does one that withholds a newer state, vanishes, or cuts the state otherwise', () => {
+test('a peer that withholds a newer state, vanishes or uses another piece size costs no timeout', () => {
   const finer = { ...context, pieceBytes: 192 - 56 }
   const recut = serverOf(finer, fileOf(ledgerOf({ count: 40 }), finer))
   for (const bad of [onlyOffers(newer), switching(5, honest, () => null), recut]) {
@@ -120,7 +120,7 @@ test('nor does one that withholds a newer state, vanishes, or cuts the state oth
   assert.deepEqual(run(joinOf(own), [honest, late]).file, expected)
 })
 
-test('a snapshot below the least epoch is not taken, and one that comes later is', () => {
+test('a join ignores a snapshot below its minimum epoch, and takes a newer one that is offered later', () => {
   const old: Serve = (request) => honest(indexOf(request) === null ? OFFER_REQUEST : request)
   assert.deepEqual(run(joinOf(context, 2), [old, switching(3, honest, newer)]).file, newerFile)
 })
@@ -156,7 +156,7 @@ test('a peer that was behind is asked again, and serves the snapshot that anothe
   assert.deepEqual(joined.file, newestFile)
 })
 
-test('three states are held at most, and the one honest peer gets its turn', () => {
+test('a join holds at most three states, and completes from a single honest peer', () => {
   const size = 31
   const withholding = Array.from({ length: 10 }, (_, at): Serve => {
     const serve = serverOf(context, fileOf(ledgerOf({ count: 40, sent: 11 + 2 * at }), context))
@@ -179,7 +179,7 @@ test('three states are held at most, and the one honest peer gets its turn', () 
   }
 })
 
-test('when the epoch goes the join moves to a newer one and keeps what is equal', () => {
+test('a join whose epoch is pruned switches to a newer one, and reuses the unchanged pieces', () => {
   const all = run(joinOf(), [newer]).pieces.length
   let served = 0
   const counting: Serve = (request) => {

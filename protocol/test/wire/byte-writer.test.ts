@@ -5,7 +5,7 @@ import { ByteWriter } from '../../src/primitives/byte-writer.ts'
 
 const SIZES = [1, 100, 4_095, 4_096, 4_097, 9_000]
 
-test('writers that begin, write and end in any order, or never end, leave each other alone', () => {
+test('interleaved and abandoned writers do not change the bytes of other writers', () => {
   const act = fc.record({
     writer: fc.nat({ max: 7 }),
     kind: fc.constantFrom('write', 'write', 'write', 'finish', 'abandon'),

@@ -111,7 +111,7 @@ test('a transaction that is not even as long as a key is refused', () => {
   assert.equal(verdictOf(short), 'MALFORMED')
 })
 
-test('a key of another length, an empty and a too long value are our own mistakes', () => {
+test('encoding throws for a key of the wrong length, and for an empty or oversized value', () => {
   const wrong: readonly CellOperation[] = [
     { ...put, cell: new Uint8Array(31) },
     { ...put, value: new Uint8Array(0) },

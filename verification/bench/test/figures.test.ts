@@ -46,7 +46,7 @@ test('two evenly spaced commits have a rate, and a burst after a stall has none'
   assert.throws(() => saturationOf(burst, timing, 0), /less than a third of the window of 8.8 s/)
 })
 
-test('the costs of the parts are those of one transaction and one validator of four', () => {
+test('component costs are converted to microseconds per transaction for one of four validators', () => {
   const costs = { signature: 45, execution: 5, admission: 10, form: 2, votes: 6_000 }
   const figures = Object.entries(perTransaction({ ...costs, network: 20, log: 10 }))
   assert.deepEqual(Object.fromEntries(figures.map(([name, value]) => [name, value.toFixed(2)])), {

@@ -29,7 +29,7 @@ test('latency counts from the schedule, and leaves out the beginning of a load',
   assert.equal(outcome.latenessP99Ms, 3)
 })
 
-test('a system keeps up however slow it is, unless it drops transactions or its backlog grows', () => {
+test('a system keeps up at any steady latency, but not if it drops transactions or its backlog grows', () => {
   const backlogWith = (latencyAt: (dueMs: number) => number | null) =>
     backlogOf(outcomeWith(latencyAt), FOR_MS)
   for (const steady of [() => 3_000, (dueMs: number) => (dueMs < 5_000 ? 20 : 60)])
@@ -52,7 +52,7 @@ test('the generator counts neither for the validators nor for other processes', 
   assert.deepEqual(usageOf([at(3)], 0), { cores: null, othersShare: null })
 })
 
-test('rows share runs, a start alone gets no load, and a baseline runs only if there is one', () => {
+test('planRuns shares runs between rows, gives start-up rows no load, and omits a missing baseline', () => {
   const planOf = (names: readonly LightRowName[], hasBaseline: boolean) =>
     planRuns(names, hasBaseline).map(({ key, rates }) => `${key}: ${rates.join()}`)
   assert.deepEqual(planOf(['first-block', 'sixteen', 'dense-first-block'], true), [

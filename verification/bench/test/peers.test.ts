@@ -92,7 +92,7 @@ test('the table of a round has a ratio for each tuning', () => {
   ])
 })
 
-test('a pair has no ratio if the generator of either side had a core full', () => {
+test('a pair has no ratio if either load generator saturated a core', () => {
   const rest = { cpuMicroseconds: 100, memoryMegabytes: 140, processorShare: 1, othersShare: 0 }
   const at = (loadCpuMicroseconds: number) => ({
     committedPerSecond: 10_000,

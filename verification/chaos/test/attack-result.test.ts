@@ -15,7 +15,7 @@ const FACTS: AttackFacts = {
   folder: null,
 }
 
-test('half of what was committed before the attack is enough, whatever it held up', () => {
+test('an attack run passes if half of the throughput remains under attack', () => {
   const result = checkAttack(FACTS)
   assert.equal(result.left, 0.5)
   assert.equal(exitCodeOf(result), 0)
@@ -29,7 +29,7 @@ test('less than half is a violation that names both figures', () => {
   assert.match(attackText(result), /49\.0 honest .* under attack and 100\.0 before it: less than/)
 })
 
-test('a testnet that stands when the attack is over does not pass', () => {
+test('an attack run fails if the testnet is stalled afterwards', () => {
   const result = checkAttack({ ...FACTS, perSecond: { before: 190, during: 129, after: 0 } })
   assert.equal(exitCodeOf(result), 1)
 })
@@ -51,7 +51,7 @@ test('an honest validator above its disk budget is a violation', () => {
   assert.deepEqual([codeWith(100), codeWith(101)], [0, 1])
 })
 
-test('an attacker that was idle, did not do all of it or took more than its half core proves nothing', () => {
+test('an attack run exits with 3 if the attacker was missing, skipped an attack or exceeded half a core', () => {
   const lazy = { cores: 0.5, done: { 'idle connections': 0, 'messages of deep JSON': 12 } }
   for (const attacker of [null, lazy, { cores: 0.9, done: { 'idle connections': 1 } }])
     assert.equal(exitCodeOf(checkAttack({ ...FACTS, attacker })), 3)

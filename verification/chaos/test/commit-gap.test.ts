@@ -10,7 +10,7 @@ function pollOf(atMs: number, view: number, height: number, blockView: number): 
   return { atMs, view, block: { height, view: blockView } }
 }
 
-test('a block that was on its way ends nothing: the gap is that of the turn that nobody takes', () => {
+test('the commit gap is measured at the missed turn, not at a block that was already in flight', () => {
   const polled = [
     pollOf(1_010, 8, 40, 6),
     pollOf(1_200, 9, 41, 7),
@@ -22,18 +22,18 @@ test('a block that was on its way ends nothing: the gap is that of the turn that
   assert.deepEqual(commitGapAfter(exit, polled), { turn: 10, gapMs: 2_400 })
 })
 
-test('it is not over before a block of its turn or of a later view', () => {
+test('the commit gap is null until a block of the missed turn or a later view commits', () => {
   assert.equal(commitGapAfter(exit, []), null)
   const polled = [pollOf(1_010, 8, 40, 6), pollOf(1_500, 10, 43, 9), pollOf(3_700, 12, 43, 9)]
   assert.equal(commitGapAfter(exit, polled), null)
 })
 
-test('one that is back by its turn proposes in it, and the gap is an ordinary one', () => {
+test('a validator that restarts before its turn causes only an ordinary commit gap', () => {
   const polled = [pollOf(1_010, 8, 40, 6), pollOf(1_300, 10, 42, 9), pollOf(1_450, 11, 43, 10)]
   assert.deepEqual(commitGapAfter(exit, polled), { turn: 10, gapMs: 300 })
 })
 
-test('in its own view it may have proposed or not: both that view and its next turn are waited for', () => {
+test('for a validator that exits in its own view, the commit gap covers that view and its next turn', () => {
   const polled = [
     pollOf(1_010, 10, 40, 9),
     pollOf(3_300, 12, 41, 11),
@@ -43,7 +43,7 @@ test('in its own view it may have proposed or not: both that view and its next t
   assert.deepEqual(commitGapAfter(exit, polled), { turn: 14, gapMs: 2_300 })
 })
 
-test('the turn is one of the next round, the gap is no longer than the watch, and more samples change nothing', () => {
+test('the missed turn is within one round, the gap fits the polled period, and later polls change neither', () => {
   const steps = fc.array(
     fc.record({ afterMs: fc.integer({ min: 1, max: 3_000 }), views: fc.nat(3), blocks: fc.nat(3) }),
     { minLength: 1, maxLength: 40 },

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { ExitWatch } from '../src/testnet/exit-watch.ts'
 import { ChaosTestnet } from '../src/testnet/chaos-testnet.ts'
 
-test('a watch that nobody answers at its end says so', async (context) => {
+test('an exit watch reports a violation if its last poll gets no answer', async (context) => {
   const home = mkdtempSync(join(tmpdir(), 'shardnet-chaos-test-'))
   context.after(() => rmSync(home, { recursive: true }))
   const place = { home, cacheFolder: home, program: 'none' }

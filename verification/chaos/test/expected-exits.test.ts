@@ -83,7 +83,7 @@ test('an exit that a later one hides between two polls must be expected too', ()
   assert.equal(poll(new ExpectedExits(), reported('0/0', 1, null)).length, 1)
 })
 
-test('an expectation is open until a poll that began after its step was over, and no longer', () => {
+test('an expected exit expires with the first poll that begins after its step has ended', () => {
   const orders = new ExpectedExits()
   const release = open(orders, 'kill')
   const begunBefore = orders.poll()

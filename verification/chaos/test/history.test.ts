@@ -40,7 +40,7 @@ function check(
   return checkHistory(entries, new Map(Object.entries(found)), heights)
 }
 
-test('pruning excuses only what was seen committed below the replay and had no effect again', () => {
+test('pruning excuses only transactions seen committed below the replay that took no effect again', () => {
   const entries = [
     entry('pruned'),
     entry('copied'),

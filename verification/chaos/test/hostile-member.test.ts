@@ -136,7 +136,7 @@ function firstBundleOf(network: MemoryNetwork, proposal: Proposal | undefined) {
   return network.sent.pop()
 }
 
-test('its forged proposals have valid signatures, and it delivers what they falsely name', () => {
+test('a hostile member signs its forged proposals validly, and sends the data that they name', () => {
   const { member, network, crypto, peerKey } = armedMember()
   member.begin()
   let view = -1
@@ -176,7 +176,7 @@ test('each peer gets another long batch of valid form before the short one', () 
   }
 })
 
-test('everything that it does by itself reaches the others', () => {
+test('every action of a hostile member sends its messages to the peers', () => {
   const { member, network } = armedMember()
   let nowMs = 0
   const actions = member.begin(() => nowMs)

@@ -112,7 +112,7 @@ for (const [name, history] of Object.entries(bad)) {
   })
 }
 
-test('a search that is longer than it may be is unknown, never a verdict', () => {
+test('a search that exceeds its step limit returns unknown', () => {
   const writes = Array.from({ length: 12 }, (_, index) => op(0, 100, put(String(index)), done))
   const history = [...writes, op(101, 102, get, read('none of them'))]
   assert.equal(checkLinearizable(registerModel, history, 1_000).kind, 'unknown')

@@ -4,7 +4,7 @@ import { checkLinks } from '../src/slow-links/link-result.ts'
 
 const GOOD = { uplinkShares: [0.9, 0.8], committedShare: 0.8, stalledStreams: 0, reconnections: 0 }
 
-test('slow links are clean only when they were full, useful and never stood', () => {
+test('a run on slow links is clean only with saturated uplinks, enough payload, and no stall or reconnection', () => {
   assert.deepEqual(checkLinks(GOOD), { violations: [], missing: [] })
   for (const bad of [{ stalledStreams: 1 }, { reconnections: 1 }])
     assert.equal(checkLinks({ ...GOOD, ...bad }).violations.length, 1)

@@ -61,7 +61,7 @@ test('a truncation leaves the beginning of the last group, never all of it', (co
   }
 })
 
-test('a flip changes one bit of a group that has another one behind it, and a kept copy undoes it', (context) => {
+test('flipInTheMiddle changes one bit before the last group, and restoreLog undoes it', (context) => {
   for (const draws of [
     [0, 0],
     [0.5, 0.5],

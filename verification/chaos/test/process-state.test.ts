@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { test } from 'node:test'
 import { stateInStat, stateOfProcess } from '../src/testnet/process-state.ts'
 
-test('the letter behind the name decides, whatever the name is', () => {
+test('the process state is read from the letter after the name in /proc/PID/stat, whatever the name', () => {
   const stat = (letter: string) => `812 (a) T (b) ${letter} 1 812 812 0`
   for (const letter of 'RSDI') assert.equal(stateInStat(stat(letter)), 'running', letter)
   for (const letter of 'Tt') assert.equal(stateInStat(stat(letter)), 'stopped', letter)

@@ -47,7 +47,7 @@ test('durable data is lost by one member of a shard only, however long the run',
   fc.assert(property, { numRuns: 20 })
 })
 
-test('a member stops voting for good only when every other fault met a shard that can spare one', () => {
+test('truncateTail is scheduled for a shard only after every other class of fault', () => {
   const property = fc.property(seed, fc.nat(1), (drawn, shard) => {
     const faults = stepsIn(drawn, shard, 40).map(({ fault }) => fault)
     const before = new Set(faults.slice(0, faults.indexOf('truncateTail')))

@@ -39,7 +39,7 @@ describe('a request is read as the API server reads it', () => {
     test(`${method} ${url}`, () => assert.equal(labelOf(readCall(method, url, type)), label))
 })
 
-test('a creation goes by the name in its body, an event by what it says of whom', () => {
+test('a create call is labelled by the name in its body, and an event by its reason and object', () => {
   const named = readCall('POST', set, json, { metadata: { name: 'a' } })
   assert.equal(labelOf(named), 'create statefulsets.apps demo/a')
   const regarding = { kind: 'Testnet', name: 'demo' }
@@ -48,7 +48,7 @@ test('a creation goes by the name in its body, an event by what it says of whom'
   assert.equal(labelOf(said), 'create events.events.k8s.io demo/Ready of Testnet/demo')
 })
 
-test('reading is no write, changing is one', () => {
+test('POST, PUT, PATCH and DELETE count as writes, and GET does not', () => {
   for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
     assert.equal(isWrite(readCall(method, `${set}/a`, json)), true, method)
   for (const url of [set, `${set}/a`, `${set}?watch=true`])

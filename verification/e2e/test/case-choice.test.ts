@@ -4,7 +4,7 @@ import { caseChoice, CASES_DEFAULT, countOf, inOrder } from '../operator/case-ch
 
 const all = Array.from({ length: 50 }, (_, index) => ({ name: `case ${index}` }))
 
-test('a seed chooses an order of all, and the same one each time', () => {
+test('a seed determines a reproducible order of all cases', () => {
   const ordered = (seed: number) => inOrder(all, { seed, count: 8, only: null })
   assert.deepEqual(ordered(7), ordered(7))
   assert.notDeepEqual(ordered(7), ordered(8))

@@ -42,7 +42,7 @@ test('a page shows commands with their answers, and takes others in their place'
   assert.throws(() => typedIn(PAGE, 'Three'), /no console block below "Three"/)
 })
 
-test('figures and the width of columns differ from run to run, and words do not', () => {
+test('the comparison of output ignores figures and column widths, but not words or lines', () => {
   const seen = 'NAME   READY   P99   AGE\ndemo   8/8           16s\n'
   const later = 'NAME    READY   P99     AGE\ndemo    8/8     120ms   1m16s'
   assert.equal(formOf(seen), formOf(later))

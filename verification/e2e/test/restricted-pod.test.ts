@@ -23,9 +23,9 @@ const held: PodTemplate = {
 const [container] = held.containers
 
 describe('what is loose about a pod', () => {
-  test('is nothing when everything is held', () => assert.deepEqual(looseEndsOf(held), []))
+  test('is empty for a fully restricted pod', () => assert.deepEqual(looseEndsOf(held), []))
 
-  test('is everything that it does not say', () => {
+  test('includes every restriction that the pod omits', () => {
     assert.deepEqual(looseEndsOf({ containers: [{ name: 'one' }] }), [
       'may run as root',
       'names no user but root',
@@ -39,13 +39,13 @@ describe('what is loose about a pod', () => {
     ])
   })
 
-  test('is what it takes of its machine', () => {
+  test('includes the host network and host path volumes', () => {
     const pod = { ...held, hostNetwork: true, volumes: [{ name: 'x', hostPath: { path: '/' } }] }
     const words = ['uses the network of its machine', 'mounts a folder of its machine']
     assert.deepEqual(looseEndsOf(pod), words)
   })
 
-  test('is each container, not the first one alone', () => {
+  test('covers every container, not only the first', () => {
     assert.ok(container !== undefined)
     const securityContext = { ...container.securityContext, privileged: true }
     const pod = { ...held, containers: [container, { ...container, name: 'two', securityContext }] }

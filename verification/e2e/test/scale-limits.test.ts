@@ -52,7 +52,7 @@ describe('a scale run with --check', () => {
     ])
   })
 
-  test('is asked for by a flag', () => {
+  test('is turned on only by that flag', () => {
     assert.equal(parseOptions(['--operator', '--check']).isChecked, true)
     assert.equal(parseOptions(['--operator']).isChecked, false)
   })

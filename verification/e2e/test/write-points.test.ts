@@ -23,7 +23,7 @@ const lifecycle = [
   call('apply', 'secrets', { namespace: 'two' }),
 ]
 
-test('the points of a lifecycle are its writes, each before and after; a lease that is renewed is none', () => {
+test('kill points lie before and after each write of a lifecycle, except lease renewals', () => {
   assert.deepEqual(killPoints(lifecycle).map(nameOf), [
     'before create leases demo',
     'after create leases demo',
@@ -37,7 +37,7 @@ test('the points of a lifecycle are its writes, each before and after; a lease t
   assert.equal(writesOf(lifecycle).length, 4)
 })
 
-test('dies before exactly that write, and once', () => {
+test('killAt kills once, just before the named write', () => {
   let kills = 0
   const { onCall } = killAt({ label: 'apply secrets demo (2)', when: 'before' }, () => kills++)
   const actions = [...lifecycle, ...lifecycle].map((each) => onCall?.(each).kind)
@@ -48,7 +48,7 @@ test('dies before exactly that write, and once', () => {
   assert.equal(kills, 1)
 })
 
-test('holds one write, and tells what became of that one', () => {
+test('holdAt holds only the named write, and reports the status of its response', () => {
   const calls: number[] = []
   const { onCall, onAnswered } = holdAt('apply secrets demo', Promise.resolve(), {
     onHeld: () => calls.push(0),

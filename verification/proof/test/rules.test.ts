@@ -32,7 +32,7 @@ test('every theorem that the page names is in the proof', () => {
   for (const [, name = ''] of named) assert(all.has(name), name)
 })
 
-test('a claim counts under each of its keywords, and none may be assumed', () => {
+test('theoremsOf finds theorems under each keyword, and refuses Admitted and Axiom', () => {
   assert.deepEqual(theoremsOf('(* x *) Local Lemma a : 0 = 0. Proposition b : 1 = 1.'), ['a', 'b'])
   assert.throws(() => theoremsOf('Fact a : 0 = 0. Admitted.'), /must not use Admitted/)
   assert.throws(() => theoremsOf('Axiom a : 0 = 0.'), /must not use Axiom/)

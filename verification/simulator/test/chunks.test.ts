@@ -56,7 +56,7 @@ test('with a fast uplink an author sends its batch whole', () => {
   assert.deepEqual([frames.chunk, frames.batch], [undefined, 15])
 })
 
-test('in a committee with more members than chunks all get the body from 256 carriers', () => {
+test('a committee of more than 256 members gets the body in chunks from 256 carriers', () => {
   const { frames } = spreadOf(260, 100, false)
   assert.deepEqual([frames.chunk, frames.batch], [256 * 259, undefined])
 })

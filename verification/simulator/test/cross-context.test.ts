@@ -30,7 +30,7 @@ test('what a quorum certifies in another epoch, or in the seats of another shard
   }
 })
 
-test('it is true where it belongs: a far epoch takes what was certified for it', () => {
+test('a certificate for a far epoch is valid in that epoch, and one of another shard is not', () => {
   const genesis = createGenesis(plan)
   const facts = new CommitteeFacts(genesis, 0)
   const signer = new CrossContextSigner(genesis, seat)

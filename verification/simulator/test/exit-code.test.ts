@@ -45,7 +45,7 @@ function emptyFolder(context: TestContext): string {
   return folder
 }
 
-test('1: a seed that violates an invariant is shrunk, and the printed command shows the same failure', () => {
+test('a seed that violates an invariant exits with 1, is shrunk, and the printed command reproduces it', () => {
   const edits = editsOf('quorum f + 1')
   const many = sim(['--seeds', '3'], edits)
   assert.equal(many.status, 1, many.stderr)
@@ -65,7 +65,7 @@ test('1: a seed that violates an invariant is shrunk, and the printed command sh
   assert.ok(repeatOf(from.stdout)[4]?.startsWith(first), from.stdout)
 })
 
-test('1: a Twins scenario that violates an invariant is shrunk, and the printed command shows it', () => {
+test('a Twins scenario that violates an invariant exits with 1, and the printed command reproduces it', () => {
   const edits = editsOf('quorum f + 1')
   const many = sim(['--twins', '10'], edits)
   assert.equal(many.status, 1, many.stderr)
@@ -78,7 +78,7 @@ test('1: a Twins scenario that violates an invariant is shrunk, and the printed 
   assert.match(sim(['--twin', '5']).stdout, /^Twins scenario 5 is clean: 4 validators, /)
 })
 
-test('1: a fork that stops nobody, and a seed that leaves two traces', () => {
+test('a fork that halts no validator, and a nondeterministic seed, exit with 1', () => {
   const clean = sim(['--seed', '500'])
   assert.equal(clean.status, 0, clean.stderr)
   assert.match(
@@ -99,7 +99,7 @@ test('1: a fork that stops nobody, and a seed that leaves two traces', () => {
   assert.deepEqual(repeatOf(twice.stdout), ['--seed', '65'])
 })
 
-test('2: bad input is refused in one line; 0: --help', () => {
+test('bad input exits with 2 and one line, and --help with 0', () => {
   const { status, stdout, stderr } = sim(['--seeds', 'many'])
   assert.deepEqual([status, stdout], [2, ''])
   assert.match(stderr, /^shardnet sim: .*--seeds.*Expected a whole number.*\n$/)
@@ -108,7 +108,7 @@ test('2: bad input is refused in one line; 0: --help', () => {
   assert.match(help.stdout, /--mutants.*--size.*Exit codes/s)
 })
 
-test('2: a file that cannot be written is refused before anything is run', (context) => {
+test('an unwritable --json file exits with 2 before anything runs', (context) => {
   const folder = emptyFolder(context)
   for (const [file, expected] of [
     ['.', /^shardnet sim: --json: expected a file, got the folder .*\n$/],
@@ -121,7 +121,7 @@ test('2: a file that cannot be written is refused before anything is run', (cont
   assert.deepEqual(readdirSync(folder), [])
 })
 
-test("0: --first runs the seeds from that one on, and --json writes into the user's folder", (context) => {
+test("--first runs the seeds from that number on, and --json writes into the user's folder", (context) => {
   const folder = emptyFolder(context)
   const range = sim(['--seeds', '2', '--first', '7', '--json', 'result.json'], {}, folder)
   assert.equal(range.status, 0, range.stderr)
@@ -131,7 +131,7 @@ test("0: --first runs the seeds from that one on, and --json writes into the use
   assert.deepEqual([firstSeed, totals.seeds, totals.events], [7, 2, eventsOf('7') + eventsOf('8')])
 })
 
-test('130: an interrupted run writes its totals, and names the number to go on with', async () => {
+test('an interrupted run exits with 130, writes its totals, and names the number to resume from', async () => {
   const words = [MAIN, '--twins', '1000000000', '--first', '100', '--json', '-']
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'pipe'] })
   let [json, messages] = ['', '']
@@ -156,7 +156,7 @@ test('a broken invariant never ends with 0, also when nobody reads the output', 
   assert.ok(code === 1 || code === 130, `ended with ${code}`)
 })
 
-test('3: a defect of the program, a thread without an answer, and a medium that is full', () => {
+test('an internal error or a full disk exits with 3', () => {
   const defect = { 'small-quorum': "throw new Error('planted')" }
   for (const words of [
     ['--seed', '1'],

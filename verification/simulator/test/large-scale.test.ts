@@ -81,7 +81,7 @@ test('the result is that of any load, marked as simulated, with its command, com
   assert.match(renderReport(result), /simulated, not measured/)
 })
 
-test('a cross-shard transfer counts only with its credit; 2018 counted both halves', () => {
+test('a cross-shard transfer counts as committed only with its credit, but in the 2018 count without it', () => {
   const choices = { shards: 2, size: 4, rate: 200, crossShare: 1, loadMs: 3_000 }
   const cut = runHere(choices, () => false)
   assert.equal(cut.load.counts.committed, 0)

@@ -20,7 +20,7 @@ function threadAt(): {
   return { queue, thread, ran, hold }
 }
 
-test('what comes while a process computes waits its turn, and one thing after the other', () => {
+test('events that arrive while the main thread is busy run afterwards, one at a time', () => {
   const { queue, thread, ran, hold } = threadAt()
   thread.compute(10)
   assert.equal(thread.isFree, false)

@@ -21,7 +21,7 @@ test('a thread that ends without an answer ends the search', async () => {
   await assert.rejects(searchForMutant(mutantWith('process.exit(0)'), limits), /no answer/)
 })
 
-test('a bug that falls over a name that the source does not have is not caught', async () => {
+test('a seeded bug whose edit uses an undefined name is an error, and does not count as caught', async () => {
   const mutant = { name: 'stale', edits: { 'vote-before-disk': 'return renamed.output.take()' } }
   await assert.rejects(
     searchForMutant(mutant, { seedsMax: 1, seedMsMax: 600_000 }),

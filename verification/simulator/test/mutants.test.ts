@@ -56,7 +56,7 @@ test('an edit may change a part, keep what was there, or leave it out', () => {
   assert.equal(applyEdit(source, 'one', ''), '// mutant: one\n;\n')
 })
 
-test('a mark or a part that stands nowhere, or twice, is refused', () => {
+test('applyEdit throws if its mark or part is missing or occurs twice', () => {
   const source = '// mutant: one\na(b, b)\n'
   assert.throws(() => applyEdit(source, 'on', 'x'), RangeError)
   assert.throws(() => applyEdit(source + source, 'one', 'x'), RangeError)

@@ -34,7 +34,7 @@ function createNetwork() {
   return { network, counts, send, queue }
 }
 
-test('a fault of links counts once, when a message first meets it', () => {
+test('a link fault is counted once, when it first affects a message', () => {
   const { network, counts, send } = createNetwork()
   const fault = new LinkFault('partition', [
     [a, b],
@@ -49,7 +49,7 @@ test('a fault of links counts once, when a message first meets it', () => {
   assert.equal(send(a, b), 1)
 })
 
-test('of several faults of a link the worst acts, and only that one counts', () => {
+test('of several faults on a link, only the worst applies and is counted', () => {
   const { network, counts, send } = createNetwork()
   const slow = new LinkFault('slow', [[a, b]], 10)
   const cut = new LinkFault('cut', [[a, b]], CUT)
@@ -62,7 +62,7 @@ test('of several faults of a link the worst acts, and only that one counts', () 
   assert.deepEqual(counts.entries(), { 'cut message': 1, 'slow message': 1, cut: 1, slow: 1 })
 })
 
-test('links heal but for those of who stays as it is', () => {
+test('heal restores all links except those of the exempted seats', () => {
   const { network, send } = createNetwork()
   network.impose(new LinkFault('all', [...linksBetween(a, [b, c]), ...linksBetween(b, [c])]))
   network.heal(HEALTHY_NETWORK, (seat) => seatName(seat) === seatName(a))
@@ -72,7 +72,7 @@ test('links heal but for those of who stays as it is', () => {
   assert.equal(send(a, b) + send(c, a), 2)
 })
 
-test('shards lose each other both ways, one way, or but for one relay of the first', () => {
+test('a shard partition cuts both directions, one direction, or all but one relay', () => {
   const seatsOf = (shard: number) => [0, 1, 2, 3].map((validator) => ({ shard, validator }))
   const linksOf = (shape: 'apart' | 'oneWay' | 'oneRelay') =>
     drawShardPartition(shape, seatsOf(0), seatsOf(1), new Random(2, 'shape'))

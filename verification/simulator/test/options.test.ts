@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { InputError } from '../src/run/input-error.ts'
 import { parseOptions } from '../src/run/options.ts'
 
-test('options say what is to be done', () => {
+test('parseOptions turns flags into the task to run', () => {
   assert.deepEqual(parseOptions(['--seed', '7', '--trace']).task, {
     kind: 'seed',
     seed: 7,

@@ -44,13 +44,13 @@ test('a successor without room leaves the ledger where it is, for one that has r
   assert.deepEqual([met('decisions'), met('generation 2 ran')], [1, 1])
 })
 
-test('beside a shard that stands, a cancel lets the others execute transactions again', () => {
+test('with one shard stalled, a cancel lets the others execute transactions again', () => {
   const focus = { shards: [3, 1], beginMs: Infinity, ending: 'standing' } as const
   const met = metIn(drawDirectedWorld(1, { ...focus, world: { faultPhaseMs: 1_000 } }))
   assert.equal(met('resumed beside a standing shard'), 1)
 })
 
-test('a shard that never returns keeps the others stopped if nobody cancels, and that is seen', () => {
+test('a shard that stays dead during an uncancelled resharding violates I24', () => {
   const world = new World(drawDirectedWorld(1, { shards: [2, 1] }))
   world.queue.at(500, () => {
     for (const machine of world.machines[1] ?? []) {

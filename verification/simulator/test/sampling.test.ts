@@ -60,7 +60,7 @@ test('a stand-in proves messages that take several bundles', async () => {
   )
 })
 
-test("a whole shard is its partner's partner", () => {
+test('partnerOf is its own inverse for every whole shard', () => {
   for (const wholeShards of [1, 2, 3, 4]) {
     const plan = planLargeScale({ shards: 12, size: 4, wholeShards })
     for (let other = wholeShards; other < plan.shards; other++)
@@ -77,7 +77,7 @@ test('summary, result and report say that it is a sample', async () => {
   assert.match(renderReport(load), /2 of 6 shards are simulated whole/)
 })
 
-test('only large networks are sampled unasked, and none whose shards forward bundles', () => {
+test('only large networks are sampled by default, and never those with XOR routing', () => {
   const sizes = [
     { shards: 20, size: 100 },
     { shards: 21, size: 100 },
@@ -117,7 +117,7 @@ test('--search finds the rate that an uplink allows', async () => {
   assert.match(text, /search +\d+\/s are carried, \d+\/s not\. Full: the uplink/)
 })
 
-test('a backlog that seems to grow fast is a miss, also in a trial too short to be sure', async () => {
+test('a trial misses its rate if the backlog grows fast, even without statistical significance', async () => {
   const { load } = await perform('--size 1x4 --rate 100 --for 9s --workers 1')
   const growingBy = (perSecond: number) => {
     const backlogTrend = { perSecond, low: -5, high: 70, pValue: 0.2, isSignificant: false }

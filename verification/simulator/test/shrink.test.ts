@@ -7,7 +7,7 @@ import { twinsPlanWithout, twinsFaultsOf } from '../src/run/twins-faults.ts'
 
 const broken = (invariant: string) => ({ invariant, message: '', atMs: 0 })
 
-test('what is left out keeps the invariant violated, and makes the failure no longer', () => {
+test('shrink removes a fault only if the same invariant still fails, in no more events', () => {
   const run = (without: readonly string[]) => {
     const isOut = (name: string) => without.includes(name)
     const events = 100 + (isOut('drop') ? 50 : 0) - (isOut('pause') ? 30 : 0)
@@ -25,7 +25,7 @@ test('a failure that does not come again is not shrunk', () => {
   assert.equal(shrink({ invariant: 'I9', without: [] }, ['drop'], run), null)
 })
 
-test('a world can be without each of its faults, its other shards and most of its fault phase', () => {
+test('planWithout can remove all faults, the other shards and most of the fault phase of a world', () => {
   let seed = 1
   while (drawWorldPlan(seed).shards === 1 || drawWorldPlan(seed).byzantine === 'none') seed++
   const plan = drawWorldPlan(seed)
@@ -34,7 +34,7 @@ test('a world can be without each of its faults, its other shards and most of it
   assert.deepEqual([rest.shards, rest.faultPhaseMs], [1, plan.faultPhaseMs / 4])
 })
 
-test('a scenario can be without each of its rounds and faults', () => {
+test('twinsPlanWithout can remove each round and each fault of a scenario', () => {
   for (let index = 1; index <= 50; index++) {
     const names = twinsFaultsOf(twinsPlanWithout(index, []))
     for (const name of names) {

@@ -69,7 +69,7 @@ test('a shard whose disks are all low ends its epoch, prunes, and takes transfer
   })
 })
 
-test('it does so after all were restarted with their disks full', () => {
+test('a shard recovers after all its validators were restarted with full disks', () => {
   assertReached((seed) => {
     const { world, machines, run } = worldOf(seed, {})
     let isRestarted = false

@@ -20,7 +20,7 @@ test('a share of the scenarios runs twice, and the totals say so', () => {
   assert.equal(repeated(66), undefined)
 })
 
-test('messages that differ in one value stand for themselves in the trace', () => {
+test('messages that differ in one field have different digests in the trace', () => {
   const digest = 'ab'.repeat(32) as Extract<PeerMessage, { kind: 'batchAck' }>['digest']
   const ack: PeerMessage = { kind: 'batchAck', author: 1, sequence: 2, digest }
   assert.equal(digestOfMessage({ ...ack }), digestOfMessage(ack))
@@ -46,7 +46,7 @@ test('with f twins nothing breaks, although they equivocate, are found out and c
   for (const [name, count] of Object.entries(sum)) assert.ok(count > 400, `${name}: ${count}`)
 })
 
-test('one twin more than the protocol bears forks it, and the fork is seen', () => {
+test('f + 1 twins cause a fork, which violates I1', () => {
   const invariants = new Set<string>()
   for (let index = 1; index <= 20; index++) {
     const { size } = drawTwinsPlan(index)
@@ -56,7 +56,7 @@ test('one twin more than the protocol bears forks it, and the fork is seen', () 
   assert.ok(invariants.has('I1 agreement'), [...invariants].join())
 })
 
-test('a round is named by who is apart, where a quorum is, and whether twins hear each other', () => {
+test('roundKindsOf describes the groups of a partition, its quorum, and whether twins are apart', () => {
   // Seats 0, 1, 2, 3, and the other half of 2.
   const kinds = (groupOf: number[], dropRate = 0) =>
     roundKindsOf({ forMs: 1, groupOf, dropRate }, [0, 1, 2, 3, 2], 4).join('; ')
@@ -75,7 +75,7 @@ test('a round is named by who is apart, where a quorum is, and whether twins hea
   )
 })
 
-test('totals tell partitions, and the roles of twins, by how often they happened, and halves of them add up', () => {
+test('the totals of Twins count each round and equivocation once, and merged halves equal the whole', () => {
   const totals = [emptyTwinsTotals(), emptyTwinsTotals(), emptyTwinsTotals()] as const
   let rounds = 0
   for (let index = 1; index <= 60; index++) {

@@ -50,7 +50,7 @@ test('two messages of one length leave two traces', () => {
   assert.notEqual(traceOf(254), traceOf(255))
 })
 
-test('a committee goes on beside f members that never get well, and takes them back when they do', () => {
+test('a committee commits while f members stay frozen, and takes them back when they recover', () => {
   const frozen = new Set<string>()
   for (let seed = 1; seed <= 12; seed++) {
     const plan = quietPlan(seed, { size: seed % 4 === 0 ? 7 : 4, shards: seed % 3 === 0 ? 2 : 1 })
@@ -61,7 +61,7 @@ test('a committee goes on beside f members that never get well, and takes them b
   assert.ok(frozen.size >= 4, [...frozen].join())
 })
 
-test('what a block has already, and a frozen member acknowledges again, is not required of the others', () => {
+test('a frozen member that acknowledges already ordered data again violates no invariant', () => {
   assert.equal(new World(drawWorldPlan(1_040, { deals: NO_DEALS })).run().violation, null)
 })
 
@@ -79,7 +79,7 @@ test('one member more than f that never gets well stops the committee, and that 
   assert.equal(violation?.invariant, 'I11 liveness')
 })
 
-test('a fault that a machine does not notice does not count', () => {
+test('a fault that is undone before it affects a machine is not counted', () => {
   const world = new World(quietPlan(3))
   world.queue.at(1_000, () => {
     const [machine] = world.machines.flat()
@@ -95,7 +95,7 @@ test('a fault that a machine does not notice does not count', () => {
     assert.equal(faults[name], undefined)
 })
 
-test('a machine that is paused, whose clock is off or whose disk is slow counts it once', () => {
+test('a pause, a clock jump and a slow disk are each counted once', () => {
   const world = new World(quietPlan(3))
   world.queue.at(500, () => {
     const [first, second, third] = world.machines.flat()
@@ -107,7 +107,7 @@ test('a machine that is paused, whose clock is off or whose disk is slow counts 
   for (const name of ['pause', 'wall clock jump', 'slow disk']) assert.equal(faults[name], 1, name)
 })
 
-test('a crash at a named edge waits for an incarnation that gets there', () => {
+test('a crash armed for a named edge survives a restart, and fires when that edge is reached', () => {
   const world = new World({ ...quietPlan(4), checkpointMs: 1_000 })
   const edges: string[] = []
   world.queue.at(100, () => {

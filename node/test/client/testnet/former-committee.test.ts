@@ -121,7 +121,7 @@ for (const [name, shown] of Object.entries(FORGERIES))
     })
   })
 
-test('a recent header of a committee that is known to have ended counts for nothing', async () => {
+test('a recent header of an ended committee is not accepted as a recent block', async () => {
   const network = new FakeNetwork(genesis)
   for (const validator of [2, 3]) network.reconfigure({ shard: 1, validator })
   network.conductOf = (id) => {
@@ -137,7 +137,7 @@ test('a recent header of a committee that is known to have ended counts for noth
   await assert.rejects(asking, { code: 'noRecentBlock' })
 })
 
-test('a header serves many calls, and not for long even if its time is far ahead', async (context) => {
+test('a cached header serves later calls until it expires, even if its time is far in the future', async (context) => {
   context.mock.timers.enable({ apis: ['Date'], now: Date.now() })
   const network = new FakeNetwork(genesis)
   show(
@@ -154,7 +154,7 @@ test('a header serves many calls, and not for long even if its time is far ahead
   await assert.rejects(balance(), { code: 'noRecentBlock' })
 })
 
-test('a shard that stands still gives proofs, and all answers where committees never change', async () => {
+test('a stalled shard still gives proofs, and also balances if committees never change', async () => {
   for (const network of [new FakeNetwork(genesis), new FakeNetwork()]) {
     show(network, OLD)
     const testnet = await connectTo(network)

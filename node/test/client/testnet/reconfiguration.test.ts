@@ -108,7 +108,7 @@ test('randomness is that of the certified header, and there is none before its d
   await assert.rejects(prove(0), /configuration: expected/)
 })
 
-test('no configuration is taken from another shard, with changed randomness, twice, or on a claim', async () => {
+test('a configuration is refused if it is from another shard, altered, repeated or unproved', async () => {
   const network = reconfigured(1)
   const [trust, source] = [nativeTrustOf(network.genesis), sourceIn(network, 0)]
   assert.equal(await followConfigurations(trust, source), null)

@@ -36,7 +36,7 @@ test('a payment that a resharding stops is signed for the successor', async () =
   assert.deepEqual([testnet.layout.shards, next.balanceOf(from)], [1, BALANCE - 11])
 })
 
-test('it takes another nonce there only if the old network has shown that its own was free', async () => {
+test('a payment takes a new nonce in the successor once the old network shows that it never executed', async () => {
   const { old, from, paying } = await underWay()
   const next = old.reshard()
   next.pay([0, 1], [0, 2], 0)
@@ -44,7 +44,7 @@ test('it takes another nonce there only if the old network has shown that its ow
   assert.equal(next.balanceOf(from), BALANCE - 12)
 })
 
-test('without the old network a free nonce is used again', async () => {
+test('a payment keeps its nonce in the successor if the old network is gone and the nonce is free', async () => {
   const { old, paying } = await underWay()
   old.reshard()
   remove(old)
@@ -82,7 +82,7 @@ test('a payment that waits through a resharding which is cancelled is not signed
   assert.deepEqual([old.received.size, old.balanceOf(from)], [1, BALANCE - 11])
 })
 
-test('a credit that was not seen has arrived when the resharding is decided', async () => {
+test('an unobserved credit is reported as delivered once the resharding is decided', async () => {
   const { old, paying } = await underWay()
   old.conductOf = ({ shard }) => (shard === 1 ? DEAD : {})
   old.shard(0).execute(bytesOfHex(must([...old.received][0], 'the payment')))
@@ -93,7 +93,7 @@ test('a credit that was not seen has arrived when the resharding is decided', as
   })
 })
 
-test('no successor is followed, and no frozen balance is told, without the decision of shard 0', async () => {
+test('the client neither follows a successor nor returns a stale balance without the decision of shard 0', async () => {
   const old = new FakeNetwork()
   const testnet = await old.connect()
   const next = old.reshard()

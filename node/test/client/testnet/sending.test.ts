@@ -29,7 +29,7 @@ const changing = (changed: string, change: (truth: object) => unknown): Conduct 
     method === changed ? change(honest(method, params) as object) : honest(method, params),
 })
 
-test('somebody else’s payment is no credit, and the error of an abort lets the waiting go on', async () => {
+test('another payment is not taken for the credit, and follow resumes from the error of an abort', async () => {
   const { network, testnet, bob, order } = await open()
   network.isRelaying = false
   const abort = new AbortController()
@@ -55,7 +55,7 @@ test('somebody else’s payment is no credit, and the error of an abort lets the
   assert.equal(network.balanceOf(bob), BALANCE + 1_000)
 })
 
-test('every way out of every call that sends has the last state that was reported', async () => {
+test('the error of every sending call carries the last reported state, after an abort, timeout or throw', async () => {
   const { network, testnet, ann, bob, order } = await open()
   const parties = [
     { account: ann, amount: 1 },
@@ -112,7 +112,7 @@ test('three processes with one key and equal orders pay once for each', async (t
   assert.equal(network.balanceOf(ann), BALANCE - 6 * 501)
 })
 
-test('a used nonce is no reason to sign again where the events cannot show by what', async () => {
+test('a transaction whose nonce was used by an unknown transaction ends as unknownOutcome, not signed again', async () => {
   const { network, testnet, ann, order } = await open()
   const nothing = { executed: null, credits: null, forfeited: 0 }
   network.conductOf = () =>
@@ -182,7 +182,7 @@ test('payers with a client each make a deal from its proposal, and nobody signs 
   })
 })
 
-test('one validator is not enough, under however many addresses; f + 1 are', async () => {
+test('one validator under many addresses does not count as f + 1 validators', async () => {
   const network = new FakeNetwork()
   network.conductOf = ({ validator }) => (validator === 1 ? { isEverybody: true } : DEAD)
   const only = `http://${network.addressOf({ shard: 0, validator: 1 })}/`
@@ -199,7 +199,7 @@ test('one validator is not enough, under however many addresses; f + 1 are', asy
   assert.equal(await testnet.balance(ann, PATIENT), BigInt(BALANCE))
 })
 
-test('a read ends on a shard that is higher with every answer, beside one that claims to be far ahead', async () => {
+test('a balance read completes although the height rises with every answer and one validator lies', async () => {
   const { network, testnet, ann } = await open()
   const faulty = changing('shardnet_getAccount', (truth) => ({
     ...truth,
@@ -231,7 +231,7 @@ test('the client goes on when the only URL that it was given dies', async () => 
   assert.equal((await testnet.transfer(order, PATIENT)).result, 'OK')
 })
 
-test('what all validators have pruned is said to be', async () => {
+test('a transaction that all validators have pruned gives the error code pruned', async () => {
   const { network, testnet } = await open()
   network.conductOf = () =>
     changing('shardnet_getTransaction', () => {
@@ -304,7 +304,7 @@ test('a wrong input names its field, and nothing is sent', async () => {
   await assert.rejects(connect('nobody:1', { fetch: network.fetch }), { code: 'unreachable' })
 })
 
-test('a wait that ends names what f + 1 validators refuse with for now, and not what one does', async () => {
+test('an aborted send names a temporary refusal only if f + 1 validators gave it', async () => {
   const messages = []
   for (const short of [1, 2]) {
     const { network, testnet, order } = await open()

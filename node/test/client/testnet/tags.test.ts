@@ -53,7 +53,7 @@ test('another transaction with the same tag is not the payment', async () => {
   assert.equal(network.balanceOf(to), BALANCE + 500)
 })
 
-test('nor is one with the same tag, payer and nonce', async () => {
+test('another transaction with the same tag, payer and nonce is not taken for the payment', async () => {
   const { network, paying, tag, heard, abort } = await underWay()
   payWithTag(network, 1, tag)
   await heard()
@@ -61,7 +61,7 @@ test('nor is one with the same tag, payer and nonce', async () => {
   await assert.rejects(paying, { code: 'aborted', message: /: accepted$/ })
 })
 
-test('a result that its id does not show yet is no reason to sign again', async () => {
+test('a payment found by its tag but not yet by its id is not signed again', async () => {
   const { network, paying, bytes, heard } = await underWay()
   network.conductOf = () => ({
     answer: (method, params, honest) =>

@@ -87,17 +87,17 @@ describe('the commands that users are shown work', () => {
   const notesOf = async (release: string, namespace = NAMESPACE): Promise<readonly string[]> =>
     commandsInNotes(await sh(`helm get notes ${release} -n ${namespace}`))
 
-  test('those that install and upgrade the operator', async () => {
+  test('the commands that install and upgrade the operator succeed', async () => {
     const section = /\n### From a clone\n.*?\n## /s.exec(HOW_TO)?.[0] ?? ''
     await type(commandsInPage(section))
   })
 
-  test('those of the README', async () => {
+  test('the commands of the README succeed', async () => {
     await type(commandsInPage(await pageOf('README.md')))
     await sh('kubectl delete testnets,loadtests --all')
   })
 
-  test('those in the notes of the CRDs and of the operator in each role', async () => {
+  test('the commands in the notes of the CRD chart and of the operator in each role succeed', async () => {
     await type(await notesOf('shardnet-operator'))
     await sh('helm uninstall shardnet-operator')
     await type(await notesOf('shardnet-crds', 'default'))
@@ -110,7 +110,7 @@ describe('the commands that users are shown work', () => {
     await type(await notesOf('shardnet-operator'))
   })
 
-  test('those of the monitoring chart', async () => {
+  test('the commands of the monitoring chart succeed', async () => {
     await type(commandsInPage(await pageOf('charts/shardnet-monitoring/README.md')))
     await sh('kubectl label namespace monitoring shardnet.dev/access-')
     await sh(

@@ -130,7 +130,7 @@ describe('the API server, with the chart of CRDs', () => {
     })
   }
 
-  test('takes another order of clusters for another network, as the operator does', async () => {
+  test('treats reordered clusters as a change that needs a new network, as the operator does', async () => {
     const placed = (...names: readonly string[]) => ({
       ...validDocument('Testnet'),
       spec: { reshard: 'Never', placement: { clusters: names.map((name) => ({ name })) } },

@@ -94,7 +94,7 @@ describe('a testnet over two member clusters', () => {
     return (await cluster.mustRun('kubectl', words)).trim().split('\n').filter(Boolean)
   }
 
-  test('wants the kinds in them: an operator says which chart is missing', async () => {
+  test('needs the CRDs in each member, and an operator without them names the missing chart', async () => {
     const [east] = members
     assert.ok(east !== undefined)
     const { code, text } = await dryRun(east, 'default')
@@ -105,7 +105,7 @@ describe('a testnet over two member clusters', () => {
     )
   })
 
-  test('has them join its hub', async () => {
+  test('has both members join its hub', async () => {
     for (const cluster of members) {
       await installKinds(cluster)
       await startOperator(cluster, 'member')
@@ -149,7 +149,7 @@ describe('a testnet over two member clusters', () => {
     assert.equal(await west.mustRun('kubectl', phases), 'Bound Bound Bound Bound')
   })
 
-  test('puts back what somebody takes away of the network in a member', async () => {
+  test('gets deleted ConfigMaps and network policies in a member restored', async () => {
     const [east] = members
     assert.ok(east !== undefined)
     const names = [
@@ -199,7 +199,7 @@ describe('a testnet over two member clusters', () => {
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
-  test('never reports, when the operator starts again, that what runs there is lost', async () => {
+  test('keeps its Ready and Degraded conditions unchanged through an operator restart', async () => {
     const seen = async (): Promise<readonly string[]> => {
       const found = [await demo.becomes('Ready', 'True', MAX_MS)]
       found.push(await demo.becomes('Degraded', 'False', MAX_MS))

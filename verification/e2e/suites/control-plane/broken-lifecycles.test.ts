@@ -77,7 +77,7 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
     assert.ok(met.size > 0, 'no request met the fault')
   }
 
-  test('an operator that is stopped with a write on its way: when the write arrives another one holds the lease, and nothing changes', async () => {
+  test('a delayed write of a stopped operator changes nothing once another operator holds the lease', async () => {
     const cases = inShortest(
       goldens,
       // Nobody holds the lease any more when the operator is woken.
@@ -136,7 +136,7 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
     await assertSurvives(gone, isRead)
   })
 
-  test('an API server that cuts each watch at its first event', async () => {
+  test('the lifecycle completes although the API server cuts each watch at its first event', async () => {
     const cut = new Set<string>()
     const cutting: Interference = {
       onWatchEvent: (call) => {
@@ -149,7 +149,7 @@ describe('lifecycles of a testnet', { concurrency: true }, () => {
     assert.ok(cut.size > 0, 'no watch was cut')
   })
 
-  test('an operator that is killed at a write, and one that is not told of a change: another look finds everything', async () => {
+  test('the lifecycle completes although the operator is killed at a write or misses a watch event', async () => {
     const killed = kills(goldens)
     assert.ok(killed.length > 40, `only ${killed.length} kills were found`)
     assert.ok(events.size > 4, 'events were seen')

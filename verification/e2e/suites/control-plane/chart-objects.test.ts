@@ -40,7 +40,7 @@ const asItComes = {
 }
 
 describe('what the chart of the operator makes', () => {
-  test('as it comes is one Deployment with its account, two roles, a budget and its figures', async () => {
+  test('is by default one Deployment with its account, two roles, a disruption budget and metrics', async () => {
     assert.deepEqual(await namesOf({}), asItComes)
   })
 
@@ -215,7 +215,7 @@ describe('what values turn on and off', () => {
     assert.deepEqual(await permissionsOf('both'), hub.union(member))
   })
 
-  test('what a user says about pods is in them', async () => {
+  test('the values for scheduling, image, resources and labels reach the pod template', async () => {
     const said = {
       nodeSelector: { 'kubernetes.io/os': 'linux' },
       tolerations: [{ key: 'only', operator: 'Exists', effect: 'NoSchedule' }],
@@ -237,7 +237,7 @@ describe('what values turn on and off', () => {
     })
   })
 
-  test('what a user says about the work reaches the program', async () => {
+  test('the values that configure the operator reach its environment variables', async () => {
     const named = environmentOf(
       await podOf({
         role: 'hub',

@@ -80,14 +80,14 @@ describe('the charts', () => {
       assert.equal(code, 0, text)
     })
 
-  test('the kinds are as the API server wants them', async () => {
+  test('the CRDs are valid against the Kubernetes schemas', async () => {
     const { code, text } = await conform(await render('shardnet-crds'))
     assert.equal(code, 0, text)
     assert.match(text, /Valid: 7, Invalid: 0, Errors: 0, Skipped: 0/)
   })
 
   for (const [name, values] of Object.entries(installations))
-    test(`the operator is as the API server wants it: ${name}`, async () => {
+    test(`the operator chart is valid against the schemas and in a server dry run: ${name}`, async () => {
       const rendered = await render('shardnet-operator', values)
       const { code, text } = await conform(rendered)
       assert.equal(code, 0, text)
@@ -98,14 +98,14 @@ describe('the charts', () => {
       assert.equal(applied.code, 0, applied.text)
     })
 
-  test('an object with a field that is none is not: the check can fail', async () => {
+  test('the schema check fails for an unknown field', async () => {
     const rendered = await render('shardnet-operator')
     const { code, text } = await conform(rendered.replace('replicas:', 'replicaz:'))
     assert.notEqual(code, 0)
     assert.match(text, /replicaz/)
   })
 
-  test('a hub gets no account for a hub', async () => {
+  test('hubAccess is refused for the role hub', async () => {
     const words = ['template', 'release', join(CHARTS, 'shardnet-operator')]
     const values = settingsOf({ role: 'hub', hubAccess: true })
     const { code, text } = await cluster.run('helm', [...words, ...values])
@@ -113,7 +113,7 @@ describe('the charts', () => {
     assert.match(text, /hubAccess is for a member/)
   })
 
-  test('values that are none are refused before anything is rendered', async () => {
+  test('unknown values are refused before anything is rendered', async () => {
     const words = ['template', 'release', join(CHARTS, 'shardnet-operator'), '--set', 'rolle=hub']
     const { code, text } = await cluster.run('helm', words)
     assert.notEqual(code, 0)
@@ -128,7 +128,7 @@ describe('the charts', () => {
       await cluster.mustRun('helm', [...words, flag])
     }
 
-    test('after somebody scaled the operator by hand', async () => {
+    test('an upgrade after the operator was scaled by hand needs --force-conflicts', async () => {
       await installOperator(cluster, { namespace: 'place' })
       const scale = ['scale', `deployment/${RELEASE}`, '--replicas=1', '--namespace=place']
       await cluster.mustRun('kubectl', scale)
@@ -137,7 +137,7 @@ describe('the charts', () => {
       await refused(upgrade, why, '--force-conflicts')
     })
 
-    test('where the kinds are those of another release', async () => {
+    test('installing CRDs that belong to another release needs --take-ownership', async () => {
       // The other files need them as they are.
       const install = ['install', 'other', join(CHARTS, 'shardnet-crds'), '--dry-run=server']
       const why = /exists and cannot be imported into the current release: invalid ownership/

@@ -102,7 +102,7 @@ describe('an operator that is killed while a fault and a load test run', () => {
     return successions.length > 0
   }
 
-  test('leaves it to the next one to finish them, each once', async () => {
+  test('is followed by one that finishes each of them exactly once', async () => {
     assert.ok(points.length >= 8, points.map(nameOf).join('\n'))
     const cases = inOrder(
       points.map((point) => ({ name: nameOf(point), point })),

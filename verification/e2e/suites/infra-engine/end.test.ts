@@ -48,7 +48,7 @@ describe('a stack that was forgotten', () => {
   const inHub = (kinds: string): Promise<string> =>
     hub.mustRun('kubectl', ['--namespace', 'shardnet', 'get', kinds, '-o', 'name'])
 
-  test('gets its machines back by one edit, and keeps all else', async () => {
+  test('gets its machines back when `expires` is extended, and keeps its other resources', async () => {
     await stack.editState((text) => text.replaceAll(/\d{4}(?=-\d\d-\d\dT\d\d:\d\d:00Z)/g, '2020'))
     await stack.configure({ ...CONFIG, expires: '9h' })
     await clouds.answer('az aks list', MEMBER)
@@ -85,7 +85,7 @@ describe('a stack that was forgotten', () => {
     assert.doesNotMatch(await clouds.commands(), /describe-load-balancers/)
   })
 
-  test('loses its testnet alone by a real deletion', async () => {
+  test('can have its testnet deleted alone with `destroy --target`', async () => {
     const testnet = (await stack.resources()).find(({ type }) => type.endsWith('v1alpha1:Testnet'))
     succeeded(await stack.destroy('--target', testnet?.urn ?? ''))
     assert.equal(await inHub('testnets.shardnet.dev'), '')

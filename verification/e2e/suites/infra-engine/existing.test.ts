@@ -209,7 +209,7 @@ describe('infra/ on two clusters that are there already', () => {
     succeeded(await stack.up('--expect-no-changes'))
   })
 
-  test('`refresh` sees what a hand changed and what a hand deleted, and `up` puts both right', async () => {
+  test('`refresh` detects a manual edit and a manual deletion, and `up` reverts both', async () => {
     const patch = JSON.stringify({ spec: { shards: 5 } })
     await inHub('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
     await inHub('delete', 'clusters.shardnet.dev', 'west')
@@ -243,7 +243,7 @@ describe('infra/ on two clusters that are there already', () => {
     await nothingIsLeft()
   })
 
-  test('a chart that fails once is repeated by the next `up`, without a hand', async () => {
+  test('the next `up` installs a chart that failed once, without manual repair', async () => {
     once(isWriteOf('deployments', 'shardnet-operator'), { kind: 'answer', status: 403 })
     const failed = await stack.up()
     assert.notEqual(failed.code, 0)
@@ -253,7 +253,7 @@ describe('infra/ on two clusters that are there already', () => {
     succeeded(await stack.refresh('--expect-no-changes'))
   })
 
-  test('an answer that is lost with the testnet made is no reason for a hand either', async () => {
+  test('`up` recovers without manual repair when the response to creating the testnet is lost', async () => {
     await inHub('delete', 'testnet', 'demo')
     succeeded(await stack.refresh())
     once(isWriteOf('testnets', 'demo'), { kind: 'cutAfter' })
@@ -265,7 +265,7 @@ describe('infra/ on two clusters that are there already', () => {
     await nothingIsLeft()
   })
 
-  test('what a failed `up` made is destroyed without a hand', async () => {
+  test('`destroy` removes everything that a failed `up` created', async () => {
     once(isWriteOf('clusters', 'west'), { kind: 'answer', status: 403 })
     const failed = await stack.up()
     assert.notEqual(failed.code, 0)

@@ -82,7 +82,7 @@ describe('the chart of the monitoring', () => {
       assert.equal(code, 0, text)
     })
 
-  test('as it comes it makes one ConfigMap for each board, and nothing that a cluster may not know', async () => {
+  test('by default it renders only one ConfigMap for each dashboard', async () => {
     const objects = await renderChart(renderings['as it comes'])
     assert.deepEqual(kindsOf(objects), { ConfigMap: 8 })
     for (const { data } of objects)

@@ -46,7 +46,7 @@ function problemOf(outage: OutageCase, tile: Tile, shown: Shown): string | null 
 }
 
 for (const [title, outage] of Object.entries<OutageCase>(outageCases))
-  test(`all alerts and tiles when ${title}`, async () => {
+  test(`the expected alerts fire and the tiles show the expected values when ${title}`, async () => {
     const queries = [FIRING, ...tiles.map(({ expression }) => expression)]
     const [firing = [], ...answers] = await answersOf(
       await outageSeries(outage),

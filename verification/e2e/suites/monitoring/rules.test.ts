@@ -75,7 +75,7 @@ describe('promtool', () => {
       assert.match(run('test', 'rules', 'mutant.json').text, /\bexp: .*\n\s*got: /)
     })
 
-  test('sees a rule that is broken: the scenarios tell right from wrong', () => {
+  test('fails the scenarios of an alert whose rule is broken', () => {
     const broken = alerts().map((alert) =>
       alert.name === 'ShardnetValidatorLagging'
         ? { ...alert, expression: alert.expression.replace('> 30', '> 3000') }

@@ -43,7 +43,7 @@ describe('every command, installed into a project on Node 24', () => {
   })
   after(() => user?.remove(BIN))
 
-  test('those that need no testnet', async () => {
+  test('the commands that need no testnet work', async () => {
     assert.equal(await user.must('npx shardnet --version'), `${user.files.version}\n`)
     await prints('doctor', /^good +signatures \(Ed25519\) +native-/m)
     const forced = await user.must(`SHARDNET_SIGNATURE_KERNEL=webassembly ${BIN} doctor`)
@@ -54,7 +54,7 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('report ls', /Try: npx shardnet start$/m)
   })
 
-  test('a load of tokens on anvil', async ({ signal }) => {
+  test('load sends ERC-20 transfers to anvil and passes', async ({ signal }) => {
     using anvil = await EvmNode.start('anvil', '--block-time 0.5', signal)
     writeFileSync(join(user.folder, 'funder.key'), (await anvil.newFunder()).key)
     const chain = `--chain evm --target ${anvil.url} --key-file funder.key --profile erc20`
@@ -66,7 +66,7 @@ describe('every command, installed into a project on Node 24', () => {
     assert.match(await user.must('npm run show', join(user.folder, 'below')), /name: demo/)
   })
 
-  test('a testnet with its live page, Prometheus, a load and all that asks it', async (context) => {
+  test('up --monitor starts a testnet, and the commands that use it work', async (context) => {
     user.provide('prometheus', await prometheusProgram('prometheus'))
     const spec = { shards: 1, protocol: { epochBlocks: 8 } }
     const testnet = {
@@ -133,14 +133,14 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('down keys --check', /passed/)
   })
 
-  test('a matrix of runs', async () => {
+  test('matrix runs and writes its page', async () => {
     // Verdicts of runs that short say more about the machine than about the package.
     const { text } = await user.run(line('matrix --shards 1 --shares 0% --rate 10 --duration 6s'))
     const page = /^Matrix (.*)/m.exec(text)?.[1] ?? assert.fail(text)
     assert.match(readFileSync(page, 'utf8'), /<style>/)
   })
 
-  test('those for a cluster, and the plugin under real kubectl', async (context) => {
+  test('the commands for a cluster work, also as a plugin of real kubectl', async (context) => {
     const cluster = await startWithoutNodes()
     context.after(() => cluster.stop())
     user.provide('kubectl', join(cluster.tools, 'kubectl'))

@@ -89,7 +89,7 @@ describe('the command, installed globally on Node 20', () => {
   })
 })
 
-test('run by npx from its file, the command advises what starts that very package', async (context) => {
+test('under npx, the suggested command line starts the same package', async (context) => {
   const user = await UserMachine.create(24)
   context.after(() => user.remove('true'))
   // npx installs into npm's cache, which other tests share with this machine.

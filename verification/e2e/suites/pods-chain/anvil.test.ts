@@ -108,7 +108,7 @@ describe('a LoadTest on anvil behind a Service', () => {
     assert.ok(!shown.includes(KEY) && !shown.includes(TOKEN))
   })
 
-  test('one that is deleted while it runs pays back', async () => {
+  test('refunds its funder when it is deleted while running', async () => {
     const had = await balance()
     await fixture.apply('LoadTest', 'long', loadOf('5h'))
     await fixture.until('jsonpath={.status.startTime}', 'loadtest/long')

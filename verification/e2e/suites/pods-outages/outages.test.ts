@@ -79,7 +79,7 @@ describe('outages of a monitored testnet of real pods', () => {
     assert.match(marks.map(({ text }) => text).join('\n'), away)
   }
 
-  test('one pod: degraded, a warning, and the load passes', async () => {
+  test('losing one pod degrades the testnet and raises a warning, and the load passes', async () => {
     await startLoad('pod')
     await removeValidators('demo-g1-shard-1-2')
     await untilAccount(pods, {
@@ -94,7 +94,7 @@ describe('outages of a monitored testnet of real pods', () => {
     assert.match(verdict.reasons.join('\n'), /demo-g1-shard-1-2/)
   })
 
-  test('a node: both shards stand, also while its pods still look ready', async () => {
+  test('losing a node stalls both shards, which is reported while its pods still look ready', async () => {
     const { nodes } = pods.fixture.cluster
     assert.ok(nodes !== null)
     const there = await kubectl(
@@ -119,7 +119,7 @@ describe('outages of a monitored testnet of real pods', () => {
     assertNotPassed(await recover('node'), /demo-g1-shard-0-\d/)
   })
 
-  test('a shard: one page, and no transaction is called lost', async () => {
+  test('losing a shard pages once, and no transaction is counted as lost', async () => {
     await startLoad('shard')
     await removeValidators('-l', 'app.kubernetes.io/component=validator,shardnet.dev/shard=1')
     await untilAccount(pods, {
@@ -150,7 +150,7 @@ describe('outages of a monitored testnet of real pods', () => {
     assert.equal(result.counts.lost, 0)
   })
 
-  test('the operator: the status grows old, a warning, and the load passes', async () => {
+  test('losing the operator leaves the status stale and raises a warning, and the load passes', async () => {
     const observedMs = async () =>
       Date.parse(String((await pods.fixture.read('testnet', 'demo'))['observedTime']))
     const scale = (replicas: number) =>

@@ -186,7 +186,7 @@ test('two nodes with one genesis that diverge fail agreement', async (context) =
   await chain.mustBePaidBack()
 })
 
-test('a node that dies leaves outcomes unknown, and the money named', async (context) => {
+test('a node that dies leaves outcomes unobserved, and the output names the funds not paid back', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.5')
   const load = chain.load('--rate 20 --duration 10s')
   await chain.loaded(40)

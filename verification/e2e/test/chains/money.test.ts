@@ -132,7 +132,7 @@ test('a refund pays no more than the fee cap, and says when it cannot', async (c
   await chain.mustBePaidBack(2e9)
 })
 
-test('a search ends when it has spent what it may, whatever its senders had before', async (context) => {
+test('a search stops at --spend-max, even if its senders have funds from an earlier load', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.3')
   const killed = chain.load('--rate 2 --duration 1h --fee-cap 1gwei')
   await chain.loaded(1)
