@@ -26,7 +26,7 @@ function healthy(): Observation {
     }
   })
   const answer: ValidatorAnswer = {
-    ...{ committedHeight: 9, blockAtMs: NOW - 900, epoch: 3, votesFromEpoch: 3 },
+    ...{ committedHeight: 9, commitTimesMs: [NOW - 900], epoch: 3, votesFromEpoch: 3 },
     ...{ disk: 'ample', notReady: null, accounts: 4, drain: null, standby: null },
     ...{ shard: 0, validator: 0, configuration: 0, reconfiguration: null },
   }
@@ -97,10 +97,16 @@ const paused = (...seats: number[]) => [
 ]
 const cut = (...seats: number[]) => fault(seats, { action: 'partition' })
 const observing = (...seats: number[]) => say(seats, { votesFromEpoch: 4, notReady: 'observing' })
-const imported = say(SHARD_0, { votesFromEpoch: null, notReady: 'observing', blockAtMs: null })
+const imported = say(SHARD_0, { votesFromEpoch: null, notReady: 'observing', commitTimesMs: [] })
 const low = (...seats: number[]) => say(seats, { disk: 'low' })
-const standing = say(SHARD_0, { blockAtMs: NOW - 60_000 })
-const relaunched = [withStatus({ createdAtMs: NOW - 500 }), are(SEATS, { upAtMs: NOW - 100 })]
+const committedAgo = (seats: readonly number[], ...seconds: number[]) =>
+  say(seats, { commitTimesMs: seconds.map((each) => NOW - each * 1_000) })
+const standing = committedAgo(SHARD_0, 60)
+const relaunched = [
+  withStatus({ createdAtMs: NOW - 500 }),
+  are(SEATS, { upAtMs: NOW - 100 }),
+  committedAgo(SEATS),
+]
 
 /** Configuration 1 exchanges v0 and v4. Those that are named have applied it. */
 function exchanged(...applied: number[]): Change[] {
@@ -116,7 +122,7 @@ function exchanged(...applied: number[]): Change[] {
   ]
 }
 const moving = (seat: number) =>
-  say([seat], { votesFromEpoch: null, notReady: 'joining', blockAtMs: null })
+  say([seat], { votesFromEpoch: null, notReady: 'joining', commitTimesMs: [] })
 
 test('the status says which shard a reconfiguration waits for', () => {
   const messageOf = (...changes: Change[]) =>
@@ -207,7 +213,27 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Unavailable: FaultActive 8 ready',
     /no block for 60 s.*loss/,
   ],
-  ['one lagging', [say([0], { blockAtMs: LAUNCH })], 'Available 8 ready', /8 of 8/],
+  ['one lagging', [committedAgo([0], 600)], 'Available 8 ready', /8 of 8/],
+  ['three restarted', [committedAgo([0, 1, 2])], 'Available 8 ready', /8 of 8/],
+  [
+    'only one catches up',
+    [standing, committedAgo([0], 1)],
+    'Unavailable: NotCommitting 8 ready',
+    /60 s/,
+  ],
+  ['a slow shard', [committedAgo(SHARD_0, 20, 35, 50)], 'Available 8 ready', /8 of 8/],
+  [
+    'a slow shard stops',
+    [committedAgo(SHARD_0, 25, 40, 55)],
+    'Unavailable: NotCommitting 8 ready',
+    /25 s/,
+  ],
+  [
+    'a stall after an outage',
+    [committedAgo(SHARD_0, 20, 21, 300)],
+    'Unavailable: NotCommitting 8 ready',
+    /20 s/,
+  ],
   ['all imported', [imported], 'Unavailable: VotersMissing 4 notReady', /no voters.*down t\)/],
   [
     'all imported, at the launch',
@@ -245,11 +271,10 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Unavailable: NotCommitting 6 unknown',
     /v1 does not answer/,
   ],
-  ['no block is shown', [say(SEATS, { blockAtMs: null })], 'Unknown: NoAnswer 8 ready', /Too few/],
   ['blocks of before the launch', relaunched, 'Starting 8/8 8 ready', /since the start/],
   [
     'no block long after the launch',
-    [say(SEATS, { committedHeight: 0, blockAtMs: null })],
+    [say(SEATS, { committedHeight: 0, commitTimesMs: [] })],
     'Unavailable: NotCommitting 8 ready',
     /no block since the start/,
   ],

@@ -75,7 +75,7 @@ export type ProtocolParameters = z.infer<typeof ProtocolParameters>
 
 /**
  * The longest time that a sleeping shard goes without a block when the proposer is down too. Status
- * and conditions report a stall after 13 and 15 s, so they need not know of sleep.
+ * and conditions report a stall 2 s later, so they need not know of sleep.
  */
 const BLOCK_GAP_MS_MAX = 11_000
 const STALL_MS_MIN = BLOCK_GAP_MS_MAX + 2_000

@@ -74,6 +74,11 @@ const methods = {
         view: whole,
         committedHeight: whole,
         executedHeight: whole,
+        commitTimesMs: z
+          .array(whole)
+          .describe(
+            'when it executed its last 5 blocks, newest first, by its clock; empty at a start',
+          ),
         lowestBlockHeight: whole.describe('blocks and certificates below it are [pruned](#pruned)'),
         lowestResultHeight: whole.describe('the same for results, receipts and decisions'),
         lowestEventHeight: whole.describe('the same for commit events'),

@@ -70,7 +70,7 @@ export function readingOf(stats: LiveStats, changes: Partial<LiveReading> = {}):
       view: 9,
       committedHeight: 8,
       executedHeight: 7,
-      ...{ lowestBlockHeight: 1, lowestResultHeight: 1, lowestEventHeight: 1 },
+      ...{ commitTimesMs: [], lowestBlockHeight: 1, lowestResultHeight: 1, lowestEventHeight: 1 },
       epoch: 2,
       votesFromEpoch: 2,
       disk: 'ample',

@@ -88,6 +88,7 @@ export class FakeApi implements ValidatorApi {
       view: 9,
       committedHeight: this.height,
       executedHeight: this.height,
+      commitTimesMs: [],
       lowestBlockHeight: 1,
       lowestResultHeight: 1,
       lowestEventHeight: this.ring.from(0)?.height ?? this.height + 1,

@@ -1,6 +1,7 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
+import { commitStateOf, reachedByAThird } from '../plan/commit-state.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
@@ -182,17 +183,19 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
   const voters = size - keyless - observersAmong(said.filter((each) => !isMoving(each)))
   if (voters < quorum) return votersMissing(status, shard, { voters, quorum })
   const ready = largestSide(readyAmong(seen, members), status.faults)
-  const inState = (state: ValidatorHealth) =>
-    members.filter((each) => validatorHealth(seen, each) === state)
-  const blockAtMs = Math.max(0, ...said.map((each) => each.blockAtMs ?? 0))
-  const hasCommitted = blockAtMs >= status.createdAtMs
-  const isRecent = hasCommitted && nowMs - blockAtMs <= stallMsOf(status)
+  const inState = (health: ValidatorHealth) =>
+    members.filter((each) => validatorHealth(seen, each) === health)
+  const unseen = inState('unknown').length
+  const blocks = observeBlocks(seen, members)
+  const state = commitStateOf({ ...blocks, needed: quorum, ready, unseen }, stallMsOf(status))
+  const [roseAtMs] = blocks.riseTimesMs
   // One that is short of space votes for empty blocks, and acknowledges no batch.
   const withSpace = readyAmong(seen, members).filter((each) => !isShortOfSpace(seen, each))
-  if (isRecent && largestSide(withSpace, status.faults) >= quorum) return drainFinding(shard, said)
+  if (state === 'committing' && largestSide(withSpace, status.faults) >= quorum)
+    return drainFinding(shard, said)
   const isHit = status.faults.some(({ targets }) => members.some((m) => targets.includes(m.name)))
-  const cause = inState('crashLooping').length > 0 ? 'ValidatorFails' : isHit ? 'FaultActive' : null
-  if (cause === null && !hasCommitted && isStarting(seen, members)) {
+  const isExplained = state !== 'unknown' && (isHit || inState('crashLooping').length > 0)
+  if (!isExplained && roseAtMs === undefined && isStarting(seen, members)) {
     const message = `Shard ${shard} has not committed since the start.`
     return { state: 'Starting', reason: null, message, commits: false }
   }
@@ -200,24 +203,42 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
     const message = [text, ...validatorSentences(seen, members), ...diskSentences(seen, members)]
     return { state: 'Unavailable', reason, message: message.join(' '), commits: false }
   }
-  if (isRecent && ready >= quorum && withSpace.length + inState('unknown').length < quorum)
+  if (state === 'committing' && withSpace.length + unseen < quorum)
     return unavailable('DiskLow', `Shard ${shard} makes blocks, but orders no transactions.`)
-  if (ready + inState('unknown').length < quorum) {
+  if (state === 'noQuorum') {
     // A validator that runs is not ready while it reaches no quorum, so both numbers are given.
-    const running = members.filter(({ state }) => RUNNING_STATES.has(state)).length
+    const running = members.filter((each) => RUNNING_STATES.has(each.state)).length
     const text = `Shard ${shard} needs ${quorum} ready and connected validators to commit, and has ${ready}, with ${running} of its ${size} running.`
     // Waiting cures it if the others make a quorum when they are back.
     const isCurable = size - inState('crashLooping').length >= quorum
     const other = isHit ? 'FaultActive' : 'QuorumMissing'
     return unavailable(isCurable ? other : 'ValidatorFails', text)
   }
-  if (!isRecent && said.some((each) => each.blockAtMs !== null || each.committedHeight === 0)) {
-    const since = hasCommitted ? `for ${secondsText(nowMs - blockAtMs)}` : 'since the start'
+  if (state === 'stalled') {
+    const since =
+      roseAtMs === undefined ? 'since the start' : `for ${secondsText(nowMs - roseAtMs)}`
     const text = `Shard ${shard} has committed no block ${since}, with ${ready} of ${size} validators ready.`
     return unavailable(isHit ? 'FaultActive' : 'NotCommitting', text)
   }
   const message = `Too few validators of shard ${shard} answer to tell whether it commits.`
   return { state: 'Unknown', reason: 'NoAnswer', message, commits: null }
+}
+
+/** What the answers of a shard's members show of its blocks. */
+function observeBlocks(
+  { status, answers, nowMs }: Observation,
+  members: readonly ValidatorStatus[],
+) {
+  const answering = members.filter(({ name }) => answers.has(name))
+  // A validator that has just started or moved has no commits to report yet.
+  const histories = answering
+    .map(({ name }) => answers.get(name)?.commitTimesMs ?? [])
+    .filter(({ length }) => length > 0)
+  return {
+    answeredAtMs: answering.length > 0 ? nowMs : null,
+    sinceMs: Math.min(nowMs, ...answering.map(({ upAtMs }) => upAtMs ?? status.createdAtMs)),
+    riseTimesMs: reachedByAThird(histories, ([newest = 0]) => newest) ?? [],
+  }
 }
 
 /** A shard that a cancelled resharding has stopped makes blocks, and takes no transactions. */

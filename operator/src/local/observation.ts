@@ -5,6 +5,7 @@ import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 export type ValidatorAnswer = Pick<
   RpcReply<'shardnet_status'>,
   | 'committedHeight'
+  | 'commitTimesMs'
   | 'epoch'
   | 'votesFromEpoch'
   | 'disk'
@@ -16,10 +17,7 @@ export type ValidatorAnswer = Pick<
   | 'validator'
   | 'configuration'
   | 'reconfiguration'
-> & {
-  /** The time in its newest block; null if it showed none. */
-  readonly blockAtMs: number | null
-}
+>
 
 /** All that was seen of a local testnet at one moment. */
 export interface Observation {

@@ -26,7 +26,7 @@ export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
 
 type AnsweredField = Exclude<
   keyof ValidatorAnswer,
-  'committedHeight' | 'reconfiguration' | keyof Seat
+  'committedHeight' | 'commitTimesMs' | 'reconfiguration' | keyof Seat
 >
 
 /**
@@ -105,22 +105,16 @@ function seatOf({ answers, seats }: Observation, id: ValidatorStatus): Seat {
 async function fetchValidatorAnswer(address: string): Promise<ValidatorAnswer | null> {
   const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
   const client = new RpcClient(address, { timeoutMs: VALIDATOR_ANSWER_MS })
-  const orNull = (error: unknown): null => {
+  return client.status().catch((error: unknown) => {
     if (error instanceof RpcCallError) return null
     throw error
-  }
-  const reply = await client.status().catch(orNull)
-  if (reply === null) return null
-  const height = reply.committedHeight
-  const block =
-    height === 0 ? null : await client.call('shardnet_getBlock', { height }).catch(orNull)
-  return { ...reply, blockAtMs: block?.timeMs ?? null }
+  })
 }
 
 function observedStatusOf(seen: Observation): ObservedStatus {
   const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
     const answer = seen.answers.get(validator.name)
-    const { epoch = null, votesFromEpoch = null, blockAtMs = null } = answer ?? {}
+    const { epoch = null, votesFromEpoch = null } = answer ?? {}
     const notReady = answer?.notReady ?? validator.registration?.message ?? null
     const { disk = null, accounts = null, drain = null, standby = null } = answer ?? {}
     return {
@@ -129,7 +123,7 @@ function observedStatusOf(seen: Observation): ObservedStatus {
       seat: seatOf(seen, validator),
       configuration: answer?.configuration ?? null,
       height: standby === null ? (answer?.committedHeight ?? null) : null,
-      ...{ blockAtMs, epoch, votesFromEpoch, disk, notReady, accounts, drain, standby },
+      ...{ epoch, votesFromEpoch, disk, notReady, accounts, drain, standby },
     }
   }
   return {

@@ -1,9 +1,11 @@
+import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { PORTS, validatorHost } from '../objects/names.ts'
+import { commitStateOf } from '../plan/commit-state.ts'
 import {
-  commitStateOf,
   type CommitWatch,
   commitWatchAfter,
-  stalledAfterMs,
+  isSilent,
+  observationOfWatch,
 } from '../plan/commit-watch.ts'
 import { figuresOf, type ShardReading } from '../plan/shard-figures.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
@@ -45,7 +47,7 @@ export class ShardScraper {
     const names = asked.filter((name) => !isMoving(scrapes.get(name), shard, set))
     const reading = { atMs, of: new Map([...scrapes].filter(([name]) => names.includes(name))) }
     const of = new Map(names.map((name) => [name, reading.of.get(name)?.height ?? null]))
-    const stalledMs = stalledAfterMs(shard.network.protocol, shard.network.validatorsPerShard)
+    const stalledMs = stallAfterMsOf(shard.network.protocol, shard.network.validatorsPerShard)
     const lowOnDisk = names.filter((name) => reading.of.get(name)?.isDiskLow)
     const heights = { atMs, of, lowOnDisk, ready: set.ready }
     const commits = commitWatchAfter(known?.commits ?? null, heights, stalledMs)
@@ -83,12 +85,13 @@ function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: Seats
 }
 
 function pauseMsOf(commits: CommitWatch, stalledMs: number): number {
-  if (commitStateOf(commits, stalledMs) === 'unknown') return PAUSE_MS.unknown
+  const state = commitStateOf(observationOfWatch(commits, { needed: 0, ready: 0 }), stalledMs)
+  if (state === 'unknown' && !isSilent(commits)) return PAUSE_MS.unknown
   return isWell(commits) ? PAUSE_MS.committing : PAUSE_MS.troubled
 }
 
-function isWell({ roseWithReady, suspects }: CommitWatch): boolean {
-  return roseWithReady !== null && suspects.size === 0
+function isWell({ last, riseTimesMs, suspects }: CommitWatch): boolean {
+  return riseTimesMs[0] === last.atMs && suspects.size === 0
 }
 
 /**

@@ -1,5 +1,4 @@
-import type { ProtocolParameters } from '@shardnet/node/config'
-import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { reachedByAThird, type ShardObservation } from './commit-state.ts'
 
 /** The committed heights that some validators of a set gave at one time. */
 export interface Heights {
@@ -22,11 +21,12 @@ export interface CommitWatch {
   readonly answered: { readonly height: number; readonly atMs: number } | null
   /** By name, the highest that each validator has given since watching began. */
   readonly peaks: ReadonlyMap<string, number>
-  /** When the height was last seen to rise, or else when watching began. */
+  /** When watching began. */
   readonly sinceMs: number
-  readonly hasRisen: boolean
-  /** The most pods that were ready while it rose between the last two answers; else null. */
-  readonly roseWithReady: number | null
+  /** The times of the last polls that found a greater height, newest first. */
+  readonly riseTimesMs: readonly number[]
+  /** The most pods that were ready while the height last rose; undefined before that. */
+  readonly readyAtRise?: number | undefined
   /** Validators that did not answer, were behind or were low on disk, the last time. */
   readonly suspects: ReadonlyMap<string, Suspicion>
 }
@@ -37,19 +37,7 @@ interface Suspicion {
   readonly isRepeated: boolean
 }
 
-/** Whether a shard commits. It is `unknown` until the height rises or has stalled for too long. */
-export type CommitState = 'committing' | 'stalled' | 'silent' | 'unknown'
-
-const STALLED_AFTER_MS_MIN = 15_000
-
-/** How long a shard may go without a block: f proposers in a row can be faulty. */
-export function stalledAfterMs(
-  { viewTimeoutMs, blockIntervalMs }: ProtocolParameters,
-  validatorsPerShard: number,
-): number {
-  const views = faultyMaxOf(validatorsPerShard) + 2
-  return Math.max(STALLED_AFTER_MS_MIN, views * viewTimeoutMs + blockIntervalMs)
-}
+const RISES_KEPT = 5
 
 /** What is known after one more round of answers. */
 export function commitWatchAfter(
@@ -61,8 +49,8 @@ export function commitWatchAfter(
   const height = heightOf(now)
   const known = before?.answered ?? null
   const suspects = suspectsAfter(before, now)
-  const seen = { last: now, roseWithReady: null, suspects, peaks: peaksAfter(before, now) }
-  const anew = { ...seen, sinceMs: atMs, hasRisen: false }
+  const seen = { last: now, suspects, peaks: peaksAfter(before, now) }
+  const anew = { ...seen, sinceMs: atMs, riseTimesMs: [] }
   if (height === null) return before === null ? { ...anew, answered: null } : { ...before, ...seen }
   const answered = { height, atMs }
   if (before === null || known === null || atMs - known.atMs > 2 * stalledMs)
@@ -74,14 +62,15 @@ export function commitWatchAfter(
   const earlier = Math.max(known.height, heightOf({ of: new Map(peaks) }) ?? 0)
   // A rise at some time during a silence says nothing about now.
   if (height <= earlier || known.atMs !== before.last.atMs) return { ...before, ...seen, answered }
-  const roseWithReady = Math.max(before.last.ready, now.ready)
-  return { ...anew, answered, hasRisen: true, roseWithReady }
+  const riseTimesMs = [atMs, ...before.riseTimesMs].slice(0, RISES_KEPT)
+  const readyAtRise = Math.max(before.last.ready, now.ready)
+  return { ...before, ...seen, answered, riseTimesMs, readyAtRise }
 }
 
 /** The height that more than a third of the answering validators have reached. */
 function heightOf({ of }: Pick<Heights, 'of'>): number | null {
   const heights = [...of.values()].flatMap((height) => height ?? [])
-  return heights.sort((one, other) => other - one)[Math.floor(heights.length / 3)] ?? null
+  return reachedByAThird(heights, (height) => height) ?? null
 }
 
 function peaksAfter(before: CommitWatch | null, { of }: Heights): CommitWatch['peaks'] {
@@ -105,14 +94,20 @@ function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['s
   )
 }
 
-export function commitStateOf(watch: CommitWatch | null, stalledMs: number): CommitState {
-  if (watch === null) return 'unknown'
-  const { last, answered, suspects, sinceMs, hasRisen } = watch
-  if (answered?.atMs !== last.atMs) {
-    const isRepeated = [...suspects.values()].some((each) => each.isRepeated)
-    if (isRepeated) return 'silent'
-  }
-  if (answered === null) return 'unknown'
-  if (answered.atMs - sinceMs >= stalledMs) return 'stalled'
-  return hasRisen ? 'committing' : 'unknown'
+/** Whether no validator answered the last poll, and one of them was a suspect before it too. */
+export function isSilent({ last, answered, suspects }: CommitWatch): boolean {
+  return answered?.atMs !== last.atMs && suspects.values().some(({ isRepeated }) => isRepeated)
+}
+
+/**
+ * The observation of a shard in a cluster, as input to `commitStateOf`.
+ * @param watch null if no validator was polled.
+ */
+export function observationOfWatch(
+  watch: CommitWatch | null,
+  pods: Pick<ShardObservation, 'needed' | 'ready'>,
+): ShardObservation {
+  const answeredAtMs = watch === null || isSilent(watch) ? null : (watch.answered?.atMs ?? null)
+  const { sinceMs = 0, riseTimesMs = [], readyAtRise } = watch ?? {}
+  return { ...pods, unseen: 0, answeredAtMs, sinceMs, riseTimesMs, readyAtRise }
 }

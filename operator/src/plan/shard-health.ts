@@ -1,5 +1,7 @@
+import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
-import { commitStateOf, stalledAfterMs } from './commit-watch.ts'
+import { commitStateOf } from './commit-state.ts'
+import { isSilent, observationOfWatch } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
 import { hasMoves, type NetworkPlan } from './network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
@@ -30,31 +32,33 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
   if ((resharding?.drain?.round ?? 'open') !== 'open')
     return available('False', 'Resharding', 'It takes no transactions: it drains for a successor.')
   const ready = set?.ready ?? 0
-  // A part of a shard cannot count the others.
-  const needed = shard.spec.ordinals.count < validatorsPerShard ? 1 : quorumOf(validatorsPerShard)
-  // Pods of a node that lost its API server count as not ready, and may go on voting.
-  const isCommittingUnready = isActivated && (commits?.roseWithReady ?? needed) < needed
   const isMixed = hasMixed(snapshot)
-  if (ready < needed && !isCommittingUnready && !isMixed) {
-    const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; it needs ${needed}.`
-    return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
-  }
-  switch (commitStateOf(commits, stalledAfterMs(protocol, validatorsPerShard))) {
+  // A part of a shard cannot count the others.
+  const quorum = shard.spec.ordinals.count < validatorsPerShard ? 1 : quorumOf(validatorsPerShard)
+  const needed = isMixed ? 0 : quorum
+  const watched = observationOfWatch(commits, { needed, ready })
+  // Pods of a node that lost its API server count as not ready, and may go on voting. A set that
+  // is still starting has to show a quorum of ready pods.
+  const seen = isActivated ? watched : { ...watched, readyAtRise: undefined }
+  switch (commitStateOf(seen, stallAfterMsOf(protocol, validatorsPerShard))) {
+    case 'noQuorum': {
+      const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; it needs ${needed}.`
+      return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
+    }
     case 'committing':
       return available('True', 'Committing', 'It commits blocks.')
     case 'stalled': {
       const detail = isMixed
         ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
         : `, although ${ready} pods are ready.`
-      const message = `No block was seen since ${momentText(commits?.sinceMs ?? 0)}, at height ${commits?.answered?.height}${detail}`
+      const message = `No block was seen since ${momentText(seen.riseTimesMs[0] ?? seen.sinceMs)}, at height ${commits?.answered?.height}${detail}`
       return available('False', 'NotCommitting', message)
     }
-    case 'silent':
+    case 'unknown':
+      if (commits === null || !isSilent(commits)) return undecided(snapshot)
       if (isMixed)
         return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
       return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
-    case 'unknown':
-      return undecided(snapshot)
   }
 }
 

@@ -1,6 +1,7 @@
+import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { Testnet } from '../../src/api/index.ts'
 import { ShardStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
-import { type CommitWatch, commitWatchAfter, stalledAfterMs } from '../../src/plan/commit-watch.ts'
+import { type CommitWatch, commitWatchAfter } from '../../src/plan/commit-watch.ts'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
@@ -101,7 +102,7 @@ export class OutageWorld {
     const watch = commitWatchAfter(
       this.#watches.get(plan) ?? null,
       { atMs: this.#nowMs, of, ready, lowOnDisk: situation.isLowOnDisk ? [...of.keys()] : [] },
-      stalledAfterMs(plan.network.protocol, 4),
+      stallAfterMsOf(plan.network.protocol, 4),
     )
     this.#watches.set(plan, watch)
     // A StatefulSet does not count a pod that is gone or going as updated.

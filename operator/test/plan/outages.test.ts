@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { ShardStatus, type TestnetStatus } from '../../src/api/testnet-status.ts'
-import { commitStateOf, commitWatchAfter } from '../../src/plan/commit-watch.ts'
+import { commitStateOf } from '../../src/plan/commit-state.ts'
+import { commitWatchAfter, observationOfWatch } from '../../src/plan/commit-watch.ts'
 import type { Blocker } from '../../src/plan/hub-plan.ts'
 import type { PodProblem } from '../../src/plan/pod-problem.ts'
 import type { RecoveryPhase } from '../../src/plan/recovery.ts'
@@ -144,7 +145,7 @@ test('neither one validator’s word nor a rise during a silence shows that a sh
       const of = new Map(heights.map((height, index) => [`${index}`, height]))
       watch = commitWatchAfter(watch, { atMs: round * 10_000, of, ready: 4 }, 15_000)
     }
-    return commitStateOf(watch, 15_000)
+    return commitStateOf(observationOfWatch(watch, { needed: 3, ready: 4 }), 15_000)
   }
   assert.equal(stateAfter([5, 5, 5, 5], [6, 6, 5, 5], [7, 7, 5, 5]), 'committing')
   assert.equal(stateAfter([5, 5, 5, 5], [6, 5, 5, 5], [7, 5, 5, 5]), 'stalled')
@@ -157,6 +158,24 @@ test('neither one validator’s word nor a rise during a silence shows that a sh
     assert.equal(stateAfter(up, down, up, down, up), 'stalled', 'one comes and goes, or lies')
   }
   assert.equal(stateAfter([5, 99, 5, 5], [6, 0, 6, 6], [7, 0, 7, 7], [8, 0, 8, 8]), 'committing')
+})
+
+test('a slow shard stalls at most until its pace is known, and again when it stops', () => {
+  // An idle shard with 3 s of delay on each link makes a block in about 15 s. Its pods count as not
+  // ready here, so polls without a new block must not show a missing quorum either.
+  const statesEvery = (pollMs: number): string => {
+    let watch = null
+    const states: string[] = []
+    for (let atMs = 0; atMs < 400_000; atMs += pollMs) {
+      const of = new Map([['v', Math.floor(Math.min(atMs, 360_000) / 15_200)]])
+      watch = commitWatchAfter(watch, { atMs, of, ready: 2 }, 13_000)
+      const state = commitStateOf(observationOfWatch(watch, { needed: 3, ready: 2 }), 13_000)
+      if (atMs > 2 * 15_200 + pollMs && state !== states.at(-1)) states.push(state)
+    }
+    return states.join()
+  }
+  for (const pollMs of [1_000, 4_000, 10_000])
+    assert.equal(statesEvery(pollMs), 'committing,noQuorum', `a poll in ${pollMs} ms`)
 })
 
 const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')

@@ -33,6 +33,7 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
 const READY_LAG_MAX = 8
+const COMMIT_TIMES_KEPT = 5
 const NOT_ACTIVATED = 'it could not vote, because its log has no activation record'
 
 /** Implements the RPC server's `ValidatorApi` over the parts of a shard host. */
@@ -42,6 +43,7 @@ export class LocalApi implements ValidatorApi {
   /** The cached list of peers. There may be thousands, and anybody may ask for it. */
   readonly #peers: CachedValue<readonly PeerAnswer[]>
   readonly #preparedListeners = new Set<(notice: PreparedNotice) => void>()
+  #commitTimesMs: number[] = []
 
   constructor(parts: LocalApiParts) {
     this.#parts = parts
@@ -68,6 +70,7 @@ export class LocalApi implements ValidatorApi {
       view: replica.view,
       committedHeight: replica.tip.height,
       executedHeight: ledger.height,
+      commitTimesMs: this.#commitTimesMs,
       lowestBlockHeight: reader.index.lowestHeight,
       lowestResultHeight: lowestResultHeightOf(this.#parts),
       lowestEventHeight:
@@ -154,6 +157,7 @@ export class LocalApi implements ValidatorApi {
 
   /** A block is executed. Subscribers need the next one too. */
   onExecuted(): void {
+    this.#commitTimesMs = [Date.now(), ...this.#commitTimesMs].slice(0, COMMIT_TIMES_KEPT)
     if (this.#parts.ring.hasListeners || this.#preparedListeners.size > 0) this.keepAwake()
   }
 
