@@ -11,7 +11,7 @@ import type { TestnetSnapshot } from './hub-snapshot.ts'
 import { loadedTestnetOf } from './loaded-testnet.ts'
 import type { LoadTestHost } from './load-test-run.ts'
 import type { NetworkReconciler } from './network-reconciler.ts'
-import { createSafetyJob, notChecked, runSafetyJob, type SafetyHost } from './safety-jobs.ts'
+import { notChecked, runSafetyJob, type SafetyHost } from './safety-jobs.ts'
 
 type CutHost = SafetyHost & Pick<LoadTestHost, 'informers' | 'members'>
 
@@ -64,21 +64,21 @@ export class CutChecker {
     // Owned by the predecessor's genesis, the Job and its tokens go with the predecessor.
     const owner = { apiVersion: 'v1', kind: 'ConfigMap', metadata }
     const name = cutJobName(to.network)
-    const create = () => {
+    const describe = () => {
       const loaded = loadedTestnetOf(object, host)
       const own = shards.filter(({ plan }) => generations.has(plan.network.generation))
       const isHere = own.some(({ member }) => member.session === host.session)
       const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
-      const plan = {
-        ...{ name, serving, labels: { [LABEL.cut]: String(serving) } },
+      return {
+        ...{ testnet: object, image: loaded.image, serving },
+        labels: { [LABEL.cut]: String(serving) },
         pod: cutCheckPodFields(desired.spec, isHere),
         networks: loaded.ledger().filter(({ network }) => generations.has(network.generation)),
         budget: cutBudgetOf(sets, from.network, desired.spec.storage.size),
       }
-      return createSafetyJob(host, { owner, testnet: object, image: loaded.image }, plan)
     }
     const testnet = { generation: serving, isInherited: true }
-    const step = await runSafetyJob(host, { name, owner, testnet, loaded: serving, create })
+    const step = await runSafetyJob(host, { name, owner, testnet, loaded: serving, describe })
     return 'kind' in step ? step : step === CHECKING ? '' : step.message
   }
 }

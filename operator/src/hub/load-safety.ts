@@ -6,7 +6,7 @@ import { withCutRecords } from '../plan/cut-check.ts'
 import { safetyBudgetOf } from '../plan/safety-plan.ts'
 import { jobOf } from './load-pods.ts'
 import type { LoadTestHost, RunningTest } from './load-test-run.ts'
-import { createSafetyJob, notChecked, runSafetyJob } from './safety-jobs.ts'
+import { runSafetyJob } from './safety-jobs.ts'
 
 const TURNED_OFF: SafetyCheck = {
   kind: 'notChecked',
@@ -23,29 +23,24 @@ export async function addSafety(host: LoadTestHost, test: RunningTest, result: L
     owner: object,
     testnet: loaded?.observed ?? null,
     loaded: job === undefined ? null : jobOf(job, object).generation,
-    create: () => createJob(host, test, result),
+    describe: () => describeJob(test, result),
   })
   if (!('kind' in outcome)) return { waitsFor: outcome }
   return { result: withSafety(result, withCutRecords(outcome, loaded?.cutRecords() ?? [])) }
 }
 
-async function createJob(
-  host: LoadTestHost,
-  { object, loadTest, testnet, loaded }: RunningTest,
-  result: LoadResult,
-) {
+function describeJob({ object, loadTest, testnet, loaded }: RunningTest, result: LoadResult) {
   const desired = testnet === undefined ? null : servedDocument(testnet)
   const serving = loaded?.serving?.network
   if (testnet === undefined || desired?.kind !== 'Testnet' || !loaded || serving === undefined)
-    return notChecked('the testnet is gone')
-  const { name } = object.metadata
-  const plan = {
-    name: safetyJobName(name),
-    labels: { [LABEL.loadTest]: name },
+    return null
+  return {
+    testnet,
+    image: loaded.image,
+    labels: { [LABEL.loadTest]: object.metadata.name },
     pod: { imagePullSecrets: desired.spec.imagePullSecrets, ...loadTest.spec },
     networks: loaded.ledger(),
     serving: serving.generation,
     budget: safetyBudgetOf(result, serving),
   }
-  return createSafetyJob(host, { owner: object, testnet, image: loaded.image }, plan)
 }

@@ -28,7 +28,14 @@ interface WantedCheck extends Omit<SafetySnapshot, 'job'> {
   /** The name of its Job. */
   readonly name: string
   readonly owner: KubernetesObject
-  readonly create: () => Promise<SafetyOutcome | Cause>
+  /** Describes the Job, when it is to be created; null if the testnet is gone. */
+  readonly describe: () => JobDescription | null
+}
+
+interface JobDescription extends Omit<SafetyJobPlan, 'name' | 'testnet' | 'dataSecret' | 'image'> {
+  readonly testnet: KubernetesObject
+  /** See `LoadedTestnet.image`. */
+  readonly image: string | null
 }
 
 /** Takes the next step of a safety check. Returns its outcome, or what it waits for. */
@@ -43,7 +50,7 @@ export async function runSafetyJob(
   const pods = async () => (job === undefined ? [] : podsOfJob(host.session.client, job.metadata))
   switch (step.kind) {
     case 'createJob':
-      return check.create()
+      return createSafetyJob(host, check)
     case 'wait':
       return step.cause
     case 'readOutcome':
@@ -72,23 +79,19 @@ async function observeSafetyJob(
   return { ...found, podProblem: await problemOfJob(session.client, failedCreates, job) }
 }
 
-interface JobSubject {
-  readonly owner: KubernetesObject
-  readonly testnet: KubernetesObject
-  /** See `LoadedTestnet.image`. */
-  readonly image: string | null
-}
-
 /** Applies the objects of a safety check. Returns what it waits for then, or why it cannot run. */
-export async function createSafetyJob(
+async function createSafetyJob(
   host: SafetyHost,
-  { owner, testnet, image }: JobSubject,
-  wanted: Omit<SafetyJobPlan, 'testnet' | 'dataSecret' | 'image'>,
+  { name, owner, describe }: WantedCheck,
 ): Promise<SafetyOutcome | Cause> {
+  const wanted = describe()
+  if (wanted === null) return notChecked('the testnet is gone')
+  const { testnet, image } = wanted
   const root = await readRoot(host.session.client, testnet)
   if (root === null) return notChecked('the root Secret of the testnet is gone')
   const plan = {
     ...wanted,
+    name,
     testnet: testnet.metadata.name,
     dataSecret: dataSecretOf(root.secret.reveal()),
     image: imageInCluster(image ?? host.defaultImage, host.defaultImage),

@@ -5,7 +5,7 @@ import { commandsFor } from './advice.ts'
 import { askSupervisor } from './control.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
-import { type ObservedStatus, type ObservedValidator, observeStatus } from './observe.ts'
+import { type ObservedValidator, observeStatus } from './observe.ts'
 import { knownFolder, mustRun, statusOf } from './take-down.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
@@ -61,7 +61,7 @@ export async function replaceValidators(
     follower.onState(`${name} gets an empty data folder.`)
     if (pid === null) continue
     // Until its process has ended, it would count as ready for the next one.
-    while (validatorIn(await observeRunning(place, testnet), name).pid === pid)
+    while (validatorIn(await runningStatus(place, testnet), name).pid === pid)
       await delay(POLL_MS, undefined, { signal: follower.signal })
   }
   return awaitVoting({ place, testnet }, names, follower)
@@ -129,7 +129,7 @@ async function awaitVoting(
 ): Promise<ObservedValidator[]> {
   const voting = new Map<string, ObservedValidator>()
   for (; ; await delay(POLL_MS, undefined, { signal })) {
-    const status = await observeRunning(place, testnet)
+    const status = await observeStatus(await runningStatus(place, testnet))
     const seen = names.map((name) => voting.get(name) ?? validatorIn(status, name))
     for (const one of seen) {
       if (one.state === 'crashLooping')
@@ -141,13 +141,16 @@ async function awaitVoting(
   }
 }
 
-async function observeRunning(place: LocalPlace, testnet: string): Promise<ObservedStatus> {
+async function runningStatus(place: LocalPlace, testnet: string): Promise<TestnetStatus> {
   const status = await statusOf(place, testnet)
   mustRun(status)
-  return observeStatus(status)
+  return status
 }
 
-function validatorIn({ validators }: ObservedStatus, name: string): ObservedValidator {
+function validatorIn<Validator extends { readonly name: string }>(
+  { validators }: { readonly validators: readonly Validator[] },
+  name: string,
+): Validator {
   const found = validators.find((each) => each.name === name)
   if (found !== undefined) return found
   throw new LocalError('notRunning', `${name} was removed by a resharding.`)

@@ -1,6 +1,7 @@
 import type { V1Secret, V1Volume } from '@kubernetes/client-node'
 import { type Secret, tokenHashesOf, type TokenSecrets } from '@shardnet/node/config'
 import { mayBeActivated } from '@shardnet/node/pod'
+import { hexOf } from '@shardnet/protocol/primitives'
 import type { Wire } from '../api/wire.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
@@ -55,7 +56,7 @@ export function shardSecret(
     ),
     type: 'Opaque',
     data: {
-      ...(keys.secret && { [SHARD_SECRET_KEYS.secret]: hexAsBase64(keys.secret) }),
+      ...(keys.secret && { [SHARD_SECRET_KEYS.secret]: btoa(hexOf(keys.secret.reveal())) }),
       [SHARD_SECRET_KEYS.tokenHashes]: btoa(JSON.stringify(hashes)),
       [SHARD_SECRET_KEYS.admin]: btoa(keys.tokens.admin),
     },
@@ -77,10 +78,6 @@ export function keysVolume(shard: ShardPlan): Wire<V1Volume> {
   return { name: 'keys', projected: { defaultMode: READ_BY_GROUP, sources } }
 }
 
-function hexAsBase64(secret: Secret): string {
-  return Buffer.from(Buffer.from(secret.reveal()).toString('hex')).toString('base64')
-}
-
 /** Adds the `activations` key to a shard's Secret. */
 export function withActivations(
   secret: Manifest<V1Secret>,
@@ -88,7 +85,7 @@ export function withActivations(
 ): Manifest<V1Secret> {
   return {
     ...secret,
-    data: { ...secret.data, [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
+    data: { ...secret.data, [SHARD_SECRET_KEYS.activations]: btoa(activations) },
   }
 }
 
@@ -121,10 +118,6 @@ export function activationsOfShard(
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: shardSecretName(shard), namespace },
-    data: { [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
+    data: { [SHARD_SECRET_KEYS.activations]: btoa(activations) },
   }
-}
-
-function activationsText(activations: Activations): string {
-  return Buffer.from(activations).toString('base64')
 }
