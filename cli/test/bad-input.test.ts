@@ -18,7 +18,6 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --cross-shard 30', [/--cross-shard: expected a percentage/]],
   ['start --seed x', [/--seed: expected .*number, got "x"/]],
   ['start --name Big_Name', [/--name: expected a name/]],
-  ['start --ports-from 80', [/--ports-from: expected a port from 1024/]],
   ['start missing.yaml', [/FILE: expected a readable file, got "missing.yaml"/]],
   ['start --fast --shrads 2', [/--fast: .*unknown flag/, /--shrads: .*unknown flag/]],
   [
@@ -82,7 +81,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     [/--json: expected another/, /VALIDATOR: .*--genesis and --shard/],
   ],
   ['snapshot export nowhere - --json -', [/VALIDATOR: /, /--json: expected a file/]],
-  ['up --snapshot bad.yaml --ports-from x', [/--ports-from: /, /--genesis: expected 64/]],
+  ['up --snapshot bad.yaml --mode x', [/--mode: /, /--genesis: expected 64/]],
   ['matrix --shares 10%,x,10%', [/--shares: expected each share once/, /--shares: .*got "x"/]],
   ['matrix --profile cells', [/--shares: expected no crossShard with profile cells/]],
   [

@@ -5,7 +5,7 @@ import { z } from 'zod'
 /** A flag without a value, or the text of a variable. */
 const toggle = z.union([z.boolean(), z.stringbool()], { error: 'true or false' }).default(false)
 
-/** How an operator runs. Each field is a flag of `shardnet operator` and a variable of its pod. */
+/** The operator's settings. Each has a variable; `shardnet operator` has flags for some. */
 export const OperatorConfig = z.strictObject({
   role: z
     .enum(['hub', 'member', 'both'], { error: 'hub, member or both' })

@@ -385,12 +385,6 @@ spec:
                       minimum: 1
                       maximum: 65536
                       format: int32
-                    cellAccess:
-                      type: string
-                      description: How often each cell is used. uniform if left out.
-                      enum:
-                        - uniform
-                        - zipf
                     gets:
                       type: string
                       description: Share of transactions that read. 50% if left out.
@@ -485,12 +479,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
-                    bidders:
-                      type: integer
-                      description: Buyers who race for each sale. 2 if left out.
-                      minimum: 2
-                      maximum: 64
-                      format: int32
                     gridSide:
                       type: integer
                       description: Places along each side of the grid. 64 if left out.

@@ -12,10 +12,6 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
     )
     .description('print the last lines of the logs of a testnet’s validators and of its supervisor')
     .option('-f, --follow', 'follow the logs until Ctrl-C')
-    .option(
-      '--generation <N>',
-      'only this generation, even if it was removed (default: the running ones)',
-    )
     .option('--lines <N>', 'number of lines to print from each log', '20')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
     .action(async (first: string | undefined, second: string | undefined, flags: LogFlags) => {

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { clusterChoiceOf, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
-/** The flags of `operator/src/operator-config.ts`, for the help. The operator parses the values. */
+/** The fields of `OperatorConfig` that have a flag. The operator parses the values. */
 const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   [
     '--role <ROLE>',
@@ -12,15 +12,8 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
     '--namespaces <NAMES>',
     'namespaces that the operator watches, separated by commas (default: all)',
   ],
-  ['--lease <NAME>', 'name of its Lease'],
-  ['--lease-seconds <N>', 'duration of the Lease; raise it for slow API servers (default: 15)'],
-  ['--identity <NAME>', 'identifies this replica (default: the name of this machine)'],
   ['--image <REF>', 'validator image for Testnets that specify none'],
-  ['--workers <N>', 'objects that are reconciled at once (default: 8)'],
-  ['--http-port <PORT>', 'port of /livez, /readyz and /metrics (default: 8081)'],
-  ['--node-ports <RANGE>', 'NodePorts of the member clusters (default: 30000-32767)'],
   ['--other-chains', 'run LoadTests with spec.chain, which may use Secrets and reach any address'],
-  ['--cache-folder <DIR>', 'where tables of accounts are kept'],
 ]
 
 /** `shardnet operator`: runs the operator on this machine, against the cluster of a kubeconfig. */

@@ -8,14 +8,12 @@ import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
 import { folderBytes } from '../folder-size.ts'
-import { portsFromOf } from '../ports-from.ts'
 import { parseMode } from '../typed-mode.ts'
 
 interface StartFlags extends DocumentFlags, PriceFlags {
   readonly mode?: string
   readonly out?: string
   readonly json?: string
-  readonly portsFrom?: string
 }
 
 /** `shardnet start`: launches a testnet, loads it, checks its files and writes a report. */
@@ -24,14 +22,14 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .command('start')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
-  withOutputFlags(withLoadFlags(withModeFlag(withTestnetFlags(command))))
-    .option('--ports-from <N>', 'first port to use (default: free ones)')
-    .action(async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)))
+  withOutputFlags(withLoadFlags(withModeFlag(withTestnetFlags(command)))).action(
+    async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
+  )
 }
 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
   const stream = textStream(flags.json)
-  const { port, problems } = portsFromOf(flags.portsFrom)
+  const problems: string[] = []
   const mode = parseMode(flags.mode, problems)
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
   const { testnet, loadTest } = documents
@@ -51,7 +49,6 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     documents: { testnet, loadTest },
     prices,
     isNamed: flags.name !== undefined || file !== undefined,
-    portsFrom: port,
     mode,
     startMs: 0,
     command: commandText(process.argv.slice(2)),

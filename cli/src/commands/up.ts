@@ -5,7 +5,6 @@ import { jsonOption, withModeFlag, withReshardFlag, withTestnetFlags } from '../
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { readChange, readRun } from '../flags.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
-import { portsFromOf } from '../ports-from.ts'
 import { parseMode } from '../typed-mode.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import type { ChangeOutcome } from '../run/follow-change.ts'
@@ -16,7 +15,6 @@ interface UpFlags extends OriginFlags {
   readonly mode?: string
   readonly detach?: boolean
   readonly monitor?: boolean
-  readonly portsFrom?: string
   readonly json?: string
 }
 
@@ -37,13 +35,12 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
     )
     .option('--genesis <HASH>', 'with --snapshot: the network id to verify the snapshots against')
     .option('--monitor', 'also run Prometheus with the alert rules; not with --detach')
-    .option('--ports-from <N>', 'first port to use (default: free ones)')
     .addOption(jsonOption('write the status of the testnet to FILE'))
     .action(async (file: string | undefined, flags: UpFlags) => end(await up(file, flags)))
 }
 
 async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
-  const { port, problems } = portsFromOf(flags.portsFrom)
+  const problems: string[] = []
   const mode = parseMode(flags.mode, problems)
   if (flags.monitor === true && flags.detach === true)
     problems.push(
@@ -72,7 +69,6 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const launched = launchTestnet(place, {
     document: testnet,
     isEphemeral: false,
-    portsFrom: port,
     mode,
     origin: seeded?.origin,
   })

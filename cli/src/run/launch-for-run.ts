@@ -12,7 +12,6 @@ import {
 export interface RunLaunch {
   readonly documents: RunDocuments
   readonly isNamed: boolean
-  readonly portsFrom: number | null
   readonly mode: LaunchOptions['mode']
 }
 
@@ -25,7 +24,7 @@ const RUNS_MAX = 100
  */
 export function launchForRun(
   place: LocalPlace,
-  { documents, isNamed, portsFrom, mode }: RunLaunch,
+  { documents, isNamed, mode }: RunLaunch,
 ): LaunchedTestnet {
   const { testnet } = documents
   const base = testnet.metadata.name
@@ -35,7 +34,7 @@ export function launchForRun(
     const isLast = isNamed || turn === RUNS_MAX
     if (!isLast && isSupervised(place, name)) continue
     try {
-      return launchTestnet(place, { document, isEphemeral: true, portsFrom, mode })
+      return launchTestnet(place, { document, isEphemeral: true, mode })
     } catch (error) {
       // Another launcher took the name meanwhile, or it is a testnet with data to keep.
       if (isLast || !(error instanceof LocalError && error.code === 'alreadyRunning')) throw error

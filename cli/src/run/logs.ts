@@ -23,7 +23,6 @@ export interface LogFlags {
   readonly name?: string
   readonly follow?: boolean
   readonly lines: string
-  readonly generation?: string
   readonly json?: string
 }
 
@@ -38,13 +37,13 @@ export async function runLogs(
   flags: LogFlags,
 ): Promise<ExitCode> {
   const place = localPlace()
-  const { status, validator, generation } = await parseRequest(place, first, second, flags)
+  const { status, validator } = await parseRequest(place, first, second, flags)
   const tailOf = (file: string) => new LogTail(file, Number(flags.lines))
   const tails = new Map<string, LogTail>()
   if (validator === null)
     tails.set('supervisor', tailOf(testnetFolder(place.home, status.name).supervisorLog))
   const print = (now: Status): void => {
-    for (const { name, logFile } of chosenOf(now, validator, generation))
+    for (const { name, logFile } of chosenOf(now, validator))
       if (!tails.has(name)) tails.set(name, tailOf(logFile))
     const width = Math.max(...[...tails.keys()].map(({ length }) => length))
     const lines = mergedByTime(
@@ -80,7 +79,7 @@ async function parseRequest(
   place: LocalPlace,
   first: string | undefined,
   second: string | undefined,
-  { name, lines, json, follow, generation: typedGeneration }: LogFlags,
+  { name, lines, json, follow }: LogFlags,
 ) {
   const problems = [...logFileProblems(json, follow)]
   const expect = (flag: string, expected: string, got: string | undefined) =>
@@ -93,24 +92,19 @@ async function parseRequest(
   const testnet = second !== undefined || validator === null ? first : undefined
   // The logs are needed most when the supervisor does not answer.
   const status = await observeTestnet(place, testnetName(place, testnet, name, validator?.testnet))
-  const numbers = status.generations.map(({ network }) => String(network.generation))
-  const generation = validator?.generation?.toString() ?? typedGeneration
-  if (typedGeneration !== undefined && typedGeneration !== generation)
-    expect('--generation', `that of ${last}, or none`, typedGeneration)
-  else if (typedGeneration !== undefined && !numbers.includes(typedGeneration))
-    expect('--generation', `a generation of ${status.name} (${numbers.join(', ')})`, generation)
-  else if (validator !== null && chosenOf(status, validator, generation).length === 0)
+  if (validator !== null && chosenOf(status, validator).length === 0)
     expect('VALIDATOR', `a validator of ${status.name}`, last)
   refuse(problems)
-  return { status, validator, generation }
+  return { status, validator }
 }
 
-function chosenOf(status: Status, validator: TypedValidator | null, generation?: string) {
+function chosenOf(status: Status, validator: TypedValidator | null) {
+  const generation = validator?.generation
   const all =
     generation === undefined
       ? [...status.validators, ...status.otherValidators]
       : status.generations.flatMap((each) =>
-          String(each.network.generation) === generation ? each.validators : [],
+          each.network.generation === generation ? each.validators : [],
         )
   return all.filter((each) => validator === null || isSameSeat(each, validator))
 }

@@ -47,7 +47,6 @@ export async function runMatrix(request: MatrixRequest): Promise<DoneMatrix> {
     const finished = await startRun({
       documents: { testnet: request.testnet, loadTest },
       isNamed: request.isNamed,
-      portsFrom: null,
       mode: request.mode,
       startMs: performance.now(),
       command: `${command}   # ${words}`,

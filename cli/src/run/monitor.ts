@@ -32,12 +32,10 @@ export interface Monitor {
 
 /** Path of the machine's Prometheus. @throws {InputError} when none is installed. */
 export function findPrometheus(): string {
-  const named = process.env['SHARDNET_PROMETHEUS']
-  const found = (process.env['PATH'] ?? '')
+  const program = (process.env['PATH'] ?? '')
     .split(delimiter)
     .map((folder) => join(folder, 'prometheus'))
     .find((path) => existsSync(path))
-  const program = named ?? found
   if (program !== undefined) return program
   throw new InputError([
     flagProblem('--monitor', 'a prometheus on the PATH (https://prometheus.io/download)', 'none'),

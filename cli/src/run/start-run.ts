@@ -31,7 +31,6 @@ export interface StartRequest {
   readonly documents: RunDocuments
   /** Whether the name was chosen; a default name gives way to a run that has it already. */
   readonly isNamed: boolean
-  readonly portsFrom: number | null
   readonly mode: LaunchOptions['mode']
   /** When the run began, on the clock that begins with the process. */
   readonly startMs: number

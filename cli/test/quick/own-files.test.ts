@@ -130,7 +130,7 @@ test('--json overwrites earlier JSON output, but refuses to overwrite any other 
 for (const name of ['claim.json', 'root.secret', 'monitor/prometheus.yml', 'testnet.json']) {
   test(`no testnet is made in a folder that has the user's ${name}`, (context) => {
     const home = folderWith(context, { [`local/${name}`]: 'mine' })
-    const options = { document: defaultTestnet(), isEphemeral: true, portsFrom: null }
+    const options = { document: defaultTestnet(), isEphemeral: true }
     assert.throws(() => launchTestnet({ home, cacheFolder: home, program: '' }, options), {
       message: /another name/,
     })

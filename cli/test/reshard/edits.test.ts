@@ -68,8 +68,8 @@ test('a resharding can be changed and undone in each of its phases', async (cont
   await editInDrain(testnet)
   await editInStart(testnet)
   await testnet.mustHaveLedger()
-  await testnet.expect('logs local 1/0 --generation 1', /^0 \S+ {2}local-g1-shard-1-0 /)
-  await testnet.expect('logs local 1/0 --generation 5', /^2 .*a generation of local \(1, 6, 7\)/)
+  await testnet.expect('logs local-g1-shard-1-0', /^0 \S+ {2}local-g1-shard-1-0 /)
+  await testnet.expect('logs local-g5-shard-1-0', /^2 .*a validator of local/)
   await testnet.mustPassAudit(6, 7)
   const { folder } = await testnet.status()
   const kept = [1, 2, 3, 4, 5, 6, 7].filter((each) =>

@@ -43,8 +43,6 @@ export interface LaunchOptions {
    * later ephemeral launches may replace it.
    */
   readonly isEphemeral: boolean
-  /** The first TCP port to use, or null to pick free ones. */
-  readonly portsFrom: number | null
   /**
    * How its validators run; `processes` by default. `bySize` is the mode that a resumed testnet had
    * at this size, and otherwise the one that suits this machine.
@@ -69,7 +67,7 @@ const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() 
  * its validators.
  * @throws {LocalError} when the testnet is running, or the document conflicts with its stored data.
  * @example
- * const testnet = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
+ * const testnet = launchTestnet(place, { document, isEphemeral: true })
  * await testnet.waitUntilReady(signal)
  * await testnet.stop()
  */
@@ -116,13 +114,13 @@ function preparedState(
   known: TestnetState | null,
   options: LaunchOptions,
 ): TestnetState {
-  const { document, isEphemeral, portsFrom } = options
+  const { document, isEphemeral } = options
   if (known !== null && options.origin !== undefined) {
     const message = `Testnet ${folder.name} exists, and snapshots can only start a new one: choose another --name, or resume this one (${commandsFor(folder.name).up}).`
     throw new LocalError('unsupported', message)
   }
   if (known === null)
-    return { ...newState(document, isEphemeral, portsFrom), origin: savedOrigin(folder, options) }
+    return { ...newState(document, isEphemeral), origin: savedOrigin(folder, options) }
   if (isEphemeral && !known.isEphemeral) {
     const { up, load } = commandsFor(folder.name)
     const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}).`
@@ -130,11 +128,7 @@ function preparedState(
   }
   if (isEphemeral) {
     removeOwn(folder.root, LEDGER_FILES)
-    return newState(document, isEphemeral, portsFrom)
-  }
-  if (portsFrom !== null && portsFrom !== known.portsFrom && known.generations.length > 0) {
-    const message = `--ports-from: expected none, because testnet ${folder.name} keeps its ports, got ${portsFrom}`
-    throw new LocalError('unsupported', message)
+    return newState(document, isEphemeral)
   }
   refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
@@ -142,8 +136,7 @@ function preparedState(
   // The testnet's age counts from this launch: for its ttl, and for an attempt that is running.
   for (const { attempt } of known.generations) if (attempt !== undefined) attempt.atAgeMs = 0
   const revision = revisionAfter(known, document)
-  const launch = { portsFrom: portsFrom ?? known.portsFrom, createdAtMs: Date.now() }
-  return { ...known, ...launch, document, revision, isEphemeral: false }
+  return { ...known, createdAtMs: Date.now(), document, revision, isEphemeral: false }
 }
 
 /**

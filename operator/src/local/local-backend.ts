@@ -19,7 +19,7 @@ import {
 import { Generation } from './generation.ts'
 import { LocalError } from './local-error.ts'
 import { ownFilesIn, removeOwn } from './own-files.ts'
-import { findFreePorts, takePortsFrom } from './ports.ts'
+import { findFreePorts } from './ports.ts'
 import { signRequest } from './root-secret.ts'
 import { DATA_FILES, GENERATION_FILES } from './testnet-files.ts'
 import { generationFolder } from './testnet-folder.ts'
@@ -252,8 +252,6 @@ export class LocalBackend {
 
   #newPorts(count: number): Promise<number[]> {
     const taken = new Set(portsIn(this.#state))
-    const { portsFrom } = this.#state
-    if (portsFrom !== null) return takePortsFrom(portsFrom, count, taken)
     return findFreePorts(count, this.#options.folder.root, taken)
   }
 

@@ -38,23 +38,6 @@ export async function findFreePorts(
 }
 
 /**
- * Returns the lowest `count` ports from `first` that are not `taken`, after checking that they are
- * free.
- * @throws {LocalError} naming the first port in use.
- */
-export async function takePortsFrom(
-  first: number,
-  count: number,
-  taken: ReadonlySet<number>,
-): Promise<number[]> {
-  const ports = Array.from({ length: count + taken.size }, (_, index) => first + index)
-    .filter((port) => !taken.has(port))
-    .slice(0, count)
-  await mustBeFree(ports)
-  return ports
-}
-
-/**
  * Checks that each port can be bound on the loopback address.
  * @throws {LocalError} naming the first port in use.
  */

@@ -98,8 +98,6 @@ const TestnetState = z.strictObject({
   isEphemeral: z.boolean(),
   /** The mode of the latest launch. */
   mode: Mode.default('processes'),
-  /** First port when somebody chose, else null. */
-  portsFrom: Port.nullable(),
   /** The time of the latest launch, in Unix milliseconds. */
   createdAtMs: z.number(),
   /** Counts the edits and launches. */
@@ -116,12 +114,8 @@ const TestnetState = z.strictObject({
 export type TestnetState = z.infer<typeof TestnetState>
 
 /** The state of a testnet nobody asked for before. */
-export function newState(
-  document: Testnet,
-  isEphemeral: boolean,
-  portsFrom: number | null,
-): TestnetState {
-  const asked = { format: 1, document, isEphemeral, portsFrom }
+export function newState(document: Testnet, isEphemeral: boolean): TestnetState {
+  const asked = { format: 1, document, isEphemeral }
   return TestnetState.parse({ ...asked, createdAtMs: Date.now(), generations: [] })
 }
 

@@ -79,7 +79,9 @@ async function deleteClaim(
       return pod?.metadata?.uid
     }
     const whom = `${needed} others${committee ? ' of its committee' : ''}`
-    onState(`${name} keeps its keys until ${whom} are ready and keep their disks, not ${others}.`)
+    onState(
+      `${name} is not replaced until ${whom} are ready and keep their disks; now ${others} are.`,
+    )
   }
 }
 
@@ -119,7 +121,7 @@ async function stayingPods(cluster: UserCluster, testnet: string) {
 /** @throws {ClusterError} unless the testnet can register new keys. */
 async function replaceableSpec(cluster: UserCluster, testnet: string, name: string) {
   const refused = (reason: string) =>
-    new ClusterError(`${name} keeps its keys: Testnet ${testnet} ${reason}.`)
+    new ClusterError(`${name} cannot be replaced: Testnet ${testnet} ${reason}.`)
   const object = await cluster.find(RESOURCES.testnets, testnet)
   if (object === null) throw refused(`is not in ${cluster.place}`)
   const document = servedDocument(object)

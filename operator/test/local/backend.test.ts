@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { test } from 'node:test'
-import { findFreePorts, testnetFolder } from '../../src/local/index.ts'
+import { testnetFolder } from '../../src/local/index.ts'
 import { LocalBackend } from '../../src/local/local-backend.ts'
-import { takePortsFrom } from '../../src/local/ports.ts'
 import { loadState, newState } from '../../src/local/testnet-state.ts'
 import { validatorFiles } from '../../src/local/testnet-folder.ts'
 import { planTestnet } from '../../src/plan/index.ts'
@@ -12,7 +11,7 @@ import { createPlace, smallTestnet } from './local-fixture.ts'
 test('no request is planned for an attempt that did not reach the disk', async (context) => {
   const place = await createPlace(context)
   const folder = testnetFolder(place.home, 'record')
-  const state = newState(smallTestnet('record'), false, null)
+  const state = newState(smallTestnet('record'), false)
   const backend = new LocalBackend({ ...place, folder, onChange: () => undefined }, state)
   const plan = () => planTestnet(state.document, backend.observe(0), 'local')
   for (const shards of [1, 2]) {
@@ -38,7 +37,7 @@ for (const keys of ['Dealer', 'Distributed']) {
     const place = await createPlace(context)
     const folder = testnetFolder(place.home, 'lost')
     const document = smallTestnet('lost', { genesis: { accountsPerShard: 4, keys } })
-    const state = newState(document, false, null)
+    const state = newState(document, false)
     const startAndStop = async () => {
       const backend = new LocalBackend({ ...place, folder, onChange: () => undefined }, state)
       for (const action of planTestnet(document, backend.observe(0), 'local').actions)
@@ -64,10 +63,3 @@ for (const keys of ['Dealer', 'Distributed']) {
     assert.equal(existsSync(dataDirectory), false)
   })
 }
-
-test('chosen ports leave out those of a generation that is still there', async () => {
-  const [port = 0] = await findFreePorts(1, 'ports', new Set())
-  assert.deepEqual(await takePortsFrom(port - 2, 1, new Set([port - 2, port - 1, port + 1])), [
-    port,
-  ])
-})

@@ -20,7 +20,7 @@ const soon = () => AbortSignal.timeout(600_000)
 
 async function launched(context: TestContext, name: string) {
   const place = await createPlace(context)
-  const options = { document: smallTestnet(name), isEphemeral: false, portsFrom: null }
+  const options = { document: smallTestnet(name), isEphemeral: false }
   const testnet = launchTestnet(place, options)
   await testnet.waitUntilReady(soon())
   return { place, testnet }
@@ -120,7 +120,7 @@ test('link rules do not outlive the supervisor, which alone could show and clear
   const rules = join((await validatorOf(place, 'again', 3)).dataDirectory, 'link-rules.json')
   writeFileSync(rules, '{"rules": []}')
   await testnet.stop()
-  const options = { document: smallTestnet('again'), isEphemeral: false, portsFrom: null }
+  const options = { document: smallTestnet('again'), isEphemeral: false }
   await launchTestnet(place, options).waitUntilReady(soon())
   assert.equal(existsSync(rules), false)
 })

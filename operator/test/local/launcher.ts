@@ -9,6 +9,6 @@ const Order = z.object({
   document: Testnet,
 })
 const { place, document } = Order.parse(JSON.parse(process.argv[2] ?? ''))
-const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
+const launched = launchTestnet(place, { document, isEphemeral: true })
 await launched.waitUntilReady(AbortSignal.timeout(600_000))
 process.send?.('ready')

@@ -28,7 +28,7 @@ import { smallTestnet, createPlace } from './local-fixture.ts'
 const soon = () => AbortSignal.timeout(600_000)
 
 function launch(place: LocalPlace, name: string): LaunchedTestnet {
-  return launchTestnet(place, { document: smallTestnet(name), isEphemeral: false, portsFrom: null })
+  return launchTestnet(place, { document: smallTestnet(name), isEphemeral: false })
 }
 
 function identitiesOf(status: TestnetStatus): ProcessIdentity[] {
@@ -220,7 +220,7 @@ test('what a run left behind is replaced by the next run, and by nothing else', 
   const place = await createPlace(context)
   const networkOf = async (isEphemeral: boolean, spec = {}) => {
     const document = smallTestnet('again', spec)
-    const launched = launchTestnet(place, { document, isEphemeral, portsFrom: null })
+    const launched = launchTestnet(place, { document, isEphemeral })
     const { networkId } = await launched.waitUntilReady(soon())
     await launched.stop()
     return networkId

@@ -13,7 +13,7 @@ import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 import { carriedOut } from './model.ts'
 
 const MEBIBYTE = 2 ** 20
-const KEPT = { isEphemeral: false, portsFrom: null }
+const KEPT = { isEphemeral: false }
 const sized = (size: string, spec: object = {}) =>
   smallTestnet('demo', { shards: 2, genesis: {}, storage: { size }, ...spec })
 
@@ -66,7 +66,7 @@ test('a testnet from before epochs is refused, and its state stays as it was', a
   const folder = testnetFolder(place.home, testnet)
   const { genesisFile } = generationFiles(folder, network)
   const generations = [{ network, networkId: '', accountsFile: '', sets: [] }]
-  const state = { ...newState(document, false, null), generations }
+  const state = { ...newState(document, false), generations }
   const text = JSON.stringify(state).replaceAll(/,"epoch\w+":\d+/g, '')
   mkdirSync(dirname(genesisFile), { recursive: true })
   writeFileSync(genesisFile, '{\n  "format": 1\n}')

@@ -34,7 +34,7 @@ test('npm start and the Kubernetes side make the same of one file', async (conte
   // carrying it out.
   const { testnet: typed } = parseRunDocuments(text, FILE)
   const place = await createPlace(context)
-  const launched = launchTestnet(place, { document: typed, isEphemeral: true, portsFrom: null })
+  const launched = launchTestnet(place, { document: typed, isEphemeral: true })
   await launched.waitUntilReady(AbortSignal.timeout(600_000))
   const status = await statusOf(place, typed.metadata.name)
   const local = loadState(testnetFolder(place.home, typed.metadata.name).stateFile)

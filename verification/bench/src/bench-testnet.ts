@@ -63,10 +63,7 @@ export async function withBenchTestnet<Result>(
   const { place, fileSystem } = await benchHome()
   const home = await mkdtemp(join(place.home, 'bench-'))
   try {
-    const launched = launchTestnet(
-      { ...place, home },
-      { document, isEphemeral: true, portsFrom: null },
-    )
+    const launched = launchTestnet({ ...place, home }, { document, isEphemeral: true })
     try {
       const status = await launched.waitUntilReady(signal)
       await launched.waitUntilCommitting(signal)

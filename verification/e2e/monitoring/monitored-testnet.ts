@@ -2,7 +2,7 @@ import { programFile } from '@shardnet/node/config'
 import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { E2eError } from '../cluster/e2e-error.ts'
 import { prometheusProgram } from './prometheus-programs.ts'
 import { PrometheusClient } from './prometheus-client.ts'
@@ -104,8 +104,9 @@ export class MonitoredTestnet {
   static async start(name: string, flags: readonly string[]): Promise<MonitoredTestnet> {
     const home = await mkdtemp(join(tmpdir(), 'shardnet-monitored-'))
     const program = await prometheusProgram('prometheus')
+    const PATH = [dirname(program), process.env['PATH']].join(delimiter)
     const child = spawn(process.execPath, [CLI, 'up', '--name', name, '--monitor', ...flags], {
-      env: { ...process.env, SHARDNET_HOME: home, SHARDNET_PROMETHEUS: program },
+      env: { ...process.env, SHARDNET_HOME: home, PATH },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     const up = new RunningCommand(child)

@@ -1,7 +1,6 @@
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { Random } from '@shardnet/protocol/primitives'
-import { countField, popularityField, shareField } from './fields.ts'
-import { popularityOf, type Popularity } from './popularity.ts'
+import { countField, shareField } from './fields.ts'
 import {
   draftKind,
   profileOf,
@@ -21,7 +20,6 @@ export const cells = profileOf({
   summary: 'put, compareAndSet and get on cells of the payer’s shard',
   fields: {
     cellsPerShard: countField({ min: 1, max: CELLS_MAX }, 1_000, 'Cells of each shard.'),
-    cellAccess: popularityField('How often each cell is used.'),
     gets: shareField('50%', 'Share of transactions that read.'),
     compareAndSets: shareField(
       '50%',
@@ -34,7 +32,6 @@ export const cells = profileOf({
 
 interface CellSettings {
   readonly cellsPerShard: number
-  readonly cellAccess: 'uniform' | 'zipf'
   /** Shares from 0 to 1. */
   readonly gets: number
   readonly compareAndSets: number
@@ -44,7 +41,6 @@ class CellSource implements DraftSource {
   readonly #settings: CellSettings
   readonly #space: SourceContext['space']
   readonly #random: Random
-  readonly #popularity: Popularity
   /** What each cell holds when everything executes as planned; 0: nothing was written. */
   readonly #held: Float64Array
   #writes = 0
@@ -53,7 +49,6 @@ class CellSource implements DraftSource {
     this.#settings = settings
     this.#space = space
     this.#random = new Random(seed, 'cells')
-    this.#popularity = popularityOf(settings.cellAccess, settings.cellsPerShard)
     this.#held = new Float64Array(space.shards * settings.cellsPerShard)
   }
 
@@ -62,7 +57,7 @@ class CellSource implements DraftSource {
     const { gets, compareAndSets, cellsPerShard } = this.#settings
     const payerShard = random.below(this.#space.shards)
     const payerIndex = random.below(this.#space.accountsPerShard)
-    const cell = this.#popularity(random)
+    const cell = random.below(cellsPerShard)
     const isGet = random.float() < gets
     const isConditional = random.float() < compareAndSets
     const at = payerShard * cellsPerShard + cell

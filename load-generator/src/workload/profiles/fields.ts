@@ -42,15 +42,6 @@ export function countField(
   }
 }
 
-/** Uniform, or the i-th most popular in proportion to 1/i. */
-export function popularityField(text: string): Field<'uniform' | 'zipf', 'uniform' | 'zipf'> {
-  return {
-    schema: z.enum(['uniform', 'zipf']).describe(`${text} uniform if left out.`),
-    fallback: 'uniform',
-    resolve: (kind) => kind,
-  }
-}
-
 /** Share of transfers between shards: one field of all profiles that make transfers. */
 export const crossShardField = shareField(
   '30%',
@@ -67,5 +58,11 @@ export const dataBytesField = countField(
   256,
   'Payload of each offer of a market, or of each message on a map.',
 )
-/** How accounts take part: one field of all profiles that draw them. */
-export const accountsField = popularityField('How often each account takes part.')
+/** How often each account takes part: uniformly, or the i-th most popular in proportion to 1/i. */
+export const accountsField: Field<'uniform' | 'zipf', 'uniform' | 'zipf'> = {
+  schema: z
+    .enum(['uniform', 'zipf'])
+    .describe('How often each account takes part. uniform if left out.'),
+  fallback: 'uniform',
+  resolve: (kind) => kind,
+}

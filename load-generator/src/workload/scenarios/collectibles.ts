@@ -1,4 +1,3 @@
-import { countField } from '../profiles/fields.ts'
 import { profileOf, type AccountSpace, type SourceContext } from '../profiles/profile.ts'
 import { StepBuilder, type Cell, type Party } from './step-builder.ts'
 import { ScenarioRun } from './scenario-run.ts'
@@ -6,20 +5,22 @@ import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } 
 
 /** Sales of one collectible: the second one begins from what the first left. */
 const SALES = 2
+/** Buyers who race for each sale. */
+const BIDDERS = 2
 const PRICE_MAX = 100
 
 /** The scenario of collectibles, whose single owners are recorded in cells. */
 export const collectibles = profileOf({
   summary:
     'a scenario: buyers race for a collectible by compareAndSet, and the winner pays by a deal',
-  fields: { bidders: countField({ min: 2, max: 64 }, 2, 'Buyers who race for each sale.') },
+  fields: {},
   scenario: { dealShare: 0.2 },
-  source: ({ bidders }, context) => new ScenarioRun(collectiblesScenario(bidders, context)),
+  source: (_, context) => new ScenarioRun(collectiblesScenario(context)),
   payloadBytesMax: () => 0,
 })
 
 /** One script is the lifecycle of one collectible. */
-function collectiblesScenario(bidders: number, context: SourceContext): Scenario {
+function collectiblesScenario(context: SourceContext): Scenario {
   const builder = new StepBuilder('collectibles', context)
   let minted = 0
   return {
@@ -32,7 +33,7 @@ function collectiblesScenario(bidders: number, context: SourceContext): Scenario
       if (cell === null) return null
       return {
         label: `collectible ${++minted} (cell ${cell.cell} of shard ${cell.shard})`,
-        steps: builder.holding(cell.place, lifecycle(builder, cell, bidders)),
+        steps: builder.holding(cell.place, lifecycle(builder, cell)),
         check: (history) => checkCollectible(history, context.space),
       }
     },
@@ -44,13 +45,13 @@ function ownedBy({ shard, index }: Party, { accountsPerShard }: AccountSpace): n
   return 2 * (shard * accountsPerShard + index + 1)
 }
 
-function* lifecycle(builder: StepBuilder, cell: Cell, bidders: number): Steps {
+function* lifecycle(builder: StepBuilder, cell: Cell): Steps {
   const owned = (party: Party): number => ownedBy(party, builder.space)
   let owner = builder.party()
   yield [builder.put('mint', cell, owned(owner))]
   for (let sale = 0; sale < SALES; sale++) {
     const before = owned(owner)
-    const buyers = Array.from({ length: bidders }, () => builder.party())
+    const buyers = Array.from({ length: BIDDERS }, () => builder.party())
     const bids = yield buyers.map((each) =>
       builder.compareAndSet('bid', cell, before, owned(each) + 1),
     )

@@ -75,7 +75,6 @@ export class AttackRun {
     const launched = launchTestnet(this.#place(), {
       document: document(this.#attack),
       isEphemeral: true,
-      portsFrom: null,
     })
     const clients = this.#attack === 'hostile-clients' ? this.#startClients() : null
     try {

@@ -69,7 +69,6 @@ export class ChaosRun {
     const launched = launchTestnet(this.#place(), {
       document: document(),
       isEphemeral: true,
-      portsFrom: null,
     })
     let checked: CheckedFigures | null = null
     this.#say(`Files are in ${this.#folder}, which is removed after a clean run`)

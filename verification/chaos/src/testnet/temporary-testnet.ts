@@ -16,7 +16,7 @@ export async function withTemporaryTestnet<Seen extends { readonly violations: r
 ): Promise<{ readonly seen: Seen; readonly folder: string }> {
   const folder = mkdtempSync(join(tmpdir(), `shardnet-${document.metadata.name}-`))
   const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
-  const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
+  const launched = launchTestnet(place, { document, isEphemeral: true })
   let isKept = true
   try {
     await launched.waitUntilReady(signal)
