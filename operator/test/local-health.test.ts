@@ -136,7 +136,7 @@ test('the status says which shard a reconfiguration waits for', () => {
 /** What is the case; STATUS, ready validators and the state of v0; a part of the message. */
 const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] = [
   ['all is well', [], 'Available 8 ready', /^Every shard commits, with 8 of 8 validators ready\.$/],
-  ['one dead', [dead(0)], 'Degraded: ValidatorsNotReady 7 waiting', /v0 ended .* again in 1 s/],
+  ['one dead', [dead(0)], 'Degraded: ValidatorsNotReady 7 waiting', /v0 exited .* restarts in 1 s/],
   ['one dead in each shard', [dead(0, 4)], 'Degraded: ValidatorsNotReady 6 waiting', /6 of 8/],
   [
     'two dead that began in one shard',
@@ -148,7 +148,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'two dead that sit in one shard',
     [...exchanged(...SEATS), dead(0, 5)],
     'Unavailable: QuorumMissing 6 waiting',
-    /Shard 1 needs 3 .* has 2,.*v0 ended/,
+    /Shard 1 needs 3 .* has 2,.*v0 exited/,
   ],
   [
     'one dead in a shard whose leaver is still there',
@@ -198,7 +198,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   ],
   ['one short of space', [low(0)], 'Degraded: DiskLow 8 ready', /disk space by v0\. If that lasts/],
   ['two short of space', [low(0, 1)], 'Unavailable: DiskLow 8 ready', /orders no.*by v0, v1\./],
-  ['one short, one dead', [low(0), dead(1)], 'Unavailable: DiskLow 7 ready', /v1 ended.*by v0\./],
+  ['one short, one dead', [low(0), dead(1)], 'Unavailable: DiskLow 7 ready', /v1 exited.*by v0\./],
   ['one short, one frozen', [low(0), say([1], null)], 'Unknown: NoAnswer 7 ready', /Too few/],
   [
     'two exhausted',

@@ -117,19 +117,19 @@ export function stallMsOf({ network, document }: TestnetStatus): number {
 function supervisorFinding({ status, supervisor }: Observation): Finding | null {
   const { up, down, logs } = commandsFor(status.name)
   if (supervisor === 'silent') {
-    const message = `Its supervisor does not answer: it is starting, or hangs. To stop it: ${down}`
+    const message = `The testnet's supervisor does not answer: it is starting, or hangs. To stop it: ${down}`
     return { state: 'Unknown', reason: 'SupervisorSilent', message, commits: null }
   }
   if (supervisor === 'died') {
-    const message = `Its supervisor ended without being told to (see ${logs}). To resume it: ${up}`
+    const message = `The testnet's supervisor exited unexpectedly (see ${logs}). To resume it: ${up}`
     return { state: 'Stopped', reason: 'SupervisorDied', message, commits: false }
   }
   if (supervisor === 'stopped') {
-    const verb = status.network === null ? 'It has no ledger. To start it anew' : 'To resume it'
+    const verb = status.network === null ? 'The testnet has no ledger. To start it' : 'To resume it'
     return { state: 'Stopped', reason: null, message: `${verb}: ${up}`, commits: false }
   }
   if (status.state !== 'ending') return null
-  return { state: 'Ending', reason: null, message: 'It is being stopped.', commits: false }
+  return { state: 'Ending', reason: null, message: 'The testnet is being stopped.', commits: false }
 }
 
 function ceremonyFinding(seen: Observation): Finding | null {
@@ -145,7 +145,7 @@ function ceremonyFinding(seen: Observation): Finding | null {
 function networkFinding(seen: Observation): Finding {
   const { network, resharding, problem } = seen.status
   if (resharding !== null && PAUSED_PHASES.has(resharding.phase)) {
-    const message = ['No generation takes transactions.', ...reshardingSentences(seen)].join(' ')
+    const message = ['No generation accepts transactions.', ...reshardingSentences(seen)].join(' ')
     return resharding.problem === null
       ? { state: 'Resharding', reason: null, message, commits: false }
       : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
@@ -352,18 +352,20 @@ function validatorSentences(seen: Observation, members: readonly ValidatorStatus
       unknown: 'does not answer',
       starting: 'is starting',
       standby: 'has no state yet',
-      waiting: `ended (${lastEnd}) and starts again ${when}`,
-      crashLooping: `ended ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and starts again ${when}`,
+      waiting: `exited (${lastEnd}) and restarts ${when}`,
+      crashLooping: `exited ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and restarts ${when}`,
     }
     const text = texts[validatorHealth(seen, validator)]
     return text === undefined ? [] : [`${name} ${text}.`]
   })
   const more = sentences.length - NAMES_MAX
-  return more > 0 ? [...sentences.slice(0, NAMES_MAX), `${more} more are not ready.`] : sentences
+  return more > 0
+    ? [...sentences.slice(0, NAMES_MAX), `${more} more validators are not ready.`]
+    : sentences
 }
 
 function faultSentence({ id, fault, targets, endsAtMs }: FaultStatus, nowMs: number): string {
-  return `Fault ${id} (${faultText(fault)}) hits ${namesText(targets)} and ends in ${secondsText(endsAtMs - nowMs)}.`
+  return `Fault ${id} (${faultText(fault)}) affects ${namesText(targets)} and ends in ${secondsText(endsAtMs - nowMs)}.`
 }
 
 function namesText(names: readonly string[]): string {
