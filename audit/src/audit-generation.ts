@@ -121,7 +121,7 @@ export async function auditGeneration(
 function checkStarted(folders: readonly FolderFacts[][], findings: FindingLog): void {
   for (const [shard, own] of folders.entries()) {
     if (own.some((one) => one.hasStarted)) continue
-    const message = 'it has served, and no folder has a state: nothing is proved'
+    const message = 'the shard has served, but no folder has a state: nothing is proved'
     findings.add({ code: 'nothingCommitted', shard, message })
   }
 }
@@ -161,7 +161,10 @@ function generationIdentityOf({ generation, facts }: Generation) {
 
 function withoutReplay(generation: Generation, state: 'standby' | 'absent'): AuditedGeneration {
   const { predecessor, committees, supply: genesis } = generation.facts
-  const reason = state === 'standby' ? 'no validator has inherited' : 'no folder was given'
+  const reason =
+    state === 'standby'
+      ? 'no validator has inherited the predecessor’s state'
+      : 'no folder was given'
   const cuts = committees.map((_, shard): ShardCut => ({ kind: 'notChecked', shard, reason }))
   const cut = predecessor === null ? null : ({ verdict: 'notChecked', perShard: cuts } as const)
   const nothing = { balances: '0', escrows: '0', inFlight: '0', holds: null }
@@ -199,7 +202,7 @@ function foldersOf(
     if (faulty.some((one) => one.shard === shard && one.validator === validator)) continue
     const id = `${shard} ${validator}`
     if (facts.committees[shard]?.members[validator] === undefined || folders.has(id)) {
-      const message = `${dataDirectory} is of no seat, or of one that another folder has`
+      const message = `${dataDirectory} belongs to no seat, or to the same seat as another folder`
       findings.add({ code: 'folderUnexpected', shard, validator, message })
     } else folders.set(id, folder)
   }

@@ -108,13 +108,17 @@ function predecessorOf(
   const isSibling = facts.predecessor !== null && facts.predecessor === oldest?.predecessor
   if (named === undefined && oldest !== undefined && !isSibling) {
     const given = earlier.map((one) => one.facts.networkId).join(', ')
-    report(`its genesis names ${facts.predecessor ?? 'no predecessor'}, but before it are ${given}`)
+    report(
+      `its genesis names the predecessor ${facts.predecessor ?? 'no predecessor'}, but the ` +
+        `earlier generations are ${given}`,
+    )
   }
   if (named === undefined)
     return { kind: 'unknown', reason: "the predecessor's files were not given" }
   for (const [field, own] of Object.entries(facts.funding)) {
     const theirs = named.facts.funding[field]
-    if (own !== theirs) report(`its genesis has the ${field} ${own}, its predecessor's ${theirs}`)
+    if (own !== theirs)
+      report(`its genesis has the ${field} ${own}, but its predecessor's has ${theirs}`)
   }
   return named.outcome
 }

@@ -82,36 +82,46 @@ function checkIdentity(
   ) {
     report(
       'contextWrong',
-      `block ${hash} is of shard ${header.shard}, epoch ${header.epoch}, configuration ${header.configuration}, context ${header.context}`,
+      `block ${hash} belongs to shard ${header.shard}, epoch ${header.epoch}, configuration ${header.configuration}, context ${header.context}`,
     )
   }
   const proposer = proposerOf(header.view, rules.size)
   if (header.proposer !== proposer) {
     report(
       'proposerWrong',
-      `view ${header.view} is the turn of ${proposer}, not of ${header.proposer}`,
+      `the proposer of view ${header.view} is validator ${proposer}, not validator ` +
+        `${header.proposer}`,
     )
   }
   const key = rules.peerKeys[header.proposer]
   for (const copy of copies.values()) {
-    if (!copy.hasNamedBody) report('bodyRootWrong', `block ${hash} names another body`, copy)
+    if (!copy.hasNamedBody)
+      report('bodyRootWrong', `the body of block ${hash} does not match its header`, copy)
     const isSigned = key !== undefined && verify(null, bytesOfHash(hash), key, copy.signature)
     if (!isSigned)
-      report('proposalForged', `block ${hash}: the signature of proposer ${header.proposer}`, copy)
+      report(
+        'proposalForged',
+        `block ${hash}: the signature of proposer ${header.proposer} is invalid`,
+        copy,
+      )
   }
 }
 
 function checkHeader({ header }: RecordedBlock, parent: Parent, report: Report): void {
   if (header.height !== parent.height + 1)
-    report('heightWrong', `height ${header.height} after ${parent.height}`)
+    report('heightWrong', `height ${header.height} follows the parent's height ${parent.height}`)
   if (header.parentView !== parent.view || header.view <= parent.view) {
     report(
       'viewWrong',
-      `view ${header.view} names parent view ${header.parentView}, the parent's is ${parent.view}`,
+      `view ${header.view} names parent view ${header.parentView}, but the parent's view is ` +
+        `${parent.view}`,
     )
   }
   if (header.timeMs <= parent.timeMs)
-    report('timeNotAscending', `time ${header.timeMs} after ${parent.timeMs}`)
+    report(
+      'timeNotAscending',
+      `the block's time ${header.timeMs} is not after its parent's time ${parent.timeMs}`,
+    )
   if (header.executed.height < parent.executedHeight) {
     report(
       'executedHeightWrong',
@@ -159,7 +169,8 @@ function checkJustification(
   if (foreign !== undefined)
     report(
       'skipMissing',
-      `it carries a ${foreign.kind} certificate of view ${foreign.view} for a skip`,
+      `the block carries a ${foreign.kind} certificate of view ${foreign.view} where a skip ` +
+        'certificate belongs',
     )
 }
 
@@ -198,7 +209,7 @@ function checkExecuted({ header }: RecordedBlock, context: JustificationContext)
     if (executed.height > committedHeight) {
       report(
         'executedHeightWrong',
-        `executed height ${executed.height} above the committed ${committedHeight}`,
+        `executed height ${executed.height} is above the committed height ${committedHeight}`,
       )
     }
   }
@@ -211,7 +222,8 @@ function checkLag({ header, body }: RecordedBlock, report: Report): void {
   if (header.height - executed.height > EXECUTION_LAG_MAX && !isEmpty) {
     report(
       'orderedWhileLagging',
-      `${header.height - executed.height} heights ahead of execution and not empty`,
+      `the block is ${header.height - executed.height} heights ahead of execution and is not ` +
+        'empty',
     )
   }
 }

@@ -54,14 +54,14 @@ function headProblem(
   if (bundle.destination !== destination.shard) return `it is meant for shard ${bundle.destination}`
   if (source === undefined || header.shard === destination.shard)
     return `it comes from shard ${header.shard} under configuration ${header.configuration}`
-  if (header.context !== source.context) return 'the header is of another committee'
+  if (header.context !== source.context) return 'the header belongs to another committee'
   const names =
     certificate.kind === 'commit' &&
     certificate.view === header.view &&
     certificate.value === blockHashOf(header)
   if (!names) return 'the certificate does not commit the header'
   return first + count > pair.outSequence
-    ? `${first} + ${count} is beyond the ${pair.outSequence} sent`
+    ? `messages ${first} + ${count} go beyond the ${pair.outSequence} that were sent`
     : null
 }
 
@@ -83,27 +83,31 @@ function messageProblem(
   { shard, shards }: ShardRules,
 ): string | null {
   const { kind, index, source, deadline, from, to, amount } = readMessage(bytes)
-  if (kind < messageKinds.credit || kind > messageKinds.report) return `has the kind ${kind}`
+  if (kind < messageKinds.credit || kind > messageKinds.report)
+    return `has the unknown kind ${kind}`
   if (source !== header.shard) return 'names another source'
   if (shardOf(to, shards) !== shard) return 'pays another shard'
   if (kind === messageKinds.report)
-    return amount === 0n && index === 0 && deadline >= 1 ? null : 'names no configuration, or pays'
+    return amount === 0n && index === 0 && deadline >= 1
+      ? null
+      : 'is a report that names no configuration, or carries money'
   const isMarker = kind === messageKinds.marker
   if (
     (amount === 0n) !== (isMarker || kind === messageKinds.refusal) ||
     amount > Number.MAX_SAFE_INTEGER
   )
-    return `has the amount ${amount}`
+    return `has the invalid amount ${amount}`
   if (isMarker) return markerProblem(bytes)
   if (kind === messageKinds.credit || kind === messageKinds.return)
     return deadline === 0 ? null : 'has a deadline, and is not meant for an escrow'
-  if (index < 1 || index >= PAYERS_MAX) return `is of lock ${index}`
+  if (index < 1 || index >= PAYERS_MAX) return `has the invalid lock index ${index}`
   return shardOf(from, shards) === source ? null : 'names a payer of another shard'
 }
 
 function markerProblem(bytes: Buffer): string | null {
   const { round, attempt, shards } = readMarker(bytes)
-  if (round > rounds.drained || attempt < 1) return `is of round ${round} in attempt ${attempt}`
+  if (round > rounds.drained || attempt < 1)
+    return `has an invalid round or attempt: round ${round} in attempt ${attempt}`
   return shards >= 1 && shards <= SHARDS_MAX ? null : `names a successor of ${shards} shards`
 }
 
@@ -114,11 +118,12 @@ function proofProblem(
 ): string | null {
   const { pair, pairPath, header, first, count, destination } = bundle
   if (2 ** pairPath.length < shards || 2 ** (pairPath.length - 1) >= shards)
-    return `a pair path of ${pairPath.length} hashes`
+    return `the pair's Merkle path has the wrong length: ${pairPath.length} hashes`
   const root = rootOfBranch(bytesOfHash(pairLeafOf(pair)), destination, pairPath.map(bytesOfHash))
   if (hashOfBytes(root) !== header.executed.roots.outbox)
     return 'the pair is not under the outbox root'
-  if (count === 0) return bundle.proof.length === 0 ? null : 'a proof of no messages'
+  if (count === 0)
+    return bundle.proof.length === 0 ? null : 'the bundle has a proof, but no messages'
   const accumulator = rootOfMessages(pair.outSequence, first, leaves, bundle.proof.map(bytesOfHash))
   if (accumulator === null || hashOfBytes(accumulator) !== pair.accumulator)
     return 'the messages are not in the accumulator'

@@ -37,12 +37,14 @@ export async function provedSeatingOf(
       const rules = seating.rulesOf(0, proof.header.epoch, before)
       const proved = await provedBy(proof, rules, id, findings)
       if (proved === null) {
-        const message = `its configuration ${before + 1} is not certified by shard 0 under the one before`
+        const message =
+          `its configuration ${before + 1} is not certified by shard 0 under the previous ` +
+          'configuration'
         findings.add({ code: 'configurationWrong', ...id, message })
         break
       }
       if (proved.replacements?.some((one) => !seating.canTake(one))) {
-        const message = `${text} names no validator, or no key`
+        const message = `${text} names an unknown validator, or an invalid key`
         findings.add({ code: 'configurationWrong', shard: 0, message })
         break
       }
@@ -51,7 +53,7 @@ export async function provedSeatingOf(
         texts.push(text)
         continue
       }
-      const message = `${known} is certified, and so is ${text}`
+      const message = `two conflicting configurations are certified: ${known} and ${text}`
       findings.add({ code: 'fork', shard: 0, message })
       break
     }
@@ -74,7 +76,7 @@ export async function checkCarriedProofs(
     const isAllowed = shard !== 0 && rules.reconfiguration !== undefined
     const holder = { shard, validator: proposer }
     if (isAllowed && (await provedBy(body.proof, rules, holder, findings)) !== null) continue
-    const message = `the block carries what is no proof of configuration ${configuration + 1} for its shard`
+    const message = `the block carries an invalid proof of configuration ${configuration + 1} for its shard`
     findings.add({ code: 'configurationWrong', shard, height, message })
   }
 }

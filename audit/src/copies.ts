@@ -77,7 +77,7 @@ export class ShardCopies {
     const given = new Set(sources.flatMap((one) => (one.shard === this.shard ? one.validator : [])))
     for (let validator = 0; validator < shard.size; validator++) {
       if (!given.has(validator))
-        this.missing.set(seatName({ shard: this.shard, validator }), 'no address from here')
+        this.missing.set(seatName({ shard: this.shard, validator }), 'not reachable from here')
     }
   }
 

@@ -67,7 +67,7 @@ function checkImport(
     destination,
   )
   if (isReplayed && (pair === null || !isSamePair(pair, bundle.pair))) {
-    const message = `${name}: the source's pair at executed height ${header.executed.height} is another`
+    const message = `${name}: the source's pair at executed height ${header.executed.height} is different`
     findings.add({ code: 'importNotSent', ...at, message })
   }
   const sent = source.replay.channels[destination]?.sent
@@ -75,7 +75,7 @@ function checkImport(
     findings.add({
       code: 'importNotSent',
       ...at,
-      message: `${name}: the source sent other messages at these places`,
+      message: `${name}: the source sent other messages at these sequence numbers`,
     })
   }
 }
@@ -127,7 +127,9 @@ export function checkSupply(
       const taken = destination.channels[rules.shard]?.taken ?? 0
       if (isRunning) isApart ||= taken > channel.sent.size || taken < channel.sent.first
       else if (taken > channel.sent.size) {
-        const message = `${taken} messages taken from shard ${rules.shard}, which sent ${channel.sent.size}`
+        const message =
+          `${taken} messages were imported from shard ${rules.shard}, which sent only ` +
+          `${channel.sent.size}`
         findings.add({ code: 'importedMoreThanSent', shard: other, message })
       }
     }

@@ -90,7 +90,7 @@ export class CutCheck {
     if (claimed === undefined) {
       const reason = this.#folders.some((folder) => folder.hasStarted)
         ? 'no validator has its first epoch link, snapshot 1 or inherited.json'
-        : 'no validator has inherited'
+        : 'no validator has inherited the predecessor’s state'
       return { start: { roots: own, replay }, cut: unchecked(reason) }
     }
     this.#compare(claims, replay)
@@ -126,7 +126,7 @@ export class CutCheck {
     const { shard } = this.#records.rules
     for (const { validator, inherited } of this.#folders) {
       if (inherited === null || inherited.attempt === decided) continue
-      const message = `it inherited from attempt ${inherited.attempt}, the decided one is ${decided}`
+      const message = `it inherited from attempt ${inherited.attempt}, but the decided attempt is ${decided}`
       this.#findings.add({ code: 'attemptWrong', shard, validator, message })
     }
   }
@@ -160,7 +160,8 @@ export class CutCheck {
     for (const { validator, inherited } of this.#folders) {
       if (inherited !== null && describeSize(inherited) !== size)
         this.#report(
-          `inherited.json has ${describeSize(inherited)}, the cut has ${size}`,
+          `inherited.json has ${describeSize(inherited)}, but the predecessor's final state ` +
+            `gives ${size}`,
           validator,
         )
     }
@@ -192,7 +193,7 @@ function sizeOf({ accounts, cells }: Replay): Size {
 }
 
 function describeSize({ accounts, cells, balance }: Size): string {
-  return `${accounts} accounts with ${balance} and ${cells} cells`
+  return `${accounts} accounts with a balance of ${balance} and ${cells} cells`
 }
 
 function* differencesOf(found: ReplayState, { accounts, cells }: Replay): Generator<string> {
@@ -200,7 +201,7 @@ function* differencesOf(found: ReplayState, { accounts, cells }: Replay): Genera
   for (const row of found.accounts) {
     const key = row.toString('latin1', 0, 32)
     const own = lackedAccounts.delete(key) ? accounts.rowOf(key) : null
-    if (own === null) yield `has the account ${hexOfText(key)}, which is not its to inherit`
+    if (own === null) yield `has the account ${hexOfText(key)}, which it should not have inherited`
     else if (!own.equals(row))
       yield `has the account ${hexOfText(key)} with ${describeAccount(row)} in place of ${describeAccount(own)}`
   }
@@ -210,7 +211,7 @@ function* differencesOf(found: ReplayState, { accounts, cells }: Replay): Genera
     const key = row.toString('latin1', 0, 32)
     if (isSystemKey(key)) yield `has the system cell ${hexOfText(key)}`
     else if (!lackedCells.delete(key))
-      yield `has the cell ${hexOfText(key)}, which is not its to inherit`
+      yield `has the cell ${hexOfText(key)}, which it should not have inherited`
     else if (!cells.rowOf(key).equals(row)) yield `has another value in the cell ${hexOfText(key)}`
   }
   for (const key of lackedCells) yield `lacks the cell ${hexOfText(key)}`

@@ -40,7 +40,7 @@ export function drainOutcomeOf(
     if (one.isWhole && finishedAttemptOf(own.current, rules.shard) === drain.attempt)
       final.add(one.replay)
     else if (showsItsEnd(one)) {
-      const message = `attempt ${drain.attempt} is decided, and this shard is ${describeRound(own.current)}`
+      const message = `attempt ${drain.attempt} is decided, but this shard is ${describeRound(own.current)}`
       findings.add({ code: 'cutUnsettled', shard: rules.shard, message })
     }
   }
@@ -67,10 +67,11 @@ function* unsettledIn(replay: Replay, final: ReadonlySet<Replay>): Iterable<stri
   const { deals, drain } = replay
   if (deals.escrows.count > 0)
     yield `${deals.escrows.count} escrows hold ${deals.escrows.total()} after the decision`
-  if (drain.lateAmount > 0n) yield `${drain.lateAmount} arrived after the shard had drained`
+  if (drain.lateAmount > 0n)
+    yield `an amount of ${drain.lateAmount} arrived after the shard had drained`
   for (const other of final) {
     const amount = inFlightOf(replay, other)
     if (amount > 0n)
-      yield `${amount} are under way to shard ${other.rules.shard} after the decision`
+      yield `an amount of ${amount} is in flight to shard ${other.rules.shard} after the decision`
   }
 }

@@ -182,7 +182,7 @@ export class EpochRecords {
         code: 'batchForged',
         shard,
         validator: at.validator,
-        message: `${name}: the author's signature`,
+        message: `${name}: the author's signature is invalid`,
       })
     }
     // What its author did not sign says nothing against the author.
@@ -254,7 +254,7 @@ export class EpochRecords {
     const { rules } = this
     if (header.networkId !== rules.networkId) return 'another network'
     if (header.shard !== rules.shard || header.epoch !== rules.epoch)
-      return `shard ${header.shard}, epoch ${header.epoch}`
+      return `it belongs to shard ${header.shard}, epoch ${header.epoch}`
     if (header.author >= rules.size) return 'the author has no seat'
     if (header.sequence < 1) return 'sequences start with 1'
     if (header.count < 1) return 'it is empty'

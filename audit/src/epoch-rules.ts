@@ -52,16 +52,21 @@ export class ClosingCheck {
 
   #problem({ closedAt, end }: BranchState, { header, body }: RecordedBlock): string | null {
     const { mark } = body
-    if (end !== null) return isFillerOf(header, end) ? null : `it is no filler of the end ${end}`
-    if (closedAt === null) return mark === undefined ? null : `${mark.kind} of an open epoch`
+    if (end !== null)
+      return isFillerOf(header, end) ? null : `it is not a filler block of the epoch end ${end}`
+    if (closedAt === null)
+      return mark === undefined
+        ? null
+        : `it has the mark ${mark.kind} although the epoch is still open`
     if (body.batches.length + body.imports.length > 0)
       return `it orders something above the closing height ${closedAt}`
     if (header.executed.height < closedAt)
       return mark?.kind === 'closing'
         ? null
         : `${mark?.kind ?? 'no mark'} before height ${closedAt} is executed`
-    if (mark?.kind !== 'end') return `it shows the closing height ${closedAt} and is no end`
-    if (mark.previous !== this.#base.hash) return 'it names another end before it'
+    if (mark?.kind !== 'end')
+      return `it shows the closing height ${closedAt} but is not marked as the epoch end`
+    if (mark.previous !== this.#base.hash) return 'it names a wrong previous epoch end'
     return null
   }
 
@@ -91,10 +96,10 @@ export function linkProblem(link: EpochLink, rules: ShardRules): string | null {
     shard === rules.shard &&
     epoch === rules.epoch &&
     configuration === rules.configuration
-  if (!isOurs(header) || !isOurs(certified)) return 'it is of another committee'
+  if (!isOurs(header) || !isOurs(certified)) return 'it belongs to another committee'
   if (!hasOnly(header, mark)) return 'its block is not that epoch end'
   if (filler !== null && !isFillerOf(filler, blockHashOf(header)))
-    return 'its filler does not name the end'
+    return 'its filler does not name the epoch end'
   const { kind, view, value } = certificate
   if (kind !== 'commit' || view !== certified.view || value !== blockHashOf(certified))
     return 'its certificate does not commit its block'

@@ -20,10 +20,10 @@ type Evidence = Extract<LogRecord, { kind: 'evidence' }>
  */
 export function evidenceProblem(evidence: Evidence, rules: ShardRules): string | null {
   const { first, second, validator, view } = evidence
-  if (validator >= rules.size) return 'the accused has no seat'
+  if (validator >= rules.size) return 'the accused validator has no seat'
   if (!excludeEachOther(first, second)) return 'the two signatures do not exclude each other'
   const forged = [first, second].find((side) => !isSignedBy(side, { validator, view }, rules))
-  return forged === undefined ? null : `the accused did not sign the ${forged.kind}`
+  return forged === undefined ? null : `the accused validator did not sign the ${forged.kind}`
 }
 
 function excludeEachOther(first: VoteEvidence, second: VoteEvidence): boolean {

@@ -38,7 +38,7 @@ export function executeEpochs(
   const broken = replay.accounts.firstBrokenWindow()
   if (broken !== null) {
     const { shard } = replay.rules
-    const message = `account ${broken.address.toString('hex')}: ${broken.noncesUsed} transactions, window at ${broken.nonceBase}`
+    const message = `account ${broken.address.toString('hex')}: its ${broken.noncesUsed} transactions do not match its nonce window at ${broken.nonceBase}`
     tools.findings.add({ code: 'executedTwice', shard, message })
   }
   for (const message of replay.deals.problems())
@@ -61,7 +61,7 @@ function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: Find
   for (const { validator, id, start } of parts) {
     const logged = start === null ? own : describe(start.inNext, start.acknowledged)
     if (logged === own) continue
-    const message = `epoch ${epoch} starts with messages ${logged}, the replay has ${own}`
+    const message = `epoch ${epoch} starts with messages ${logged}, but the replay has ${own}`
     findings.add({ code: 'epochStartWrong', shard: rules.shard, validator, id, message })
   }
 }
@@ -157,7 +157,9 @@ class RootComparison {
   #equal(code: FindingCode, height: number, named: string, own: string): boolean {
     if (named === own) return true
     const { shard } = this.#replay.rules
-    const message = `${named} for executed height ${this.#replay.height}, the replay has ${own}`
+    const message =
+      `the header has ${named} for executed height ${this.#replay.height}, but the replay has ` +
+      `${own}`
     this.#findings.add({ code, shard, height, message })
     return false
   }

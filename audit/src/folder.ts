@@ -150,7 +150,8 @@ class FolderReading {
     } else if (record.kind === 'vote')
       this.#report(
         'voteByObserver',
-        `${record.vote.kind} in view ${record.vote.view} between two seats`,
+        `${record.vote.kind} in view ${record.vote.view} while the validator was moving ` +
+          'between two seats',
       )
     return undefined
   }
@@ -189,7 +190,11 @@ class FolderReading {
     const last = this.#epochs.get(this.owner.shard) ?? 0
     if (epoch > last) this.#begin(epoch, start)
     // The part goes on, so that votes which the validator forgot here still count against it.
-    else this.#report('epochStartWrong', `epoch ${epoch} starts in epoch ${last}`)
+    else
+      this.#report(
+        'epochStartWrong',
+        `epoch ${epoch} starts although the log is already in epoch ${last}`,
+      )
   }
 
   /** Takes the owner's seat in a configuration from the audit's own draw, whatever the log says. */

@@ -17,7 +17,7 @@ export function gapsOf(
     .filter((one) => one.kind === 'notChecked')
     .find(({ shard }) => folders[shard]?.some(({ hasStarted }) => hasStarted))
   if (uncompared !== undefined) {
-    const reason = `the cut that generation ${generation} began with was not compared: ${uncompared.reason}`
+    const reason = `the inherited state of generation ${generation} was not compared: ${uncompared.reason}`
     gaps.push({ generation, isCut: true, reason })
   }
   for (const [shard, { members }] of committees.entries()) {

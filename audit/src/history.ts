@@ -160,7 +160,9 @@ function checkImportAges(ordered: readonly OrderedBlock[], findings: FindingLog)
     const { shard, height, configuration } = block.header
     for (const { header } of imports) {
       if (Math.abs(header.configuration - configuration) <= 1) continue
-      const message = `under configuration ${configuration} it takes a bundle of ${header.configuration}`
+      const message =
+        `a block of configuration ${configuration} imports a bundle of configuration ` +
+        `${header.configuration}`
       findings.add({ code: 'configurationWrong', shard, height, message })
     }
   }

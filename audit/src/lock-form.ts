@@ -46,10 +46,10 @@ export function lockProblem(lock: Buffer, payloadBytesMax: number): string | nul
   const [payees = 0, payers = 0, index = 0, reserved] = lock.subarray(60, 64)
   if (payees < 1 || payees > PARTIES_MAX) return `${payees} payees`
   if (payers < 2 || payers > PARTIES_MAX) return `${payers} payers`
-  if (index >= payers) return `lock ${index} of ${payers}`
+  if (index >= payers) return `lock index ${index} is out of range for ${payers} payers`
   if (reserved !== 0) return 'reserved bytes are not zero'
   const payload = lock.readUInt32BE(56) - HEAD_BYTES - payers * PARTY_BYTES
-  if (payload < 0) return 'payers longer than the data'
+  if (payload < 0) return 'the list of payers is longer than the data'
   return payload > payloadBytesMax ? 'payload too long' : termsProblem(lock)
 }
 
@@ -65,7 +65,7 @@ function termsProblem(lock: Buffer): string | null {
   const addresses = payers.map(addressOf)
   if (addresses[index] !== addressOfKey(lock.subarray(2, 4), lock.subarray(8, 40)))
     return `payer ${index} is not the signer`
-  return new Set(addresses).size === payers.length ? null : 'a payer stands there twice'
+  return new Set(addresses).size === payers.length ? null : 'a payer is listed twice'
 }
 
 /** A party's address as latin1 text. */

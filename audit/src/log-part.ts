@@ -189,7 +189,7 @@ export class PartReading {
     if (this.#recordCount !== 1)
       return this.#report(
         'activationWrong',
-        `activation record at place ${this.#recordCount} of epoch ${epoch}`,
+        `the activation record is record ${this.#recordCount} of epoch ${epoch}, not the first`,
       )
     if (activation.networkId !== rules.networkId)
       return this.#report('networkMismatch', `activated in network ${activation.networkId}`)
@@ -199,7 +199,7 @@ export class PartReading {
       activation.epoch !== epoch
     ) {
       const activated = `validator ${activation.validator} of shard ${activation.shard} in epoch ${activation.epoch}`
-      return this.#report('activationWrong', `the folder is that of ${activated}`)
+      return this.#report('activationWrong', `the folder belongs to ${activated}`)
     }
     this.#isObserver = false
   }
@@ -259,7 +259,8 @@ export class PartReading {
     if (problem !== null) {
       this.#report(
         'falseEvidence',
-        `against validator ${evidence.validator} in view ${evidence.view}: ${problem}`,
+        `invalid evidence against validator ${evidence.validator} in view ${evidence.view}: ` +
+          `${problem}`,
       )
       return
     }

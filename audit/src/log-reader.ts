@@ -194,24 +194,28 @@ class LogReader {
 
   #segmentHeaderProblem(bytes: Buffer, number: number): LogProblem | null {
     const damaged = (message: string): LogProblem => ({ code: 'logDamaged', message })
-    if (bytes.length < SEGMENT_HEADER_BYTES) return damaged('no whole segment header')
-    if (bytes.toString('latin1', 0, 8) !== SEGMENT_MAGIC) return damaged('no segment of a log')
+    if (bytes.length < SEGMENT_HEADER_BYTES) return damaged('the segment header is incomplete')
+    if (bytes.toString('latin1', 0, 8) !== SEGMENT_MAGIC)
+      return damaged('the file is not a log segment')
     if (bytes.readUInt32BE(60) !== crc32(bytes.subarray(0, 60)))
-      return damaged('checksum of the segment header')
+      return damaged('the checksum of the segment header is wrong')
     const version = bytes.readUInt32BE(8)
     if (version > FORMAT_VERSION)
-      return { code: 'logFormatNewer', message: `log format version ${version}` }
+      return {
+        code: 'logFormatNewer',
+        message: `log format version ${version} is newer than this audit reads`,
+      }
     if (version !== FORMAT_VERSION)
       return {
         code: 'logFormatOlder',
         message: `log format version ${version}, from before epochs`,
       }
-    if (bytes.length > SEGMENT_BYTES_MAX) return damaged('longer than a segment may be')
+    if (bytes.length > SEGMENT_BYTES_MAX) return damaged('the segment exceeds the maximum size')
     if (bytes.readUInt32BE(12) !== number)
       return damaged(`header names segment ${bytes.readUInt32BE(12)}`)
     const networkId = bytes.toString('hex', 16, 48)
     if (networkId !== this.#networkId)
-      return { code: 'networkMismatch', message: `log of the network ${networkId}` }
+      return { code: 'networkMismatch', message: `the log belongs to the network ${networkId}` }
     const first = Number(bytes.readBigUInt64BE(48))
     const isBehindPruned = number > 1 && number === this.#firstSegment
     return isBehindPruned || first === this.#next
@@ -242,7 +246,7 @@ class LogReader {
       mark.readUInt32BE(64) === crc32(mark.subarray(0, 64))
     if (!isWhole) throw new LogStop('logDamaged', 'the shutdown mark is damaged')
     if (mark.toString('hex', 12, 44) !== this.#networkId) {
-      throw new LogStop('networkMismatch', 'the shutdown mark is of another network')
+      throw new LogStop('networkMismatch', 'the shutdown mark belongs to another network')
     }
     const segment = mark.readUInt32BE(44)
     const length = Number(mark.readBigUInt64BE(48))
@@ -255,7 +259,7 @@ class LogReader {
       const found = `group ${this.#next - 1} at byte ${this.#lastSegmentBytes} of segment ${this.#lastSegment}`
       throw new LogStop(
         'logDamaged',
-        `closed after group ${sequence} at byte ${length} of segment ${segment}, but ends after ${found}`,
+        `the log was closed after group ${sequence} at byte ${length} of segment ${segment}, but ends after ${found}`,
       )
     }
   }
@@ -279,7 +283,7 @@ function groupAt(
   const length = header.readUInt32BE(12)
   const payload = bytes.subarray(offset + GROUP_HEADER_BYTES, offset + GROUP_HEADER_BYTES + length)
   if (payload.length !== length || length === 0) return 'the payload ends too early'
-  if (header.readUInt32BE(16) !== crc32(payload)) return 'checksum of the payload'
+  if (header.readUInt32BE(16) !== crc32(payload)) return 'the checksum of the payload is wrong'
   return recordsFill(payload) ? { sequence, length } : 'the records do not fill the payload'
 }
 

@@ -88,7 +88,11 @@ class OrderCheck {
   #takeImport(reference: ImportReference, height: number): RecordedImport | null {
     const { source, first, count, acknowledged, digest } = reference
     if (this.#inNext[source] === undefined || source === this.#records.rules.shard) {
-      this.#report('importMismatch', height, `import from shard ${source}`)
+      this.#report(
+        'importMismatch',
+        height,
+        `import from shard ${source}, which is not a valid source`,
+      )
       return null
     }
     const problem = this.#sequenceProblem(reference)
@@ -104,10 +108,14 @@ class OrderCheck {
       this.#report('importMissing', height, `no folder has the import ${first} of shard ${source}`)
       return null
     }
-    const named = `${first} + ${count} of shard ${source}, which took ${acknowledged}`
-    const found = `${bundle.first} + ${bundle.count} of shard ${bundle.header.shard}, which took ${bundle.pair.inNext}`
+    const named = `${first} + ${count} of shard ${source}, which acknowledged ${acknowledged}`
+    const found = `${bundle.first} + ${bundle.count} of shard ${bundle.header.shard}, which acknowledged ${bundle.pair.inNext}`
     if (named !== found)
-      this.#report('importMismatch', height, `named ${named}, the bundle has ${found}`)
+      this.#report(
+        'importMismatch',
+        height,
+        `the block names ${named}, but the bundle has ${found}`,
+      )
     return bundle
   }
 
@@ -118,11 +126,15 @@ class OrderCheck {
     const next = must(this.#inNext[source], 'the source is a known shard')
     const known = this.#acknowledged[source] ?? 0
     if (count === 0)
-      return acknowledged > known ? null : `it took ${acknowledged}, known are ${known}`
-    if (first > next || first + count <= next) return `next is ${next}`
+      return acknowledged > known
+        ? null
+        : `it acknowledges ${acknowledged} messages, but ${known} were already acknowledged`
+    if (first > next || first + count <= next) return `the next expected message is ${next}`
     const surplus = (this.#surplus.get(source) ?? 0) + 2 * (next - first) - count
     this.#surplus.set(source, surplus)
-    return surplus > REPEATED_MESSAGES_MAX ? `the block repeats ${surplus} too many` : null
+    return surplus > REPEATED_MESSAGES_MAX
+      ? `the block repeats too many messages (${surplus})`
+      : null
   }
 
   #takeBatch(reference: BatchReference, height: number): RecordedBatch | null {
@@ -133,7 +145,7 @@ class OrderCheck {
       this.#report(
         'batchOutOfSequence',
         height,
-        `batch ${sequence} of author ${author}, next is ${expected}`,
+        `batch ${sequence} of author ${author}, but the next expected is ${expected}`,
       )
     }
     if (last !== undefined) this.#lastSequence[author] = sequence
@@ -149,7 +161,11 @@ class OrderCheck {
     const named = `${sequence} of author ${author} with ${length} bytes`
     const found = `${batch.header.sequence} of author ${batch.header.author} with ${batch.header.length} bytes`
     if (named !== found)
-      this.#report('batchHeaderWrong', height, `named as ${named}, it is ${found}`)
+      this.#report(
+        'batchHeaderWrong',
+        height,
+        `the block names batch ${named}, but the batch is ${found}`,
+      )
     return batch
   }
 

@@ -25,7 +25,7 @@ export function checkWritten(
   const report = (validator: number, what: string, place: { view: number } | { batch: number }) => {
     const done = limits.get(validator) ?? { view: Infinity, batch: Infinity }
     if ('view' in place ? place.view > done.view : place.batch > done.batch) return
-    const message = `${what} has its signature, and is not in its log`
+    const message = `${what} has the validator's signature, but is not in its log`
     findings.add({ code: 'signatureUnwritten', shard: records.rules.shard, validator, message })
   }
   for (const { kind, view, value, signers } of records.votes.signed()) {

@@ -112,7 +112,7 @@ function gapInCopies(all: readonly Copied[], required: Copied, report: AuditRepo
       shards.some(({ height }) => (height ?? 0) > 0),
   )
   if (unseen !== undefined)
-    return `generation ${unseen.generation} has committed blocks, and its cut was not compared: ${whyTooLittle(unseen)}`
+    return `generation ${unseen.generation} has committed blocks, and its inherited state was not compared: ${whyTooLittle(unseen)}`
   // Elsewhere a shard may still wait for its state, but not in the generation that has to be seen.
   const stateless = own.cut?.perShard.find((one) => one.kind === 'notChecked')
   const isKnown = report.gaps.some(

@@ -44,7 +44,7 @@ export class SignatureQueue {
       const payer = Buffer.from(work.body.subarray(key, key + transactionLayout.keyBytes)).toString(
         'hex',
       )
-      const message = `transaction ${index} of ${work.name}: the signature of payer ${payer}`
+      const message = `transaction ${index} of ${work.name}: the signature of payer ${payer} is invalid`
       this.#findings.add({ code: 'transactionForged', shard, validator, id, message })
     }
   }

@@ -50,7 +50,7 @@ export class SnapshotCheck {
     for (const root of ['state', 'outbox'] as const) {
       const named = link.header.executed.roots[root]
       if (own[root] !== named)
-        throw new FormatError(`its ${root} root is ${own[root]}, its link has ${named}`)
+        throw new FormatError(`its ${root} root is ${own[root]}, but its epoch link has ${named}`)
     }
     return { file, link }
   }

@@ -12,7 +12,7 @@ const FORMAT_VERSION = 4
 const HEAD_BYTES = 68
 const FOOT_BYTES = 8
 const ROW_BYTES = { account: 56, cell: 161, message: 96 }
-const OTHER_EPOCH = 'name, head and link are not of one epoch'
+const OTHER_EPOCH = 'the file name, the header and the link name different epochs'
 
 /** What a snapshot file claims. */
 export interface Snapshot extends ReplayState {
@@ -40,7 +40,7 @@ export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
   const linkAt = footAt - bytes.readUInt32BE(footAt)
   const trailer = bytes.subarray(linkAt, footAt)
   if (linkAt < HEAD_BYTES || crc32(trailer) !== bytes.readUInt32BE(footAt + 4))
-    throw new FormatError('checksum of the foot')
+    throw new FormatError('the checksum of the footer is wrong')
   const parts = new ByteReader(trailer)
   const link = readEpochLink(new ByteReader(parts.sized(parts.left)))
   if (link.header.epoch + 1 !== epoch) throw new FormatError(OTHER_EPOCH)
@@ -52,7 +52,7 @@ export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
   const accounts = take(rows, counts.accounts * ROW_BYTES.account)
   const cells = take(rows, counts.cells * ROW_BYTES.cell)
   const channels = readChannels(pairs, rows)
-  if (rows.left > 0) throw new FormatError(`${rows.left} bytes behind the messages`)
+  if (rows.left > 0) throw new FormatError(`${rows.left} extra bytes follow the messages`)
   const digest = Buffer.concat([bytes.subarray(0, linkAt), manifest].map(sha256Of)).toString('hex')
   return {
     link,
@@ -73,14 +73,15 @@ export function shardOfSnapshot(file: string): number {
 
 function readHead(bytes: Buffer, { shard, shards, networkId }: ShardRules) {
   if (bytes.length < HEAD_BYTES + FOOT_BYTES || bytes.toString('latin1', 0, 8) !== 'shardsnp')
-    throw new FormatError('it is no snapshot')
+    throw new FormatError('the file is not a snapshot')
   if (bytes.readUInt32BE(64) !== crc32(bytes.subarray(0, 64)))
-    throw new FormatError('checksum of the head')
+    throw new FormatError('the checksum of the header is wrong')
   const head = new ByteReader(bytes.subarray(8))
   const version = head.u32()
-  if (version !== FORMAT_VERSION) throw new FormatError(`snapshot format version ${version}`)
+  if (version !== FORMAT_VERSION)
+    throw new FormatError(`snapshot format version ${version} is not supported`)
   if (head.u16() !== shard || head.u16() !== shards || head.hash() !== networkId)
-    throw new FormatError('it is of another shard or network')
+    throw new FormatError('it belongs to another shard or network')
   return { epoch: head.u64(), accounts: head.u32(), cells: head.u32() }
 }
 
@@ -106,7 +107,7 @@ function readEscrows(manifest: ByteReader, rows: ByteReader, rules: ShardRules):
       if (bytes.length > 0) escrows.push(readEscrow(group * GROUP_PLACES + at, bytes))
     }
     if (places.left > 0)
-      throw new FormatError(`${places.left} bytes behind group ${group} of escrows`)
+      throw new FormatError(`${places.left} extra bytes follow group ${group} of escrows`)
   }
   return escrows
 }

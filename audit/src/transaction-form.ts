@@ -94,7 +94,10 @@ export function checkBatchForm(
     offset += length
   }
   if (offset !== body.length)
-    return { kind: 'invalid', message: `${body.length - offset} bytes behind the last transaction` }
+    return {
+      kind: 'invalid',
+      message: `${body.length - offset} extra bytes follow the last transaction`,
+    }
   return { kind: 'valid', rows }
 }
 
@@ -117,9 +120,10 @@ function problemAt(
   if (view.getUint8(offset) !== 1) return `version ${view.getUint8(offset)}`
   const kind = view.getUint8(offset + 1)
   if (kind < kinds.transfer || kind > kinds.register) return `kind ${kind}`
-  if (view.getUint32(offset + 4) !== rules.networkTag) return 'tag of another network'
+  if (view.getUint32(offset + 4) !== rules.networkTag) return 'it has the tag of another network'
   const slot = view.getUint16(offset + 2)
-  if (slot < rules.slotFirst || slot >= rules.slotEnd) return `payer slot ${slot} of another shard`
+  if (slot < rules.slotFirst || slot >= rules.slotEnd)
+    return `payer slot ${slot} belongs to another shard`
   if (view.getBigUint64(offset + 40) > SAFE_MAX - NONCES_ABOVE_BASE) return 'nonce too large'
   if (kind === kinds.transfer) return transferProblemAt(view, offset, rules)
   const bytes = Buffer.from(view.buffer, view.byteOffset + offset, length)
@@ -132,7 +136,7 @@ function problemAt(
 function requestProblem(bytes: Buffer, { ownerKey }: FormFacts): string | null {
   const at = transactionLayout
   if (ownerKey === undefined || !bytes.subarray(at.payerKey, at.nonce).equals(ownerKey))
-    return 'a request that is not of the owner'
+    return 'a request that does not come from the owner'
   if (bytes.readUInt16BE(at.payerSlot) !== 0) return 'a request outside of slot 0'
   if (bytes.readUInt32BE(at.validUntil) !== 2 ** 32 - 1 || bytes.readUInt32BE(at.fee) !== 0)
     return 'a request that expires, or has a fee'
@@ -170,8 +174,8 @@ function cellProblemAt(view: DataView, offset: number, rules: FormFacts): string
   if (view.getUint8(offset + 60) !== 0 || view.getUint8(offset + 63) !== 0)
     return 'reserved bytes are not zero'
   if (kind !== kinds.compareAndSet && expected !== 0)
-    return 'an expected value to compare with nothing'
-  if (kind === kinds.get && value !== 0) return 'a read that writes'
+    return 'an expected value outside of a compareAndSet'
+  if (kind === kinds.get && value !== 0) return 'a get with a value'
   if (kind !== kinds.get && value === 0) return 'an empty value'
   if (Math.max(expected, value) > CELL_VALUE_BYTES_MAX) return 'value too long'
   const payload = view.getUint32(offset + 56) - (CELL_KEY_BYTES + expected + value)
@@ -180,5 +184,5 @@ function cellProblemAt(view: DataView, offset: number, rules: FormFacts): string
   const slot = view.getUint16(offset + HEADER_BYTES)
   return slot >= rules.slotFirst && slot < rules.slotEnd
     ? null
-    : `cell slot ${slot} of another shard`
+    : `cell slot ${slot} belongs to another shard`
 }

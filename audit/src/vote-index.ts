@@ -164,13 +164,13 @@ export class VoteIndex {
     if (bitmap.length !== Math.ceil(size / 8) || signers.some((signer) => signer >= size)) {
       return {
         code: 'certificateMalformed',
-        message: `signer bitmap ${hexOf(bitmap)} for ${size} validators`,
+        message: `signer bitmap ${hexOf(bitmap)} does not fit ${size} validators`,
       }
     }
     if (signers.length < quorum) {
       return {
         code: 'certificateBelowQuorum',
-        message: `${signers.length} signers, a quorum is ${quorum}`,
+        message: `the certificate has ${signers.length} signers, but a quorum is ${quorum}`,
       }
     }
     return null
@@ -185,7 +185,11 @@ export class VoteIndex {
         message.entries.delete(key)
         const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
         const signers = entry.signers.join(', ')
-        this.#report(code, entry.holder, `${describe(message)}: the signature of ${signers}`)
+        this.#report(
+          code,
+          entry.holder,
+          `${describe(message)}: the signature of ${signers} is invalid`,
+        )
       }
     }
   }

@@ -115,8 +115,8 @@ test('each rule of the form refuses a lock that breaks it', () => {
   const payers = 64 + 2 * 40 + 12
   const changes: Readonly<Record<string, (lock: Buffer) => unknown>> = {
     '1 payers': (lock) => lock.writeUInt8(1, 61),
-    'payers longer than the data': (lock) => lock.writeUInt8(3, 61),
-    'lock 2 of 2': (lock) => lock.writeUInt8(2, 62),
+    'the list of payers is longer than the data': (lock) => lock.writeUInt8(3, 61),
+    'lock index 2 is out of range for 2 payers': (lock) => lock.writeUInt8(2, 62),
     'payer 1 is not the signer': (lock) => lock.writeUInt8(1, 62),
     'reserved bytes are not zero': (lock) => lock.writeUInt8(1, 63),
     'an amount of zero': (lock) => lock.writeUInt8(0, payers + 39),
@@ -124,7 +124,7 @@ test('each rule of the form refuses a lock that breaks it', () => {
     'amounts above 2^53 - 1': (lock) => [64, payers].map((at) => lock.writeUInt8(1, at + 32)),
     'nonce of lock 0 too large': (lock) => lock.writeUInt8(1, payers - 8),
     'lock 0 has another nonce than its terms': (lock) => lock.writeUInt8(1, 47),
-    'a payer stands there twice': (lock) => lock.copyWithin(payers + 40, payers, payers + 32),
+    'a payer is listed twice': (lock) => lock.copyWithin(payers + 40, payers, payers + 32),
   }
   assert.equal(checkBatchForm(good, 1, rules).kind, 'valid')
   for (const [problem, change] of Object.entries(changes)) {

@@ -47,7 +47,9 @@ function otherEnd(shard: FixtureShard, { header: end, mark }: EpochLink): EpochL
 finds('a batch in a closed epoch', /epochEndWrong.*orders something/, (shard, network) =>
   shard.extend({ batches: [shard.batch(0, [payment(network)])] }),
 )
-finds('an end that is put off', /epochEndWrong.*is no end/, (shard) => shard.extend())
+finds('an end that is put off', /epochEndWrong.*is not marked as the epoch end/, (shard) =>
+  shard.extend(),
+)
 finds('an end before the execution', /epochEndWrong.*before height 1/, (shard) => {
   const { executed } = must(shard.tip.header, 'a block')
   shard.extend({
@@ -58,18 +60,18 @@ finds('a closing block without its mark', /epochEndWrong.*no mark before/, (shar
   const { executed } = must(shard.tip.header, 'a block')
   shard.extend({ bend: { header: (header) => ({ ...header, executed }) } })
 })
-finds('a closing block in an open epoch', /epochEndWrong.*closing of an open/, (shard) => {
+finds('a closing block in an open epoch', /epochEndWrong.*the mark closing although/, (shard) => {
   handOver(shard)
   shard.extend(marked({ kind: 'closing' }))
 })
-finds('an end of an open epoch', /epochEndWrong.*open epoch/, (shard) => {
+finds('an end of an open epoch', /epochEndWrong.*the epoch is still open/, (shard) => {
   handOver(shard)
   commitEnd(shard)
 })
-finds('an end that names another base', /epochEndWrong.*another end/, (shard) =>
+finds('an end that names another base', /epochEndWrong.*wrong previous epoch end/, (shard) =>
   shard.extend(marked({ ...endMarkOf(shard), previous: OTHER })),
 )
-finds('a filler of another end', /epochEndWrong.*no filler/, (shard) => {
+finds('a filler of another end', /epochEndWrong.*not a filler/, (shard) => {
   commitEnd(shard)
   shard.extend(marked({ kind: 'filler', end: OTHER }))
 })

@@ -102,7 +102,7 @@ test('a successor that was funded anew is found as cutWrong, also from inherited
     await run(second, { predecessors: [first] }),
     ['cutWrong'],
     /validator 3: it began with the state root/,
-    /inherited.json has 8 accounts with 8000000 and 0 cells, the cut has 9/,
+    /inherited.json has 8 accounts with a balance of 8000000 and 0 cells, but .* gives 9/,
   )
 })
 
@@ -122,7 +122,7 @@ test('an inherited.json with the wrong attempt, or an unreadable one, is a findi
   assertFound(
     await run(second, { predecessors: [first] }),
     ['attemptWrong', 'folderUnreadable'],
-    /validator 1: it inherited from attempt 2, the decided one is 1/,
+    /validator 1: it inherited from attempt 2, but the decided attempt is 1/,
     /validator 2: inherited.json is not/,
   )
 })
@@ -187,7 +187,11 @@ test("an epoch left open after a drain, or in a successor's epoch 0, is found as
   const late = new FixtureNetwork({ shards: 1 })
   step(late, 0, late.request(1, successorOf(late, { shards: 1 })))
   for (let block = 0; block < 2; block++) late.shard(0).extend()
-  assertFound(await run(late), ['epochEndWrong'], /closing height 2 and is no end/)
+  assertFound(
+    await run(late),
+    ['epochEndWrong'],
+    /closing height 2 but is not marked as the epoch end/,
+  )
   const [first, second] = decided()
   second.shard(0).inherit(inheritedBy(second.shard(0), first), 1)
   second.shard(0).extend()
@@ -241,13 +245,13 @@ test('a decision with an open shard, money in flight or a later credit is found 
   assertFound(
     await run(network),
     codes,
-    /shard 1: attempt 1 is decided, and this shard is open/,
-    /shard 0: 9 arrived after/,
+    /shard 1: attempt 1 is decided, but this shard is open/,
+    /shard 0: an amount of 9 arrived after/,
   )
   const other = decidedEarly(false)
   other.drainOther()
   other.network.shard(0).extend()
-  assertFound(await run(other.network), codes, /shard 1: 9 are under way to shard 0/)
+  assertFound(await run(other.network), codes, /shard 1: an amount of 9 is in flight to shard 0/)
 })
 
 test('an escrow that remains after the decision is found as cutUnsettled', async () => {

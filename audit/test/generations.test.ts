@@ -81,7 +81,7 @@ test('2, 3 and 1 shards are one history, with a cancelled attempt and a replaced
     [
       'supply: holds',
       'generation 1: 2 shards, 8 transactions, decided in attempt 2, supply holds',
-      'inherited by generation 2: not checked: no validator has inherited',
+      'inherited by generation 2: not checked: no validator has inherited the predecessor’s state',
       'generation 2: 1 shard, no validator has left standby',
       `inherited by generation 3: passed: 18 accounts and 1 cell ${all}`,
       'generation 3: 3 shards, 3 transactions, decided in attempt 1, supply holds',
@@ -125,7 +125,7 @@ test('a successor without blocks passes, and only its shard that has inherited i
   assert.deepEqual([report.findings, report.supply.holds], [[], true])
   assert.equal(
     linesOf(report)[2],
-    'inherited by generation 2: not checked in shard 0: no validator has inherited; 4 accounts and 0 cells in shard 1 compared with inherited.json',
+    'inherited by generation 2: not checked in shard 0: no validator has inherited the predecessor’s state; 4 accounts and 0 cells in shard 1 compared with inherited.json',
   )
   assert.match(linesOf(report)[3] ?? '', /8 validators without a block/)
   assert.equal(report.checked.folders, 8)

@@ -30,7 +30,7 @@ test('a successor that lost a final payment fails beside its predecessor, and do
   for (const { kind, reason } of [outcomeOf(report), await runServed([second])]) {
     assert.equal(
       `${kind}: ${reason}`,
-      "notChecked: the cut that generation 1 began with was not compared: the predecessor's files were not given",
+      "notChecked: the inherited state of generation 1 was not compared: the predecessor's files were not given",
     )
   }
 })
@@ -42,7 +42,11 @@ test('a successor of which one shard has inherited passes, since the others have
   second.shard(1).inherit(inheritedBy(second.shard(1), first), 1)
   assert.equal(outcomeOf(await run(second, { predecessors: [first] })).kind, 'passed')
   const { reason } = await runServed([first, second], { serving: 2 })
-  assert.equal(reason, 'shard 0 of generation 2: no validator has inherited', 'unless it serves')
+  assert.equal(
+    reason,
+    'shard 0 of generation 2: no validator has inherited the predecessor’s state',
+    'unless it serves',
+  )
 })
 
 test('a successor that commits in one shard does not pass while another cannot be copied', async () => {
@@ -55,7 +59,7 @@ test('a successor that commits in one shard does not pass while another cannot b
   const { kind, reason } = await runServed([first, second], { serving: 1, conducts })
   assert.match(
     `${kind}: ${reason}`,
-    /^notChecked: generation 2 has committed blocks, and its cut was not compared: shard 1 needs/,
+    /^notChecked: generation 2 has committed blocks, and its inherited state was not compared: shard 1 needs/,
   )
   const standby = await runServed([first, second], { serving: 1, conducts, heights: [0, 0] })
   assert.equal(standby.kind, 'passed', 'a successor without a block has no cut yet')
@@ -85,7 +89,7 @@ test('missing files of a predecessor are no finding, and the verdict says why th
   drainFor(first, second)
   start(second, first)
   step(second, 0)
-  const uncompared = 'notChecked the cut that generation 2 began with was not compared: '
+  const uncompared = 'notChecked the inherited state of generation 2 was not compared: '
   for (const [damagePredecessor, expected, folders] of [
     [removeFolders(() => true), `${uncompared}no folder of the predecessor has a state`, 4],
     [
@@ -125,7 +129,7 @@ test('a generation that is missing between two others is no finding', async () =
   })
   assert.match(
     outcomeOf(report).reason ?? '',
-    /^the cut that generation 3 .*genesis.json is missing$/,
+    /^the inherited state of generation 3 .*genesis.json is missing$/,
   )
 })
 

@@ -79,7 +79,7 @@ test('each wrong snapshot is a finding, and the replay begins with a good one', 
   const wrong = [
     [flipped(good, 68 + 39), /its state root/],
     [flipped(good, messagesAt + 95), /its outbox root/],
-    [good.subarray(0, -1), /checksum of the foot/],
+    [good.subarray(0, -1), /checksum of the footer/],
     [must(network.shard(1).snapshots[0]?.get(1), 'a snapshot'), /another shard/],
   ] as const
   for (const [validator, [bytes]] of wrong.entries()) snapshots[validator]?.set(1, bytes)

@@ -193,7 +193,7 @@ finds(
   },
 )
 
-finds('a bundle from two configurations ago', /configurationWrong.*takes a bundle/, (network) => {
+finds('a bundle from two configurations ago', /configurationWrong.*imports a bundle/, (network) => {
   const old = network.shard(1).bundle(0, network.chain.newest - 1)
   network
     .reconfigure()
@@ -215,7 +215,7 @@ finds(
   },
 )
 
-const UNPROVED = /configurationWrong.*the block carries what is no proof/
+const UNPROVED = /configurationWrong.*the block carries an invalid proof/
 
 /** The next configuration, certified by the committee of a shard. */
 function madeUpBy(network: ReconfiguredNetwork, index: number) {
@@ -243,7 +243,7 @@ finds('an epoch that goes on after a proof', /epochEndWrong/, (network) => {
 
 finds(
   'a second certified configuration of one number',
-  /fork.*so is configuration 1 by/,
+  /fork.*certified: .* and configuration 1 by/,
   (network) => {
     const header = withRandomness(must(network.chain.proofOf(1), 'a proof').header, 1)
     const certificate = new ReconfiguredNetwork()

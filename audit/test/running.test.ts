@@ -15,7 +15,7 @@ test('a running testnet passes, with the validators and heights that were checke
   assert.deepEqual(
     [0, 1].map((shard) => factOf(outcome, `shard ${shard} of generation 1`)),
     [
-      'validators 0/0, 0/1, 0/2 read, heights 1 to 8 replayed from the first state; not read: validator 0/3 (no address from here)',
+      'validators 0/0, 0/1, 0/2 read, heights 1 to 8 replayed from the first state; not read: validator 0/3 (not reachable from here)',
       'validators 1/0, 1/1, 1/2, 1/3 read, heights 7 to 7 replayed from the snapshot of epoch 2',
     ],
   )

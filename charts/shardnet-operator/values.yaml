@@ -54,7 +54,7 @@ resources:
 # Keeps one replica running while nodes are drained.
 podDisruptionBudget: true
 
-# A Service in front of /metrics.
+# Creates a Service for /metrics.
 metricsService: true
 
 serviceAccount:

@@ -106,7 +106,10 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
     await user.expect(`transaction ${idIn(poor)} ${LONG}`, /^1 .*: INSUFFICIENT in block/)
     await user.expect(`transaction ${'0'.repeat(64)} --timeout 2s`, /^1 .*: UNKNOWN; /)
     await user.expect('send --from 2/0 --to 0/200', /^2 .*--from: .* below 2.*--to: .* below 200/s)
-    await user.expect(`send --genesis ${'0'.repeat(64)}`, /^2 .*of the network \w{64}, not 0{64}/)
+    await user.expect(
+      `send --genesis ${'0'.repeat(64)}`,
+      /^2 .*belongs to the network \w{64}, not 0{64}/,
+    )
     const unequal = 'send deal --payer 0/12=1 --payer 0/12=1 --payee 1/12=3'
     await user.expect(unequal, /^2 .*--payee: expected the sum.*--payer 0\/12=1: .* once/s)
     const even = 'send deal --payer 0/12=1 --payer 1/12=1 --payee 1/12=2'

@@ -35,7 +35,8 @@ class PortableBls {
 
   #keyOf(blsKey: string): Key {
     const key = this.#keys.get(blsKey) ?? G1.Point.fromBytes(bytesOfHex(blsKey))
-    if (key.is0() || blsKey.length !== 2 * BLS_KEY_BYTES) throw new RangeError('no public key')
+    if (key.is0() || blsKey.length !== 2 * BLS_KEY_BYTES)
+      throw new RangeError('not a valid public key')
     this.#keys.set(blsKey, key)
     return key
   }

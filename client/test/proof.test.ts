@@ -193,9 +193,12 @@ test('a certificate must be a quorum of this committee on this block', () => {
   assert.equal(commitProblemOf(header, sign(header, all.slice(0, quorum)), 2, trust), null)
   assert.equal(commitProblemOf(header, sign(header, all), 2, trust), null)
   const few = sign(header, all.slice(0, quorum - 1))
-  assert.match(commitProblemOf(header, few, 2, trust)?.reason ?? '', /no quorum/)
+  assert.match(commitProblemOf(header, few, 2, trust)?.reason ?? '', /not a quorum/)
   const prepared = { ...sign(header, all), kind: 'prepare' as const }
-  assert.match(commitProblemOf(header, prepared, 2, trust)?.reason ?? '', /no commit certificate/)
+  assert.match(
+    commitProblemOf(header, prepared, 2, trust)?.reason ?? '',
+    /not a commit certificate/,
+  )
   const outside = { ...sign(header, all), signers: Uint8Array.of(0xff) }
   assert.match(commitProblemOf(header, outside, 2, trust)?.reason ?? '', /outside the committee/)
   const longer = { ...sign(header, all), signers: Uint8Array.of(0x7f, 0) }
@@ -206,5 +209,5 @@ test('a certificate must be a quorum of this committee on this block', () => {
     /another committee/,
   )
   const wrong = { ...sign(header, all), signature: new Uint8Array(96) }
-  assert.match(commitProblemOf(header, wrong, 2, trust)?.reason ?? '', /a wrong signature/)
+  assert.match(commitProblemOf(header, wrong, 2, trust)?.reason ?? '', /the signature is invalid/)
 })

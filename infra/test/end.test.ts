@@ -81,7 +81,7 @@ function allEnd(run: MockRun, at: string): void {
 describe('a stack that is forgotten', () => {
   test('has no machine without a timer of its cloud, which is there before it', () => {
     allEnd(first, END)
-    assert.match(first.said, /The machines end at 2027-01-01T04:30:00Z; until then/)
+    assert.match(first.said, /The machines expire at 2027-01-01T04:30:00Z; until then/)
     assert.match(first.said, /The rest costs about \$0\.\d\d an hour, \$\d+\.\d\d a month/)
   })
 
@@ -126,7 +126,7 @@ describe('a stack that is forgotten', () => {
   test('starts again only when the end is edited, with new pools and the same testnet', async () => {
     assert.match(
       refusalOf(await next({}, LATER), 'expires'),
-      new RegExp(`ended at ${END}.*destroy`),
+      new RegExp(`expired at ${END}.*destroy`),
     )
     const run = await next({ expires: '1h' }, LATER)
     allEnd(run, '2027-01-02T11:00:00Z')
@@ -186,11 +186,11 @@ describe('a stack that is forgotten', () => {
   })
 
   for (const [expires, expected] of [
-    ['2027-01-02', /end at 2027-01-02T00:00:00Z/],
-    ['2027-01-02T18:00Z', /end at 2027-01-02T18:00:00Z/],
-    ['2027-01-02T18:00:00+02:00', /end at 2027-01-02T16:00:00Z/],
-    ['2027-01-02 18:00:00 +0000 UTC', /end at 2027-01-02T18:00:00Z/],
-    ['90d', /end at 2027-03-31T20:30:00Z/],
+    ['2027-01-02', /expire at 2027-01-02T00:00:00Z/],
+    ['2027-01-02T18:00Z', /expire at 2027-01-02T18:00:00Z/],
+    ['2027-01-02T18:00:00+02:00', /expire at 2027-01-02T16:00:00Z/],
+    ['2027-01-02 18:00:00 +0000 UTC', /expire at 2027-01-02T18:00:00Z/],
+    ['90d', /expire at 2027-03-31T20:30:00Z/],
     ['2027-01-02T18:00', /expires: .*with its zone/],
     ['0h', /expires: hours or days/],
     ['8', /expires: hours or days/],

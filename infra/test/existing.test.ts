@@ -119,10 +119,10 @@ describe('an existing cluster', () => {
     const lines = (error ?? '').split('\n')
     for (const [index, text] of [
       'cannot read',
-      'is no kubeconfig',
+      'is not a kubeconfig',
       'ECONNREFUSED',
       'refuses these credentials',
-      'is of Kubernetes 1\\.28: 1\\.31 or newer is needed',
+      'runs Kubernetes 1\\.28: 1\\.31 or newer is needed',
       'runs kubelogin, which is not on the PATH',
     ].entries())
       assert.match(

@@ -318,7 +318,7 @@ describe('a quota', () => {
 
   test('that the stack itself uses is there for its next `up`, and not for a second stack', async () => {
     const first = await runner.run(small)
-    assert.doesNotMatch(first.said, /could not be asked/)
+    assert.doesNotMatch(first.said, /could not be read/)
     const accounts = { quotas: { CPUS: [24, 24] } } as const
     assert.equal((await runner.run(small, { accounts, state: stateAfter(first) })).error, null)
     refusalOf(await runner.run(small, { accounts }), `quotas.${GCP}.vcpus`)
@@ -330,7 +330,7 @@ describe('a quota', () => {
     })
     assert.equal(error, null)
     for (const place of [AWS, GCP, AZURE])
-      assert.ok(said.includes(`${place} could not be asked in full (Please log in.)`), place)
+      assert.ok(said.includes(`${place} could not be read in full (Please log in.)`), place)
     assert.match(said, /needs 28 of cores, 28 of standardDSv5Family/)
   })
 })

@@ -281,9 +281,7 @@ describe('nothing is made', () => {
       assert.deepEqual(asked, [])
       assert.match(
         error ?? '',
-        new RegExp(
-          `shardnet:clouds\\[${index}\\]: ${cloud} does not take our credentials: ExpiredToken`,
-        ),
+        new RegExp(`shardnet:clouds\\[${index}\\]: ${cloud} refuses the credentials: ExpiredToken`),
       )
     })
   }

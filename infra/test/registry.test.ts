@@ -181,7 +181,7 @@ describe('without a named image', () => {
         archiveFile(folder, testImage(['arm64'])),
         'is for linux/arm64, and the pools are linux/amd64',
       ],
-      [import.meta.filename, 'is no usable OCI archive .*invalid tar header'],
+      [import.meta.filename, 'is not a usable OCI archive .*invalid tar header'],
     ])
       assert.match(
         await refusal({ ...pushing, imageArchive }),
@@ -250,7 +250,7 @@ describe('a named image', () => {
 
   const wrong = { imageCredentials: { ...imageCredentials, password: 'open' } }
   const arm = 'is for linux/arm64, and the pools are linux/amd64: .*--platform linux/amd64'
-  const unasked = 'image: could not be asked for: .*add image to skipChecks'
+  const unasked = 'image: could not be looked up: .*add image to skipChecks'
   const refusals: readonly (readonly [string, object, Internet, string])[] = [
     ['does not exist', {}, {}, 'image: .* does not exist: manifest unknown'],
     ['was built on an Apple laptop', {}, { images: { [NAME]: testImage(['arm64']) } }, arm],
@@ -319,7 +319,7 @@ describe('the caller’s address', () => {
   test('that cannot be asked for is no verdict, and the way to go on is named', async () => {
     for (const internet of [{ down: SERVICES }, { address: '<html>Sign in to the Wi-Fi' }]) {
       const message = await refusal(allowing('203.0.113.0/24'), { internet })
-      assert.match(message, /could not be asked for .* To go on, add address to skipChecks/)
+      assert.match(message, /could not be looked up .* To go on, add address to skipChecks/)
       const mine = { ...threeClouds, apiAllowedCidrs: ['my-address'] }
       assert.match(await refusal(mine, { internet }), /write it in place of my-address/)
     }

@@ -218,7 +218,7 @@ describe('a resharding that does not succeed', () => {
       const first = await ups(config)
       const found = { state: stateOf(first, testnet, pending), status: READY }
       const shrunk = stack({ shards: 2 }, [{ ...aws, machines: 1 }])
-      refuses(await runner.run(shrunk, found), 'clouds[0].machines', /not seen to end/)
+      refuses(await runner.run(shrunk, found), 'clouds[0].machines', /not known to have finished/)
       const again = await runner.run(config, found)
       assert.equal(again.error, null)
       assert.notDeepEqual(testnetOf(again).metadata, testnetOf(first).metadata)

@@ -96,7 +96,7 @@ for (const profile of ['market', 'collectibles', 'jackpot', 'map'] as const) {
     )
     const { outcome, held, broken, example } = run.result()
     assert.deepEqual([outcome, held > 10, broken], ['undecided', true, 0])
-    assert.match(example ?? '', /ended expired 3 times/)
+    assert.match(example ?? '', /ended as expired 3 times/)
   })
 }
 

@@ -96,8 +96,8 @@ test('a stage does not give the lateness of the whole run as its own', () => {
       'a generator',
     ).text
   for (const stage of must(reshardedResult().resharding, 'stages').stages)
-    assert.match(textOf(stage), /^over the whole run, 1 % of the sends/)
-  assert.match(textOf(resultOf({})), /^1 % of the sends/)
+    assert.match(textOf(stage), /^over the whole run, 1 % of the transactions/)
+  assert.match(textOf(resultOf({})), /^1 % of the transactions/)
 })
 
 test('no window begins before the pause has ended in every shard', () => {
@@ -132,7 +132,10 @@ test('report and comparison name the stage of each figure', () => {
   )
   assert.match(headline, /Stage 1: 2 shards[^]*100\/s[^]*Stage 2: 4 shards[^]*200\/s[^]*4.00 s/)
   assert.doesNotMatch(headline, /Committed per second/)
-  assert.match(page, /Steady state<\/h2><p class="quiet">Of stage 2 \(4 shards × 7 validators\)/)
+  assert.match(
+    page,
+    /Steady state<\/h2><p class="quiet">This section covers stage 2 \(4 shards × 7 validators\)/,
+  )
   const plotted = JSON.parse(/id="result">([^]*?)<\/script>/.exec(page)?.[1] ?? '')
   assert.equal(plotted.windows.length, 2)
   assert.partialDeepStrictEqual(plotted.marks, [{ kind: 'pause', atMs: 12_000, untilMs: 16_000 }])
@@ -173,7 +176,7 @@ test('standstills of short stages fail a run only if together they are most of i
 
 test('a report says when its stages compare no capacity', () => {
   const result = reshardedResult()
-  assert.match(renderReport(result), /compares latency, not capacity/)
+  assert.match(renderReport(result), /compare latency, not capacity/)
   const stages = must(result.resharding, 'stages').stages.map((stage, index) => ({
     ...stage,
     offeredPerSecond: index === 0 ? 200 : stage.offeredPerSecond,

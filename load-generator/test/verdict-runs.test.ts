@@ -32,7 +32,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'as many failures as allowed': [
     { ends: [failed('FULL'), failed('FULL'), EXPIRED], criteria: { failedShareMax: 0.05 } },
     'passed',
-    /Note: Within criteria\.failedMax, 2 failed: FULL/,
+    /Note: Allowed by criteria\.failedMax: 2 failed: FULL/,
   ],
   'one more than allowed': [
     { ends: [failed('FULL'), EXPIRED], criteria: { failedShareMax: 0.03 } },
@@ -64,7 +64,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'expiry out of sight': [
     { ends: [EXPIRED], unseen: unseen(15, 25) },
     'undecided',
-    /1 expired \(they were under way while a shard was not observed/,
+    /1 expired \(they were in flight while a shard was not observed/,
   ],
   'a gateway too few until the end': [
     { ends: [{ kind: 'unobserved' }], withoutBlocks: [20, 60], unseen: unseen(20, null) },
@@ -82,8 +82,8 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'passed',
     /Meanwhile/,
   ],
-  'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stood still for 40\.0 s/],
-  'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stood still/],
+  'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stalled for 40\.0 s/],
+  'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stalled/],
   'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 40\.0 s on/],
   'a shard stands for a while, and is then out of sight': [
     { ends: [{ kind: 'unobserved' }], withoutBlocks: [30, 60], unseen: unseen(45, null) },
@@ -91,7 +91,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     /^Shard 1 was not observed from 45/,
   ],
   'a shard stands after its first block': [{ withoutBlocks: [1, 60] }, 'failed', /from 1\.00 s on/],
-  'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /still for 57\.0 s/],
+  'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /stalled for 57\.0 s/],
   'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block,/],
   'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
@@ -103,12 +103,12 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a fault that it should tolerate stops it': [
     { ...STANDS, marks: [fault(5, 45, { hitByShard: [4, 1] })] },
     'failed',
-    /stood still/,
+    /stalled/,
   ],
   'a fault that the LoadTest does not have stops it': [
     { ...STANDS, marks: [fault(5, 45, { unplanned: true })] },
     'failed',
-    /stood still/,
+    /stalled/,
   ],
   'blocks are 15 s apart': [{ blockSeconds: 15 }, 'passed', /is met\. Note: Safety/],
   'the generator is late, and no figure is asked for': [
@@ -119,7 +119,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'an interruption with transactions in flight': [
     { ends: [{ kind: 'unobserved' }], interrupted: true },
     'aborted',
-    /1 of 60 transactions is unknown: the run ended before their time was up/,
+    /1 of 60 transactions is unknown: the run ended before their timeout/,
   ],
 }
 
@@ -194,7 +194,8 @@ test('no verdict ignores what went wrong, invents it, or says anything twice', (
     const isSeenStanding =
       from < (script.unseen?.find((each) => !each.untilMs)?.fromMs ?? 1e9) / 1e3
     if (!isLoss && ended === 0 && !isSlow && !isSeenStanding) assert.notEqual(kind, 'failed')
-    if (failures.some(({ why }) => why === MET_FAULT)) assert.match(notes.join(), /met a fault/)
+    if (failures.some(({ why }) => why === MET_FAULT))
+      assert.match(notes.join(), /in flight during a fault/)
     if (counts.unobserved > 0) assert.ok(kind !== 'passed' && named('lost') !== 'met')
     if (script.deviations) assert.ok(kind === 'failed' || kind === 'invalid')
     if (script.interrupted === true) assert.notEqual(kind, 'passed')
@@ -218,5 +219,5 @@ test('a late generator is not the bottleneck of a run that a fault brought to a 
   assert.equal(resultOf(script).bottleneck.kind, 'generator')
   const { bottleneck } = resultOf({ ...script, ...STANDS })
   assert.equal(bottleneck.kind, 'unknown')
-  assert.match(bottleneck.text, /^A shard stood still/)
+  assert.match(bottleneck.text, /^A shard stalled/)
 })

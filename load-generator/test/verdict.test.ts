@@ -252,7 +252,7 @@ test('while validators end and start, nobody else is called the limit', () => {
   const text = 'demo-g1-shard-0-1 ended (no space left for the log) and is started again'
   const marked = withMarks(result, [{ kind: 'restart', atMs: 10_000, text }])
   assert.equal(marked.bottleneck.kind, 'unknown')
-  assert.match(marked.bottleneck.text, /Validators ended/)
+  assert.match(marked.bottleneck.text, /Validators exited/)
   const before = withMarks(result, [{ kind: 'restart', atMs: 1_000, text }])
   assert.deepEqual(before.bottleneck, result.bottleneck, 'outside of the window')
 })

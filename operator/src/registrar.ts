@@ -102,7 +102,7 @@ export class Registrar {
     if (context.ownerSeed === null)
       return refusedOutcome("the secret with the owner's key is lost or was replaced")
     if (!(await context.admit(request.id, request.claim.peerKey)))
-      return refusedOutcome('its disk has had other keys, and only a new disk gets new ones')
+      return refusedOutcome('its disk already had other keys, and only a new disk gets new keys')
     const { networkId, configurations } = this.#trust
     // A request never expires, and the next member may be about to show that it has lost its keys.
     const { shard } = configurations.seatOf(request.id, configurations.newest)

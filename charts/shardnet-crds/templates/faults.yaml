@@ -79,7 +79,7 @@ spec:
                 - action
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: "a Fault cannot change: make another one"
+                  message: "a Fault cannot change: create a new one"
                   reason: FieldValueForbidden
                 - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
                     has(self.selector.clusters) || has(self.selector.shards) || has(self.selector.validators) ||
@@ -120,7 +120,7 @@ spec:
                   fieldPath: .direction
                   reason: FieldValueForbidden
                 - rule: self.action == 'kill' || has(self.__for__)
-                  messageExpression: "'a length of time: ' + self.action + ' is always undone'"
+                  messageExpression: "'a duration: ' + self.action + ' is always undone'"
                   fieldPath: .for
                   reason: FieldValueRequired
               properties:
@@ -197,49 +197,49 @@ spec:
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
                 for:
                   type: string
                   description: Duration of the fault. Optional for kill, where it keeps the validator down.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time up to "24h"
+                      message: a duration up to "24h"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
                 latency:
                   type: string
                   description: Delay added to each message (action delay).
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time up to "60s"
+                      message: a duration up to "60s"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
                 jitter:
                   type: string
                   description: Maximum random extra delay per message; order is preserved (action delay).
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time up to "60s"
+                      message: a duration up to "60s"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
                 share:
                   type: string
                   description: Percentage of messages that are dropped (action loss).
                   maxLength: 8
                   x-kubernetes-validations:
                     - rule: self.matches("^(100(\\.0+)?|[1-9]?[0-9](\\.[0-9]{1,4})?)%$")
-                      message: a share from "0%" to "100%"
+                      message: a percentage from "0%" to "100%"
                     - rule: self.matches('[1-9]')
                       message: a share above zero
                 bytesPerSecond:
@@ -270,7 +270,7 @@ spec:
                   format: int64
                 state:
                   type: string
-                  description: Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit nobody.
+                  description: Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit no validator.
                   maxLength: 32
                 testnetUid:
                   type: string
@@ -379,7 +379,7 @@ spec:
                       format: int32
                     placement:
                       type: object
-                      description: Its placement, if the selector names clusters.
+                      description: Placement of that network, if the selector names clusters.
                       properties:
                         spread:
                           type: string
@@ -424,7 +424,7 @@ spec:
                         maxLength: 16
                     withdrawn:
                       type: string
-                      description: Why the fault is to end before its time.
+                      description: Why the fault is to end early.
                       maxLength: 256
                 local:
                   type: object
@@ -459,7 +459,7 @@ spec:
                             format: int32
                     targets:
                       type: array
-                      description: The first of them, as shard/validator.
+                      description: The first validators that were hit, as shard/validator.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:

@@ -93,17 +93,17 @@ spec:
               description: The load and its pass criteria.
               x-kubernetes-validations:
                 - rule: "!has(self.search) || self.generators == 1"
-                  message: "1 with search: one generator evaluates each trial before it begins the next one"
+                  message: "1 generator with search: one generator evaluates each trial before it begins the next one"
                   fieldPath: .generators
                 - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
-                  message: "1 with a scenario: its next steps depend on outcomes that one generator has seen"
+                  message: "1 generator with a scenario: its next steps depend on outcomes that one generator has seen"
                   fieldPath: .generators
                 - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
-                  message: "none with a scenario: a search measures rates and checks no invariant"
+                  message: "no search with a scenario: a search measures rates and checks no invariant"
                   fieldPath: .search
                   reason: FieldValueForbidden
                 - rule: "!has(self.search) || size(self.faults) == 0"
-                  message: "none with search: its trials have no common start to time them from"
+                  message: "no faults with search: its trials have no common start from which to time them"
                   fieldPath: .faults
                   reason: FieldValueForbidden
                 - rule: "!has(self.search) || self.workload.profile != 'trace'"
@@ -121,14 +121,14 @@ spec:
                   fieldPath: .testnet
                   reason: FieldValueRequired
                 - rule: "!has(self.chain) || size(self.faults) == 0"
-                  message: "none with chain: only validators of shardnet take faults"
+                  message: "no faults with chain: faults can be injected only into shardnet validators"
                   fieldPath: .faults
                   reason: FieldValueForbidden
                 - rule: "!has(self.chain) || self.workload.profile == 'payments'"
-                  message: "none with chain, which has its own: set chain.profile"
+                  message: "no workload profile with chain: set chain.profile instead"
                   fieldPath: .workload.profile
                 - rule: self == oldSelf
-                  message: "a LoadTest cannot change: make another one"
+                  message: "a LoadTest cannot change: create a new one"
                   reason: FieldValueForbidden
               properties:
                 testnet:
@@ -156,7 +156,7 @@ spec:
                       fieldPath: .funder
                       reason: FieldValueRequired
                     - rule: self.kind != 'evm' || has(self.spendMax)
-                      message: the most that may leave the funder, such as 10ether
+                      message: the maximum amount that the funder may spend, such as 10ether
                       fieldPath: .spendMax
                       reason: FieldValueRequired
                   properties:
@@ -173,7 +173,7 @@ spec:
                       maxLength: 64
                     finality:
                       type: string
-                      description: "EVM: the newest block that counts; latest if left out."
+                      description: "EVM: the block tag up to which blocks count as committed; latest if left out."
                       enum:
                         - latest
                         - safe
@@ -186,7 +186,7 @@ spec:
                       format: int32
                     quorum:
                       type: integer
-                      description: Endpoints that must show a block; f + 1 of 3f + 1 if left out.
+                      description: Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.
                       minimum: 1
                       maximum: 32
                       format: int32
@@ -202,43 +202,43 @@ spec:
                         - kvstore
                       x-kubernetes-validations:
                         - rule: self != 'signed'
-                          message: "another one: only the command line takes a file of signed transactions"
+                          message: "another profile: only the command line takes a file of signed transactions"
                     contract:
                       type: string
-                      description: "Profile call: the contract."
+                      description: "For profile call: the address of the contract."
                       maxLength: 42
                       x-kubernetes-validations:
                         - rule: self.matches("^0x[0-9a-fA-F]{40}$")
                           message: "an address: 0x and 40 hexadecimal digits"
                     data:
                       type: string
-                      description: "Profile call: the input, encoded."
+                      description: "For profile call: the ABI-encoded input."
                       maxLength: 65536
                       x-kubernetes-validations:
                         - rule: self.matches("^0x([0-9a-fA-F]{2})*$")
                           message: 0x and pairs of hexadecimal digits
                     gas:
                       type: integer
-                      description: "Profile call: the gas limit; the estimate of the node and a fifth if left out."
+                      description: "For profile call: the gas limit; the node’s estimate plus 20 % if left out."
                       minimum: 21000
                       maximum: 2000000000
                       format: int32
                     accounts:
                       type: integer
-                      description: Senders; as many as a block gets transactions, from 10 to 2,000, if left out.
+                      description: Number of sender accounts; if left out, the transactions per block, from 10 to 2,000.
                       minimum: 1
                       maximum: 20000
                       format: int32
                     spendMax:
                       type: string
-                      description: "EVM, required: the most that may leave the funder."
+                      description: "EVM, required: the maximum amount that the funder may spend."
                       maxLength: 64
                       x-kubernetes-validations:
                         - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
                           message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
                     feeCap:
                       type: string
-                      description: The most that a unit of gas may cost; 32 base fees and two tips if left out.
+                      description: Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.
                       maxLength: 64
                       x-kubernetes-validations:
                         - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
@@ -256,7 +256,7 @@ spec:
                             message: an HTTP URL without user or query; one with a token belongs in endpointsFrom
                     endpointsFrom:
                       type: object
-                      description: "More URLs, one on each line: those with a token."
+                      description: More URLs, one on each line. Use it for URLs that contain a token.
                       required:
                         - secretKeyRef
                       properties:
@@ -276,7 +276,7 @@ spec:
                                   message: the name of a Secret
                             key:
                               type: string
-                              description: Key in it.
+                              description: Key in the Secret.
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches("^[-._a-zA-Z0-9]+$")
@@ -303,7 +303,7 @@ spec:
                                   message: the name of a Secret
                             key:
                               type: string
-                              description: Key in it.
+                              description: Key in the Secret.
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches("^[-._a-zA-Z0-9]+$")
@@ -362,7 +362,7 @@ spec:
                           message: a percentage from 0% to 100%, such as 30%
                     accounts:
                       type: string
-                      description: How often each account takes part. uniform if left out.
+                      description: Distribution of the transactions over the accounts. uniform if left out.
                       enum:
                         - uniform
                         - zipf
@@ -394,26 +394,27 @@ spec:
                           message: a percentage from 0% to 100%, such as 30%
                     compareAndSets:
                       type: string
-                      description: Share of the writes that write only over an expected value; the others just put. 50% if left out.
+                      description: Share of the writes that are compareAndSet; the others are put. 50% if left out.
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
                     blobBytesMin:
                       type: integer
-                      description: Least payload of a transaction; every size up to the most is as likely. 0 if left out.
+                      description: Minimum payload of a transaction in bytes; sizes are uniformly distributed up to the maximum. 0 if left
+                        out.
                       minimum: 0
                       maximum: 65536
                       format: int32
                     blobBytesMax:
                       type: integer
-                      description: Most payload of a transaction; the genesis may allow less. 65536 if left out.
+                      description: Maximum payload of a transaction in bytes; the genesis may allow less. 65536 if left out.
                       minimum: 0
                       maximum: 65536
                       format: int32
                     phases:
                       type: array
-                      description: Weights of the profiles, phase after phase; after the last the first comes again.
+                      description: Weights of the profiles, phase after phase; the phases repeat after the last.
                       minItems: 1
                       maxItems: 1000
                       items:
@@ -434,7 +435,7 @@ spec:
                                 message: a duration above zero and up to 30 days, such as 30s
                           weights:
                             type: object
-                            description: How much of each profile, in proportion.
+                            description: Relative weight of each profile.
                             properties:
                               payments:
                                 type: integer
@@ -494,14 +495,14 @@ spec:
                       format: int32
                     validityHeights:
                       type: integer
-                      description: Heights of its shard during which a transaction may execute.
+                      description: Number of blocks of its shard during which a transaction may execute.
                       default: 4800
                       minimum: 20
                       maximum: 36000
                       format: int32
                     seed:
                       type: integer
-                      description: The same seed draws the same transactions.
+                      description: Seed of the workload. The same seed gives the same transactions.
                       default: 1
                       minimum: 0
                       format: int64
@@ -518,7 +519,7 @@ spec:
                   properties:
                     mode:
                       type: string
-                      description: "Open: the schedule goes on whatever the testnet does."
+                      description: "Open loop: transactions are sent on schedule, whatever the testnet does."
                       default: open
                       enum:
                         - open
@@ -542,10 +543,10 @@ spec:
                           - for
                         x-kubernetes-validations:
                           - rule: "!has(self.steps) || has(self.to)"
-                            message: only with `to`, the rate that they lead to
+                            message: steps only with `to`, the rate that they lead to
                             fieldPath: .steps
                           - rule: "!has(self.burst) || !has(self.to)"
-                            message: not together with `to`
+                            message: no burst together with `to`
                             fieldPath: .burst
                         properties:
                           rate:
@@ -572,7 +573,7 @@ spec:
                             format: int32
                           steps:
                             type: integer
-                            description: "With `to`: as many equal steps in place of the slope."
+                            description: "With `to`: the number of equal steps that replace the linear ramp."
                             minimum: 2
                             maximum: 1000
                             format: int32
@@ -597,7 +598,7 @@ spec:
                                 format: int32
                               every:
                                 type: string
-                                description: From the start of one burst to the start of the next.
+                                description: Time from the start of one burst to the start of the next.
                                 minLength: 1
                                 maxLength: 32
                                 x-kubernetes-validations:
@@ -623,12 +624,12 @@ spec:
                   properties:
                     committedPerSecondMin:
                       type: integer
-                      description: Least committed transactions per second in the window.
+                      description: Minimum committed transactions per second in the measured window.
                       minimum: 1
                       format: int64
                     p99Max:
                       type: string
-                      description: Most latency of 99 % of the committed transactions.
+                      description: Maximum 99th percentile of the latency of committed transactions.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -638,14 +639,14 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     lostMax:
                       type: integer
-                      description: Most transactions that get no outcome in time.
+                      description: Maximum number of transactions that get no outcome before their timeout.
                       default: 0
                       minimum: 0
                       format: int64
                     failedMax:
                       type: string
-                      description: Most transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0%
-                        if left out.
+                      description: Maximum share of transactions that fail, are refused or expire although neither the workload nor a fault
+                        plans it; 0% if left out.
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
@@ -686,7 +687,7 @@ spec:
                       format: int32
                     trial:
                       type: string
-                      description: How long each trial lasts; 8s at least. With slow blocks it lasts twenty of them.
+                      description: How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.
                       default: 15s
                       minLength: 1
                       maxLength: 32
@@ -699,7 +700,7 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     p50Max:
                       type: string
-                      description: Most latency of half of the transactions of a trial.
+                      description: Maximum median latency of a trial.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -709,7 +710,7 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     p99Max:
                       type: string
-                      description: Most latency of 99 % of the transactions of a trial; 2s where neither limit is given.
+                      description: Maximum 99th percentile of the latency of a trial; 2s if neither limit is given.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -719,7 +720,7 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     overload:
                       type: boolean
-                      description: Whether ten times the rate that was found is offered in the end.
+                      description: Whether the search ends with an overload of ten times the rate that it found.
                       default: true
                 generators:
                   type: integer
@@ -784,7 +785,7 @@ spec:
                         fieldPath: .direction
                         reason: FieldValueForbidden
                       - rule: self.action == 'kill' || has(self.__for__)
-                        messageExpression: "'a length of time: ' + self.action + ' is always undone'"
+                        messageExpression: "'a duration: ' + self.action + ' is always undone'"
                         fieldPath: .for
                         reason: FieldValueRequired
                     properties:
@@ -854,49 +855,49 @@ spec:
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                            message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                           - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time above zero
+                            message: a duration above zero
                       for:
                         type: string
                         description: Duration of the fault. Optional for kill, where it keeps the validator down.
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                            message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                           - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time up to "24h"
+                            message: a duration up to "24h"
                           - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time above zero
+                            message: a duration above zero
                       latency:
                         type: string
                         description: Delay added to each message (action delay).
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                            message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                           - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time up to "60s"
+                            message: a duration up to "60s"
                           - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time above zero
+                            message: a duration above zero
                       jitter:
                         type: string
                         description: Maximum random extra delay per message; order is preserved (action delay).
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                            message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                           - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time up to "60s"
+                            message: a duration up to "60s"
                           - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                            message: a length of time above zero
+                            message: a duration above zero
                       share:
                         type: string
                         description: Percentage of messages that are dropped (action loss).
                         maxLength: 8
                         x-kubernetes-validations:
                           - rule: self.matches("^(100(\\.0+)?|[1-9]?[0-9](\\.[0-9]{1,4})?)%$")
-                            message: a share from "0%" to "100%"
+                            message: a percentage from "0%" to "100%"
                           - rule: self.matches('[1-9]')
                             message: a share above zero
                       bytesPerSecond:
@@ -952,7 +953,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: Most resources that each pod may use.
+                      description: Maximum resources that each pod may use.
                       properties:
                         cpu:
                           description: CPU in cores, such as "500m".
@@ -1948,21 +1949,21 @@ spec:
                   properties:
                     observer:
                       type: string
-                      description: Identifies the operator process that looked last.
+                      description: Identifies the operator process that made the last observation.
                       maxLength: 64
                     since:
                       type: string
-                      description: The first look.
+                      description: Time of the first observation.
                       format: date-time
                       maxLength: 40
                     seenUntil:
                       type: string
-                      description: The last look.
+                      description: Time of the last observation.
                       format: date-time
                       maxLength: 40
                     podsSeenAt:
                       type: string
-                      description: The last look at the validators’ pods.
+                      description: When the validators’ pods were last listed.
                       format: date-time
                       maxLength: 40
                     revision:
@@ -1978,7 +1979,7 @@ spec:
                       format: int32
                     generationSince:
                       type: string
-                      description: The first look at that network.
+                      description: When that network was first observed.
                       format: date-time
                       maxLength: 40
                     spec:
@@ -2002,7 +2003,7 @@ spec:
                             maxLength: 1024
                     facts:
                       type: array
-                      description: What ran where.
+                      description: Facts about what ran in which cluster.
                       maxItems: 128
                       x-kubernetes-list-type: atomic
                       items:
@@ -2014,15 +2015,15 @@ spec:
                         properties:
                           name:
                             type: string
-                            description: What it is about.
+                            description: Name of the fact.
                             maxLength: 64
                           value:
                             type: string
-                            description: What was seen.
+                            description: The observed value.
                             maxLength: 1024
                           since:
                             type: string
-                            description: When it was seen first.
+                            description: When the value was first observed.
                             format: date-time
                             maxLength: 40
                     clusters:
@@ -2068,7 +2069,7 @@ spec:
                         properties:
                           kind:
                             type: string
-                            description: Ordered is a Restart or NotReady that a Fault caused; Unseen is a time that the operator missed.
+                            description: Ordered is a Restart or NotReady that a Fault caused; Unseen is a period that the operator did not observe.
                             enum:
                               - Deviation
                               - Change
@@ -2079,16 +2080,16 @@ spec:
                               - Unseen
                           subject:
                             type: string
-                            description: The validator, field, Fault or cluster that it is about.
+                            description: The validator, field, Fault or cluster that the event is about.
                             maxLength: 128
                           from:
                             type: string
-                            description: When it began.
+                            description: When the event began.
                             format: date-time
                             maxLength: 40
                           until:
                             type: string
-                            description: When it ended; absent while it lasts.
+                            description: When the event ended; absent while it lasts.
                             format: date-time
                             maxLength: 40
                           text:
@@ -2097,7 +2098,7 @@ spec:
                             maxLength: 512
                     fullSince:
                       type: string
-                      description: From when on events were left out, for lack of room.
+                      description: The time from which events were dropped, because the list was full.
                       format: date-time
                       maxLength: 40
                 conditions:

@@ -99,7 +99,7 @@ spec:
                 - network
               x-kubernetes-validations:
                 - rule: self.ordinals.start + self.ordinals.count <= self.network.validatorsPerShard
-                  message: ordinals end at network.validatorsPerShard
+                  message: ordinals.start + ordinals.count may be network.validatorsPerShard at most
                   fieldPath: .ordinals
                 - rule: self.shard < self.network.shards
                   message: below network.shards
@@ -207,35 +207,35 @@ spec:
                           format: int32
                         blockIntervalMs:
                           type: integer
-                          description: Least pause between proposals; validators lengthen it by what blocks cost them.
+                          description: Minimum time between proposals; validators lengthen it according to the cost of their blocks.
                           default: 10
                           minimum: 0
                           maximum: 60000
                           format: int32
                         batchBytesMax:
                           type: integer
-                          description: A batch of transactions leaves at the latest at this size.
+                          description: A batch of transactions is sent when it reaches this size, at the latest.
                           default: 524288
                           minimum: 1024
                           maximum: 1048576
                           format: int32
                         batchAgeMs:
                           type: integer
-                          description: A batch leaves at the latest at this age.
+                          description: A batch is sent when it reaches this age, at the latest.
                           default: 50
                           minimum: 1
                           maximum: 10000
                           format: int32
                         payloadBytesMax:
                           type: integer
-                          description: Longest payload of one transaction.
+                          description: Maximum payload of one transaction in bytes.
                           default: 65536
                           minimum: 0
                           maximum: 65536
                           format: int32
                         outboxWindow:
                           type: integer
-                          description: Most unacknowledged messages from one shard to another.
+                          description: Maximum number of unacknowledged messages from one shard to another.
                           default: 16384
                           minimum: 16
                           maximum: 1048576
@@ -263,7 +263,7 @@ spec:
                           format: int64
                         reconfigureEveryMs:
                           type: integer
-                          description: Block time between two draws of validators that change their shard; 0 is never.
+                          description: Block time between two reconfigurations, which move validators between shards; 0 is never.
                           default: 0
                           minimum: 0
                           maximum: 4294967295
@@ -439,7 +439,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: Most resources that each pod may use.
+                      description: Maximum resources that each pod may use.
                       properties:
                         cpu:
                           description: CPU in cores, such as "500m".
@@ -1353,7 +1353,7 @@ spec:
                     retention: Delete
                   properties:
                     size:
-                      description: Volume size of each validator. One that is short of space refuses transactions.
+                      description: Volume size of each validator. A validator that is short of space refuses transactions.
                       default: 10Gi
                       maxLength: 20
                       x-kubernetes-int-or-string: true
@@ -1464,7 +1464,7 @@ spec:
                     maxLength: 63
                 standby:
                   type: object
-                  description: Of a successor whose validators have not all been ready yet.
+                  description: Standby state of a successor whose validators have not all been ready yet.
                   required:
                     - validators
                   properties:
@@ -1475,11 +1475,11 @@ spec:
                       format: int64
                     waitsFor:
                       type: string
-                      description: What one of the others waits for.
+                      description: What one of the validators that do not stand by yet is waiting for.
                       maxLength: 256
                     isInheriting:
                       type: boolean
-                      description: Whether they have seen the decision.
+                      description: Whether the validators have seen the decision.
                 drain:
                   type: object
                   description: The shard’s drain, proved by a commit certificate.
@@ -1515,7 +1515,7 @@ spec:
                       format: int32
                     waitsFor:
                       type: array
-                      description: The first shards that it waits for, or last waited for, by one validator’s word.
+                      description: The first shards that the drain waits for, or last waited for, as one validator reports them.
                       maxItems: 8
                       x-kubernetes-list-type: atomic
                       items:
@@ -1525,7 +1525,7 @@ spec:
                         format: int32
                     stoppedAtMs:
                       type: integer
-                      description: "Once decided: time of the block that stopped it, in milliseconds since 1970."
+                      description: "Once decided: time of the block that stopped the shard, in milliseconds since 1970."
                       minimum: 0
                       format: int64
                 drainSeen:

@@ -177,7 +177,7 @@ spec:
                   message: "direct with genesis.keys Distributed: routing tables do not follow drawn seats"
                   fieldPath: .protocol.routing
                 - rule: self.genesis.keys == 'Dealer' || size(self.placement.clusters) == 0
-                  message: "none with genesis.keys Distributed: the operator holds the ceremony in its own cluster"
+                  message: "no clusters with genesis.keys Distributed: the operator holds the ceremony in its own cluster"
                   fieldPath: .placement.clusters
                 - rule: self.genesis.keys == 'Dealer' || self.shards * self.validatorsPerShard <= 2048
                   message: shards x validatorsPerShard may be 2048 at most with genesis.keys Distributed
@@ -250,35 +250,35 @@ spec:
                       format: int32
                     blockIntervalMs:
                       type: integer
-                      description: Least pause between proposals; validators lengthen it by what blocks cost them.
+                      description: Minimum time between proposals; validators lengthen it according to the cost of their blocks.
                       default: 10
                       minimum: 0
                       maximum: 60000
                       format: int32
                     batchBytesMax:
                       type: integer
-                      description: A batch of transactions leaves at the latest at this size.
+                      description: A batch of transactions is sent when it reaches this size, at the latest.
                       default: 524288
                       minimum: 1024
                       maximum: 1048576
                       format: int32
                     batchAgeMs:
                       type: integer
-                      description: A batch leaves at the latest at this age.
+                      description: A batch is sent when it reaches this age, at the latest.
                       default: 50
                       minimum: 1
                       maximum: 10000
                       format: int32
                     payloadBytesMax:
                       type: integer
-                      description: Longest payload of one transaction.
+                      description: Maximum payload of one transaction in bytes.
                       default: 65536
                       minimum: 0
                       maximum: 65536
                       format: int32
                     outboxWindow:
                       type: integer
-                      description: Most unacknowledged messages from one shard to another.
+                      description: Maximum number of unacknowledged messages from one shard to another.
                       default: 16384
                       minimum: 16
                       maximum: 1048576
@@ -320,13 +320,13 @@ spec:
                       properties:
                         every:
                           type: string
-                          description: Time from one draw to the next, from 1s to 24h; also without load.
+                          description: Time between two reconfigurations, from 1s to 24h; they also happen without load.
                           maxLength: 32
                           x-kubernetes-validations:
                             - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                              message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                              message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                             - rule: (duration(self) >= duration('1s') && duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                              message: a length of time from 1s to 24h
+                              message: a duration from 1s to 24h
                 genesis:
                   type: object
                   description: State at height 0; it cannot change later.
@@ -345,7 +345,7 @@ spec:
                         - rule: self.matches("^[\\x20-\\x7e]+$")
                           message: text of 1 to 64 printable ASCII characters
                         - rule: self == oldSelf
-                          message: "the genesis of a testnet that exists cannot change: delete it, or make one of another name"
+                          message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
                           reason: FieldValueForbidden
                     accountsPerShard:
                       type: integer
@@ -356,7 +356,7 @@ spec:
                       format: int32
                       x-kubernetes-validations:
                         - rule: self == oldSelf
-                          message: "the genesis of a testnet that exists cannot change: delete it, or make one of another name"
+                          message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
                           reason: FieldValueForbidden
                     balance:
                       type: string
@@ -367,7 +367,7 @@ spec:
                         - rule: self.matches("^[1-9][0-9]*$")
                           message: a positive whole number as text, such as "1000000"
                         - rule: self == oldSelf
-                          message: "the genesis of a testnet that exists cannot change: delete it, or make one of another name"
+                          message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
                           reason: FieldValueForbidden
                     keys:
                       type: string
@@ -379,7 +379,7 @@ spec:
                         - Distributed
                       x-kubernetes-validations:
                         - rule: self == oldSelf
-                          message: "the genesis of a testnet that exists cannot change: delete it, or make one of another name"
+                          message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
                           reason: FieldValueForbidden
                 placement:
                   type: object
@@ -483,7 +483,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: Most resources that each pod may use.
+                      description: Maximum resources that each pod may use.
                       properties:
                         cpu:
                           description: CPU in cores, such as "500m".
@@ -1408,12 +1408,12 @@ spec:
                     retention: Delete
                   x-kubernetes-validations:
                     - rule: "(has(self.className) ? self.className : '') == (has(oldSelf.className) ? oldSelf.className : '')"
-                      message: "disks do not move to another class: make a testnet of another name"
+                      message: "the storage class cannot change: create a testnet with another name"
                       fieldPath: .className
                       reason: FieldValueForbidden
                   properties:
                     size:
-                      description: Volume size of each validator. One that is short of space refuses transactions.
+                      description: Volume size of each validator. A validator that is short of space refuses transactions.
                       default: 10Gi
                       maxLength: 20
                       x-kubernetes-int-or-string: true
@@ -1421,7 +1421,7 @@ spec:
                         - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: a quantity such as "500m", "512Mi" or "10Gi"
                         - rule: (quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0) || !isQuantity(string(self))
-                          message: "at least what it was: disks grow, and never shrink"
+                          message: "at least the current size: disks can grow, but not shrink"
                           reason: FieldValueForbidden
                     className:
                       type: string
@@ -1447,9 +1447,9 @@ spec:
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
                 idleAfter:
                   type: string
                   description: Time without a committed transaction after which the network and its ledger are removed. A resharding
@@ -1457,9 +1457,9 @@ spec:
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a length of time above zero
+                      message: a duration above zero
             status:
               type: object
               description: Observed state, written only by the operator.
@@ -1480,7 +1480,7 @@ spec:
                   maxLength: 1024
                 observedTime:
                   type: string
-                  description: Oldest observedTime of the serving Shards. If it is minutes old, an operator is away and this status is
+                  description: Oldest observedTime of the serving Shards. If it is minutes old, an operator is down and this status is
                     stale.
                   format: date-time
                   maxLength: 40
@@ -1578,7 +1578,7 @@ spec:
                   properties:
                     phase:
                       type: string
-                      description: In Standby the predecessor serves. From Starting on there is no way back.
+                      description: In Standby the predecessor serves. From Starting on the resharding cannot be cancelled.
                       enum:
                         - Standby
                         - Draining
@@ -1672,7 +1672,7 @@ spec:
                           format: int32
                     pause:
                       type: string
-                      description: From the block that stopped shard 0 until every new shard took transactions.
+                      description: Time from the block that stopped shard 0 until every new shard took transactions.
                       maxLength: 24
                     accounts:
                       type: integer
@@ -1699,13 +1699,13 @@ spec:
                   properties:
                     generation:
                       type: integer
-                      description: The generation that began with the cut.
+                      description: The generation whose inherited state is checked.
                       minimum: 1
                       maximum: 2147483647
                       format: int32
                     result:
                       type: string
-                      description: The predecessor is removed when it is Passed.
+                      description: Result of the check. The predecessor is removed when it is Passed.
                       enum:
                         - Pending
                         - Passed

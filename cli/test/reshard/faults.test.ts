@@ -91,5 +91,8 @@ test('a resharding keeps the ledger despite a lost root secret, a frozen shard a
   await copyDisks(testnet)
   await testnet.expect('check evidence', /^0 .*inherited by generation 3: passed/s)
   rmSync(join(testnet.place.home, 'evidence', 'genesis-1.json'))
-  await testnet.expect('check evidence', /^3 Safety not checked: the cut that generation 3 began/)
+  await testnet.expect(
+    'check evidence',
+    /^3 Safety not checked: the inherited state of generation 3/,
+  )
 })

@@ -41,12 +41,12 @@ const SEED_CHARACTERS_MAX = 256
 export const GenesisDocument = z
   .strictObject({
     format: z.literal(4).describe('Version of this document.'),
-    instance: hexText(INSTANCE_BYTES).describe('Tells two runs of one seed apart.'),
+    instance: hexText(INSTANCE_BYTES).describe('Distinguishes two networks with the same seed.'),
     seed: z
       .string()
       .min(1)
       .max(SEED_CHARACTERS_MAX)
-      .describe('Public: accounts and workload come from it.'),
+      .describe('Public seed from which the accounts and the workload are derived.'),
     ownerKey: hexText(PEER_KEY_BYTES).describe(
       'The ed25519 key that may ask for a resharding and register keys.',
     ),
@@ -61,7 +61,7 @@ export const GenesisDocument = z
       .max(SHARDS_MAX)
       .optional()
       .describe(
-        "Of a network that begins with a copy of the predecessor's ledger: by its shards, the hash of the block of each snapshot.",
+        "For a network that begins with a copy of the predecessor's ledger: the block hash of the snapshot of each predecessor shard.",
       ),
     shards: z.int().min(1).max(SHARDS_MAX),
     validatorsPerShard: z.int().min(VALIDATORS_PER_SHARD_MIN).max(VALIDATORS_PER_SHARD_MAX),
@@ -71,24 +71,28 @@ export const GenesisDocument = z
         .int()
         .min(1)
         .max(SHARDS_MAX)
-        .describe('Of the first generation, which funded them.'),
+        .describe('Number of shards of the first generation, which funded the accounts.'),
       perShard: z.int().min(1).max(1_000_000),
       balance: z
         .string()
         .regex(/^(0|[1-9][0-9]{0,15})$/, 'a whole number in decimal digits, below 2^53')
-        .describe('Of each account, before the first block.'),
-      tableHash: hexText(32).describe('Of the table of accounts, which is a file of its own.'),
+        .describe('Balance of each account before the first block.'),
+      tableHash: hexText(32).describe('Hash of the table of accounts, which is a separate file.'),
     }),
     committees: z
       .array(GenesisCommittee)
       .describe('The keys by validator id, which without `ceremony` is the first seat.'),
     ceremony: z
       .strictObject({
-        randomness: hexText(32).describe('The first seats follow from it.'),
-        proof: CeremonyProof.describe('That the root group drew it; no part of the network id.'),
+        randomness: hexText(32).describe('The randomness from which the first seats are drawn.'),
+        proof: CeremonyProof.describe(
+          'Proof that the root group drew the randomness; not part of the network id.',
+        ),
       })
       .optional()
-      .describe('Of a network whose validators made their own keys; absent with a dealer.'),
+      .describe(
+        'The ceremony of a network whose validators made their own keys; absent with a dealer.',
+      ),
   })
   .readonly()
 /** A parsed `genesis.json`: layout, protocol parameters, accounts and committees of a testnet. */

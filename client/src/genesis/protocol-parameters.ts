@@ -19,28 +19,31 @@ export const ProtocolParameters = z
       ),
     blockIntervalMs: milliseconds(0, 60_000)
       .default(10)
-      .describe('Least pause between proposals; validators lengthen it by what blocks cost them.'),
+      .describe(
+        'Minimum time between proposals; validators lengthen it according to the cost of their ' +
+          'blocks.',
+      ),
     batchBytesMax: z
       .int()
       .min(1_024)
       .max(BATCH_BYTES_MAX)
       .default(524_288)
-      .describe('A batch of transactions leaves at the latest at this size.'),
+      .describe('A batch of transactions is sent when it reaches this size, at the latest.'),
     batchAgeMs: milliseconds(1, 10_000)
       .default(50)
-      .describe('A batch leaves at the latest at this age.'),
+      .describe('A batch is sent when it reaches this age, at the latest.'),
     payloadBytesMax: z
       .int()
       .min(0)
       .max(PAYLOAD_BYTES_MAX)
       .default(65_536)
-      .describe('Longest payload of one transaction.'),
+      .describe('Maximum payload of one transaction in bytes.'),
     outboxWindow: z
       .int()
       .min(PAYEES_MAX)
       .max(1_048_576)
       .default(16_384)
-      .describe('Most unacknowledged messages from one shard to another.'),
+      .describe('Maximum number of unacknowledged messages from one shard to another.'),
     networkDelayMs: milliseconds(1, 60_000)
       .default(100)
       .describe('Assumed longest delay of a message while the network is healthy.'),
@@ -60,7 +63,10 @@ export const ProtocolParameters = z
       .describe('An epoch closes earlier when its blocks have ordered this many bytes.'),
     reconfigureEveryMs: milliseconds(0, 2 ** 32 - 1)
       .default(0)
-      .describe('Block time between two draws of validators that change their shard; 0 is never.'),
+      .describe(
+        'Block time between two reconfigurations, which move validators between shards; 0 is ' +
+          'never.',
+      ),
     // No default: the files of a genesis that does not set it stay as they are.
     routing: z
       .enum(['direct', 'xor'], { error: 'one of "direct", "xor"' })

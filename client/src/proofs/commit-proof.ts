@@ -56,15 +56,27 @@ export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'
 }
 
 const PROBLEMS = {
-  wrongShard: invalid('wrongCommittee', 'a block of another shard'),
-  unknownCommittee: invalid('wrongCommittee', 'a block of a shard that the network does not have'),
-  unknownConfiguration: invalid('wrongCommittee', 'a block of a configuration that is not proved'),
-  notNext: invalid('wrongCommittee', 'no block of shard 0 that names the next configuration'),
-  wrongContext: invalid('wrongCommittee', 'a block of another committee'),
-  wrongCertificate: invalid('badCertificate', 'no commit certificate of this block'),
-  wrongSigners: invalid('badCertificate', 'signers outside the committee'),
-  noQuorum: invalid('badCertificate', 'the signers are no quorum'),
-  badSignature: invalid('badCertificate', 'a wrong signature'),
+  wrongShard: invalid('wrongCommittee', 'the block belongs to another shard'),
+  unknownCommittee: invalid(
+    'wrongCommittee',
+    'the block belongs to a shard that the network does not have',
+  ),
+  unknownConfiguration: invalid(
+    'wrongCommittee',
+    'the block belongs to a configuration that is not proved',
+  ),
+  notNext: invalid(
+    'wrongCommittee',
+    'the block is not a block of shard 0 that names the next configuration',
+  ),
+  wrongContext: invalid('wrongCommittee', 'the block belongs to another committee'),
+  wrongCertificate: invalid(
+    'badCertificate',
+    'the certificate is not a commit certificate of this block',
+  ),
+  wrongSigners: invalid('badCertificate', 'some signers are outside the committee'),
+  noQuorum: invalid('badCertificate', 'the signers are not a quorum'),
+  badSignature: invalid('badCertificate', 'the signature is invalid'),
 }
 
 /**

@@ -82,7 +82,7 @@ export function verifyTransactionProof(
   if (!verifyReceipt(receipt, batchDigestOf(batchHeader), header.executed.roots.result))
     return invalid('wrongRoot', "the batch's results are not under the result root")
   if (hashOfBytes(sha256(batchBody)) !== batchHeader.bodyHash)
-    return invalid('wrongRoot', 'a body of another batch')
+    return invalid('wrongRoot', 'the body belongs to another batch')
   const found = findIn(batchBody, id, trust.networkId)
   const result = receipt.results[found?.place ?? -1]
   if (found === null || result === undefined)
@@ -131,7 +131,7 @@ function readReceipt(reader: ByteReader): Receipt {
   const digest = reader.hash()
   const results = reader.sized(BATCH_BYTES_MAX)
   const reads = reader.sized(BATCH_BYTES_MAX)
-  if (!areReadsOf(results, reads)) throw new FormatError('reads that are not those of the batch')
+  if (!areReadsOf(results, reads)) throw new FormatError('the reads do not belong to the batch')
   return {
     digest,
     results,

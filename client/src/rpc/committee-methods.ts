@@ -39,14 +39,14 @@ export const committeeMethods = {
     result: z.lazy(() =>
       z.object({
         networkId: hash,
-        shard: whole.describe("of this validator's id"),
+        shard: whole.describe("the shard in this validator's id"),
         validator: whole,
         addresses: z
           .array(address.nullable())
           .max(VALIDATORS_PER_SHARD_MAX)
           .readonly()
           .describe(
-            'of the validators whose ids have the shard that was asked for; null where none is known',
+            'addresses of the validators whose ids have the requested shard; null where none is known',
           ),
         entryPoints: listOf(address)
           .refine(({ length }) => length <= ENTRY_POINTS_MAX)

@@ -23,11 +23,14 @@ export const configurationMethods = {
       ofPredecessor: z
         .boolean()
         .optional()
-        .describe('those that prove `succession` of `shardnet_getEndpoints`'),
+        .describe(
+          "return the predecessor's configurations, which prove `succession` of " +
+            '`shardnet_getEndpoints`',
+        ),
     }),
     result: z.lazy(() =>
       z.object({
-        newest: whole.describe('the highest one that this validator has'),
+        newest: whole.describe('the highest configuration that this validator has'),
         configurations: z
           .array(
             z.object({
@@ -56,7 +59,9 @@ export function configurationStatus() {
     id: z
       .object({ shard: whole, validator: whole })
       .describe('its validator id: its place in the genesis, which names its pod and its folder'),
-    configuration: whole.describe('under which it has its seat; 0 is the genesis'),
+    configuration: whole.describe(
+      'the configuration under which it has its seat; 0 is the genesis',
+    ),
     reconfiguration: z
       .object({
         newest: whole.describe('the highest configuration whose proof it has'),

@@ -25,7 +25,7 @@ export const dealMethods = {
       z
         .object({
           decision: z.enum(DECISION_NAMES),
-          height: whole.describe('of the block that decided'),
+          height: whole.describe('height of the block that decided the deal'),
         })
         .nullable()
         .describe('null when it was not decided from `fromHeight` on'),

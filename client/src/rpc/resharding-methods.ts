@@ -15,8 +15,10 @@ export function drainFields() {
     attempt: whole,
     round: z.enum(DRAIN_ROUND_NAMES),
     successor: hash,
-    escrows: whole.describe('still to be timed out'),
-    overfullShard: whole.nullable().describe('of the successor, if that ended the attempt'),
+    escrows: whole.describe('number of escrows that have yet to time out'),
+    overfullShard: whole
+      .nullable()
+      .describe("the successor's shard whose lack of room ended the attempt, if any"),
   })
 }
 
@@ -57,7 +59,9 @@ export const reshardingMethods = {
 /** Schemas of the fields of `shardnet_status` about a resharding, which come without a proof. */
 export function reshardingStatus() {
   return {
-    accounts: whole.nullable().describe('in the executed state; null without a state'),
+    accounts: whole
+      .nullable()
+      .describe('number of accounts in the executed state; null without a state'),
     drain: drainFields()
       .extend({ waitsFor: listOf(whole).describe('shards that the next round waits for') })
       .nullable()
@@ -69,10 +73,14 @@ export function reshardingStatus() {
       })
       .nullable()
       .describe(
-        "of a successor's validator that has no state yet, and so no block: its heights are 0; else null",
+        "the standby state of a successor's validator that has no state yet, and so no block: its heights are 0; else null",
       ),
     inherited: z
-      .object({ accounts: rows, cells: rows, balance: amount.describe('of all these accounts') })
+      .object({
+        accounts: rows,
+        cells: rows,
+        balance: amount.describe('total balance of these accounts'),
+      })
       .nullable()
       .describe('what this validator took from the predecessor; else null'),
   }

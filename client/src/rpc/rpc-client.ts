@@ -186,7 +186,7 @@ export function resultOf<M extends RpcMethod>(
   }
   const parsed = rpcMethods[method].result.safeParse(response?.result)
   if (parsed.success) return parsed.data
-  const message = `${source}: ${method} answered something else`
+  const message = `${source}: the answer to ${method} has an unexpected format`
   throw new RpcCallError(message, { kind: 'badAnswer' }, { cause: parsed.error })
 }
 

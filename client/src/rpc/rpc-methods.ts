@@ -67,7 +67,7 @@ const methods = {
     result: z.lazy(() =>
       z.object({
         ...testnet(),
-        shard: whole.describe('of its seat'),
+        shard: whole.describe('the shard of its seat'),
         validator: whole.describe('the index of its seat'),
         ...configurationStatus(),
         softwareVersion: z.string(),
@@ -147,7 +147,7 @@ const methods = {
     result: z.lazy(() =>
       z
         .object({
-          height: whole.describe('of the executed state'),
+          height: whole.describe('height of the executed state'),
           balance: amount,
           nonceBase: whole.describe('the lowest nonce that is not used'),
           nonceBitmap: bits.describe('bit i: nonceBase + i is used'),
@@ -167,7 +167,7 @@ const methods = {
     result: z.lazy(() =>
       z
         .object({
-          height: whole.describe('of the executed state'),
+          height: whole.describe('height of the executed state'),
           value: hex.transform(bytesOfHex).describe('empty when there is no such cell'),
           proof: hex.nullable().describe('a [cell proof](wire-format.md#state), if asked for'),
         })
@@ -234,7 +234,7 @@ const methods = {
           context: hash,
           shard: whole,
           epoch: whole,
-          configuration: whole.describe('of its signers'),
+          configuration: whole.describe('the configuration of its signers'),
           view: whole,
           height: whole,
           parentHash: hash,
@@ -247,7 +247,7 @@ const methods = {
             outbox: hash,
             result: hash,
             drain: drainFields()
-              .extend({ shards: whole.describe('of the successor') })
+              .extend({ shards: whole.describe("the successor's number of shards") })
               .nullable()
               .describe('after that height; null before the first attempt'),
             next: z
@@ -272,16 +272,16 @@ const methods = {
           mark: z
             .object({
               kind: z.enum(['closing', 'end']),
-              previous: hash.optional().describe('of an end'),
-              committee: hash.optional().describe('of an end'),
+              previous: hash.optional().describe('only for an epoch end'),
+              committee: hash.optional().describe('only for an epoch end'),
             })
             .nullable()
-            .describe('of the last blocks of an epoch, which change nothing'),
+            .describe('marks the last blocks of an epoch, which change nothing'),
           proposerSignature: hex,
           parentCertificate: certificate().nullable(),
           certificate: certificate()
             .nullable()
-            .describe("its own; null when only a descendant's is here"),
+            .describe("the block's own commit certificate; null when only a descendant's is here"),
         })
         .nullable()
         .describe('null when it is not committed here yet'),
@@ -317,7 +317,7 @@ export const subscriptionMethods = {
         z.object({
           height: whole,
           blockHash: hash,
-          digest: hash.describe('of the event'),
+          digest: hash.describe('digest of the event'),
           event: hex.describe('a [commit event](wire-format.md#commit-event)'),
         }),
       ),
@@ -327,7 +327,7 @@ export const subscriptionMethods = {
   shardnet_unsubscribe: {
     text: 'Ends a subscription of this WebSocket.',
     params: z.strictObject({ subscription: z.string().max(32) }),
-    result: z.lazy(() => z.boolean().describe('whether there was one')),
+    result: z.lazy(() => z.boolean().describe('whether the subscription existed')),
   },
 } as const satisfies Readonly<Record<string, MethodDefinition<z.ZodObject, z.ZodLazy>>>
 

@@ -153,10 +153,10 @@ function otherNetwork(
   expected: string,
 ): ClientError {
   const hint =
-    succession === null ? '' : '; it says that it comes of a resharding, which changes the id'
+    succession === null ? '' : '; it says that it results from a resharding, which changes the id'
   return new ClientError(
     'wrongNetwork',
-    `${url}: of the network ${networkId}, not ${expected}${hint}`,
+    `${url}: belongs to the network ${networkId}, not ${expected}${hint}`,
   )
 }
 

@@ -63,5 +63,5 @@ export function headerProblemText(network: Network, answers: readonly HeaderAge[
     ageMs === Infinity
       ? 'its validators show none with a valid certificate'
       : `the newest that its validators show is ${age} s old, more than ${limit} s`
-  return `${shown}: the shard stands still, this clock is ahead, or the URLs withhold later configurations`
+  return `${shown}: the shard has stalled, this clock is ahead, or the URLs withhold later configurations`
 }

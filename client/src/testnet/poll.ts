@@ -258,7 +258,8 @@ class Poll<Answer, Result> {
     const { network, shard } = this.#question
     const all = `of the ${this.#committee.length} validators of shard ${shard}`
     const pruned = this.#count('pruned')
-    if (pruned >= network.needed) return `${pruned} ${all} have pruned the heights that may have it`
+    if (pruned >= network.needed)
+      return `${pruned} ${all} have pruned the heights that may hold the answer`
     return `${this.#count('answered')} ${all} answered, and ${network.needed} are needed`
   }
 

@@ -24,7 +24,7 @@ export async function proveRandomness(
 ): Promise<Proved<RandomnessFact> | ProofProblem> {
   const { network } = context.connection
   if (network.genesis.protocol.reconfigureEveryMs === 0)
-    return invalid('noProof', 'a testnet without moves generates no randomness')
+    return invalid('noProof', 'a testnet without reconfiguration generates no randomness')
   const isKnown = () => wanted !== undefined && wanted <= network.configuration
   // Any validator has the proof, also while shard 0 is gone.
   if (!isKnown()) await locate(context, network, 0)

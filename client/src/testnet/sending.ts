@@ -113,7 +113,9 @@ class Sending {
     if (ending.kind === 'gone') await this.#mustBeUnused(copy.nonce)
     else if (ending.kind !== 'expired' && ending.kind !== 'drained') this.#nonce = null
     if (ending.kind === 'forgotten')
-      throw unknownOutcome('its nonce is used, and the validators no longer know by what')
+      throw unknownOutcome(
+        'its nonce is used, and the validators no longer know by which transaction',
+      )
     if (ending.kind === 'executed') {
       const { kind: status, ...outcome } = ending
       return complete(

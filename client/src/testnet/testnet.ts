@@ -320,7 +320,7 @@ export class Testnet {
     return this.#run(options, (context) => {
       const { network } = this.#connection
       if ((deal.networkId ?? network.id) !== network.id)
-        throw unknownOutcome('the deal is of another network')
+        throw unknownOutcome('the deal belongs to another network')
       return awaitDecision(context, network, hexOf(requireKey('id', deal.id)))
     })
   }

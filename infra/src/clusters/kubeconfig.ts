@@ -88,7 +88,7 @@ export interface CurrentContext {
 /** The current context, or what is wrong with the text, to follow its name in a sentence. */
 export function parseKubeconfig(text: string): CurrentContext | string {
   const config = Kubeconfig.safeParse(parseYaml(text)).data
-  if (config === undefined) return 'is no kubeconfig'
+  if (config === undefined) return 'is not a kubeconfig'
   const context = config.contexts.find(({ name }) => name === config['current-context'])?.context
   const cluster = config.clusters.find(({ name }) => name === context?.cluster)?.cluster
   const user = config.users.find(({ name }) => name === context?.user)?.user

@@ -39,7 +39,10 @@ export function unfitType({ cloud, machineType }: MadeCloud): string | null {
   if (ARM_TYPES[cloud].test(machineType))
     return 'has an arm processor, and the pools here are for amd64'
   if (cloud === 'gcp' && /^[a-z]4[a-z]?-/.test(machineType))
-    return 'takes only Hyperdisks, and the disks here are pd-balanced: take a series such as e2, n2 or c3'
+    return (
+      'supports only Hyperdisks, and the disks here are pd-balanced: choose a series such as ' +
+      'e2, n2 or c3'
+    )
   if (cloud === 'azure' && /^Standard_[A-Z]+1(?!\d)/.test(machineType))
     return 'has one vCPU, and AKS needs two'
   return null

@@ -30,7 +30,7 @@ export function blockProblems(config: StackConfig): readonly Problem[] {
   const made = config.clouds.filter(isMade)
   if (made.length === 0) return []
   const each = blocks.flatMap((block, index) => {
-    const text = blocks.indexOf(block) < index ? 'is there twice' : problemOfBlock(block)
+    const text = blocks.indexOf(block) < index ? 'is listed twice' : problemOfBlock(block)
     return text === null ? [] : [{ key: keyOf(['apiAllowedCidrs', index]), text }]
   })
   const tooMany = made.flatMap((cloud) => {
@@ -38,7 +38,7 @@ export function blockProblems(config: StackConfig): readonly Problem[] {
     const ofHub = name === hubNameOf(config) ? 0 : 1
     const ofItsOwn = cloud.cloud === 'azure' ? 1 + poolsOf(cloud).length : 0
     const most = BLOCKS_MAX[cloud.cloud] - ofHub - ofItsOwn
-    const text = `${name} takes at most ${most} blocks: join some`
+    const text = `${name} takes at most ${most} blocks: merge some`
     return blocks.length <= most ? [] : [{ key: keyOf(['apiAllowedCidrs']), text }]
   })
   return [...each, ...tooMany]
@@ -54,5 +54,5 @@ function problemOfBlock(block: string): string | null {
   const reserved = NOT_PUBLIC.find((each) => overlap(each, block))
   return reserved === undefined
     ? null
-    : `has addresses of ${reserved}, which are not public: name those that the clouds see of you`
+    : `has addresses of ${reserved}, which are not public: list your public addresses`
 }

@@ -39,10 +39,10 @@ export function endOf(setting: string, before: EndBefore, nowMs: number): End | 
     'Set another value, such as 12h (from now), or remove the stack with `pulumi destroy`'
   if (atMs <= nowMs)
     return kept === null
-      ? `${at} is past: set a later time, or a duration such as 8h`
-      : `the machines ended at ${at}. ${cure}`
+      ? `${at} is in the past: set a later time, or a duration such as 8h`
+      : `the machines expired at ${at}. ${cure}`
   if (atMs < nowMs + MINUTES_MIN * MINUTE_MS)
-    return `the machines end at ${at}, and an \`up\` needs up to ${MINUTES_MIN} minutes. ${cure}`
+    return `the machines expire at ${at}, and an \`up\` needs up to ${MINUTES_MIN} minutes. ${cure}`
   if (atMs > nowMs + DAYS_MAX * UNIT_MS.d + MINUTE_MS)
     return `at most ${DAYS_MAX} days from now; a later \`up\` can extend it`
   const { starts, restartedMs } = before.end ?? { starts: 1, restartedMs: 0 }

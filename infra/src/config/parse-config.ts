@@ -116,7 +116,12 @@ function networkProblems({ clouds }: StackConfig): readonly Problem[] {
   return networks.flatMap((network, index) =>
     network === null || networks.indexOf(network) === index
       ? []
-      : [{ key: keyOf(['clouds', index, 'network']), text: `two clusters have ${network}` }],
+      : [
+          {
+            key: keyOf(['clouds', index, 'network']),
+            text: `two clusters have the network number ${network}`,
+          },
+        ],
   )
 }
 
@@ -181,7 +186,9 @@ function spotProblems(config: StackConfig): readonly Problem[] {
       ? [
           {
             key: keyOf(['clouds', index, 'spotMachines']),
-            text: `nothing would run there: load generators run in the cluster of the hub, ${hubName}`,
+            text:
+              'nothing would run on these machines: load generators run in the cluster of the ' +
+              `hub, ${hubName}`,
           },
         ]
       : [],
@@ -194,7 +201,7 @@ function quotaProblems({ clouds, quotas }: StackConfig): readonly Problem[] {
     .filter((place) => !places.has(place))
     .map((place) => ({
       key: keyOf(['quotas', place]),
-      text: 'no entry of shardnet:clouds is there',
+      text: 'no entry of shardnet:clouds has this cloud and region',
     }))
 }
 
@@ -220,6 +227,6 @@ function alertProblems(config: StackConfig): readonly Problem[] {
 function budgetProblems(config: StackConfig, { usdPerHour }: Estimate): readonly Problem[] {
   const perDay = usdPerHour * HOURS_PER_DAY
   const usd = config.budget?.usd ?? Infinity
-  const text = `${usd} does not last a day: the estimate is ${perDay.toFixed(2)} a day`
+  const text = `a budget of ${usd} does not last a day: the estimate is ${perDay.toFixed(2)} a day`
   return perDay <= usd || config.estimateOnly ? [] : [{ key: keyOf(['budget', 'usd']), text }]
 }

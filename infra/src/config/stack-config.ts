@@ -25,7 +25,7 @@ const weight = z
   .max(100)
   .optional()
   .describe(
-    'Its share of the validators; 0 for none. When left out, its capacity in percent of the largest.',
+    'The cluster’s share of the validators; 0 for none. When left out, its capacity in percent of the largest.',
   )
 
 const Made = {
@@ -35,14 +35,18 @@ const Made = {
     .min(0)
     .max(63)
     .optional()
-    .describe('Its addresses are in 10.(16 + network); its index in `clouds` when left out.'),
+    .describe(
+      'The cluster’s addresses begin with 10.(16 + network); its index in `clouds` when left out.',
+    ),
   region: z.string().min(1),
-  name: resourceName.optional().describe('Of the cluster; made of cloud and region when left out.'),
-  machines: machines.describe('On-demand machines: they hold every validator.'),
+  name: resourceName
+    .optional()
+    .describe('Name of the cluster; made of cloud and region when left out.'),
+  machines: machines.describe('Number of on-demand machines, which run all validators.'),
   machinesMax: machines
     .optional()
     .describe(
-      'The autoscaler of GKE or AKS goes up to here when pods request more than there is; `machines` when left out.',
+      'Maximum number of machines to which the autoscaler of GKE or AKS may grow; `machines` when left out.',
     ),
   machineType: z.string().regex(/^[-._A-Za-z0-9]{1,40}$/, 'a type as its cloud names it'),
   budget: z
@@ -55,21 +59,25 @@ const Made = {
     .number()
     .min(0)
     .optional()
-    .describe('US dollars for one of `machines`, where the table knows none.'),
-  vcpus: z.int().min(1).optional().describe('Of one machine, where the table does not know.'),
+    .describe('Hourly price of one on-demand machine in US dollars, if the price table has none.'),
+  vcpus: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Number of vCPUs of one machine, if the price table does not have it.'),
   spotMachines: z
     .int()
     .min(0)
     .max(5000)
     .default(0)
     .describe(
-      'Cheaper ones that can vanish, for load generators, so in the cluster of the hub alone; no validator ever runs there.',
+      'Number of spot machines. They run only load generators, so only the hub’s cluster may have them.',
     ),
   spotPricePerHour: z
     .number()
     .min(0)
     .optional()
-    .describe('US dollars for one of them, where the table knows none.'),
+    .describe('Hourly price of one spot machine in US dollars, if the price table has none.'),
 }
 
 const Cloud = z.discriminatedUnion('cloud', [
@@ -98,13 +106,13 @@ const Cloud = z.discriminatedUnion('cloud', [
     cloud: z.literal('existing'),
     name: resourceName,
     region: z.string().min(1).default('unknown'),
-    kubeconfigFile: z.string().min(1).describe('Of a cluster that is there already.'),
+    kubeconfigFile: z.string().min(1).describe('Kubeconfig file of an existing cluster.'),
     validatorsMax: z.int().min(1).default(100),
     weight,
   }),
 ])
 
-const ours = z.never('this program writes it').optional()
+const ours = z.never('this program sets this field').optional()
 
 /** Any other field is one of a Testnet's `spec`: protocol, resources, storage, genesis… */
 const Testnet = z.looseObject({
@@ -114,7 +122,9 @@ const Testnet = z.looseObject({
   spread: z.enum(['Shards', 'Validators']).default('Shards'),
   // Written out, so that no value that somebody set in the cluster decides over the ledger.
   reshard: z.enum(['Live', 'Recreate', 'Never']).default('Live'),
-  imagePullSecrets: z.never('this program writes it: set imageCredentials').optional(),
+  imagePullSecrets: z
+    .never('this program sets this field: set imageCredentials instead')
+    .optional(),
   image: ours,
   placement: ours,
 })
@@ -165,7 +175,9 @@ export const StackConfig = z.strictObject({
       password: z.string().min(1).describe('Set it with `--secret`.'),
     })
     .optional()
-    .describe('Of the registry of `image`. They become a pull Secret in each cluster.'),
+    .describe(
+      'Credentials for the registry of `image`. They become a pull Secret in each cluster.',
+    ),
   testnet: Testnet,
   load: Load.optional(),
   clouds: z
@@ -181,7 +193,7 @@ export const StackConfig = z.strictObject({
     .string()
     .regex(/^[-_a-z0-9]{1,63}$/, 'lower-case letters, digits, dashes: it becomes a label'),
   expires: Expires.default('8h').describe(
-    'When the clouds end the machines. A duration counts from the `up` that first sees this value; a day alone means its beginning in UTC.',
+    'When the machines expire. A duration counts from the `up` that first sees this value; a day alone means its beginning in UTC.',
   ),
   budget: z
     .strictObject({
@@ -191,16 +203,18 @@ export const StackConfig = z.strictObject({
         .date()
         .regex(/-01$/, 'the first day of a month')
         .optional()
-        .describe('First day that counts; that of the month of the first `up` when left out.'),
+        .describe(
+          'First day of the budget; the first of the month of the first `up` when left out.',
+        ),
     })
     .optional()
-    .describe('For a month; without it there are no budget alerts.'),
+    .describe('Monthly budget; without it there are no budget alerts.'),
   apiAllowedCidrs: z
     .array(cidr)
     .min(1, 'at least one block that may reach the Kubernetes APIs')
     .refine(
       (blocks) => !blocks.includes('0.0.0.0/0'),
-      'not the whole world: name who may reach the APIs',
+      'not 0.0.0.0/0: list the addresses that may reach the APIs',
     ),
   admins: z
     .array(
@@ -213,7 +227,10 @@ export const StackConfig = z.strictObject({
     )
     .refine((admins) => new Set(admins).size === admins.length, 'each of them once')
     .default([])
-    .describe('Who else administers the clusters on AWS: EKS lets in who ran the first `up`.'),
+    .describe(
+      'Additional administrators of the clusters on AWS. EKS always admits whoever ran the ' +
+        'first `up`.',
+    ),
   monitoring: z.boolean().default(true),
   alertmanager: z
     .strictObject({
@@ -235,13 +252,14 @@ export const StackConfig = z.strictObject({
   quotas: z
     .record(z.string(), Quota)
     .default({})
-    .describe(
-      'What the stack may take, by `cloud/region`. The clouds are asked for what is not said.',
-    ),
+    .describe('Quotas by `cloud/region`. Those that are left out are read from the clouds.'),
   skipChecks: z
     .array(z.enum(['image', 'address', 'placeholders']))
     .default([])
-    .describe('What is not checked, because it cannot be asked from here, or the answer misleads.'),
+    .describe(
+      'Preflight checks to skip, because they cannot run from this machine or give a misleading ' +
+        'result.',
+    ),
   estimateOnly: z.boolean().default(false).describe('Print the estimate and make nothing.'),
 })
 export type StackConfig = z.infer<typeof StackConfig>

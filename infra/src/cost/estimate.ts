@@ -113,7 +113,7 @@ export const money = (usd: number): string => `$${usd.toFixed(2)}`
 /** Formats the cost estimate for the preview. */
 export function estimateText({ asOf, clusters, usdPerHour, notes }: Estimate): string {
   return [
-    `Estimate by prices of ${asOf}:`,
+    `Estimate at the prices of ${asOf}:`,
     ...clusters.map(
       ({ name, machines, vcpus, spotVcpus, usdPerHour: each }) =>
         `  ${name}: ${machines} machines, ${vcpus} vCPUs on demand, ${spotVcpus} on spot: ${money(each)} an hour`,
@@ -162,7 +162,9 @@ function unpricedOf(cloud: MadeCloud, index: number): readonly Unpriced[] {
   const { region, machineType, pricePerHour, spotMachines, spotPricePerHour } = cloud
   const prices = pricesOf(cloud.cloud, region)
   if (prices === null)
-    return [{ index, field: 'region', text: `${cloud.cloud} has no region ${region} that we know` }]
+    return [
+      { index, field: 'region', text: `${cloud.cloud} has no region ${region} in the price table` },
+    ]
   const machine = prices.machines.find((each) => each.machineType === machineType)
   const none = `of ${PRICES_AS_OF} for ${machineType} in ${region}`
   if (machine === undefined && pricePerHour === undefined) {
@@ -172,12 +174,12 @@ function unpricedOf(cloud: MadeCloud, index: number): readonly Unpriced[] {
   }
   const missing: Unpriced[] = []
   if (vcpusOf(cloud) === 0)
-    missing.push({ index, field: 'vcpus', text: `say how many a ${machineType} has` })
+    missing.push({ index, field: 'vcpus', text: `set the number of vCPUs of a ${machineType}` })
   if (spotMachines > 0 && (spotPricePerHour ?? machine?.spot ?? null) === null)
     missing.push({
       index,
       field: 'spotPricePerHour',
-      text: `no spot price ${none}: say what one costs`,
+      text: `no spot price ${none}: set the hourly price of one machine`,
     })
   return missing
 }

@@ -67,7 +67,7 @@ export function wholeCostText({ running, ended }: WholeCost, end: End, nowMs: nu
   const hours = (Date.parse(end.at) - nowMs) / 3_600_000
   return [
     `With control planes, addresses, load balancers, registries and volumes: about ${money(running)} an hour.`,
-    `The machines end at ${end.at}; until then that is about ${money(running * hours)}.`,
+    `The machines expire at ${end.at}; until then that is about ${money(running * hours)}.`,
     `The rest costs about ${money(ended)} an hour, ${money(ended * HOURS_PER_MONTH)} a month, until \`pulumi destroy\`.`,
   ].join('\n')
 }

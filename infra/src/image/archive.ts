@@ -19,7 +19,8 @@ export const EXACT_COPY = ['--quiet', '--all', '--preserve-digests'] as const
 /** Checks an archive by copying it to a temporary folder, during which skopeo checks every blob. */
 export async function loadArchive(file: string): Promise<ArchiveRead> {
   if (!existsSync(file)) return { kind: 'missing' }
-  if (file.includes(':')) return { kind: 'unusable', reason: 'skopeo takes no path with a colon' }
+  if (file.includes(':'))
+    return { kind: 'unusable', reason: 'skopeo does not accept a path with a colon' }
   try {
     return await withPrivateFolder(async (folder) => {
       await runSkopeo('copy', [...EXACT_COPY, `oci-archive:${file}`, `dir:${folder}`])

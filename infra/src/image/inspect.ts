@@ -47,7 +47,7 @@ export async function readImageFacts(
   const read = (...more: string[]) => runSkopeo('inspect', ['--raw', ...more, ...flags, source])
   const bytes = await read()
   const manifest = Manifest.safeParse(parseJson(bytes)).data
-  if (manifest === undefined) throw new SkopeoError('the answer is no manifest')
+  if (manifest === undefined) throw new SkopeoError('the answer is not a manifest')
   // An index lists its platforms, and a single image has its platform in its configuration.
   const platforms =
     'manifests' in manifest

@@ -98,7 +98,7 @@ function afterSuccess(name: string, testnet: CustomResource): pulumi.Output<stri
     const failure = failureOf(status)
     if (failure !== null)
       throw new pulumi.RunError(
-        `Testnet ${name} is ${failure}\nNothing was deleted. Remove the cause or take the change back, and run \`pulumi up\` again.`,
+        `Testnet ${name} is ${failure}\nNothing was deleted. Remove the cause or revert the change, and run \`pulumi up\` again.`,
       )
     if (status.ended !== undefined)
       await pulumi.log.warn(`Testnet ${name} was taken down because ${status.ended}.`, testnet)

@@ -28,7 +28,7 @@ export async function checkAddress(
   if (found.kind === 'unasked') {
     const cure = isAsked ? `write it in place of ${MY_ADDRESS}, as A.B.C.D/32, and add` : 'add'
     return refused(
-      `this machine’s public address could not be asked for (${found.reason}). To go on, ${cure} address to skipChecks`,
+      `this machine’s public address could not be looked up (${found.reason}). To go on, ${cure} address to skipChecks`,
     )
   }
   const own = `${found.address}/32`

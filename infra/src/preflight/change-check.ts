@@ -61,7 +61,7 @@ function roomProblems(
       const cloud = config.clouds[index]
       const shortage =
         cloud !== undefined && isMade(cloud) ? shortageOf(config, cloud, fresh + old) : null
-      return shortage === null ? [] : [{ key, text: `${shortage}: take more or larger machines` }]
+      return shortage === null ? [] : [{ key, text: `${shortage}: use more or larger machines` }]
     }
     const needed =
       old === 0
@@ -109,7 +109,8 @@ function lossesOf(before: ClusterLayout, change: Change): readonly Problem[] {
     { key: keyOf(['clouds', ...(after === undefined ? [] : [index]), ...path]), text },
   ]
   const unfinished =
-    'the last change of the testnet was not seen to end. Keep it until an `up` has succeeded'
+    'the last change of the testnet is not known to have finished. Keep it until an `up` has ' +
+    'succeeded'
   const empty = isUnknown
     ? unfinished
     : 'the running network may need it. Give it `weight: 0` in one `up`, which moves its validators away, and change nothing else about the testnet in the next'

@@ -58,7 +58,7 @@ export async function exportState(): Promise<string> {
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     throw new pulumi.RunError(
-      `Nothing was changed: \`pulumi stack export\` has to tell what is deployed, and failed. Is pulumi on the PATH?\n${reason}`,
+      `Nothing was changed: \`pulumi stack export\` failed, so it is unknown what is deployed. Is pulumi on the PATH?\n${reason}`,
     )
   }
 }

@@ -58,7 +58,7 @@ async function checkArchive(file: string): Promise<ImageCheck> {
   const cure = `on Linux, \`npm run release -- --platform ${POOL_PLATFORM}\` in ${ROOT} builds ${built}. For other systems, see "The image" in infra/README.md`
   if (read.kind === 'missing') return refused('imageArchive', `there is no ${file}: ${cure}`)
   if (read.kind === 'unusable')
-    return refused('imageArchive', `${file} is no usable OCI archive (${read.reason}): ${cure}`)
+    return refused('imageArchive', `${file} is not a usable OCI archive (${read.reason}): ${cure}`)
   const { archive } = read
   return archive.platforms.includes(POOL_PLATFORM)
     ? { kind: 'image', name: archive.digest, archive }
@@ -79,7 +79,7 @@ async function checkNamed(name: string, config: ImageConfig): Promise<ImageCheck
   const OR_REMOVE = hasPools ? ', or remove the key to have the release’s image pushed' : ''
   switch (found.kind) {
     case 'failed':
-      return refused('image', `could not be asked for: ${found.reason}. To go on anyway, ${GO_ON}`)
+      return refused('image', `could not be looked up: ${found.reason}. To go on anyway, ${GO_ON}`)
     case 'missing':
       return refused('image', `${name} does not exist: ${found.reason}. Push it${OR_REMOVE}`)
     case 'denied':
@@ -88,7 +88,10 @@ async function checkNamed(name: string, config: ImageConfig): Promise<ImageCheck
             'image',
             `${name} is private or does not exist: ${found.reason}. Set imageCredentials${OR_REMOVE}. If the machines have access of their own, ${GO_ON}`,
           )
-        : refused('imageCredentials', `may not pull ${name}: ${found.reason}. Set some that may`)
+        : refused(
+            'imageCredentials',
+            `may not pull ${name}: ${found.reason}. Set credentials that may`,
+          )
     case 'image':
       // A tag may move while the clusters pull.
       return !hasPools || found.platforms.includes(POOL_PLATFORM)

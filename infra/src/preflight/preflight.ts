@@ -37,7 +37,7 @@ export async function preflight(config: StackConfig, ask: AskCloud): Promise<Pre
         : [
             {
               key: keyOf(['clouds', index]),
-              text: `${cloud.cloud} does not take our credentials: ${refusal}`,
+              text: `${cloud.cloud} refuses the credentials: ${refusal}`,
             },
           ]
     }),

@@ -43,13 +43,13 @@ export async function checkQuotas(
     const inUse = others === 0 ? '' : `, of which ${others} are in use`
     problems.push({
       key: keyOf(['quotas', place, field]),
-      text: `needs ${amount}, the quota is ${limit}${inUse}. Ask the cloud to raise ${name}, or take less or another region`,
+      text: `needs ${amount}, the quota is ${limit}${inUse}. Ask the cloud to raise ${name}, or request less or another region`,
     })
   }
   const unknown = [...Map.groupBy(unasked, ({ place }) => place)].map(([place, some]) => {
     const needs = some.map(({ name, amount }) => `${amount} of ${name}`).join(', ')
     const reason = some[0]?.answers.failures[0] ?? 'the cloud does not list them'
-    return `Quotas of ${place} could not be asked in full (${reason}). The stack needs ${needs}.`
+    return `Quotas of ${place} could not be read in full (${reason}). The stack needs ${needs}.`
   })
   const taken = Object.fromEntries([...totals].map(([key, { amount }]) => [key, amount]))
   return { problems, unknown, taken }

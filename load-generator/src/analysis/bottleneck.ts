@@ -66,14 +66,16 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   if (cpu !== undefined) {
     const share = signatureShareOf(resources)
     if (share > 0.5 && signatures !== undefined) {
-      const text = `The processor was full, ${percent(share)} of it checking signatures.`
+      const text =
+        `The processor was saturated, and ${percent(share)} of its time went to checking ` +
+        'signatures.'
       return { kind: 'signatures', text, loads }
     }
     return bottleneckAt(cpu, loads)
   }
   if (full[0] !== undefined) return bottleneckAt(full[0], loads)
   if (first === undefined) return { kind: 'unknown', text: 'Nothing was measured.', loads }
-  const text = `Nothing was full; the closest was ${NAMES[first.kind]}: ${first.text}.`
+  const text = `No resource was saturated; the closest was ${NAMES[first.kind]}: ${first.text}.`
   return { kind: 'none', text, loads }
 }
 
@@ -91,8 +93,8 @@ function generatorLoad(facts: BottleneckFacts): Load {
   const late =
     latenessP99Ms === null
       ? 'nothing was sent'
-      : `1 % of the sends left ${time(latenessP99Ms)} late or later`
-  const text = unsentShare > 0 ? `${late}, ${percent(unsentShare)} never left` : late
+      : `1 % of the transactions were sent at least ${time(latenessP99Ms)} late`
+  const text = unsentShare > 0 ? `${late}, ${percent(unsentShare)} were never sent` : late
   const scope = facts.isOneOfStages === true ? 'over the whole run, ' : ''
   return { kind: 'generator', load, limit: LIMITS.generator, text: scope + text }
 }
@@ -138,21 +140,21 @@ function eventLoopLoad({ eventLoopDelayP99Ms }: Resources): Load {
   const text =
     eventLoopDelayP99Ms === null
       ? 'not measured'
-      : `1 % of the turns of a main thread came ${time(eventLoopDelayP99Ms)} late or later`
+      : `the event loop delay was ${time(eventLoopDelayP99Ms)} at the 99th percentile`
   return { kind: 'eventLoop', load, limit: LIMITS.eventLoop, text }
 }
 
 /** The load of the dense mode's shared main thread; an upper bound, as helper threads count too. */
 function sharedThreadLoad({ cpuSeconds, signatureSeconds }: Resources, seconds: number): Load {
   const load = Math.max(0, cpuSeconds - signatureSeconds) / seconds
-  const text = `all validators share it in the dense mode, and their process used ${load.toFixed(2)} cores beside its signature worker`
+  const text = `all validators share one main thread in dense mode, and their process used ${load.toFixed(2)} cores, not counting its signature worker`
   return { kind: 'eventLoop', load, limit: LIMITS.eventLoop, text }
 }
 
 function networkLoad({ networkQueuedBytesMax, networkDroppedFrames }: Resources): Load {
   const queued = networkQueuedBytesMax / QUEUED_BYTES
   const load = networkDroppedFrames > 0 ? Math.max(1, queued) : queued
-  const text = `at most ${(networkQueuedBytesMax / 1_000).toFixed(0)} kB waited for peers, ${networkDroppedFrames} frames were dropped`
+  const text = `at most ${(networkQueuedBytesMax / 1_000).toFixed(0)} kB were queued for peers, and ${networkDroppedFrames} frames were dropped`
   return { kind: 'network', load, limit: LIMITS.network, text }
 }
 

@@ -95,11 +95,12 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     kind === 'baseFee' ? chain.gas?.baseFee?.trend !== 'level' : (load ?? 0) >= limit,
   )
   if (full !== undefined) return { kind: full.kind, text: `${full.text}.`, loads }
-  if (counts.unobserved > 0) return { kind: 'unknown', text: 'Not all was observed.', loads }
+  if (counts.unobserved > 0)
+    return { kind: 'unknown', text: 'The outcome of some transactions was not observed.', loads }
   if (counts.committed === 0) return { kind: 'unknown', text: 'Nothing committed.', loads }
   if (!steadyState.causes.includes('backlogGrows') && counts.lost === 0)
-    return { kind: 'none', text: 'None that a client can see.', loads }
-  const text = `The nodes took more than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
+    return { kind: 'none', text: 'No bottleneck is visible to a client.', loads }
+  const text = `The nodes accepted more transactions than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
   return { kind: 'unknown', text, loads }
 }
 
@@ -120,7 +121,7 @@ function nodeLoadsOf({ admission, counts, steadyState }: LoadResult, chain: Chai
       kind: 'pool',
       load: Math.min(1, (admission.busy + dropped) / Math.max(1, counts.sent)),
       limit: LIMITS.turnedAway,
-      text: `The pool: it was full ${countText(admission.busy)} times, and ${countText(dropped)} times it had dropped what it took`,
+      text: `The transaction pool: it was full ${countText(admission.busy)} times, and dropped an accepted transaction ${countText(dropped)} times`,
     },
     {
       kind: 'rpc',

@@ -16,7 +16,7 @@ const side = z.strictObject({
     .number()
     .min(0)
     .nullable()
-    .describe('Standard error of the value; null for a single figure that nothing stands behind.'),
+    .describe('Standard error of the value; null if it cannot be estimated.'),
 })
 
 const Metric = z.strictObject({
@@ -25,7 +25,7 @@ const Metric = z.strictObject({
   after: side,
   effect: z
     .strictObject({ value: z.number(), low: z.number(), high: z.number(), confidence: z.number() })
-    .describe('Change of the second side against the first, as a part of the first.'),
+    .describe('Relative change from the first side to the second.'),
   outcome: z.enum(['better', 'worse', 'same', 'cannotTell']),
   text: z.string(),
 })
@@ -37,7 +37,7 @@ const Metric = z.strictObject({
 export const Comparison = z.strictObject({
   format: z.literal(COMPARISON_FORMAT),
   method: z.string(),
-  tolerance: z.number().describe('A change smaller than this part does not matter.'),
+  tolerance: z.number().describe('A relative change below this fraction counts as no change.'),
   before: z.array(z.string()),
   after: z.array(z.string()),
   metrics: z.array(Metric),
@@ -63,7 +63,7 @@ export interface NamedResult {
 /** The default tolerance: a relative change below it counts as no change. */
 const TOLERANCE = 0.02
 const METHOD =
-  'Welch’s t interval of the difference; runs are the sample where a side has two or more, batch means of its run otherwise'
+  'Welch’s t interval of the difference; the sample is the runs of a side that has two or more, else the batch means of its one run'
 
 /**
  * Compares two sides of one or more runs each. A metric is worse when its whole interval lies on
@@ -284,14 +284,15 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     const { lost, sent } = result.counts
     if (lost > 0)
       warnings.push(
-        `${name}: it lost ${lost} of ${sent} transactions, which its latency leaves out`,
+        `${name}: it lost ${lost} of ${sent} transactions, which are not included in its latency`,
       )
     if (result.verdict.kind === 'passed' && result.steadyState.kind === 'notSteady')
-      warnings.push(`${name}: its rate and latency did not settle`)
+      warnings.push(`${name}: its rate and latency did not reach a steady state`)
     if (result.resharding === null) continue
     const { mainStage, stages } = result.resharding
     warnings.push(
-      `${name}: it met a resharding; stage ${mainStage + 1} of ${stages.length} is compared`,
+      `${name}: the testnet was resharded during the run; stage ${mainStage + 1} of ` +
+        `${stages.length} is compared`,
     )
   }
   const differing = (what: string, of: (result: LoadResult) => unknown): void => {
@@ -300,16 +301,22 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   }
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
-  differing('kind: some are simulated', ({ simulated = false }) => simulated)
-  differing('mode: some are dense', ({ configuration }) => configuration.mode === 'dense')
-  differing('chain, or when a block counts', ({ chain }) => [
+  differing('kind: only some are simulated', ({ simulated = false }) => simulated)
+  differing(
+    'mode: only some ran in dense mode',
+    ({ configuration }) => configuration.mode === 'dense',
+  )
+  differing('chain, or finality setting', ({ chain }) => [
     chain?.kind,
     chain?.finality,
     chain?.quorum,
   ])
   const [a, b] = [offeredText(before), offeredText(after)]
   if (a === b) differing('arrivals', ({ configuration }) => configuration.arrivals)
-  else warnings.push(`Figures at different rates (${a} against ${b}) are not judged`)
+  else
+    warnings.push(
+      `The runs have different rates (${a} against ${b}), so their figures are not judged`,
+    )
   return warnings
 }
 

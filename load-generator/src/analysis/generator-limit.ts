@@ -23,7 +23,7 @@ export function generatorReasons(tally: Tally): string[] {
   const lateness = tally.lateness.percentileMs(99)
   if (lateness !== null && lateness > LATENESS_P99_MAX_MS) {
     reasons.push(
-      `1 % of the sends left more than ${Math.round(lateness)} ms late (limit ${LATENESS_P99_MAX_MS} ms)`,
+      `1 % of the transactions were sent more than ${Math.round(lateness)} ms late (limit ${LATENESS_P99_MAX_MS} ms)`,
     )
   }
   return reasons

@@ -194,11 +194,14 @@ function findingsOf(tested: Tested): readonly Finding[] {
   if (findings.length > 0 && isAtLimit) {
     findings.push({
       cause: 'warmUpNeverEnds',
-      reason: 'it had not settled by the middle of the run',
+      reason: 'the warm-up had not ended by the middle of the run',
     })
   }
   if (findings.length > 0 && generatorReasons.length > 0)
-    findings.push({ cause: 'generatorLimit', reason: 'the generator could not hold the schedule' })
+    findings.push({
+      cause: 'generatorLimit',
+      reason: 'the generator could not keep up with the schedule',
+    })
   return findings
 }
 

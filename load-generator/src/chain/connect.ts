@@ -36,7 +36,11 @@ export async function withNetwork<Result>(
   try {
     const identities = await identify(access, spec)
     if (chain === cometbftChain) await mustKeepResults(endpoints)
-    say(tag === 'latest' ? 'Timing the blocks of the chain.' : `Waiting for ${tag} to advance.`)
+    say(
+      tag === 'latest'
+        ? 'Timing the blocks of the chain.'
+        : `Waiting for the ${tag} block to advance.`,
+    )
     const network = networkOf(
       { ...access, identities, ...(await timeBlocks(access, signal)) },
       spec,
@@ -55,7 +59,8 @@ export async function withNetwork<Result>(
 async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
   for (const endpoint of endpoints) {
     if ((await discardsResults(endpoint).catch(rpcErrorOf)) !== true) continue
-    const expected = 'nodes that keep results (set storage.discard_abci_responses to false)'
+    const expected =
+      'nodes that keep transaction results (set storage.discard_abci_responses to false)'
     throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)
   }
 }

@@ -99,7 +99,7 @@ async function runFunded(
   const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
   if (search === null) warnOfCapacity(volume.peakRate, prices, network, say)
   say(
-    `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} of ${key.address}.`,
+    `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} from ${key.address}.`,
   )
   const funder = new evm.Funder(network, key, prices.draft.fee.cap)
   let settle: (() => Promise<unknown>) | undefined
@@ -114,7 +114,7 @@ async function runFunded(
     if (money !== null) say(`${moneyText(money)}.`)
     throw error
   }
-  say('Paying back what the senders have left.')
+  say('Returning the senders’ remaining funds to the funder.')
   const money = await funder.refund(settle)
   return result && withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
 }

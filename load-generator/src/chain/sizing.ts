@@ -69,7 +69,9 @@ export function mustSpanBlocks(arrivals: Arrivals, criteria: Criteria, timing: B
   const [neededMs, runMs] = [shortestRunMs(timing), scheduleMs(arrivals)]
   if (runMs >= TIMING_TOLERANCE * neededMs) return
   const lag =
-    timing.lagBlocks === 0 ? '' : `, and five times the ${timing.lagBlocks} until one counts`
+    timing.lagBlocks === 0
+      ? ''
+      : `, and five times the ${timing.lagBlocks} blocks until a block counts as committed`
   const expected = `at least ${durationText(neededMs)}: criteria need 20 blocks of ${timeText(timing.blockMs)}${lag}`
   throw ChainInputError.of('duration', expected, durationText(runMs))
 }
@@ -79,11 +81,11 @@ export function mustCover(transactions: number, arrivals: Arrivals, seed: number
   const clock = new ArrivalClock(arrivals, seed)
   for (let taken = 0; taken < transactions; taken++) clock.take()
   if (clock.nextMs === Number.POSITIVE_INFINITY) return
-  const expected = `up to ${countMaxOf(arrivals)} transactions for this schedule (or lower rate or duration)`
+  const expected = `up to ${countMaxOf(arrivals)} transactions for this schedule (or a lower rate or duration)`
   throw ChainInputError.of(
     'file',
     expected,
-    `${transactions}, which end at ${timeText(clock.nextMs)}`,
+    `${transactions}, which run out at ${timeText(clock.nextMs)}`,
   )
 }
 

@@ -35,13 +35,13 @@ export const ChainSpec = z.strictObject({
   finality: z
     .enum(['latest', 'safe', 'finalized'])
     .optional()
-    .describe('EVM: the newest block that counts; latest if left out.'),
+    .describe('EVM: the block tag up to which blocks count as committed; latest if left out.'),
   confirmations: whole(1, 1_000)
     .optional()
     .describe('EVM, in place of finality: blocks that must be built on a block before it counts.'),
   quorum: whole(1, ENDPOINTS_MAX)
     .optional()
-    .describe('Endpoints that must show a block; f + 1 of 3f + 1 if left out.'),
+    .describe('Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.'),
   profile: z
     .enum([...chainProfiles.evm, 'kvstore'])
     .optional()
@@ -50,21 +50,23 @@ export const ChainSpec = z.strictObject({
     ),
   contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
     .optional()
-    .describe('Profile call: the contract.'),
+    .describe('For profile call: the address of the contract.'),
   data: matching(/^0x([0-9a-fA-F]{2})*$/, 65_536, '0x and pairs of hexadecimal digits')
     .optional()
-    .describe('Profile call: the input, encoded.'),
+    .describe('For profile call: the ABI-encoded input.'),
   gas: whole(21_000, 2_000_000_000)
     .optional()
-    .describe('Profile call: the gas limit; the estimate of the node and a fifth if left out.'),
+    .describe('For profile call: the gas limit; the node’s estimate plus 20 % if left out.'),
   accounts: whole(1, ACCOUNTS_MAX)
     .optional()
-    .describe('Senders; as many as a block gets transactions, from 10 to 2,000, if left out.'),
+    .describe(
+      'Number of sender accounts; if left out, the transactions per block, from 10 to 2,000.',
+    ),
   spendMax: Amount.optional().describe(
-    'The most that may leave the funder; required unless all endpoints are on loopback.',
+    'Maximum amount that the funder may spend; required unless all endpoints are on loopback.',
   ),
   feeCap: Amount.optional().describe(
-    'The most that a unit of gas may cost; 32 base fees and two tips if left out.',
+    'Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.',
   ),
 })
 export type ChainSpec = z.infer<typeof ChainSpec>
@@ -137,7 +139,7 @@ export function problemsOfChain(
   const refuses = (applies: boolean, paths: readonly (keyof typeof given)[], beside: string) =>
     paths
       .filter((path) => applies && given[path] !== undefined)
-      .map((path) => ({ path, expected: `none with ${beside}`, got: 'one' }))
+      .map((path) => ({ path, expected: `no value together with ${beside}`, got: 'one' }))
   const remote = 'since an endpoint is on another machine'
   return [
     ...endpointProblems(urls, spec),
@@ -160,7 +162,7 @@ function endpointProblems(urls: readonly (URL | null)[], { quorum = 1 }: ChainSp
     return [{ path, expected: `1 to ${ENDPOINTS_MAX} URLs of nodes`, got: String(length) }]
   const problems = urls.flatMap((url, index) => {
     const expected = 'an HTTP URL such as http://10.0.0.7:8545 or https://host/path'
-    if (url === null) return { path, expected, got: `something else in place ${index + 1}` }
+    if (url === null) return { path, expected, got: `an invalid URL at position ${index + 1}` }
     const isNew = urls.findIndex((each) => each?.href === url.href) === index
     return isNew ? [] : { path, expected: 'each URL once', got: `${url.origin} again` }
   })

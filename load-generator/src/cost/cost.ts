@@ -209,7 +209,8 @@ function notesOf(bill: Bill, machines: Cost['machines']): string[] {
     notes.push('Prices of disks are estimates.')
   if (bill.traffic.length > 0)
     notes.push(
-      'Egress by list prices of 2023, lowest tier; traffic inside a region is taken as free.',
+      'Egress uses the list prices of 2023 at the lowest tier; traffic inside a region counts ' +
+        'as free.',
     )
   return notes
 }

@@ -70,4 +70,4 @@ export function runCost(prices: RunPrices, run: PricedRun): Cost | null {
 }
 
 const SAME_MACHINES =
-  'The figures are those of all stages together, on the same machines: what a resharding adds or frees is not priced.'
+  'The figures cover all stages on the same machines: machines that a resharding adds or frees are not priced.'

@@ -65,7 +65,7 @@ export async function runClosedLoop(
   options: ClosedLoopOptions,
 ): Promise<LoadResult> {
   const { transactions, forMsMax } = options
-  mustBeNoScenario(options, 'a run at saturation signs everything before')
+  mustBeNoScenario(options, 'a run at saturation signs all transactions in advance')
   const totalCount = options.signsMore === true ? Number.POSITIVE_INFINITY : transactions
   return runWith(openDriver, options, {
     demand: { mode: 'saturation', signedCount: transactions, totalCount },

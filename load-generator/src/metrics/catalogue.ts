@@ -41,18 +41,18 @@ export const loadCatalogue = {
   receiptsInFlight: {
     kind: 'gauge',
     name: 'shardnet_load_receipts_in_flight_transactions',
-    help: 'Transactions debited in their shard whose credit in another shard is still on its way.',
+    help: 'Transactions debited in their shard whose credit in another shard is still pending.',
   },
   latency: {
     kind: 'gauge',
     name: 'shardnet_load_latency_seconds',
-    help: 'From the scheduled sending to the commit in the last shard touched, over the whole run so far.',
+    help: 'Latency from the scheduled send time to the commit in the last shard touched, over the whole run so far.',
     labels: { quantile: ['0.5', '0.99'] },
   },
   lateness: {
     kind: 'gauge',
     name: 'shardnet_load_lateness_p99_seconds',
-    help: 'From the scheduled to the actual sending, 99th percentile of the run so far. It is the generator that is late.',
+    help: 'Delay of the generator from the scheduled to the actual send time; 99th percentile of the run so far.',
   },
   limited: {
     kind: 'gauge',

@@ -31,7 +31,7 @@ export class Barrier {
 
   /** Fails the barrier because a generator that had arrived has exited. */
   leave(index: number): void {
-    this.giveUp(`generator ${index} of ${this.#of} ended before the start`)
+    this.giveUp(`generator ${index} of ${this.#of} exited before the start`)
   }
 
   giveUp(why: string): void {

@@ -42,9 +42,9 @@ export class Coordinator implements Rendezvous {
   constructor(options: CoordinatorOptions) {
     const { of } = options
     this.#options = options
-    this.#present = new Barrier(of, 'was not there')
+    this.#present = new Barrier(of, 'did not connect')
     this.#ready = new Barrier(of, 'was not ready')
-    this.#reported = new Barrier(of, 'did not give its part in')
+    this.#reported = new Barrier(of, 'did not report its result')
   }
 
   async present(note = ''): Promise<string> {
@@ -69,10 +69,10 @@ export class Coordinator implements Rendezvous {
   /** Answers a request of another generator; what is none of them is refused. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const index = this.#indexOf(request)
-    if (request.method !== 'POST' || index === null) return say(response, 404, 'no such thing')
+    if (request.method !== 'POST' || index === null) return say(response, 404, 'not found')
     if (request.url === '/v1/report') return this.#take(request, response, index)
     const barrier = { '/v1/present': this.#present, '/v1/ready': this.#ready }[request.url ?? '']
-    if (barrier === undefined) return say(response, 404, 'no such thing')
+    if (barrier === undefined) return say(response, 404, 'not found')
     return this.#let(response, barrier, index)
   }
 

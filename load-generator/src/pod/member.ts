@@ -54,7 +54,7 @@ export class Member implements Rendezvous {
       this.#mustBe200(await this.#post('/v1/ready', null))
     } catch (error) {
       if (error instanceof RunAborted) throw error
-      throw new RunAborted('the first generator ended before the start', { cause: error })
+      throw new RunAborted('the first generator exited before the start', { cause: error })
     }
     // Not a time of day: clocks of machines differ by more than an answer takes.
     await delay(START_AHEAD_MS, undefined, { signal: this.#options.signal })

@@ -89,9 +89,9 @@ function chainMethodSection(): Markup {
     markup`<p class="prose">
       A transaction counts once, when a quorum of the endpoints shows a block that holds its hash
       with a successful result. Latency runs on the generator’s clock, from the scheduled sending
-      until that block was seen. A reorganisation takes its transactions back. One that is in no
-      block when the run has waited its time is lost if blocks could be read, and not observed if
-      they could not. Agreement compares the hashes that endpoints report; it verifies none.
+      until that block was seen. A reorganisation reverts its transactions. A transaction that is in
+      no block at its timeout is lost if blocks could be read, and not observed if they could not.
+      Agreement compares the hashes that endpoints report; it verifies none.
     </p>`,
   )
 }

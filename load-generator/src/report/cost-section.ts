@@ -9,12 +9,12 @@ type Figures = NonNullable<Cost['actual']>
 /** What the run costs by the dated price table; nothing when nothing of it has a price. */
 export function costSection({ cost, search }: LoadResult): Markup {
   if (cost === null) return markup``
-  const scope = search === null ? '' : ' Of one trial, not of the whole search.'
+  const scope = search === null ? '' : ' The cost is that of one trial, not of the whole search.'
   const notes = cost.notes.map((note) => markup`<li>${note}</li>`)
   return section(
     'cost',
     'Cost',
-    markup`<p class="quiet">In US dollars, by prices of ${cost.pricesAsOf}.${scope}${budgetText(cost)}</p>`,
+    markup`<p class="quiet">In US dollars, at the prices of ${cost.pricesAsOf}.${scope}${budgetText(cost)}</p>`,
     figuresTable(cost),
     machineTable(cost),
     egressTable(cost),

@@ -13,7 +13,7 @@ export function countingSection({ counting }: LoadResult): Markup {
     comparison(counting),
     markup`<div class="columns">
       ${pairTable('Rate in other units', rateRows(counting))}
-      ${pairTable('What a transaction took', byteRows(counting))}
+      ${pairTable('Resources per transaction', byteRows(counting))}
     </div>`,
   )
 }
@@ -30,7 +30,8 @@ function comparison({ committedPerSecond, style2018 }: Counting): Markup {
   </div>`
   if (style2018 === null) return markup`<div class="beside">${honest}</div>`
   const { perSecond, ratioToHonest, blocks, busyShare, text } = style2018
-  const ratio = ratioToHonest === null ? '' : `${rateText(ratioToHonest)} times as much. `
+  const ratio =
+    ratioToHonest === null ? '' : `${rateText(ratioToHonest)} times the committed rate. `
   return markup`<div class="beside">
     ${honest}
     <div class="figure struck">
@@ -62,8 +63,8 @@ function rateRows(counting: Counting): readonly Row[] {
 function byteRows(counting: Counting): readonly Row[] {
   return [
     ['Between validators', orNot(counting.networkBytesPerTransaction, bytesText)],
-    ['From the client', orNot(counting.clientBytesPerTransaction, bytesText)],
-    ['On all disks', orNot(counting.diskBytesPerTransaction, bytesText)],
+    ['Sent by the client', orNot(counting.clientBytesPerTransaction, bytesText)],
+    ['Written to all disks', orNot(counting.diskBytesPerTransaction, bytesText)],
     ['Signature checks in the window', orNot(counting.signatureChecks, countText)],
   ]
 }

@@ -82,8 +82,8 @@ export function shardsSection({ shards, elapsedMs, resharding }: LoadResult): Ma
 }
 
 const SAFETY_WORDS = {
-  passed: 'The validators’ files that were read hold what they must.',
-  failed: 'The check of the validators’ files objects:',
+  passed: 'The safety check found no violation in the validators’ files that it read.',
+  failed: 'The safety check found violations in the validators’ files:',
   notChecked: 'The validators’ files were not checked in this run.',
 } as const
 
@@ -101,7 +101,7 @@ export function safetySection({ safety }: LoadResult): Markup {
   const text =
     safety.reason === undefined
       ? `${SAFETY_WORDS[safety.kind]} ${safety.advice ?? ''}`
-      : `The check gave no answer: ${safety.reason}`
+      : `The safety check gave no result: ${safety.reason}`
   const words = markup`<p>${text}</p>`
   return section('safety', 'Safety check', words, list, table)
 }
@@ -114,7 +114,7 @@ export function generatorSection({ generator, chain }: LoadResult): Markup {
     `by ${signedTime(byMs)} at ${timeText(atMs)}`,
   ])
   const rows: Row[] = [
-    ['Could hold the schedule', generator.wasLimit ? generator.reasons.join('; ') : 'yes'],
+    ['Kept up with the schedule', generator.wasLimit ? generator.reasons.join('; ') : 'yes'],
     ['Lateness, median', timeText(lateness?.p50Ms ?? null)],
     ['Lateness, 99th percentile', timeText(lateness?.p99Ms ?? null)],
     ['Lateness, longest', timeText(lateness?.maxMs ?? null)],
@@ -174,16 +174,16 @@ export function configurationSection(result: LoadResult): Markup {
     ['Schedule', schedule.length > 0 ? schedule.join(', then ') : scheduleWord(arrivals.process)],
     ['Measured window', `${timeText(window.fromMs)} to ${timeText(window.toMs)}`],
     [
-      'Least committed per second',
+      'Minimum committed per second',
       criteria.committedPerSecondMin === null
         ? 'not asked'
         : rateText(criteria.committedPerSecondMin),
     ],
     [
-      'Most latency, 99th percentile',
+      'Maximum latency, 99th percentile',
       criteria.p99MaxMs === null ? 'not asked' : durationText(criteria.p99MaxMs),
     ],
-    ['Most unplanned failures', percentText(criteria.failedShareMax)],
+    ['Maximum unplanned failures', percentText(criteria.failedShareMax)],
     ['Most lost', countText(criteria.lostMax)],
     ...configuration.facts.map((fact): Row => [fact.name, fact.value]),
     ['Network id', configuration.networkId],
@@ -238,7 +238,7 @@ function settingText(value: unknown): string {
 }
 
 function scheduleWord(process: LoadResult['configuration']['arrivals']['process']): string {
-  return process === 'trace' ? 'the times of the trace' : 'as fast as the validators take'
+  return process === 'trace' ? 'the times of the trace' : 'as fast as the validators accept'
 }
 
 function dealRows({ sentDeals, committedDeals }: LoadResult['counts']): readonly Row[] {

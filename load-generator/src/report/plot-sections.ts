@@ -116,7 +116,7 @@ function latencyPlot(result: LoadResult): Plot {
         ? NOTHING_COMMITTED
         : ofMainStage(
             result,
-            `Half of the transactions took up to ${timeText(summary.p50Ms)}, 99 % up to ${timeText(summary.p99Ms)}; by the second they were scheduled in.`,
+            `Half of the transactions took up to ${timeText(summary.p50Ms)}, 99 % up to ${timeText(summary.p99Ms)}. The plot groups them by scheduled send time.`,
           ),
     heads: ['Time', 'Median', '99th percentile'],
     rows: series.timeMs.map((timeMs, i) => [
@@ -153,7 +153,7 @@ function backlogPlot({ series }: LoadResult): Plot {
   return {
     id: 'backlog',
     title: 'Backlog',
-    sentence: `Scheduled and without a final status: at most ${countText(Math.max(0, ...series.backlog))} at once. A backlog that grows means that more was offered than commits.`,
+    sentence: `At most ${countText(Math.max(0, ...series.backlog))} scheduled transactions had no final status at one time. A growing backlog means that more is offered than commits.`,
     heads: ['Time', 'Backlog', 'In flight'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
@@ -175,7 +175,7 @@ function heightsPlot(result: LoadResult): Plot {
     id: 'heights',
     title: 'Heights',
     sentence: result.chain
-      ? 'The newest block that counts.'
+      ? 'The height of the newest block that counts as committed.'
       : `Blocks that f + 1 validators reported. ${blocks}.`,
     heads: ['Time', ...shards.map((shard) => (result.chain ? 'Height' : `Shard ${shard}`))],
     rows: series.timeMs.map((timeMs, i) => [

@@ -67,7 +67,7 @@ function sectionsOf(result: LoadResult): readonly Markup[] {
 /** Says under a section's heading that it is about one stage of several. */
 function withStageNote(part: Markup, stage: string): Markup {
   if (stage === '') return part
-  const note = markup`</h2><p class="quiet">Of ${stage}.</p>`
+  const note = markup`</h2><p class="quiet">This section covers ${stage}.</p>`
   return trusted(part.text.replace('</h2>', () => note.text))
 }
 

@@ -75,7 +75,7 @@ function overloadPart({ overload, knee }: Search): Markup {
       'Committed afterwards',
       `${rateText(overload.goodputAfterPerSecond)}/s, ${percentText(overload.goodputAfterShare)} of ${rateText(overload.afterOfferedPerSecond)}/s offered`,
     ],
-    ['Back to 95 % of what is offered', recovered],
+    ['Time to recover to 95 % of the offered rate', recovered],
     ['Refused by full admission queues', countText(overload.busy)],
     ['Sent again', countText(overload.resent)],
     ['Lost', countText(overload.lost)],

@@ -34,11 +34,11 @@ export function steadySection({ steadyState }: LoadResult): Markup {
 }
 
 function testRows(steady: SteadyState): readonly Row[] {
-  const by = { test: 'found by the test', request: 'as asked for' } as const
+  const by = { test: 'found by the test', request: 'as requested' } as const
   return [
     ['Warm-up', `until ${timeText(steady.warmUpMs)}, ${by[steady.warmUpChosenBy]}`],
     [
-      'Observations after it',
+      'Observations after the warm-up',
       `${countText(steady.observations)} of ${timeText(steady.stepMs)} each`,
     ],
     ['Time between blocks', blockIntervalText(steady.blockIntervalMs)],

@@ -12,14 +12,20 @@ const ChainSetting = z.strictObject({
   endpoints: z.array(
     z.strictObject({
       name: z.string().describe('Scheme, host and port.'),
-      client: z.string().describe('As the node names itself.'),
+      client: z.string().describe('The client name and version that the node reports.'),
     }),
   ),
-  quorum: count.describe('Endpoints that had to show a block.'),
+  quorum: count.describe('Number of endpoints that had to report a block.'),
   finality: z.string().describe('latest, safe, finalized, or a number of confirmations.'),
-  isFinal: z.boolean().describe('False: committed means included when the run ended.'),
-  isIdle: z.boolean().describe('It made no block while it had no load.'),
-  pollMs: ms.describe('Between two polls of a head: the resolution of latency.'),
+  isFinal: z
+    .boolean()
+    .describe(
+      'Whether committed means final. If false, it means included in the chain when the run ended.',
+    ),
+  isIdle: z.boolean().describe('Whether the chain made no block while it had no load.'),
+  pollMs: ms.describe(
+    'Interval between polls of the chain’s head, which is the resolution of latency.',
+  ),
   profile: z.string(),
   call: z.strictObject({ to: z.string(), data: z.string() }).nullable(),
   senders: z
@@ -43,15 +49,26 @@ export type BlockSample = z.infer<typeof BlockSample>
 
 const counted = {
   reorganisations: count,
-  dropped: count.describe('Times that a node took as new what it had taken before.'),
+  dropped: count.describe(
+    'Number of times that a node accepted a resent transaction as new, so it had dropped it.',
+  ),
   lostByCause: z.record(z.string(), count),
-  answerP90Ms: ms.nullable().describe('From the arrival of a transaction to a node’s answer.'),
+  answerP90Ms: ms
+    .nullable()
+    .describe('90th percentile of the time from a transaction’s arrival to a node’s answer.'),
 }
 
 const agreement = {
-  findings: z.array(z.string()).describe('Endpoints that differ, or final blocks that changed.'),
-  compared: count.describe('Heights at which two endpoints showed the same hash.'),
-  openFork: z.string().nullable().describe('A fork in the last blocks, or a head that fell.'),
+  findings: z
+    .array(z.string())
+    .describe('Disagreements between endpoints, and final blocks that changed.'),
+  compared: count.describe('Number of heights at which two endpoints reported the same hash.'),
+  openFork: z
+    .string()
+    .nullable()
+    .describe(
+      'A fork in the last blocks, or a head that moved back, still unresolved when the run ended.',
+    ),
 }
 
 /** What a driver saw of a chain in one run, beside the tally. */
@@ -68,13 +85,13 @@ const Money = z.strictObject({
   funder: z.string().describe('Its address.'),
   wei: z
     .strictObject({
-      spent: wei.describe('What funder and senders have less than before.'),
+      spent: wei.describe('The amount by which the balances of funder and senders fell.'),
       refunded: wei,
-      left: wei.describe('With the senders; the next load uses it.'),
+      left: wei.describe('The amount that remains with the senders; the next load uses it.'),
     })
     .nullable()
     .describe('Null when the chain did not answer.'),
-  problem: z.string().nullable().describe('Why not all was paid back.'),
+  problem: z.string().nullable().describe('Why the refund is incomplete.'),
 })
 /** What became of a funder's money. */
 export type Money = z.infer<typeof Money>
@@ -82,7 +99,7 @@ export type Money = z.infer<typeof Money>
 const Gas = z.strictObject({
   perSecond: amount,
   perTransaction: amount.nullable(),
-  limit: amount.describe('Of a block, on average.'),
+  limit: amount.describe('Mean gas limit of a block.'),
   usedShare: amount,
   fullShare: amount.describe('Share of the blocks that had no room.'),
   fullBlocksPerSecond: amount
@@ -92,8 +109,10 @@ const Gas = z.strictObject({
     .strictObject({
       firstWei: amount,
       lastWei: amount,
-      raisingShare: amount.describe('Share of the blocks that raised it.'),
-      trend: z.enum(['level', 'rising', 'atCap']).describe('A falling one counts as level.'),
+      raisingShare: amount.describe('Share of the blocks that raised the base fee.'),
+      trend: z
+        .enum(['level', 'rising', 'atCap'])
+        .describe('Trend of the base fee; a falling base fee counts as level.'),
     })
     .nullable(),
 })
@@ -105,10 +124,12 @@ export const ChainResult = z
     ...ChainSetting.shape,
     ...counted,
     agreement: z.strictObject(agreement),
-    gas: Gas.nullable().describe('Of the blocks after the warm-up, whoever filled them.'),
+    gas: Gas.nullable().describe(
+      'Gas use of the blocks after the warm-up, including the transactions of other senders.',
+    ),
     money: Money.nullable(),
   })
   .describe(
-    'Of an EVM or CometBFT chain. Elsewhere in the result it is one shard, and its endpoints are the validators.',
+    'Results that are specific to an EVM or CometBFT chain. The rest of the result treats the chain as one shard, and its endpoints as validators.',
   )
 export type ChainResult = z.infer<typeof ChainResult>

@@ -26,7 +26,7 @@ export function firstOf(sentences: readonly string[], others: string): readonly 
 }
 
 export function safetyCheck({ safety: { kind, findings, reason }, terms }: Evidence): Check {
-  const unanswered = reason === undefined ? [] : [`The ${terms.check} gave no answer: ${reason}`]
+  const unanswered = reason === undefined ? [] : [`The ${terms.check} gave no result: ${reason}`]
   const found = `${countText(findings.length)} ${findings.length === 1 ? 'finding' : 'findings'}`
   const first = findings[0] === undefined ? '' : `, first ${findings[0]}`
   return {
@@ -76,7 +76,7 @@ function lostCheck({
   const check = { name: 'lost', expected: `at most ${lostMax}`, measured } as const
   if (lost > lostMax) {
     const allowed = lostMax === 0 ? '' : `, and criteria.lostMax allows ${countText(lostMax)}`
-    const reason = `${countText(lost)} lost (the ${terms.nodes} answered, and reported no outcome in the whole time that a run waits)${allowed}`
+    const reason = `${countText(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`
     const causes = Object.entries(VALIDATOR_REFUSALS).flatMap(([code, why]) => {
       const count = refusals[code] ?? 0
       return count === 0
@@ -111,7 +111,7 @@ function invariantChecks({ scenario }: Evidence): readonly Check[] {
   const measured = scenarioText(scenario)
   const outcomes = { holds: 'met', broken: 'missed', undecided: 'unknown' } as const
   const reasons = [`The invariant of ${name} is ${outcome}: ${measured}`]
-  const expected = `that of ${name} holds`
+  const expected = `the invariant of ${name} holds`
   return [{ name: 'invariant', expected, measured, outcome: outcomes[outcome], reasons }]
 }
 
@@ -179,7 +179,7 @@ export function conditionOutcomes(evidence: Evidence): readonly CriterionOutcome
   const held = generatorReasons.length === 0
   const generator = {
     name: 'generator',
-    expected: 'holds the schedule',
+    expected: 'keeps up with the schedule',
     measured: held ? 'held it' : generatorReasons.join('; '),
     outcome: held ? 'met' : 'missed',
   } as const

@@ -4,10 +4,14 @@ import { count, Fact, ms } from './shapes.ts'
 const rate = z.number().min(0)
 
 const Phase = z.strictObject({
-  rate: rate.describe('Transactions per second at its start.'),
+  rate: rate.describe('Transactions per second at the start of the phase.'),
   forMs: ms,
-  toRate: rate.optional().describe('And at its end, when that is another rate.'),
-  steps: count.optional().describe('Equal steps in place of a slope.'),
+  toRate: rate
+    .optional()
+    .describe('Transactions per second at the end of the phase, if the rate changes.'),
+  steps: count
+    .optional()
+    .describe('Number of equal steps in which the rate changes; absent for a linear ramp.'),
   burst: z.strictObject({ rate, everyMs: ms, forMs: ms }).optional(),
 })
 
@@ -46,6 +50,6 @@ export const Configuration = z.strictObject({
   }),
   facts: z
     .array(Fact)
-    .describe('What else belongs to this run: machine, versions, protocol parameters.'),
-  command: z.string().nullable().describe('What to type to do this again.'),
+    .describe('Other facts about the run: machine, versions, protocol parameters.'),
+  command: z.string().nullable().describe('The command that repeats this run.'),
 })

@@ -5,13 +5,13 @@ const dollars = z.number().min(0)
 
 /** What something costs, in US dollars. */
 export const CostFigures = z.strictObject({
-  perHour: dollars.describe('Machines and disks for an hour, and egress at this rate.'),
+  perHour: dollars.describe('Hourly cost of machines, disks and egress at this rate.'),
   machinesPerHour: dollars,
   disksPerHour: dollars,
   egressPerHour: dollars,
-  run: dollars.describe('The run: its hours, and its egress.'),
+  run: dollars.describe('Cost of the whole run, including egress.'),
   runMs: ms,
-  perMillionCommitted: dollars.nullable().describe('Run over committed transactions, per million.'),
+  perMillionCommitted: dollars.nullable().describe('Cost per million committed transactions.'),
 })
 export type CostFigures = z.infer<typeof CostFigures>
 
@@ -20,8 +20,10 @@ export const Cost = z
   .strictObject({
     currency: z.literal('USD'),
     pricesAsOf: z.iso.date().describe('Date of the price table.'),
-    estimate: CostFigures.nullable().describe('Before the run, from what was asked.'),
-    actual: CostFigures.nullable().describe('After the run, from what was measured.'),
+    estimate: CostFigures.nullable().describe(
+      'Cost estimated before the run, from its specification.',
+    ),
+    actual: CostFigures.nullable().describe('Cost computed after the run, from its measurements.'),
     machines: z.array(
       z.strictObject({
         place: z.string(),
@@ -33,7 +35,9 @@ export const Cost = z
         pricePerHour: dollars,
         isVerified: z
           .boolean()
-          .describe('The price was read from a source; otherwise it is derived, as notes say.'),
+          .describe(
+            'Whether the price was read from a source; otherwise it is derived, as the notes say.',
+          ),
       }),
     ),
     egress: z.array(

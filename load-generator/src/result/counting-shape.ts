@@ -7,13 +7,13 @@ const rate = z.number().min(0)
 export const Counting = z
   .strictObject({
     committedPerSecond: rate.describe(
-      'The honest figure: each transaction once, when committed in every shard that it touches, inside one window.',
+      'Committed transactions per second. Each counts once, when committed in every shard that it touches, inside one window.',
     ),
     style2018: z
       .strictObject({
         perSecond: rate,
         ratioToHonest: rate.nullable(),
-        blocks: count.describe('Blocks in the window that held anything.'),
+        blocks: count.describe('Number of non-empty blocks in the window.'),
         busyShare: rate.describe('Part of the window in which a shard was busy with a block.'),
         text: z.string(),
       })
@@ -30,11 +30,11 @@ export const Counting = z
     perCorePerSecond: rate.nullable(),
     perCoreSecondUsed: rate
       .nullable()
-      .describe('Committed per second of processor time that the validators really used.'),
+      .describe('Committed transactions per second of processor time that the validators used.'),
     signatureChecks: count
       .nullable()
       .describe('Transaction signatures checked by all validators in the window.'),
-    perSignatureCheck: rate.nullable().describe('Committed per signature check.'),
+    perSignatureCheck: rate.nullable().describe('Committed transactions per signature check.'),
     networkBytesPerTransaction: rate
       .nullable()
       .describe('Bytes that validators sent each other, before encryption.'),

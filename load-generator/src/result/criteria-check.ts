@@ -33,7 +33,7 @@ function unsteadyByPlan(arrivals: Arrivals): readonly LoadProblem[] {
   const path = 'spec.criteria.steady'
   const totalMs = scheduleMs(arrivals)
   if (totalMs < STEADY_RUN_MS_MIN) {
-    const expected = `false, or a schedule of at least ${STEADY_RUN_MS_MIN / 1_000}s: less says nothing on steadiness`
+    const expected = `false, or a schedule of at least ${STEADY_RUN_MS_MIN / 1_000}s: a shorter run cannot show a steady state`
     return [{ path, expected, got: `true with a schedule of ${totalMs / 1_000}s` }]
   }
   // Not the warm-up, which is cut off within the first half.

@@ -11,11 +11,17 @@ export const CriteriaSpec = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe('Least committed transactions per second in the window.'),
-  p99Max: Duration.optional().describe('Most latency of 99 % of the committed transactions.'),
-  lostMax: z.int().min(0).default(0).describe('Most transactions that get no outcome in time.'),
+    .describe('Minimum committed transactions per second in the measured window.'),
+  p99Max: Duration.optional().describe(
+    'Maximum 99th percentile of the latency of committed transactions.',
+  ),
+  lostMax: z
+    .int()
+    .min(0)
+    .default(0)
+    .describe('Maximum number of transactions that get no outcome before their timeout.'),
   failedMax: Percent.optional().describe(
-    'Most transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0% if left out.',
+    'Maximum share of transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0% if left out.',
   ),
   steady: z
     .boolean()

@@ -111,8 +111,9 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
   if (unobserved === 0) return texts
   const why =
     unseen.length > 0
-      ? `the generator cannot tell whether the ${terms.nodes} failed or only its way to them`
-      : 'the run ended before their time was up'
+      ? `the generator cannot tell whether the ${terms.nodes} failed or only its connections to ` +
+        'them'
+      : 'the run ended before their timeout'
   const count = `${countText(unobserved)} of ${countText(sent)} transactions`
   return [...texts, `The outcome of ${count} is unknown: ${why}`]
 }
@@ -135,10 +136,10 @@ function toleratedOf(evidence: Evidence): readonly string[] {
   const isAllowed = !isBeyond(failures, sent, criteria.failedShareMax)
   const allowed = failures.filter(({ kind }) => isAllowed && kind === 'unplanned')
   return [
-    ...allowed.map((failure) => `Within criteria.failedMax, ${failureText(failure)}`),
+    ...allowed.map((failure) => `Allowed by criteria.failedMax: ${failureText(failure)}`),
     ...failures.filter(({ why }) => why === MET_FAULT).map(failureText),
     ...(lost > 0 && lost <= criteria.lostMax
-      ? [`Within criteria.lostMax, ${countText(lost)} lost`]
+      ? [`Allowed by criteria.lostMax: ${countText(lost)} lost`]
       : []),
     ...(behind > 0
       ? [`${countText(behind)} transactions of the overload got no outcome in time`]
@@ -163,7 +164,7 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
     doubts.push({ kind: 'undecided', text })
   }
   if (generatorReasons.length > 0) {
-    const when = hasRestarts ? ' while validators ended' : ''
+    const when = hasRestarts ? ' while validators exited' : ''
     const text = `The load generator fell behind its schedule${when}, so the ${terms.network} may be faster than these figures: ${generatorReasons.join('; ')}`
     doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', text })
   }
@@ -171,7 +172,7 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
     doubts.push({ kind: 'generatorLimited', text: search.endedBecause })
   if (steadyState.kind === 'notSteady' && search === null) {
     const cause = steadyState.isDisturbed ? ', as is expected of a disturbed testnet' : ''
-    const text = `Rate and latency did not settle${cause}, and describe this run only: ${steadyState.reasons.join('; ')}`
+    const text = `Rate and latency did not reach a steady state${cause}, and describe this run only: ${steadyState.reasons.join('; ')}`
     doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', text })
   }
   return [...doubts, ...shortfallOf(evidence)]
@@ -187,7 +188,10 @@ function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): 
 
 function shortnessOf({ criteria, steadyState, search }: Evidence): readonly string[] {
   if (!criteria.steady || steadyState.kind !== 'unknown' || search !== null) return []
-  return [`It is not known whether rate and latency settled: ${steadyState.reasons.join('; ')}`]
+  return [
+    'It is not known whether rate and latency reached a steady state: ' +
+      `${steadyState.reasons.join('; ')}`,
+  ]
 }
 
 function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): readonly string[] {

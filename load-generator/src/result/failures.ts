@@ -20,7 +20,7 @@ export interface Failure {
 }
 
 /** The cause of what expired or timed out under a fault. */
-export const MET_FAULT = 'they met a fault'
+export const MET_FAULT = 'they were in flight during a fault'
 
 const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
@@ -64,7 +64,7 @@ export function failuresOf(result: LoadResult): readonly Failure[] {
   return ends
     .flatMap(([status, code, count]): readonly Failure[] => {
       if (result.chain !== undefined && status === 'refused')
-        return [{ status, code, count, kind: 'unplanned', why: 'no node took them' } as const]
+        return [{ status, code, count, kind: 'unplanned', why: 'no node accepted them' } as const]
       const name = code ?? 'expired'
       const explained = status === 'refused' ? [] : explanationsOf(result, name, count)
       const rest = explained.reduce((left, each) => left - each.count, count)
@@ -122,9 +122,9 @@ function overdueExplanationsOf(result: LoadResult, name: string): readonly Expla
   const blind = unseen.map((each) => ({ atMs: each.fromMs, untilMs: each.untilMs ?? elapsedMs }))
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
-    ['planned', 'they met the pause of a resharding', marked('pause')],
+    ['planned', 'they were in flight during the pause of a resharding', marked('pause')],
     ['planned', MET_FAULT, marked('fault')],
-    ['unclear', 'they were under way while a shard was not observed', blind],
+    ['unclear', 'they were in flight while a shard was not observed', blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)
   return causes.map(([kind, why, times]) => {

@@ -6,8 +6,8 @@ type ModeFields = Pick<LoadResult['configuration'], 'mode' | 'shared'>
 /** What the validators of a dense process have in common. */
 const SHARED = [
   'one process and its main thread',
-  'checks of signatures, each made once',
-  'frames in memory, without libp2p',
+  'signature checks, each done once for all',
+  'messages in memory, without libp2p',
 ]
 
 /** How the validators ran, by their own metrics; nothing where none could be read. */
@@ -22,7 +22,7 @@ export function modeOf(readings: readonly Reading[]): ModeFields {
 /** Sentences that say whether the validators ran as processes or in dense mode; none if unknown. */
 export function modeSentences({ mode, shared = [] }: ModeFields): readonly string[] {
   if (mode === undefined) return []
-  if (mode === 'processes') return ['processes: each validator has its own.']
+  if (mode === 'processes') return ['one process per validator.']
   return [
     `dense: the validators share ${shared.join('; ')}.`,
     'Processor time, memory and latency are not those of real validators.',

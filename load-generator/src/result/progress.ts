@@ -139,11 +139,11 @@ function standstillOf(
   const inside = unexplained.filter((row) => isIn(row, window))
   const stoodMs = inside.length * intervalMs
   if (stoodMs > windowMs / 2) {
-    const text = `${name} stood still for ${lengthOf(inside)} of a window of ${timeText(windowMs)}, ${answered}`
+    const text = `${name} stalled for ${lengthOf(inside)} of a window of ${timeText(windowMs)}, ${answered}`
     return [{ outcome: 'missed', text, stoodMs }]
   }
   const cause = unexplained.length === 0 ? ' under a fault' : ''
-  return [{ outcome: 'met', text: `${name} stood still for ${lengthOf(all)}${cause}`, stoodMs }]
+  return [{ outcome: 'met', text: `${name} stalled for ${lengthOf(all)}${cause}`, stoodMs }]
 }
 
 function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['shards'][number]) {

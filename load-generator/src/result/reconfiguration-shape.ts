@@ -6,14 +6,16 @@ export const RECONFIGURATIONS_MAX = 1_000
 
 /** A change of the committees, as a load saw it. */
 export const Reconfiguration = z.strictObject({
-  configuration: count.describe('Its number; a successor network counts anew.'),
-  randomness: z.string().describe('That drew its seats; its proof was verified.'),
-  moved: count.describe('Validators that it seats in another shard.'),
-  atMs: ms.describe('When the first block under it was confirmed.'),
+  configuration: count.describe(
+    'Number of the configuration; a successor network starts counting again.',
+  ),
+  randomness: z.string().describe('The randomness that drew the seats; its proof was verified.'),
+  moved: count.describe('Number of validators that moved to another shard.'),
+  atMs: ms.describe('When the first block of the configuration was confirmed.'),
   pausesMs: z
     .array(ms.nullable())
     .describe(
-      'By shard: from its last block with transactions before the change to its first one after it, which includes the wait for an arrival. Null if the run saw no such block on one side.',
+      'For each shard, the time from its last block with transactions before the change to its first one after it, which includes the wait for an arrival. Null if the run saw no such block on one side.',
     ),
 })
 export type Reconfiguration = z.infer<typeof Reconfiguration>
@@ -22,4 +24,7 @@ export type Reconfiguration = z.infer<typeof Reconfiguration>
 export const Reconfigurations = z
   .array(Reconfiguration)
   .optional()
-  .describe(`The first ${RECONFIGURATIONS_MAX} of each network; absent if the run met none.`)
+  .describe(
+    `The first ${RECONFIGURATIONS_MAX} reconfigurations of each network; absent if the run saw ` +
+      'none.',
+  )

@@ -8,12 +8,12 @@ const Stage = z
     networkId: z.string(),
     validatorsPerShard: count,
     shards: z.array(ShardResult),
-    fromMs: ms.describe('When the sending to this network began.'),
+    fromMs: ms.describe('When the generator began to send to this network.'),
     toMs: ms.describe('When the network had drained, or the run ended.'),
     window: Window,
     offeredPerSecond: z.number().min(0),
     committedPerSecond: z.number().min(0),
-    latency: Summary.nullable().describe('Of transactions scheduled in the window.'),
+    latency: Summary.nullable().describe('Latency of the transactions scheduled in the window.'),
     steadyState: SteadyState,
     resources: Resources.nullable(),
     bottleneck: Bottleneck,
@@ -24,20 +24,27 @@ export type Stage = z.infer<typeof Stage>
 
 const Pause = z
   .strictObject({
-    stage: count.describe('Index of the stage that it ended or interrupted.'),
+    stage: count.describe('Index of the stage that the pause ended or interrupted.'),
     outcome: z
       .enum(['resharded', 'cancelled', 'unfinished'])
-      .describe('The load went on with the successor, with the same network, or not at all.'),
-    fromMs: ms.describe('The last commit of the load before a shard stopped.'),
+      .describe('Whether the load continued on the successor, on the same network, or not at all.'),
+    fromMs: ms.describe('Time of the load’s last commit before a shard stopped.'),
     drainedMs: ms.nullable().describe('When all shards had drained; null if they did not.'),
-    resumedMs: ms.nullable().describe('When the sending went on.'),
+    resumedMs: ms.nullable().describe('When the generator resumed sending.'),
     untilMs: ms.describe(
-      'When every shard that the load commits in had its first commit again; of an unfinished pause, the end of the run.',
+      'When every loaded shard had committed again; for an unfinished pause, the end of the run.',
     ),
-    waited: count.describe('Arrivals that waited for its end, sent afterwards or not.'),
-    latencyMaxMs: ms.nullable().describe('Longest latency among them, from the schedule.'),
-    expired: count.describe('Sent, and without effect when the network ended.'),
-    dealsTimedOut: count.describe('Deals that ended TIMED_OUT during it.'),
+    waited: count.describe(
+      'Number of arrivals that waited for the pause to end, whether or not they were sent ' +
+        'afterwards.',
+    ),
+    latencyMaxMs: ms
+      .nullable()
+      .describe('Longest latency of those arrivals, from their scheduled time.'),
+    expired: count.describe(
+      'Number of sent transactions that had not taken effect when the network ended.',
+    ),
+    dealsTimedOut: count.describe('Number of deals that ended TIMED_OUT during the pause.'),
   })
   .describe('A time in which a resharding kept the testnet from taking transactions.')
 /** A time in which a resharding kept the testnet from taking transactions. */
@@ -47,7 +54,7 @@ export type Pause = z.infer<typeof Pause>
 export const EarlyEnd = z.strictObject({
   kind: z
     .enum(['aborted', 'stuck'])
-    .describe('aborted: this kind of run cannot follow. stuck: a pause did not end.'),
+    .describe('aborted: this kind of run cannot follow a resharding. stuck: a pause did not end.'),
   reason: z.string(),
 })
 export type EarlyEnd = z.infer<typeof EarlyEnd>

@@ -40,7 +40,8 @@ export function comparisonNotes({ stages }: Pick<Resharding, 'stages'>): string[
     (stage) => stage.committedPerSecond >= KEPT_UP_SHARE * stage.offeredPerSecond,
   )
   const hasFullCores = measured.some(({ bottleneck }) => bottleneck.kind === 'cpu')
-  const keptUp = 'Every stage committed what was offered: this compares latency, not capacity.'
+  const keptUp =
+    'Every stage committed what was offered, so the stages compare latency, not capacity.'
   const fullCores = 'A stage had no core to spare: more shards need more cores to commit more.'
   return [...(hasKeptUp ? [keptUp] : []), ...(hasFullCores ? [fullCores] : [])]
 }

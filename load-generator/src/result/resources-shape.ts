@@ -8,16 +8,23 @@ export const Resources = z
   .strictObject({
     fromMs: ms,
     toMs: ms,
-    validators: count.describe('Validators whose metrics were read at both ends.'),
+    validators: count.describe(
+      'Number of validators whose metrics were read at the start and at the end.',
+    ),
     validatorsMissing: count.describe('Validators that did not answer, or restarted in between.'),
-    cores: amount.nullable().describe('Cores that they share, or have together.'),
+    cores: amount.nullable().describe('Total processor cores of the validators.'),
     cpuSeconds: amount,
-    cpuSecondsMax: amount.describe('Of the validator that used most.'),
+    cpuSecondsMax: amount.describe('Processor time of the busiest validator.'),
     generatorCpuSeconds: amount.nullable(),
     machineCpuSeconds: amount
       .nullable()
-      .describe('Of everything on the machine, where all run on one and it can be measured.'),
-    eventLoopDelayP99Ms: ms.nullable().describe('Of the validator with the longest.'),
+      .describe(
+        'Processor time of all processes, if the testnet runs on one machine and it can be ' +
+          'measured.',
+      ),
+    eventLoopDelayP99Ms: ms
+      .nullable()
+      .describe('99th percentile of the event loop delay, of the validator where it was longest.'),
     signatureChecks: count,
     signatureSeconds: amount.describe('Processor time of the signature workers, all validators.'),
     signatureKernels: z
@@ -25,7 +32,9 @@ export const Resources = z
       .optional()
       .describe('Builds of the signature kernel that validators use.'),
     networkSentBytes: amount,
-    networkQueuedBytesMax: amount.describe('Most bytes that one validator had waiting for peers.'),
+    networkQueuedBytesMax: amount.describe(
+      'Largest number of bytes that one validator had queued for its peers.',
+    ),
     networkDroppedFrames: count,
     diskWrittenBytes: amount,
     fsyncs: count,
@@ -62,12 +71,14 @@ export const Bottleneck = z
       .array(
         z.strictObject({
           kind: z.enum([...resourceKinds, ...chainKinds]),
-          load: amount.nullable().describe('Share of what it can do; above the limit it is full.'),
-          limit: amount.describe('Load from which it counts as full.'),
+          load: amount
+            .nullable()
+            .describe('Utilisation of the resource; above the limit it is saturated.'),
+          limit: amount.describe('Utilisation from which the resource counts as saturated.'),
           text: z.string().describe('What was measured, in words.'),
         }),
       )
-      .describe('Each resource with its load, the fullest first.'),
+      .describe('Each resource with its load, the most utilised first.'),
   })
   .describe('Bottleneck attribution, by rules (docs/explanation/measurement.md).')
 export type Bottleneck = z.infer<typeof Bottleneck>

@@ -19,15 +19,17 @@ import { Verdict } from './verdict-shape.ts'
 export const RESULT_FORMAT = 5
 
 const Safety = z.strictObject({
-  advice: z.string().optional().describe('Of a run for which no check was due: how to make one.'),
+  advice: z.string().optional().describe('How to check safety, if the run had no check.'),
   kind: z.enum(['passed', 'failed', 'notChecked']),
-  findings: z.array(z.string()).describe('What the check objects to; empty when it passed.'),
+  findings: z
+    .array(z.string())
+    .describe('The violations that the check found; empty when it passed.'),
   facts: z.array(Fact).describe('What the check inspected.'),
   reason: z
     .string()
     .optional()
     .describe(
-      'With notChecked: why a check that was due gave no answer. The run cannot pass then.',
+      'With notChecked: why a check that was due gave no result. The run cannot pass then.',
     ),
 })
 
@@ -35,34 +37,46 @@ const Safety = z.strictObject({
 export const Overdue = z
   .array(
     z.strictObject({
-      result: z.enum(overdueResults).describe('The status expired, or a code of failed.'),
+      result: z
+        .enum(overdueResults)
+        .describe('Either expired, or the result code of failed transactions.'),
       count,
-      scheduledMs: ms.describe('The latest among them.'),
-      endedMs: ms.describe('The earliest among them.'),
+      scheduledMs: ms.describe('The latest scheduled time in the group.'),
+      endedMs: ms.describe('The earliest time at which a transaction of the group ended.'),
     }),
   )
   .max((OVERDUE_STRETCHES + 1) * overdueResults.length)
-  .describe('Those that ended for lack of time or room, in groups by when they were scheduled.')
+  .describe(
+    'Transactions that expired or failed for lack of time or room, grouped by scheduled time.',
+  )
 
 const Counts = z.strictObject({
   scheduled: count.describe('Arrivals of the schedule up to its end, or to the interruption.'),
   sent: count.describe('Distinct transactions that left the generator.'),
-  committed: count.describe('Committed in every shard that they touch; each once.'),
-  committedCrossShard: count,
-  sentDeals: count.describe('Of those sent, deals: one for both locks.'),
-  committedDeals: count.describe('Of those committed, deals: settled, and every payee paid.'),
-  failed: count.describe(
-    'Ordered by a block with another result than OK, or a deal that was REFUSED or TIMED_OUT; by code below.',
+  committed: count.describe(
+    'Transactions committed in every shard that they touch, each counted once.',
   ),
-  refused: count.describe('Refused by f + 1 validators for a reason that stays, by code below.'),
+  committedCrossShard: count,
+  sentDeals: count.describe(
+    'Deals among the sent transactions; the two locks of a deal count as one.',
+  ),
+  committedDeals: count.describe(
+    'Deals among the committed transactions: settled, with every payee paid.',
+  ),
+  failed: count.describe(
+    'Transactions with a result other than OK, and deals that were REFUSED or TIMED_OUT; listed by code below.',
+  ),
+  refused: count.describe(
+    'Transactions that f + 1 validators refused for a permanent reason; listed by code below.',
+  ),
   expired: count.describe(
-    'Without effect up to a certified block above validUntil, or up to the end of its network in a resharding.',
+    'Transactions that had not taken effect by a certified block above validUntil, or by the end of their network in a resharding.',
   ),
   lost: count.describe(
-    'Without an outcome after its full time, although its shards could be seen.',
+    'Transactions without an outcome at their timeout, although their shards were observed.',
   ),
   unobserved: count.describe(
-    'Without a known outcome: too few validators of a shard answered, or the run ended before its time was up.',
+    'Transactions with an unknown outcome: too few validators of a shard answered, or the run ended before their timeout.',
   ),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
@@ -71,30 +85,35 @@ const Counts = z.strictObject({
 
 const Answers = z
   .strictObject({
-    acknowledged: count.describe('Transactions that a validator said to hold durably, each once.'),
+    acknowledged: count.describe(
+      'Transactions that a validator acknowledged as durable, each counted once.',
+    ),
     resent: count.describe('Times the same bytes were sent again.'),
     busy: count.describe('Times a validator answered that its queue is full.'),
     refusalsByCode: z
       .record(z.string(), count)
-      .describe('Single refusals, whatever became of the transaction.'),
+      .describe('Refusals by single validators, whatever the final status of the transaction.'),
     connectionsLost: count,
-    contradictions: count.describe('Validators that said two things about one block.'),
+    contradictions: count.describe(
+      'Number of validators that sent conflicting reports about one block.',
+    ),
   })
   .describe('What the APIs of the validators answered.')
 
 const Generator = z
   .strictObject({
-    wasLimit: z.boolean().describe('The generator could not hold the schedule.'),
+    wasLimit: z.boolean().describe('Whether the generator could not keep up with the schedule.'),
     reasons: z.array(z.string()),
     lateness: Summary.nullable().describe(
-      'From scheduled to actual sending, without the arrivals that waited for the end of a pause.',
+      'Delay from the scheduled to the actual send time, without the arrivals that waited for ' +
+        'the end of a pause.',
     ),
     substitutions: count.describe(
       'Payers replaced because 64 of their transactions were in flight.',
     ),
     clockJumps: z
       .array(z.strictObject({ atMs: ms, byMs: z.number() }))
-      .describe('Moments at which the clock of the machine ran away from the time that passed.'),
+      .describe('Times at which the machine’s wall clock jumped against its monotonic clock.'),
   })
   .describe('The load generator itself.')
 
@@ -105,15 +124,15 @@ const Latency = z
     encoded: z.string().describe('HdrHistogram V2, compressed, base64; values in microseconds.'),
   })
   .describe(
-    'From the scheduled sending to the commit in the last shard touched, of transactions scheduled in the window.',
+    'Latency from the scheduled send time to the commit in the last shard touched, for transactions scheduled in the window.',
   )
 
 /** Schema of `result.json`: the configuration, figures and verdict of one run. */
 export const LoadResult = z.strictObject({
   format: z.literal(RESULT_FORMAT),
-  name: z.string().describe('The testnet, as its documents name it.'),
+  name: z.string().describe('Name of the testnet.'),
   startedAt: z.iso.datetime(),
-  elapsedMs: ms.describe('From the first scheduled moment until the last final status.'),
+  elapsedMs: ms.describe('Time from the first scheduled arrival to the last final status.'),
   interrupted: z.boolean(),
   simulated: z
     .literal(true)
@@ -125,17 +144,21 @@ export const LoadResult = z.strictObject({
   verdict: Verdict,
   deviations: z
     .array(z.string())
-    .describe('How the run differed from what was written, such as a fault that hit nobody.'),
+    .describe(
+      'How the run differed from its specification, such as a fault that hit no validator.',
+    ),
   safety: Safety,
   scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
-  resharding: Resharding.nullable().describe('Null for a run that met no resharding.'),
+  resharding: Resharding.nullable().describe(
+    'Null if the testnet was not resharded during the run.',
+  ),
   reconfigurations: Reconfigurations,
   window: Window,
-  offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
+  offeredPerSecond: z.number().min(0).describe('Transactions scheduled per second in the window.'),
   committedPerSecond: z
     .number()
     .min(0)
-    .describe('Committed inside the window, per second; each transaction once.'),
+    .describe('Transactions committed per second in the window, each counted once.'),
   counts: Counts,
   unseen: z.array(Unseen),
   latency: Latency,

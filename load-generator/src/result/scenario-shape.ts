@@ -9,8 +9,11 @@ export const ScenarioResult = z.strictObject({
   invariant: z.string(),
   outcome: z
     .enum(['holds', 'broken', 'undecided'])
-    .describe('Broken: by one item at least. Holds: for every item, and there was one.'),
-  held: count.describe('Items for which it holds.'),
+    .describe(
+      'broken: at least one item violates the invariant. holds: it holds for every item, and ' +
+        'there was at least one.',
+    ),
+  held: count.describe('Number of items for which the invariant holds.'),
   broken: count,
   undecided: count.describe('Items that did not reach their last step.'),
   contention: count.describe('Transactions that ended as CAS_MISMATCH: the losers of races.'),

@@ -5,12 +5,15 @@ const perSecond = z.number().min(0)
 
 /** One trial of a search: a short run at one rate, and whether it met the objective. */
 export const Trial = z.strictObject({
-  number: count.describe('From 1, in the order in which they ran.'),
+  number: count.describe('Number of the trial, counted from 1.'),
   purpose: z
     .enum(['ramp', 'narrow', 'confirm'])
-    .describe('Doubling until it breaks; halving the gap; once more at the found rate.'),
+    .describe(
+      'ramp doubles the rate until a trial misses, narrow bisects the interval, and confirm ' +
+        'repeats the rate that was found.',
+    ),
   rate: perSecond.describe('Rate that was asked for.'),
-  fromMs: ms.describe('Start, after the start of the search.'),
+  fromMs: ms.describe('Start of the trial, from the start of the search.'),
   forMs: ms,
   offeredPerSecond: perSecond,
   committedPerSecond: perSecond,
@@ -20,28 +23,35 @@ export const Trial = z.strictObject({
   outcome: z
     .enum(['met', 'missed', 'generatorLimited', 'unclear'])
     .describe('Whether the rate was steady and met the objective.'),
-  reason: z.string().describe('Why, in words.'),
+  reason: z.string().describe('The reason for the outcome.'),
 })
 export type Trial = z.infer<typeof Trial>
 
 /** What became of a testnet that was offered far more than it can do. */
 export const Overload = z.strictObject({
-  factor: z.number().gt(0).describe('Planned rate over the knee.'),
+  factor: z
+    .number()
+    .gt(0)
+    .describe('Planned rate as a multiple of the knee, the highest steady rate.'),
   offeredPerSecond: perSecond.describe('What the generator really offered.'),
   fromMs: ms,
   forMs: ms,
   goodputDuringPerSecond: perSecond.describe(
-    'Committed during the overload; each transaction once.',
+    'Transactions committed per second during the overload, each counted once.',
   ),
-  goodputDuringShare: perSecond.describe('… over the knee.'),
-  afterOfferedPerSecond: perSecond.describe('Offered after the overload.'),
+  goodputDuringShare: perSecond.describe(
+    'The committed rate during the overload, as a share of the knee.',
+  ),
+  afterOfferedPerSecond: perSecond.describe('Transactions offered per second after the overload.'),
   goodputAfterPerSecond: perSecond.describe(
     'Committed per second in the last third of the time after the overload.',
   ),
-  goodputAfterShare: perSecond.describe('… over what was offered then.'),
+  goodputAfterShare: perSecond.describe(
+    'The committed rate after the overload, as a share of the offered rate.',
+  ),
   recoveredAfterMs: ms
     .nullable()
-    .describe('From the end of the overload until 95 % of the offered rate committed again.'),
+    .describe('Time from the end of the overload until 95 % of the offered rate committed again.'),
   busy: count.describe('Times that a full admission queue refused a transaction.'),
   resent: count.describe('Times that the generator sent the same bytes again.'),
   lost: count,
@@ -54,7 +64,9 @@ export const Search = z
     objective: z.strictObject({
       p50MaxMs: ms.nullable(),
       p99MaxMs: ms.nullable(),
-      committedShareMin: z.number().describe('Least share of what is offered that commits.'),
+      committedShareMin: z
+        .number()
+        .describe('Minimum share of the offered transactions that must commit.'),
     }),
     trials: z.array(Trial).describe('The latency/throughput curve, in the order of measuring.'),
     trialsMax: count,
@@ -70,7 +82,9 @@ export const Search = z
         ].join(' '),
       ),
     endedBecause: z.string(),
-    overload: Overload.nullable().describe('Null when it was not asked for, or has no knee.'),
+    overload: Overload.nullable().describe(
+      'Null if no overload was requested, or the search found no knee.',
+    ),
   })
   .describe('Saturation search. The other figures of the result are those of the confirming trial.')
 export type Search = z.infer<typeof Search>

@@ -12,13 +12,20 @@ export const Series = z
     failed: z.array(count),
     inFlight: z
       .array(count)
-      .describe('Sent and without a final status, at the end of each interval.'),
+      .describe('Transactions sent and without a final status, at the end of each interval.'),
     backlog: z
       .array(count)
-      .describe('Scheduled and without a final status, sent or not, at the end of each interval.'),
-    p50Ms: z.array(ms.nullable()).describe('By the interval in which a transaction was scheduled.'),
+      .describe(
+        'Transactions scheduled and without a final status, sent or not, at the end of each ' +
+          'interval.',
+      ),
+    p50Ms: z
+      .array(ms.nullable())
+      .describe('Median latency of the transactions scheduled in each interval.'),
     p99Ms: z.array(ms.nullable()),
-    heights: z.array(z.array(count)).describe('By shard; they begin anew with each stage.'),
+    heights: z
+      .array(z.array(count))
+      .describe('Block heights by shard; they start again with each stage.'),
   })
   .describe('The run over time; counts are per interval.')
 export type SeriesColumns = z.infer<typeof Series>
@@ -39,15 +46,16 @@ const markKinds = [
 export const Mark = z
   .strictObject({
     atMs: ms,
-    untilMs: ms.optional().describe('End, of what lasts; absent for a moment.'),
+    untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),
     kind: z.enum(markKinds),
     text: z.string(),
-    unplanned: z.literal(true).optional().describe('Of a fault that is not in the LoadTest.'),
+    unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
     hitByShard: z
       .array(count)
       .optional()
       .describe(
-        'Of a fault: the validators that it hit, by the shard of their ids; absent if not known.',
+        'For a fault: the number of validators that it hit, by the shard of their ids; absent ' +
+          'if not known.',
       ),
   })
   .describe('Something that happened during the run.')

@@ -11,7 +11,11 @@ export const Estimate = z
     value: z.number(),
     low: z.number(),
     high: z.number(),
-    confidence: z.number().gt(0).lt(1).describe('Share of such intervals that hold the truth.'),
+    confidence: z
+      .number()
+      .gt(0)
+      .lt(1)
+      .describe('Confidence level: the share of such intervals that contain the true value.'),
   })
   .describe('A figure with its confidence interval.')
 export type Estimate = z.infer<typeof Estimate>
@@ -38,6 +42,6 @@ export const ShardResult = z.strictObject({
   shard: count,
   heightFirst: count.describe('Confirmed height at the start.'),
   heightLast: count,
-  sent: count.describe('Transactions whose payer lives here.'),
+  sent: count.describe('Transactions whose payer is in this shard.'),
   committed: count,
 })

@@ -5,12 +5,10 @@ const Trend = z.strictObject({
   perSecond: z.number().describe('Slope: change per second (Theil–Sen).'),
   low: z.number().describe('Lower end of the slope’s interval.'),
   high: z.number().describe('Upper end of the slope’s interval.'),
-  pValue: z
-    .number()
-    .min(0)
-    .max(1)
-    .describe('Probability of a trend at least as clear without one (Mann–Kendall).'),
-  isSignificant: z.boolean().describe('Clear, and large enough to matter.'),
+  pValue: z.number().min(0).max(1).describe('The p-value of the Mann–Kendall test for a trend.'),
+  isSignificant: z
+    .boolean()
+    .describe('Whether the trend is statistically significant and large enough to matter.'),
 })
 export type Trend = z.infer<typeof Trend>
 
@@ -19,7 +17,7 @@ export const SteadyState = z
   .strictObject({
     kind: z
       .enum(['steady', 'notSteady', 'unknown'])
-      .describe('Unknown: too short, or nothing committed.'),
+      .describe('Unknown if the run was too short, or nothing committed.'),
     causes: z
       .array(
         z.enum([
@@ -32,7 +30,7 @@ export const SteadyState = z
           'tooShort',
         ]),
       )
-      .describe('Why it is not steady, or not known to be; empty when it is.'),
+      .describe('Why the run is not steady, or not known to be; empty when it is.'),
     reasons: z.array(z.string()).describe('The causes in sentences with their figures.'),
     isDisturbed: z
       .boolean()
@@ -43,7 +41,7 @@ export const SteadyState = z
     warmUpMs: ms.describe('Where the warm-up ended: start of the window.'),
     warmUpChosenBy: z
       .enum(['test', 'request'])
-      .describe('The test, or somebody who said how long.'),
+      .describe('Whether the statistical test or the user chose the length of the warm-up.'),
     stepMs: ms.describe('Width of one observation of the series that was tested.'),
     blockIntervalMs: ms
       .nullable()
@@ -60,7 +58,10 @@ export const SteadyState = z
         lag1Autocorrelation: z
           .number()
           .nullable()
-          .describe('Of the batch means of the rate; near zero when the intervals hold.'),
+          .describe(
+            'Lag-1 autocorrelation of the batch means of the rate; near zero when the intervals ' +
+              'are valid.',
+          ),
         areIndependent: z
           .boolean()
           .describe(
@@ -68,7 +69,9 @@ export const SteadyState = z
           ),
         fromMs: z.array(ms).describe('Start of each batch.'),
         committedPerSecond: z.array(z.number().min(0)),
-        p50Ms: z.array(ms.nullable()).describe('Null where nothing was scheduled and committed.'),
+        p50Ms: z
+          .array(ms.nullable())
+          .describe('Median latency of each batch; null where no scheduled transaction committed.'),
         p99Ms: z.array(ms.nullable()),
       })
       .nullable()

@@ -23,7 +23,7 @@ export const TESTNET_TERMS: Terms = {
 const CHAIN_TERMS: Terms = {
   network: 'chain',
   nodes: 'endpoints',
-  check: 'check of agreement',
+  check: 'agreement check',
   aShard: 'the chain',
   everyShard: 'the chain',
   notAllObserved: 'the chain was not observed',

@@ -11,7 +11,8 @@ export const Unseen = z
     untilMs: ms.nullable().describe('Null if it lasted until the run ended.'),
     given: count.describe('Validators of the shard whose addresses the generator had.'),
     answered: count.describe(
-      'Those that answered. If they are enough, they had blocks that too few of them could report.',
+      'Number of those validators that answered. If it is enough, too few of them reported ' +
+        'the same blocks.',
     ),
     needed: count.describe('Equal reports that confirm a block: f + 1.'),
   })

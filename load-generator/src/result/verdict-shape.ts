@@ -47,10 +47,10 @@ export const Verdict = z.strictObject({
     .describe(
       [
         'passed: every criterion that was checked is met; only safety may be unchecked.',
-        'failed: one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stands still fail every run.',
-        'invalid: the run did not take place as written; see deviations.',
+        'failed: one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stalls fail every run.',
+        'invalid: the run did not take place as specified; see deviations.',
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
-        'generatorLimited: the load generator could not hold the schedule.',
+        'generatorLimited: the load generator could not keep up with the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',
         'aborted: it was interrupted, its budget was used up, or it could not follow a resharding.',
         'undecided: what a criterion asks for was not observed or not measured, or the run was too short.',

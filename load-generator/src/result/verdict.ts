@@ -64,12 +64,12 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
 /** The bottleneck of a run in which validators exited, so that resource use says little. */
 const WITHOUT_VALIDATORS = {
   kind: 'unknown',
-  text: 'Validators ended while the load ran: nothing else is known to have been the limit.',
+  text: 'Validators exited while the load ran; no other bottleneck is known.',
 } as const
 
 const WITHOUT_PROGRESS = {
   kind: 'unknown',
-  text: 'A shard stood still in a run with a fault: nothing else is known to have been the limit.',
+  text: 'A shard stalled in a run with a fault; no other bottleneck is known.',
 } as const
 
 /** Recomputes a result's verdict from its figures, as is needed after any change to them. */

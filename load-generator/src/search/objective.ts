@@ -78,7 +78,7 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
       margin:
         MARGIN_FULL *
         clamp((share - objective.committedShareMin) / (1 - objective.committedShareMin)),
-      missed: `${(100 * share).toFixed(1)} % of what is offered commits`,
+      missed: `${(100 * share).toFixed(1)} % of the offered transactions commit`,
     },
   ]
   if (figures.fee !== undefined) {

@@ -18,16 +18,16 @@ export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
   rateMax: z.int().min(1).max(RATE_MAX).default(200_000).describe('Highest rate of a trial.'),
   trial: Duration.default('15s').describe(
-    'How long each trial lasts; 8s at least. With slow blocks it lasts twenty of them.',
+    'How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.',
   ),
-  p50Max: Duration.optional().describe('Most latency of half of the transactions of a trial.'),
+  p50Max: Duration.optional().describe('Maximum median latency of a trial.'),
   p99Max: Duration.optional().describe(
-    'Most latency of 99 % of the transactions of a trial; 2s where neither limit is given.',
+    'Maximum 99th percentile of the latency of a trial; 2s if neither limit is given.',
   ),
   overload: z
     .boolean()
     .default(true)
-    .describe('Whether ten times the rate that was found is offered in the end.'),
+    .describe('Whether the search ends with an overload of ten times the rate that it found.'),
 })
 export type SearchSpec = z.infer<typeof SearchSpec>
 

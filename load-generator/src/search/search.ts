@@ -72,10 +72,14 @@ export function nextStep(state: SearchState): SearchStep {
     return end(
       state,
       'floor',
-      `Even ${rateMin}/s was missed twice: ${last.reason}.${whyFloor(state)}`,
+      `Even ${rateMin}/s missed the objective twice: ${last.reason}.${whyFloor(state)}`,
     )
   if (met.filter(({ rate }) => rate >= rateMax).length >= 2)
-    return end(state, 'ceiling', `The highest rate asked for, ${rateMax}/s, was met twice.`)
+    return end(
+      state,
+      'ceiling',
+      `The highest rate asked for, ${rateMax}/s, met the objective twice.`,
+    )
   const known = knownInterval(state)
   const isNarrow = known.high / known.low - 1 <= 2 * precision
   if (generatorLimit !== null && known.low >= generatorLimit * 0.9)
@@ -88,7 +92,7 @@ export function nextStep(state: SearchState): SearchStep {
     return end(state, isNarrow ? 'testnet' : 'trials', `All ${trialsMax} trials were used.`)
   if (isNarrow) {
     if (last.purpose === 'confirm' && last.outcome === 'met')
-      return end(state, 'testnet', `The knee is known to ${100 * precision} % to each side.`)
+      return end(state, 'testnet', `The knee is known to within ± ${100 * precision} %.`)
     return trialStepAt(state, quantileRate(state.posterior, CONFIRM_PROBABILITY), 'confirm')
   }
   if (missed.length === 0 && generatorLimit === null)

@@ -7,7 +7,7 @@ const rate = () => z.int().min(1).max(RATE_MAX)
 
 const BurstSpec = z.strictObject({
   rate: rate().describe('Transactions per second during a burst.'),
-  every: Duration.describe('From the start of one burst to the start of the next.'),
+  every: Duration.describe('Time from the start of one burst to the start of the next.'),
   for: Duration.describe('How long each burst lasts.'),
 })
 
@@ -20,7 +20,7 @@ const PhaseSpec = z.strictObject({
     .min(2)
     .max(1_000)
     .optional()
-    .describe('With `to`: as many equal steps in place of the slope.'),
+    .describe('With `to`: the number of equal steps that replace the linear ramp.'),
   burst: BurstSpec.optional().describe(
     'Bursts above `rate`; the first begins one interval after the phase.',
   ),
@@ -34,7 +34,7 @@ export const ArrivalsSpec = z.strictObject({
   mode: z
     .literal('open')
     .default('open')
-    .describe('Open: the schedule goes on whatever the testnet does.'),
+    .describe('Open loop: transactions are sent on schedule, whatever the testnet does.'),
   process: z
     .enum(['poisson', 'constant', 'trace'])
     .default('poisson')

@@ -55,8 +55,12 @@ const commonFields = {
     .min(20)
     .max(36_000)
     .default(4_800)
-    .describe('Heights of its shard during which a transaction may execute.'),
-  seed: z.int().min(0).default(1).describe('The same seed draws the same transactions.'),
+    .describe('Number of blocks of its shard during which a transaction may execute.'),
+  seed: z
+    .int()
+    .min(0)
+    .default(1)
+    .describe('Seed of the workload. The same seed gives the same transactions.'),
 }
 
 const profileText = profileNames.map((name) => `${name}: ${profileSummary(name)}`).join('; ')

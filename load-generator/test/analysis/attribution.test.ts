@@ -72,7 +72,7 @@ test('bottleneck: a late generator does not hide a full processor', () => {
     bottleneckOf({ ...HELD, latenessP99Ms: 150, resources }).text
   assert.doesNotMatch(textOf(resourcesSection), /cores/)
   const full = { ...resourcesSection, machineCpuSeconds: 1.96 * seconds }
-  assert.match(textOf(full), /150 ms late or later, and 98 % of 2 cores were used\.$/)
+  assert.match(textOf(full), /at least 150 ms late, and 98 % of 2 cores were used\.$/)
 })
 
 test('bottleneck: without metrics nothing is said but of the generator', () => {

@@ -205,6 +205,6 @@ test('a run that passed without settling is named, and a bare figure has no inte
   const steadyState = { ...BASE.steadyState, kind: 'notSteady', batches: null } as const
   const unsettled = { name: 'b', result: { ...BASE, steadyState } }
   const { warnings, metrics } = compare([{ name: 'a', result: BASE }], [unsettled])
-  assert.deepEqual(warnings, ['b: its rate and latency did not settle'])
+  assert.deepEqual(warnings, ['b: its rate and latency did not reach a steady state'])
   assert.equal(metrics[0]?.text, '+0.0 % (no interval from one run)')
 })

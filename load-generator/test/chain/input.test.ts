@@ -41,9 +41,9 @@ test('a file of signed transactions is refused at its first bad line', () => {
     { wire: 'Yg==', sender: 0 },
   ]
   assert.partialDeepStrictEqual(parse('{"raw":"Yg==","sender":"a"}'), wanted)
-  assert.throws(() => parse('{"raw":"YQ=="}'), /that of line 1 again in line 3$/)
+  assert.throws(() => parse('{"raw":"YQ=="}'), /the transaction of line 1 again in line 3$/)
   for (const line of ['{"raw":"0x6"}', '{"raw":"0x"}', '{"raw":"a b"}', '{}', '0x62'])
-    assert.throws(() => parse(line), /got something else in line 3$/)
+    assert.throws(() => parse(line), /got an invalid entry in line 3$/)
 })
 
 test('batches grow again after a gateway has refused one', async ({ mock }) => {

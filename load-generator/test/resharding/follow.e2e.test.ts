@@ -198,7 +198,7 @@ test('a load that cannot look the successor up, a scenario and a search end as a
       (options: Options) => runLoad({ ...options, findSuccessor: undefined }),
     ],
     [
-      /cells of a scenario/,
+      /a scenario cannot continue/,
       (options: Options) =>
         runLoad({
           ...options,

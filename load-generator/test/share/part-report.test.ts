@@ -85,7 +85,10 @@ test('one generator that cannot hold its part is the limit of the whole, however
   for (let i = 0; i < 100; i++) late.onSent(0, i, i + 400)
   const { reasons, latenessP99Ms } = worstAdherence([adherenceOf(held), adherenceOf(late)])
   assert.equal(reasons.length, 1)
-  assert.match(reasons[0] ?? '', /^generator 1 of 2: 1 % of the sends left more than 400 ms late/)
+  assert.match(
+    reasons[0] ?? '',
+    /^generator 1 of 2: 1 % of the transactions were sent more than 400 ms late/,
+  )
   assert.ok((latenessP99Ms ?? 0) >= 400)
   held.add(late.record())
   assert.deepEqual(adherenceOf(held).reasons, [], 'all together would hide it')

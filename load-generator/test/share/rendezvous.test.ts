@@ -102,8 +102,8 @@ test('a generator that goes before the start ends the run for all, with that rea
   const begun = first.start()
   const doomed = ask('/v1/ready')
   doomed.once('finish', () => doomed.destroy())
-  await assert.rejects(begun, /generator 2 of 3 ended before the start/)
-  await assert.rejects(second.start(), /generator 2 of 3 ended before the start/)
+  await assert.rejects(begun, /generator 2 of 3 exited before the start/)
+  await assert.rejects(second.start(), /generator 2 of 3 exited before the start/)
 })
 
 test('a first generator that is stopped notifies the others, and does not wait for them', async (t) => {

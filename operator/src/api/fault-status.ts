@@ -24,13 +24,15 @@ const BY_NAME = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys':
 export const FaultOrder = z.strictObject({
   time: moment().describe('When the hub ordered the fault.'),
   generation: wholeNumber(1, 2_147_483_647).describe('Generation of the network that is hit.'),
-  placement: Placement.optional().describe('Its placement, if the selector names clusters.'),
+  placement: Placement.optional().describe(
+    'Placement of that network, if the selector names clusters.',
+  ),
   proposers: seats(SHARDS_MAX)
     .optional()
     .describe(
       'The proposers at that time, as shard/validator, if the selector asks for them; @ adds the shard to which one has moved.',
     ),
-  withdrawn: z.string().max(256).optional().describe('Why the fault is to end before its time.'),
+  withdrawn: z.string().max(256).optional().describe('Why the fault is to end early.'),
 })
 export type FaultOrder = z.infer<typeof FaultOrder>
 
@@ -46,7 +48,7 @@ export const FaultReport = z.strictObject({
     .max(64)
     .meta(BY_NAME)
     .describe('Validators that were hit, by the name under which they were placed here.'),
-  targets: seats(TARGETS_MAX).describe('The first of them, as shard/validator.'),
+  targets: seats(TARGETS_MAX).describe('The first validators that were hit, as shard/validator.'),
   startTime: moment().optional().describe('When the first validator was hit.'),
   endTime: moment().optional().describe('When the fault ended.'),
   over: z.boolean().describe('Whether the member has finished with the fault.'),
@@ -75,7 +77,7 @@ export const FaultStatus = z.strictObject({
     .string()
     .max(32)
     .optional()
-    .describe('Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit nobody.'),
+    .describe('Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit no validator.'),
   testnetUid: z
     .string()
     .max(64)

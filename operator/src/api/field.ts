@@ -63,7 +63,11 @@ export function quantityText() {
  * A percentage such as `12.5%`. It is text because Kubernetes APIs avoid floating-point numbers.
  */
 export function percent() {
-  return textLike(/^(100(\.0+)?|[1-9]?[0-9](\.[0-9]{1,4})?)%$/, 8, 'a share from "0%" to "100%"')
+  return textLike(
+    /^(100(\.0+)?|[1-9]?[0-9](\.[0-9]{1,4})?)%$/,
+    8,
+    'a percentage from "0%" to "100%"',
+  )
 }
 
 /** The schema of a duration such as `1h30m`. */
@@ -71,6 +75,6 @@ export function duration() {
   return textLike(
     /^([0-9]{1,6}(ms|s|m|h))+$/,
     32,
-    'a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"',
+    'a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"',
   )
 }

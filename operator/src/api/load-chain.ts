@@ -12,7 +12,7 @@ const fromSecret = () =>
         name: textLike(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$/, 253, 'the name of a Secret').describe(
           'Name of the Secret.',
         ),
-        key: textLike(/^[-._a-zA-Z0-9]+$/, 253, 'a key of a Secret').describe('Key in it.'),
+        key: textLike(/^[-._a-zA-Z0-9]+$/, 253, 'a key of a Secret').describe('Key in the Secret.'),
       })
       .describe('A key of a Secret in the namespace of the LoadTest.'),
   })
@@ -20,7 +20,9 @@ const fromSecret = () =>
 /** Schema of `spec.chain` of a `LoadTest`. */
 export const LoadChain = ChainSpec.extend({
   chainId: ChainSpec.shape.chainId.unwrap().describe('The id that the endpoints must report.'),
-  spendMax: ChainSpec.shape.spendMax.describe('EVM, required: the most that may leave the funder.'),
+  spendMax: ChainSpec.shape.spendMax.describe(
+    'EVM, required: the maximum amount that the funder may spend.',
+  ),
   endpoints: z
     .array(textLike(/^https?:\/\/[^@? ]+$/, 300, URL_FORM))
     .min(1)
@@ -29,7 +31,7 @@ export const LoadChain = ChainSpec.extend({
     .describe('URLs of the JSON-RPC of nodes.'),
   endpointsFrom: fromSecret()
     .optional()
-    .describe('More URLs, one on each line: those with a token.'),
+    .describe('More URLs, one on each line. Use it for URLs that contain a token.'),
   funder: fromSecret().optional().describe('EVM: the private key of the account that pays.'),
 })
 
@@ -76,7 +78,7 @@ export const chainRules: readonly Rule[] = [
   {
     at,
     cel: "self.kind != 'evm' || has(self.spendMax)",
-    message: 'the most that may leave the funder, such as 10ether',
+    message: 'the maximum amount that the funder may spend, such as 10ether',
     field: '.spendMax',
     reason: 'FieldValueRequired',
     broken: withChain({ ...COMETBFT, kind: 'evm', funder: FUNDER }),
@@ -84,13 +86,13 @@ export const chainRules: readonly Rule[] = [
   {
     at: [...at, 'profile'],
     cel: "self != 'signed'",
-    message: 'another one: only the command line takes a file of signed transactions',
+    message: 'another profile: only the command line takes a file of signed transactions',
     broken: withChain({ ...COMETBFT, profile: 'signed' }),
   },
   {
     at: ['spec'],
     cel: '!has(self.chain) || size(self.faults) == 0',
-    message: 'none with chain: only validators of shardnet take faults',
+    message: 'no faults with chain: faults can be injected only into shardnet validators',
     field: '.faults',
     reason: 'FieldValueForbidden',
     broken: withChain(COMETBFT, { faults: [{ action: 'kill', selector: { all: true } }] }),
@@ -98,7 +100,7 @@ export const chainRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: "!has(self.chain) || self.workload.profile == 'payments'",
-    message: 'none with chain, which has its own: set chain.profile',
+    message: 'no workload profile with chain: set chain.profile instead',
     field: '.workload.profile',
     broken: withChain(COMETBFT, { workload: { profile: 'blob' } }),
   },

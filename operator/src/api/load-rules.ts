@@ -51,21 +51,23 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: '!has(self.search) || self.generators == 1',
-    message: '1 with search: one generator evaluates each trial before it begins the next one',
+    message:
+      '1 generator with search: one generator evaluates each trial before it begins the next one',
     field: '.generators',
     broken: { spec: searching({}, { generators: 2 }) },
   },
   {
     at: ['spec'],
     cel: `!(${IS_SCENARIO}) || self.generators == 1`,
-    message: '1 with a scenario: its next steps depend on outcomes that one generator has seen',
+    message:
+      '1 generator with a scenario: its next steps depend on outcomes that one generator has seen',
     field: '.generators',
     broken: { spec: { testnet: 'demo', workload: { profile: 'market' }, generators: 2 } },
   },
   {
     at: ['spec'],
     cel: `!has(self.search) || !(${IS_SCENARIO})`,
-    message: 'none with a scenario: a search measures rates and checks no invariant',
+    message: 'no search with a scenario: a search measures rates and checks no invariant',
     field: '.search',
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { workload: { profile: 'jackpot' } }) },
@@ -73,7 +75,7 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: '!has(self.search) || size(self.faults) == 0',
-    message: 'none with search: its trials have no common start to time them from',
+    message: 'no faults with search: its trials have no common start from which to time them',
     field: '.faults',
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { faults: [{ action: 'kill', selector: { all: true } }] }) },
@@ -100,14 +102,14 @@ const arrivalRules: readonly Rule[] = [
   {
     at: ['spec', 'arrivals', 'schedule', '[]'],
     cel: '!has(self.steps) || has(self.to)',
-    message: 'only with `to`, the rate that they lead to',
+    message: 'steps only with `to`, the rate that they lead to',
     field: '.steps',
     broken: { spec: withPhase({ steps: 2 }) },
   },
   {
     at: ['spec', 'arrivals', 'schedule', '[]'],
     cel: '!has(self.burst) || !has(self.to)',
-    message: 'not together with `to`',
+    message: 'no burst together with `to`',
     field: '.burst',
     broken: { spec: withPhase({ to: 2, burst: { rate: 2, every: '2s', for: '1s' } }) },
   },

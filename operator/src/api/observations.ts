@@ -19,19 +19,22 @@ const ObservedEvent = z.strictObject({
     'Fault',
     'Unseen',
   ]).describe(
-    'Ordered is a Restart or NotReady that a Fault caused; Unseen is a time that the operator missed.',
+    'Ordered is a Restart or NotReady that a Fault caused; Unseen is a period that the operator did not observe.',
   ),
-  subject: z.string().max(128).describe('The validator, field, Fault or cluster that it is about.'),
-  from: moment().describe('When it began.'),
-  until: moment().optional().describe('When it ended; absent while it lasts.'),
+  subject: z
+    .string()
+    .max(128)
+    .describe('The validator, field, Fault or cluster that the event is about.'),
+  from: moment().describe('When the event began.'),
+  until: moment().optional().describe('When the event ended; absent while it lasts.'),
   text: z.string().max(OBSERVED_MAX.text).describe('What happened.'),
 })
 export type ObservedEvent = z.infer<typeof ObservedEvent>
 
 const ObservedFact = z.strictObject({
-  name: name.describe('What it is about.'),
-  value: value.describe('What was seen.'),
-  since: moment().describe('When it was seen first.'),
+  name: name.describe('Name of the fact.'),
+  value: value.describe('The observed value.'),
+  since: moment().describe('When the value was first observed.'),
 })
 export type ObservedFact = z.infer<typeof ObservedFact>
 
@@ -45,21 +48,27 @@ export type ClusterPrice = z.infer<typeof ClusterPrice>
 
 /** What the operator has seen of a testnet during a run. The next operator goes on from it. */
 export const Observations = z.strictObject({
-  observer: name.describe('Identifies the operator process that looked last.'),
-  since: moment().describe('The first look.'),
-  seenUntil: moment().describe('The last look.'),
-  podsSeenAt: moment().optional().describe('The last look at the validators’ pods.'),
+  observer: name.describe('Identifies the operator process that made the last observation.'),
+  since: moment().describe('Time of the first observation.'),
+  seenUntil: moment().describe('Time of the last observation.'),
+  podsSeenAt: moment().optional().describe('When the validators’ pods were last listed.'),
   revision: observedGeneration().describe('The metadata.generation of the Testnet.'),
   generation: wholeNumber(0, 2_147_483_647).describe('Generation of the serving network.'),
-  generationSince: moment().describe('The first look at that network.'),
+  generationSince: moment().describe('When that network was first observed.'),
   spec: z
     .array(z.strictObject({ name: name.describe('Field.'), value: value.describe('Value.') }))
     .max(32)
     .meta(atomic)
     .describe('The fields of the Testnet’s spec.'),
-  facts: z.array(ObservedFact).max(OBSERVED_MAX.facts).meta(atomic).describe('What ran where.'),
+  facts: z
+    .array(ObservedFact)
+    .max(OBSERVED_MAX.facts)
+    .meta(atomic)
+    .describe('Facts about what ran in which cluster.'),
   clusters: z.array(ClusterPrice).max(128).meta(atomic).describe('The clusters that were used.'),
   events: z.array(ObservedEvent).max(OBSERVED_MAX.events).meta(atomic).describe('What happened.'),
-  fullSince: moment().optional().describe('From when on events were left out, for lack of room.'),
+  fullSince: moment()
+    .optional()
+    .describe('The time from which events were dropped, because the list was full.'),
 })
 export type Observations = z.infer<typeof Observations>

@@ -12,7 +12,7 @@ const Amounts = z.strictObject({
 /** Processor time and memory of a pod. */
 export const Resources = z.strictObject({
   requests: Amounts.optional().describe('Resources reserved for each pod.'),
-  limits: Amounts.optional().describe('Most resources that each pod may use.'),
+  limits: Amounts.optional().describe('Maximum resources that each pod may use.'),
 })
 
 /** Name of an object whose kind allows dots in it. */

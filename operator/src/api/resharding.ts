@@ -48,10 +48,15 @@ export const ProvedDrain = z.strictObject({
     .max(8)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'atomic' })
-    .describe('The first shards that it waits for, or last waited for, by one validator’s word.'),
+    .describe(
+      'The first shards that the drain waits for, or last waited for, as one validator reports ' +
+        'them.',
+    ),
   stoppedAtMs: whole()
     .optional()
-    .describe('Once decided: time of the block that stopped it, in milliseconds since 1970.'),
+    .describe(
+      'Once decided: time of the block that stopped the shard, in milliseconds since 1970.',
+    ),
 })
 /** A value that passed the schema {@link ProvedDrain}. */
 export type ProvedDrain = z.infer<typeof ProvedDrain>
@@ -104,11 +109,18 @@ export const shardReshardingFields = {
   standby: z
     .strictObject({
       validators: whole().describe('Validators that stand by for the predecessor’s decision.'),
-      waitsFor: z.string().max(256).optional().describe('What one of the others waits for.'),
-      isInheriting: z.boolean().optional().describe('Whether they have seen the decision.'),
+      waitsFor: z
+        .string()
+        .max(256)
+        .optional()
+        .describe('What one of the validators that do not stand by yet is waiting for.'),
+      isInheriting: z
+        .boolean()
+        .optional()
+        .describe('Whether the validators have seen the decision.'),
     })
     .optional()
-    .describe('Of a successor whose validators have not all been ready yet.'),
+    .describe('Standby state of a successor whose validators have not all been ready yet.'),
   drain: ProvedDrain.optional().describe('The shard’s drain, proved by a commit certificate.'),
   drainSeen: z
     .strictObject({
@@ -142,7 +154,7 @@ export const testnetReshardingFields = {
   resharding: z
     .strictObject({
       phase: oneOf(['Standby', 'Draining', 'Cancelling', 'Starting']).describe(
-        'In Standby the predecessor serves. From Starting on there is no way back.',
+        'In Standby the predecessor serves. From Starting on the resharding cannot be cancelled.',
       ),
       ...sides,
     })
@@ -155,7 +167,9 @@ export const testnetReshardingFields = {
         .string()
         .max(24)
         .optional()
-        .describe('From the block that stopped shard 0 until every new shard took transactions.'),
+        .describe(
+          'Time from the block that stopped shard 0 until every new shard took transactions.',
+        ),
       accounts: whole().describe('Inherited accounts.'),
       cells: whole().describe('Inherited cells.'),
       supply: z.string().max(32).describe('Sum of the inherited balances, in decimal digits.'),
@@ -164,8 +178,12 @@ export const testnetReshardingFields = {
     .describe('The resharding that began the serving network, as its validators report it.'),
   cutCheck: z
     .strictObject({
-      generation: wholeNumber(1, NUMBER_MAX).describe('The generation that began with the cut.'),
-      result: oneOf(CUT_RESULTS).describe('The predecessor is removed when it is Passed.'),
+      generation: wholeNumber(1, NUMBER_MAX).describe(
+        'The generation whose inherited state is checked.',
+      ),
+      result: oneOf(CUT_RESULTS).describe(
+        'Result of the check. The predecessor is removed when it is Passed.',
+      ),
       message: z.string().max(1_024).describe('What was compared or found, or what is missing.'),
     })
     .optional()

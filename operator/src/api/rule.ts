@@ -31,7 +31,7 @@ export function positive(at: readonly string[], broken: object): Rule {
   return {
     at,
     cel: "duration(self) > duration('0s')",
-    message: 'a length of time above zero',
+    message: 'a duration above zero',
     broken: { spec: broken },
   }
 }

@@ -7,7 +7,7 @@ function upTo(at: readonly string[], most: string, broken: object): Rule {
   return {
     at,
     cel: `duration(self) <= duration('${most}')`,
-    message: `a length of time up to "${most}"`,
+    message: `a duration up to "${most}"`,
     broken: { spec: broken },
   }
 }
@@ -133,7 +133,7 @@ function lengthRules({ at, within }: FaultPlace): readonly Rule[] {
     {
       at,
       cel: "self.action == 'kill' || has(self.for)",
-      message: { cel: "'a length of time: ' + self.action + ' is always undone'" },
+      message: { cel: "'a duration: ' + self.action + ' is always undone'" },
       field: '.for',
       reason: 'FieldValueRequired',
       broken: { spec: within({ action: 'pause' }) },
@@ -153,7 +153,7 @@ function unchanged(kind: string, before: object, spec: object): Rule {
   return {
     at: ['spec'],
     cel: 'self == oldSelf',
-    message: `a ${kind} cannot change: make another one`,
+    message: `a ${kind} cannot change: create a new one`,
     reason: 'FieldValueForbidden',
     broken: { before, spec },
   }
@@ -194,7 +194,7 @@ const shardRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: 'self.ordinals.start + self.ordinals.count <= self.network.validatorsPerShard',
-    message: 'ordinals end at network.validatorsPerShard',
+    message: 'ordinals.start + ordinals.count may be network.validatorsPerShard at most',
     field: '.ordinals',
     broken: { spec: shardSpec({ ordinals: { start: 1, count: 4 } }) },
   },

@@ -14,7 +14,8 @@ function fixed(field: string, before: object, spec: object): FixedRule {
     at: ['spec', 'genesis', field],
     cel: 'self == oldSelf',
     message:
-      'the genesis of a testnet that exists cannot change: delete it, or make one of another name',
+      'the genesis of an existing testnet cannot change: delete the testnet, or create one ' +
+      'with another name',
     reason: 'FieldValueForbidden',
     broken: { before: { genesis: before }, spec: { genesis: spec } },
   }
@@ -87,7 +88,7 @@ const reconfigurationRules: readonly Rule[] = [
   {
     at: ['spec', 'protocol', 'reconfiguration', 'every'],
     cel: "duration(self) >= duration('1s') && duration(self) <= duration('24h')",
-    message: 'a length of time from 1s to 24h',
+    message: 'a duration from 1s to 24h',
     broken: { spec: { protocol: { reconfiguration: { every: '500ms' } } } },
   },
   {
@@ -136,7 +137,8 @@ const distributedKeysRules: readonly Rule[] = [
   withoutDealer(
     '.placement.clusters',
     'size(self.placement.clusters) == 0',
-    'none with genesis.keys Distributed: the operator holds the ceremony in its own cluster',
+    'no clusters with genesis.keys Distributed: the operator holds the ceremony in its own ' +
+      'cluster',
     { placement: { clusters: [{ name: 'a' }] } },
   ),
   withoutDealer(
@@ -157,14 +159,14 @@ export const testnetRules: readonly Rule[] = [
   {
     at: ['spec', 'storage', 'size'],
     cel: 'quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0',
-    message: 'at least what it was: disks grow, and never shrink',
+    message: 'at least the current size: disks can grow, but not shrink',
     reason: 'FieldValueForbidden',
     broken: { before: { storage: { size: '2Gi' } }, spec: { storage: { size: '1Gi' } } },
   },
   {
     at: ['spec', 'storage'],
     cel: "(has(self.className) ? self.className : '') == (has(oldSelf.className) ? oldSelf.className : '')",
-    message: 'disks do not move to another class: make a testnet of another name',
+    message: 'the storage class cannot change: create a testnet with another name',
     field: '.className',
     reason: 'FieldValueForbidden',
     broken: { before: { storage: { className: 'one' } }, spec: { storage: { className: 'two' } } },

@@ -63,7 +63,7 @@ export const TestnetStatus = z.strictObject({
   observedTime: moment()
     .optional()
     .describe(
-      'Oldest observedTime of the serving Shards. If it is minutes old, an operator is away and this status is stale.',
+      'Oldest observedTime of the serving Shards. If it is minutes old, an operator is down and this status is stale.',
     ),
   generation: wholeNumber(0, 2_147_483_647)
     .optional()

@@ -75,7 +75,9 @@ export const Placement = z.strictObject({
 const Storage = z.strictObject({
   size: quantity()
     .default('10Gi')
-    .describe('Volume size of each validator. One that is short of space refuses transactions.'),
+    .describe(
+      'Volume size of each validator. A validator that is short of space refuses transactions.',
+    ),
   className: objectName('StorageClass')
     .optional()
     .describe('StorageClass of the volumes; by default that of the cluster.'),
@@ -115,7 +117,9 @@ const Network = z.strictObject({
 })
 
 const Reconfiguration = z.strictObject({
-  every: duration().describe('Time from one draw to the next, from 1s to 24h; also without load.'),
+  every: duration().describe(
+    'Time between two reconfigurations, from 1s to 24h; they also happen without load.',
+  ),
 })
 
 const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap().shape

@@ -51,12 +51,12 @@ const OperatorValues = z.strictObject({
     .describe('Additional environment variables of the operator, such as NODE_OPTIONS.'),
   resources: Resources.describe('CPU and memory of each replica.'),
   podDisruptionBudget: z.boolean().describe('Keeps one replica running while nodes are drained.'),
-  metricsService: z.boolean().describe('A Service in front of /metrics.'),
+  metricsService: z.boolean().describe('Creates a Service for /metrics.'),
   serviceAccount: z
     .strictObject({ annotations: strings })
     .describe('Service account of the operator.'),
-  podAnnotations: strings.describe('Added to the pods.'),
-  podLabels: strings.describe('Added to the pods.'),
+  podAnnotations: strings.describe('Annotations added to the operator’s pods.'),
+  podLabels: strings.describe('Labels added to the operator’s pods.'),
   nodeSelector: strings.describe('Labels that a node must have to run the operator.'),
   tolerations: z.array(anything).describe('Node taints that the operator tolerates.'),
   affinity: anything.describe('Affinity of the operator’s pods.'),

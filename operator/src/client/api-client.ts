@@ -187,7 +187,7 @@ async function* readLines(response: IncomingMessage): AsyncGenerator<string> {
   for await (const part of response as AsyncIterable<string>) {
     const lines = (rest + part).split('\n')
     rest = lines.pop() ?? ''
-    if (rest.length > BODY_BYTES_MAX) throw new Error('a watch event that does not end')
+    if (rest.length > BODY_BYTES_MAX) throw new Error('a watch event that exceeds the size limit')
     for (const line of lines) if (line !== '') yield line
   }
 }

@@ -144,7 +144,7 @@ export const stateCatalogue = {
   testnetCondition: {
     kind: 'gauge',
     name: 'shardnet_testnet_condition',
-    help: '1 for each condition of a Testnet, as it stands.',
+    help: '1 for each condition of a Testnet, with its current status.',
     openLabels: [...ofTestnet, ...ofCondition],
   },
   testnetPrice: {
@@ -168,7 +168,7 @@ export const stateCatalogue = {
   shardCondition: {
     kind: 'gauge',
     name: 'shardnet_shard_condition',
-    help: '1 for each condition of the shard’s Shard objects, as it stands.',
+    help: '1 for each condition of the shard’s Shard objects, with its current status.',
     openLabels: [...ofShard, ...ofCondition],
   },
   verdict: {

@@ -15,6 +15,6 @@ export function statusRefused({ message }: ApiError): EventInput {
 /** The Event for an object whose spec is invalid for this version of the operator. */
 export function specRefused(object: KubernetesObject): EventInput {
   const problems = problemsOfObject(object).join('; ')
-  const note = `The operator leaves it alone until its spec is corrected, or the CRDs are of the operator's version: ${problems}`
+  const note = `The operator ignores this object until its spec is corrected, or the CRDs match the operator's version: ${problems}`
   return { type: 'Warning', reason: 'SpecRefused', action: 'Reconcile', note }
 }

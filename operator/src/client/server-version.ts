@@ -26,7 +26,7 @@ export function problemOfVersion(server: string, text: string): string | null {
   if (version === null) return noKubernetes(server)
   const [major, minor] = version
   if (major > 1 || (major === 1 && minor >= MINOR_MIN)) return null
-  return `The API server at ${server} is of Kubernetes ${major}.${minor}: 1.${MINOR_MIN} or newer is needed.`
+  return `The API server at ${server} runs Kubernetes ${major}.${minor}: 1.${MINOR_MIN} or newer is needed.`
 }
 
 /** Parses the body of `/version`. A vendor's minor version may look like `31+`. */
@@ -43,5 +43,5 @@ function versionIn(text: string): readonly [major: number, minor: number] | null
 }
 
 function noKubernetes(server: string): string {
-  return `What answers at ${server} is no API server of Kubernetes: it reports no version.`
+  return `The server at ${server} is not a Kubernetes API server: it reports no version.`
 }

@@ -108,7 +108,7 @@ export class ClusterController {
   async #ask(member: MemberCluster | null, problem: string | null): Promise<ConditionUpdate> {
     if (member === null || problem !== null) {
       if (member !== null) member.isReachable = false
-      return unreachable(`It cannot be reached: ${problem ?? 'it was not joined'}.`)
+      return unreachable(`The cluster cannot be reached: ${problem ?? 'it was not joined'}.`)
     }
     try {
       const signal = AbortSignal.timeout(ANSWER_MS)
@@ -129,13 +129,13 @@ export class ClusterController {
       member.isReachable = unknown.length === 0
       if (member.isReachable) return reached(member)
       return unreachable(
-        `It answers, but does not list every ${unknown.join(', ')}: ` +
-          'is shardnet-crds installed there, and may the user of the kubeconfig list them?',
+        `The cluster answers, but does not list every ${unknown.join(', ')}: is shardnet-crds ` +
+          'installed there, and may the user of the kubeconfig list them?',
       )
     } catch (error) {
       member.isReachable = false
       return unreachable(
-        `It cannot be reached: ${errorMessage(error)}. Its validators keep running.`,
+        `The cluster cannot be reached: ${errorMessage(error)}. Its validators keep running.`,
       )
     }
   }
@@ -198,9 +198,9 @@ function inUse(
     status: 'False',
     reason: 'InUse',
     message:
-      `It is being deleted, and stays for testnet ${first}${others}: delete it, or take this cluster out of its ` +
-      'placement.clusters. To leave behind what is there: ' +
-      `kubectl annotate tnc ${metadata.name} ${ABANDON_CLUSTER}=true.${away}`,
+      `The Cluster is being deleted, but is still used by testnet ${first}${others}: delete ` +
+      'the testnet, or take this cluster out of its placement.clusters. To leave behind what ' +
+      `is there: kubectl annotate tnc ${metadata.name} ${ABANDON_CLUSTER}=true.${away}`,
   }
 }
 

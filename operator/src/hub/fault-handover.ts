@@ -76,7 +76,7 @@ export class FaultHandover {
             const isTaken = copy === undefined && isApiError(error, 409)
             refusals.set(
               member.name,
-              isTaken ? 'another Fault has its name there' : errorMessage(error),
+              isTaken ? 'another Fault of the same name exists there' : errorMessage(error),
             )
             throw error
           })

@@ -25,7 +25,7 @@ export async function collectResult(
     return POLL_FAST_MS
   }
   if (text === null || parsed?.success !== true) {
-    const why = 'The load generator ended without a complete result in its log.'
+    const why = 'The load generator exited without a complete result in its log.'
     return endWithoutResult(host, test, { verdict: 'Error', why })
   }
   const completion = await completeResult(host, test, parsed.data)
@@ -66,11 +66,11 @@ async function storeResult(
     return { result: metadata.name }
   } catch (error) {
     if (isApiError(error, 403)) {
-      const message = `Its result cannot be stored, and may be lost in an hour: ${error.message}`
+      const message = `The result cannot be stored, and may be lost in an hour: ${error.message}`
       return { reason: 'ResultRefused', message }
     }
     if (!(error instanceof RangeError)) throw error
-    const note = `${error.message}: it is only in the log of the load generator`
+    const note = `${error.message}: the result is only in the log of the load generator`
     await host.events.report(object, {
       type: 'Warning',
       reason: 'ResultTooLarge',

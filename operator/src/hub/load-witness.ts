@@ -123,7 +123,10 @@ export class LoadWitness {
     const known = this.#censuses.get(objectKey(object)) ?? new Map<ClusterSession, PodCensus>()
     this.#censuses.set(objectKey(object), known)
     const onRefused = (message: string): void =>
-      this.#sources.logger.info({ loadTest: objectKey(object) }, `its result says less: ${message}`)
+      this.#sources.logger.info(
+        { loadTest: objectKey(object) },
+        `the result will lack some facts: ${message}`,
+      )
     const away: Census = { problem: 'its API server does not answer' }
     const taken = [...new Map(sets.map((set) => [set.plan.cluster ?? '', set]))].map(
       async ([name, { member, plan }]): Promise<readonly [string, Census]> => {

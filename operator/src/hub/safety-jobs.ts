@@ -119,7 +119,7 @@ async function outcomeIn(
   const path = `${objectPath(RESOURCES.pods, pod.metadata)}/log`
   const text = resultOfLog(await session.client.text({ verb: 'get', path }))
   const parsed = SafetyOutcome.safeParse(JSON.parse(text ?? 'null'))
-  return parsed.data ?? notChecked('its pod ended without a complete outcome in its log')
+  return parsed.data ?? notChecked('its pod exited without a complete outcome in its log')
 }
 
 function jobFailureText(pods: readonly KubernetesObject[], ofJob: string): string {
@@ -129,5 +129,5 @@ function jobFailureText(pods: readonly KubernetesObject[], ofJob: string): strin
   if (last === undefined) return `its Job failed: ${ofJob}`
   if (last.reason === 'OOMKilled')
     return 'its pod ran out of memory; it gets at least spec.resources.limits.memory'
-  return `its Job failed: ${ofJob} Its pod ended with ${last.reason}: ${last.message}`
+  return `its Job failed: ${ofJob} Its pod exited with ${last.reason}: ${last.message}`
 }

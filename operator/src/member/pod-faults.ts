@@ -71,7 +71,7 @@ export class PodFaults {
     })
     const failures = [...failed]
       .filter(([name]) => this.#hitUntilMs.has(name) || before?.targets.includes(name))
-      .map(([, why]) => `not undone before its time: ${why}`)
+      .map(([, why]) => `the fault could not be ended early: ${why}`)
     const outcome = this.#outcome(failures)
     if (failures.length > 0)
       return Date.now() - this.#undoSinceMs < UNDO_MS_MAX
@@ -126,7 +126,7 @@ export class PodFaults {
     const forMs = step.kind === 'pause' ? Math.min(restMs, PAUSE_MS_MAX) : restMs
     if (step.kind === 'pause') await admin.pause(forMs)
     if (step.kind === 'shape' && step.rules.length === 0) {
-      this.#misses.set(targetName(step.target), 'no validator is left to be cut off from')
+      this.#misses.set(targetName(step.target), 'no other validator is left to cut it off from')
       return
     }
     if (step.kind === 'shape') await admin.putLinks(step.rules.map((rule) => ({ ...rule, forMs })))

@@ -51,7 +51,7 @@ function bodyOf(host: string, port: number): Promise<string> {
       response.setEncoding('utf8')
       response.on('data', (part: string) => {
         text += part
-        if (text.length > ANSWER_BYTES_MAX) response.destroy(new Error('too long an answer'))
+        if (text.length > ANSWER_BYTES_MAX) response.destroy(new Error('the answer is too long'))
       })
       response.once('end', () => resolve(text))
       response.once('error', reject)

@@ -70,16 +70,16 @@ function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): Ceremo
   const draft = { ...parameters, committees }
   const unsigned = unsignedOf(parameters, byShard.flat())
   if (unsigned.length > 0)
-    return refuse(unsigned, 'gave an entry without the signature of its peer key')
+    return refuse(unsigned, 'sent an entry that is not signed by its peer key')
   const unproven = unprovenIdsOf(draft).map((id) => ({ id }))
-  if (unproven.length > 0) return refuse(unproven, 'gave a wrong proof of possession')
+  if (unproven.length > 0) return refuse(unproven, 'sent an invalid proof of possession')
   // Last, so that nobody is named whose public key was only copied.
   const entries = entriesOf(draft)
   const twins = (['blsKey', 'peerKey'] as const)
     .flatMap((field) => [...Map.groupBy(entries, (entry) => entry[field]).values()])
     .find(({ length }) => length > 1)
   if (twins === undefined) return { kind: 'publishRegistry', draft }
-  return refuse(twins, 'show the same key')
+  return refuse(twins, 'have the same key')
 }
 
 function unsignedOf(parameters: Genesis, answers: readonly Answer[]): Answer[] {

@@ -44,13 +44,13 @@ export function planCutCheck(
   const { result: recorded = 'Pending', detail = '', earlier } = to.cut ?? {}
   const result = recorded === 'Pending' && !isKept ? 'NotChecked' : recorded
   const discard = `kubectl annotate --overwrite testnet ${to.network.testnet} ${DISCARD_ANNOTATION}=${old}`
-  const cut = `the cut that generation ${serving} began with`
+  const cut = `the inherited state of generation ${serving}`
   const sentences = {
     Pending: `Generation ${old} stays until a Job has checked ${cut}. ${detail}`,
     Passed: `The check of ${cut} passed: ${detail}.`,
     Failed: `The check of ${cut} failed: ${detail}.${isKept ? ` Generation ${old} stays as evidence. To remove it: ${discard}` : ''}`,
     NotChecked: isKept
-      ? `The check of ${cut} gave no answer: ${detail}. It is repeated, and generation ${old} stays. To remove it unchecked: ${discard}`
+      ? `The check of ${cut} gave no result: ${detail}. It is repeated, and generation ${old} stays. To remove it unchecked: ${discard}`
       : `Generation ${old} was removed before a check had compared ${cut}.`,
   }
   const before = earlier === undefined ? '' : `Earlier in this ledger, ${describeOpen(earlier)}. `
@@ -133,7 +133,7 @@ function openCutOf(generation: number, record: CutRecord | undefined): OpenCut |
 }
 
 function describeOpen({ generation, result }: OpenCut): string {
-  const cut = `the cut that generation ${generation} began with`
+  const cut = `the inherited state of generation ${generation}`
   return result === 'Failed' ? `the check of ${cut} failed` : `no check has compared ${cut}`
 }
 

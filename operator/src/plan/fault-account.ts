@@ -59,7 +59,7 @@ export function accountOfFaults(
   }
 }
 
-const GONE = 'was removed, and what it did is unknown'
+const GONE = 'was removed, and its effect is unknown'
 
 function notesText({ notes }: FaultCourse): string {
   const texts = [...new Set(notes)].map((note) => note.replace(/\.$/, ''))

@@ -31,7 +31,7 @@ type Ordered = FaultStatus & { readonly order: FaultOrder }
 /** The time after which a member that has not reported counts as silent. */
 const SILENT_MS = 15_000
 const UNREACHABLE = 'the cluster cannot be reached'
-const SILENT = 'no operator with the member role reports from there'
+const SILENT = 'no operator with the member role reports from that cluster'
 
 /** Puts together what the members report of a fault. Pure. */
 export function faultProgress(
@@ -83,7 +83,8 @@ function inCluster(
   const { problem: _, ...counted } = known
   if (seen.kind === 'notHanded') {
     const isLate = order.withdrawn !== undefined || nowMs >= endOfFault(fault, order)
-    const late = known.hit > 0 ? 'its Fault was deleted there' : 'it did not get there in time'
+    const late =
+      known.hit > 0 ? 'its Fault was deleted there' : 'the fault did not reach the cluster in time'
     const problem = seen.problem?.slice(0, PROBLEM_CHARACTERS_MAX) ?? (isLate ? late : undefined)
     const state = isLate ? 'Ended' : 'Injecting'
     return { ...counted, state, ...(problem === undefined ? {} : { problem }) }
@@ -123,12 +124,14 @@ function faultCondition(fault: FaultPlan, status: Ordered): ConditionUpdate {
   const length = fault.for === undefined ? '' : ` for ${fault.for}`
   const why = order.withdrawn === undefined ? '' : `, because ${order.withdrawn}`
   const nobody =
-    state === 'Failed' ? `It hit nobody${why}.` : 'It is not known to have hit anybody.'
+    state === 'Failed'
+      ? `The fault hit no validator${why}.`
+      : 'The fault is not known to have hit any validator.'
   const sentences = [
     count > 0 ? `${VERBS[fault.action]} ${hitText(status)}${length}.` : nobody,
     ...clusters.flatMap(shortfallText),
     ...(unheard > 0 ? [unheardText(unheard)] : []),
-    ...(cutMs === null ? [] : [`It ended after ${Math.round(cutMs / 1_000)}s${why}.`]),
+    ...(cutMs === null ? [] : [`The fault ended after ${Math.round(cutMs / 1_000)}s${why}.`]),
   ]
   const message = sentences.join(' ')
   const said = (is: ConditionUpdate['status'], reason: string): ConditionUpdate => {

@@ -13,7 +13,7 @@ export function validatorsText(count: number): string {
 
 /** The sentence that says in how many shards the proposer is unknown. */
 export function unheardText(shards: number): string {
-  return `In ${shards} ${shards === 1 ? 'shard' : 'shards'} no validator told who proposes.`
+  return `In ${shards} ${shards === 1 ? 'shard' : 'shards'} no validator reported the proposer.`
 }
 
 /** A cluster by the name that a status has for it. */

@@ -52,10 +52,10 @@ export function endOfLoad(
       one.finishedAt.localeCompare(other.finishedAt) ||
       Number(isAftermath(one)) - Number(isAftermath(other)),
   )
-  if (first === undefined) return { verdict: 'Aborted', why: `The load was ended: ${ofJob}` }
+  if (first === undefined) return { verdict: 'Aborted', why: `The load was aborted: ${ofJob}` }
   const { index, exitCode, reason, message } = first
   const name = generators === 1 ? 'The load generator' : `Load generator ${index} of ${generators}`
-  if (isAftermath(first)) return { verdict: 'Aborted', why: `The load was ended: ${message}.` }
+  if (isAftermath(first)) return { verdict: 'Aborted', why: `The load was aborted: ${message}.` }
   const isOwn = exitCode !== null && exitCode >= loadExitCode.failed && exitCode < 128
   if (isOwn && reason === 'Error') return { verdict: 'Error', why: `${name} failed: ${message}` }
   const code = exitCode === null ? '' : `, exit code ${exitCode}`

@@ -67,7 +67,8 @@ export function planHubFault(snapshot: HubFaultSnapshot): HubFaultStep {
     const progress = faultProgress(fault.spec, { ...status, order }, seenIn, nowMs)
     return { kind: 'report', warnings: [], ...progress }
   }
-  if (obstacle !== null) return failedFaultStep(status, `It never began, because ${obstacle}.`)
+  if (obstacle !== null)
+    return failedFaultStep(status, `The fault never began, because ${obstacle}.`)
   const restMs = createdMs + windowOf(fault.spec).atMs - nowMs
   if (testnet === null)
     return waitingFaultStep(status, `There is no testnet "${fault.spec.testnet}" yet.`)
@@ -75,7 +76,7 @@ export function planHubFault(snapshot: HubFaultSnapshot): HubFaultStep {
   if (restMs > 0)
     return waitingFaultStep(
       bound,
-      `It begins ${fault.spec.at ?? 'soon'} after it was created.`,
+      `The fault begins ${fault.spec.at ?? 'soon'} after it was created.`,
       restMs,
     )
   return begin({ ...snapshot, status: bound }, testnet)

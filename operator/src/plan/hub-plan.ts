@@ -191,6 +191,8 @@ function clusterBlocker(name: string | null, { clusters }: HubSnapshot): Blocker
     return { reason: 'ClusterUnknown', message }
   }
   if (found.isReachable) return null
-  const message = `Cluster "${name ?? ''}" cannot be reached: its part waits, the others go on.`
+  const message =
+    `Cluster "${name ?? ''}" cannot be reached: changes there wait, and the other clusters ` +
+    'continue.'
   return { reason: 'ClusterUnreachable', message }
 }

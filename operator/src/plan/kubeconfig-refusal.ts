@@ -29,8 +29,9 @@ export function refusalOfKubeconfig(config: unknown): string | null {
         const value = fieldOf(fieldOf(entry, inner), field)
         if (value === undefined || value === null || value === '') continue
         return (
-          `${list}[${index}].${inner}.${field} of its kubeconfig ${does}, which one from a Secret may not: ` +
-          `put ${instead} there instead, or let shardnet join write the Secret`
+          `${list}[${index}].${inner}.${field} of its kubeconfig ${does}, which is not ` +
+          `allowed for a kubeconfig from a Secret: put ${instead} there instead, or let ` +
+          'shardnet join write the Secret'
         )
       }
     }

@@ -108,7 +108,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
     }
     if (testnet === null) return waiting(NO_TESTNET, 'NoTestnet')
     if (testnet.isResharding)
-      return waiting('It begins when the resharding has ended.', 'Resharding')
+      return waiting('The load test begins when the resharding has ended.', 'Resharding')
     if (testnet.obstacle !== null) return waiting(testnet.obstacle.message, testnet.obstacle.reason)
     const [first] = testnet.outOfReach
     if (first !== undefined)
@@ -172,13 +172,15 @@ function waiting(why: string, reason = 'Waiting'): LoadTestStep {
 }
 
 function afterAnother(name: string): string {
-  return `It begins when LoadTest ${name} has ended: both would send from the same accounts and disturb each other.`
+  return `The load test begins when LoadTest ${name} has ended: both would send from the same accounts and disturb each other.`
 }
 
 function outOfReachText(shard: number): string {
   return (
-    `Load generators run in this cluster and find too few validators of shard ${shard}: they need 2f + 1, those of other clusters by their gateways, ` +
-    'which the operators there report (chart value gateways=true). The load starts by itself then.'
+    `Load generators run in this cluster and find too few validators of shard ${shard}: they ` +
+    'need 2f + 1. They reach validators of other clusters through gateways, which the ' +
+    'operators there report (chart value gateways=true). The load starts as soon as enough ' +
+    'are reported.'
   )
 }
 
@@ -224,4 +226,4 @@ export function figuresOfResult(
 }
 
 const MESSAGE_CHARACTERS_MAX = 1_000
-const MORE = 'More spec.generators share the load'
+const MORE = 'Raise spec.generators to share the load'

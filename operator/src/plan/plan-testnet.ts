@@ -287,7 +287,7 @@ function conditionsOf(
           status: 'True',
           reason: 'TooFewClusters',
           message:
-            'The loss of one cluster can stop a shard: more clusters are needed to have at most f of it in each.',
+            'The loss of one cluster can stop a shard: more clusters are needed to have at most f of its validators in each.',
         },
   ]
 }

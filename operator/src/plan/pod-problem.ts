@@ -139,7 +139,7 @@ function problemOfContainer(pod: string, container: ContainerReport): PodProblem
   const words = short(last.message ?? last.reason ?? '')
   return {
     reason: 'ValidatorFails',
-    message: `${pod} ended with code ${last.exitCode ?? 0}: ${words} See: kubectl logs ${pod} --previous`,
+    message: `${pod} exited with code ${last.exitCode ?? 0}: ${words} See: kubectl logs ${pod} --previous`,
   }
 }
 
@@ -162,8 +162,9 @@ export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
   return {
     reason: 'DisksCannotGrow',
     message:
-      `The disks of this shard cannot grow to ${size}, so its validators keep their current size: ${short(words)} ` +
-      `${which} needs allowVolumeExpansion: true, and a provisioner that can do it. Else make a testnet of another name.`,
+      `The disks of this shard cannot grow to ${size}, so its validators keep their current ` +
+      `size: ${short(words)} ${which} needs allowVolumeExpansion: true, and a provisioner ` +
+      'that can do it. Otherwise create a testnet with another name.',
   }
 }
 

@@ -61,7 +61,7 @@ export function lostPhase(name: string, { epochBlocks }: ProtocolParameters): Re
 }
 
 export function joiningPhase(name: string): RecoveryPhase {
-  const note = `${name} joins its shard: it fetches what it misses from the other validators.`
+  const note = `${name} joins its shard: it fetches the missing state from the other validators.`
   return { reason: 'ValidatorJoining', note }
 }
 

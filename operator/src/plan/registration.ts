@@ -29,11 +29,11 @@ export function planRegistration(
   all: readonly ShownClaim[],
   configurations: Configurations,
 ): RegistrationStep {
-  if (!isProven) return { kind: 'refuse', reason: 'its claim is not signed by both of them' }
+  if (!isProven) return { kind: 'refuse', reason: 'its claim is not signed by both new keys' }
   const tenure = configurations.tenureOf(id, claim.peerKey)
   if (tenure?.until === null) return { kind: 'registered', configuration: tenure.from }
   if (tenure !== null)
-    return { kind: 'refuse', reason: `they were replaced in configuration ${tenure.until}` }
+    return { kind: 'refuse', reason: `these keys were replaced in configuration ${tenure.until}` }
   const { newest } = configurations
   const { shard } = configurations.seatOf(id, newest)
   const size = configurations.committeeOf(shard, newest)?.members.length ?? 0

@@ -155,6 +155,6 @@ export function problemAfter(
 }
 
 export function cannotReshard({ network }: ObservedGeneration, why: string): ReshardingProblem {
-  const message = `Generation ${network.generation} cannot hand over its ledger: ${why}. Take the edit back, or set spec.reshard to Recreate, which discards the ledger.`
+  const message = `Generation ${network.generation} cannot hand over its ledger: ${why}. Revert the edit, or set spec.reshard to Recreate, which discards the ledger.`
   return { reason: 'CannotReshard', message, isStalled: true }
 }

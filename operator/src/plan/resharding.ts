@@ -120,9 +120,9 @@ function planSuccessor({ observed, holder }: Situation, next: NetworkPlan): Cour
 function whyNot(holder: ObservedGeneration, successor: NetworkPlan): string | null {
   if (holder.cannotReshard !== undefined) return holder.cannotReshard
   if (holder.network.protocol.epochBlocks === 0 || successor.protocol.epochBlocks === 0)
-    return 'that needs epochs on both sides, and protocol.epochBlocks is 0'
+    return 'a handover needs epochs in both generations, and protocol.epochBlocks is 0'
   const isGiven = provedDrainOf(holder, 0)?.round === 'decided'
-  return isGiven ? 'it has already handed it to a network that is gone' : null
+  return isGiven ? 'it has already handed the ledger to a network that no longer exists' : null
 }
 
 /** Plans a successor that matches the Testnet and has no running attempt. */

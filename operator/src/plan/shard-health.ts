@@ -30,7 +30,11 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
   const { shard, set, commits, resharding } = snapshot
   const { validatorsPerShard, protocol } = shard.spec.network
   if ((resharding?.drain?.round ?? 'open') !== 'open')
-    return available('False', 'Resharding', 'It takes no transactions: it drains for a successor.')
+    return available(
+      'False',
+      'Resharding',
+      'The shard accepts no transactions: it drains for a successor.',
+    )
   const ready = set?.ready ?? 0
   const isMixed = hasMixed(snapshot)
   // A part of a shard cannot count the others.
@@ -42,11 +46,11 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
   const seen = isActivated ? watched : { ...watched, readyAtRise: undefined }
   switch (commitStateOf(seen, stallAfterMsOf(protocol, validatorsPerShard))) {
     case 'noQuorum': {
-      const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; it needs ${needed}.`
+      const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; the shard needs ${needed}.`
       return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
     }
     case 'committing':
-      return available('True', 'Committing', 'It commits blocks.')
+      return available('True', 'Committing', 'The shard commits blocks.')
     case 'stalled': {
       const detail = isMixed
         ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
@@ -90,7 +94,7 @@ const NO_ANSWER = available(
 const NEVER_REACHED = available(
   'Unknown',
   'NotObserved',
-  'No block was seen yet. The operator asks the validators, which it can only from their cluster.',
+  'No block was seen yet. The operator can poll validators only from inside their cluster.',
 )
 
 /** Whether a validator of the Shard ever answered an operator. */

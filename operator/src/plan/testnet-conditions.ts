@@ -156,7 +156,8 @@ function steadyCondition(
   }
   if (degraded?.status === 'True')
     return { ...steady, reason: degraded.reason, message: degraded.message }
-  const message = 'It becomes steady after a minute with all validators ready and no rollout.'
+  const message =
+    'The testnet becomes steady after a minute with all validators ready and no rollout.'
   return { ...steady, reason: 'Changing', message }
 }
 

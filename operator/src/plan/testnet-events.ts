@@ -47,7 +47,7 @@ function reshardingEvents({ before, after }: StatusChange): readonly PlannedEven
   ]
   if (is === undefined) {
     if (was === undefined || after.generation !== was.from.generation || after.ended) return []
-    const note = `Generation ${was.to.generation} is given up: generation ${was.from.generation} keeps the ledger.`
+    const note = `Generation ${was.to.generation} is abandoned: generation ${was.from.generation} keeps the ledger.`
     return event('ReshardingCancelled', note)
   }
   if (was?.phase === is.phase && was.to.generation === is.to.generation) return []

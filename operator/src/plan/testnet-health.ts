@@ -119,7 +119,7 @@ function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedSha
     const hasStarted = parts.length > 0 && parts.every(({ status }) => status.activated === true)
     return {
       reason: hasStarted || predecessor !== undefined ? 'QuorumMissing' : 'Starting',
-      message: `${ready} of ${validatorsPerShard} validators are ready; it needs ${quorum}.`,
+      message: `${ready} of ${validatorsPerShard} validators are ready; the shard needs ${quorum}.`,
     }
   }
   const unknown = { reason: 'NotObserved', message: 'No block was seen yet.' }

@@ -76,7 +76,8 @@ export async function followLoadTest(
   for (; ; await delay(pollMs, undefined, { signal })) {
     const object = await cluster.find(RESOURCES.loadTests, name, signal).catch((error: unknown) => {
       if (!isApiError(error) || !error.isTransient) throw error
-      if (!signal.aborted) say(`The run cannot be seen, and may go on: ${error.message}`)
+      if (!signal.aborted)
+        say(`The status of the run cannot be read, but the run may continue: ${error.message}`)
     })
     if (object === undefined) continue
     if (object === null) return { problem: `LoadTest ${name} was deleted before its verdict.` }
@@ -86,7 +87,9 @@ export async function followLoadTest(
       await deleteLoadTest(cluster, name)
       const advice = 'Is one running with the role hub or both, and does it watch that namespace?'
       return {
-        problem: `No operator took LoadTest ${name} in ${cluster.place}, so it was deleted. ${advice}`,
+        problem:
+          `No operator picked up LoadTest ${name} in ${cluster.place}, so it was deleted. ` +
+          `${advice}`,
       }
     }
     const { events = [], seenUntil = '' } = status.observations ?? {}

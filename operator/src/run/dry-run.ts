@@ -69,7 +69,7 @@ async function plannedWriteText(
   const found = await findOf(wanted, client)
   // The operator's own account may apply more than it may read one by one.
   if (found === 'unreadable')
-    return `${title}\n  what is there may not be read, so that nothing is compared`
+    return `${title}\n  the existing object may not be read, so no diff is shown`
   const lines = diffOf(shown(found === null ? {} : onlyOurs(wanted, found)), shown(wanted))
   return lines.length === 0 ? '' : [title, ...lines.map((line) => `  ${line}`)].join('\n')
 }

@@ -139,7 +139,7 @@ async function applyInHub(
   } catch (error) {
     if (!isApiError(error, 404) || object.kind !== 'Cluster') throw error
     throw new JoinError(
-      `Context ${context} is no hub: it does not know the kind Cluster. Install shardnet-crds and shardnet-operator there first.`,
+      `Context ${context} is not a hub: it does not know the kind Cluster. Install shardnet-crds and shardnet-operator there first.`,
       { cause: error },
     )
   }

@@ -38,7 +38,7 @@ export async function replacePods(
       await delay(POLL_MS, undefined, { signal })
       const pod = await findPod(cluster, name).catch((error: unknown) => {
         if (!isApiError(error) || !error.isTransient) throw error
-        onState(`${name} cannot be seen: ${error.message}`)
+        onState(`The status of ${name} cannot be read: ${error.message}`)
       })
       if (pod === undefined) continue
       if (pod?.metadata?.uid === uid)

@@ -82,8 +82,10 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
     // A member that is away comes back without us: to start anew would only stop what goes on
     // elsewhere.
     notLive: () =>
-      session.oldestWatchMs > WATCH_AGE_MS_MAX ? 'the watches of the API server are silent' : null,
-    notReady: () => (session.isSynced ? null : 'the first lists are not complete'),
+      session.oldestWatchMs > WATCH_AGE_MS_MAX
+        ? 'the watches on the API server receive no events'
+        : null,
+    notReady: () => (session.isSynced ? null : 'the initial lists of objects are not complete'),
     metrics: () => metrics.render(mayWrite()),
   })
   logger.info({ identity, port: server.port, server: access.server }, 'started')

@@ -105,7 +105,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
   ],
   [testnet('{paused: yes please}'), 'spec.paused', /true or false/, 5],
   [testnet('{ttl: 0s}'), 'spec.ttl', /above zero/, 5],
-  [testnet('{ttl: soon}'), 'spec.ttl', /a length of time/, 5],
+  [testnet('{ttl: soon}'), 'spec.ttl', /a duration/, 5],
   [testnet('[]'), 'spec', /a group of fields/, 5],
   [
     testnet('\n  protocol:\n    viewTimeoutMs: 7'),
@@ -123,13 +123,13 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
   [
     loadTest('{testnet: demo, generators: 2, search: {}}'),
     'spec.generators',
-    /1 with search: one generator evaluates each trial/,
+    /1 generator with search: one generator evaluates each trial/,
     5,
   ],
   [
     loadTest('{testnet: demo, search: {}, faults: [{action: kill, selector: {all: true}}]}'),
     'spec.faults',
-    /none with search/,
+    /no faults with search/,
     5,
   ],
   [

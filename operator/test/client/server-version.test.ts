@@ -18,7 +18,7 @@ describe('the version of an API server', () => {
 
   test('that is too old is told with the one that is needed', () => {
     const needed = (version: string): string =>
-      `The API server at https://a:6443 is of Kubernetes ${version}: 1.31 or newer is needed.`
+      `The API server at https://a:6443 runs Kubernetes ${version}: 1.31 or newer is needed.`
     assert.equal(problemOf('1', '30'), needed('1.30'))
     assert.equal(problemOf('1', '9+'), needed('1.9'))
     assert.equal(problemOf('0', '99'), needed('0.99'))
@@ -28,7 +28,7 @@ describe('the version of an API server', () => {
     for (const text of ['', '<html></html>', '7', 'null', '{}', '{"major":"x","minor":"y"}'])
       assert.match(
         problemOfVersion(SERVER, text) ?? '',
-        /^What answers at .* is no API server/,
+        /^The server at .* is not a Kubernetes API server/,
         text,
       )
   })

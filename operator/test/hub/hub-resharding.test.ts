@@ -155,7 +155,7 @@ test('a check of the cut that fails keeps the predecessor and its Job, and fails
   assert.match(conditionOf(hub, 'Stalled')?.message ?? '', /cutWrong: shard 0.* as evidence/)
   assert.ok(hub.get(`${JOBS}/demo-g2-cut`) !== undefined)
   await discardOld(hub, east)
-  assert.match(await safetyOfLoad(jobs), /^Failed: .*the cut that generation 2 began with failed/)
+  assert.match(await safetyOfLoad(jobs), /^Failed: .*the inherited state of generation 2 failed/)
 })
 
 test('a check of the cut whose Job is refused says so, and a discarded predecessor leaves LoadTests undecided', async (context) => {

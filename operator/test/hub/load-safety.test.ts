@@ -101,7 +101,7 @@ const ENDS: Readonly<Record<string, readonly [(run: Run) => Promise<void>, RegEx
   ],
   'sees too little': [
     (run) => run.complete('run-safety', outcome('notChecked', { reason: 'shard 1 is silent' })),
-    /^Undecided: The safety check gave no answer: shard 1 is silent/,
+    /^Undecided: The safety check gave no result: shard 1 is silent/,
   ],
   'prints no outcome': [(run) => run.complete('run-safety'), /^Undecided: .*without a complete/],
   'is killed': [

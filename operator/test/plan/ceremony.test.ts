@@ -51,9 +51,9 @@ test('the registry needs every entry, and who gives none for this ceremony is na
 
 test("no registry has an unproven key or another validator's", () => {
   const entry = { ...entryOf(3), proofOfPossession: entryOf(2).proofOfPossession }
-  assert.match(waitWith(parameters, { entry }), /^refused: .*validator 0\/3 gave a wrong proof/)
+  assert.match(waitWith(parameters, { entry }), /^refused: .*validator 0\/3 sent an invalid proof/)
   const sameSecrets = shownEntry(parameters, { ...keysOf(1), validator: 3 })
-  assert.match(waitWith(parameters, sameSecrets), /^refused: .*0\/1, 0\/3 show the same/)
+  assert.match(waitWith(parameters, sameSecrets), /^refused: .*0\/1, 0\/3 have the same/)
 })
 
 test('who shows a key without having its secret is named alone', () => {
@@ -61,7 +61,7 @@ test('who shows a key without having its secret is named alone', () => {
   const foreign = [keysOf(1), { blsKey }, { peerKey }, { peerKey: parameters.ownerKey }]
   for (const copied of foreign) {
     const shown = shownEntry(parameters, { ...keysOf(3), ...copied })
-    assert.match(waitWith(parameters, shown), /^refused: .*: validator 0\/3 gave/)
+    assert.match(waitWith(parameters, shown), /^refused: .*: validator 0\/3 sent/)
   }
 })
 

@@ -50,7 +50,7 @@ test('a resharding that waits for the check says so, and names the way out', () 
   )
   assert.match(
     conditions.find(({ type }) => type === 'Progressing')?.message ?? '',
-    /created once generation 1 is removed\. .* gave no answer: why\. .*discard-generation=1$/,
+    /created once generation 1 is removed\. .* gave no result: why\. .*discard-generation=1$/,
   )
 })
 
@@ -96,9 +96,15 @@ test('a later check passes only if every cut that it could not compare has passe
   }
   assert.equal(verdictWith(recordOf('Passed')), 'passed ')
   for (const cut of [undefined, recordOf('Pending'), recordOf('NotChecked')])
-    assert.match(verdictWith(cut), /^notChecked no check has compared the cut that generation 2/)
-  assert.match(verdictWith(recordOf('Failed')), /^failed the check of the cut that generation 2/)
+    assert.match(
+      verdictWith(cut),
+      /^notChecked no check has compared the inherited state of generation 2/,
+    )
+  assert.match(
+    verdictWith(recordOf('Failed')),
+    /^failed the check of the inherited state of generation 2/,
+  )
   const earlier = { generation: 1, result: 'NotChecked' } as const
-  assert.match(verdictWith(recordOf('Passed', { earlier })), /^notChecked .* generation 1 began/)
+  assert.match(verdictWith(recordOf('Passed', { earlier })), /^notChecked .* state of generation 1/)
   assert.equal(verdictWith(recordOf('Passed'), uncompared()), 'notChecked no files')
 })

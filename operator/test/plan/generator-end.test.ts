@@ -23,7 +23,7 @@ const at = (second: number) => `2026-01-01T00:00:0${second}Z`
 const orphaned = {
   exitCode: 4,
   reason: 'Error',
-  message: 'generator 1 of 3 ended before the start',
+  message: 'generator 1 of 3 exited before the start',
 }
 
 test('one generator that is ended ends the load, and what befell it is the reason, not what the others say', () => {
@@ -49,7 +49,7 @@ test('a generator that nobody saw again is told by those that missed it; one tha
   const alone = end(pod(0, { ...orphaned, finishedAt: at(1) }))
   assert.deepEqual(alone, {
     verdict: 'Aborted',
-    why: 'The load was ended: generator 1 of 3 ended before the start.',
+    why: 'The load was aborted: generator 1 of 3 exited before the start.',
   })
   const evicted = pod(1, null, { phase: 'Failed', reason: 'Evicted', message: 'low on memory' })
   assert.deepEqual(end(evicted), {
@@ -58,6 +58,6 @@ test('a generator that nobody saw again is told by those that missed it; one tha
   })
   assert.deepEqual(end(pod(0, { exitCode: 0, reason: 'Completed', finishedAt: at(1) })), {
     verdict: 'Aborted',
-    why: `The load was ended: ${OF_JOB}`,
+    why: `The load was aborted: ${OF_JOB}`,
   })
 })

@@ -53,7 +53,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(60).isLoadOver = true
       world.at(120)
     },
-    said: 'Failed, CannotBegin: It never began, because its load test has ended.',
+    said: 'Failed, CannotBegin: The fault never began, because its load test has ended.',
     marked: [],
     deviation: /^faults\[0\] \(pause for 20s\) never began/,
   },
@@ -78,7 +78,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.deaf.add('0/1')
       world.at(5).at(35)
     },
-    said: 'Failed, NobodyHit: It hit nobody. Not hit: 1 of 1 validator in east; no answer.',
+    said: 'Failed, NobodyHit: The fault hit no validator. Not hit: 1 of 1 validator in east; no answer.',
     marked: [],
     deviation: /hit nobody/,
   },
@@ -90,7 +90,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(13).proposers = ['0/5', '1/5']
       world.at(14).at(33)
     },
-    said: 'Undone, SomeNotHit: Paused validator 4 of shard 0 in east for 20s. In 1 shard no validator told who proposes.',
+    said: 'Undone, SomeNotHit: Paused validator 4 of shard 0 in east for 20s. In 1 shard no validator reported the proposer.',
     marked: [13, 33],
     deviation: /hit only 1 of 2 validators/,
   },
@@ -109,7 +109,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(5).at(25).unreachable.clear()
       world.at(50)
     },
-    said: `Undone, SomeNotHit: Paused ${EAST} for 20s. Not hit: 2 of 2 validators in west; it did not get there in time.`,
+    said: `Undone, SomeNotHit: Paused ${EAST} for 20s. Not hit: 2 of 2 validators in west; the fault did not reach the cluster in time.`,
     marked: [5, 25],
     deviation: /hit only 2 of 4/,
   },
@@ -119,7 +119,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(5).unreachable.clear()
       world.at(24).at(25).at(35)
     },
-    said: `Undone, EndedEarly: Paused ${BOTH} for 20s. It ended after 11s.`,
+    said: `Undone, EndedEarly: Paused ${BOTH} for 20s. The fault ended after 11s.`,
     marked: [5, 35],
     deviation: /ended after 11s/,
   },
@@ -128,7 +128,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(5).unstaffed.add('west')
       world.at(25).at(41)
     },
-    said: `Unknown, OutcomeUnknown: Paused ${BOTH} for 20s. Its state in west is unknown: no operator with the member role reports from there.`,
+    said: `Unknown, OutcomeUnknown: Paused ${BOTH} for 20s. Its state in west is unknown: no operator with the member role reports from that cluster.`,
     marked: [5, 25],
     deviation: /has an unknown outcome in west/,
   },
@@ -143,7 +143,7 @@ const CASES: Readonly<Record<string, Case>> = {
       replace(world.at(5), { generation: 2 })
       world.at(12)
     },
-    said: `Undone, EndedEarly: Paused ${BOTH} for 20s. It ended after 7s, because generation 1 of testnet "demo" no longer serves.`,
+    said: `Undone, EndedEarly: Paused ${BOTH} for 20s. The fault ended after 7s, because generation 1 of testnet "demo" no longer serves.`,
     marked: [5, 12],
     deviation: /ended after 7s \(generation 1/,
   },
@@ -152,7 +152,7 @@ const CASES: Readonly<Record<string, Case>> = {
       replace(world.at(1), { uid: 'two' })
       world.at(5)
     },
-    said: 'Failed, CannotBegin: It never began, because testnet "demo" was deleted.',
+    said: 'Failed, CannotBegin: The fault never began, because testnet "demo" was deleted.',
     marked: [],
     deviation: /never began/,
   },
@@ -161,7 +161,7 @@ const CASES: Readonly<Record<string, Case>> = {
       replace(world, { createdMs: CREATED + 600_000 })
       world.at(601)
     },
-    said: 'Failed, CannotBegin: It never began, because testnet "demo" did not appear within ten minutes.',
+    said: 'Failed, CannotBegin: The fault never began, because testnet "demo" did not appear within ten minutes.',
     marked: [],
     deviation: /never began/,
   },

@@ -75,7 +75,7 @@ test('a load test goes on with a generation that inherits, and does not begin in
   assert.deepEqual(planLoadTest({ status: {}, testnet: resharding, job: null }), {
     kind: 'wait',
     reason: 'Resharding',
-    why: 'It begins when the resharding has ended.',
+    why: 'The load test begins when the resharding has ended.',
   })
   assert.equal(kind({ status: started, testnet: resharding, job: running }), 'running')
   assert.equal(kind({ status: started, testnet: successor, job: running }), 'running')
@@ -248,7 +248,7 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
   assert.equal(result({ kind: 'aborted' })?.verdict, 'Aborted')
   const limited = result({ kind: 'generatorLimited' })
   assert.equal(limited?.verdict, 'GeneratorLimited')
-  assert.match(limited.message ?? '', /More spec\.generators share the load/)
+  assert.match(limited.message ?? '', /Raise spec\.generators to share the load/)
   assert.equal(result({ kind: 'invalid' })?.verdict, 'Invalid')
   assert.equal(limited.knee, undefined, 'there was no search')
   const searched = result({ kind: 'generatorLimited' }, { search: { knee: { value: 1_234.6 } } })

@@ -157,7 +157,7 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'a container that was killed': [
     [[-5], [31, { victim: { changedMs: at(9), lastEnd: { atMs: at(4), reason: 'OOMKilled' } } }]],
-    `restart 4-9 ${VICTIM} ended (OOMKilled) and was started again`,
+    `restart 4-9 ${VICTIM} exited (OOMKilled) and was restarted`,
   ],
   'a validator that is missing from the start': [
     [
@@ -176,7 +176,7 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'a Fault of somebody else, deleted before the end': [
     [[-5], [10, faultAt(6, 'pause', false)], [12, faultAt(6, 'pause', false)], [31]],
-    'fault 6-8 Fault f, which is not this load test’s: pause for 2s on 1/2',
+    'fault 6-8 Fault f, which does not belong to this load test: pause for 2s on 1/2',
   ],
   'a Fault before the run': [[[-5, faultAt(-60, 'pause', false)], [31]]],
   'a rollout': [
@@ -190,17 +190,20 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'another operator': [
     [[-5], [10], [20, { observer: 'second' }], [31, { observer: 'second' }]],
-    'note 10-20 The operator did not see this time: it was restarted or replaced',
+    'note 10-20 The operator did not observe this period: it was restarted or replaced',
   ],
   'an operator that was held up': [
     [[-5], [10], [70]],
-    'note 10-30.4 The operator did not see this time: it was cut off or held up',
+    'note 10-30.4 The operator did not observe this period: it was disconnected or delayed',
   ],
-  'an operator that came late': [[[20], [31]], 'note 0-20 The operator did not see this time'],
-  'no operator at all': [[], 'note 0-30.4 The operator did not see this time'],
+  'an operator that came late': [
+    [[20], [31]],
+    'note 0-20 The operator did not observe this period',
+  ],
+  'no operator at all': [[], 'note 0-30.4 The operator did not observe this period'],
   'an edit that was taken back unseen': [
     [[-5], [10, { revision: 3 }]],
-    'note 10-10 The Testnet was edited 2 times, and the operator saw only the outcome',
+    'note 10-10 The Testnet was edited 2 times, and the operator saw only the final spec',
   ],
 }
 

@@ -88,7 +88,7 @@ test('what an account may apply and not read is named, and nothing is compared',
   const text = await planOf(context, hub, 'hub')
   assert.match(
     text,
-    /^apply Shard default\/demo-g1-shard-0 at .*\n {2}what is there may not be read/m,
+    /^apply Shard default\/demo-g1-shard-0 at .*\n {2}the existing object may not be read/m,
   )
   assert.match(text, /^apply ConfigMap /m)
 })

@@ -71,13 +71,13 @@ describe('the program of an operator that cannot begin says why in one sentence 
 
     test(`an API server that is too old, ${how}`, async () => {
       answers({ status: 200, body: { ...VERSION, minor: '30+', gitVersion: 'v1.30.2' } }, true)
-      const words = /is of Kubernetes 1\.30: 1\.31 or newer is needed\.$/m
+      const words = /runs Kubernetes 1\.30: 1\.31 or newer is needed\.$/m
       assert.match(await refusal(await kubeconfig(), ...flags), words)
     })
 
     test(`what is no API server, ${how}`, async () => {
       answers({ status: 404, body: {} })
-      const words = /^What answers at .* is no API server of Kubernetes/
+      const words = /^The server at .* is not a Kubernetes API server/
       assert.match(await refusal(await kubeconfig(), ...flags), words)
     })
 

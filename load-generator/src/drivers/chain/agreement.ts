@@ -94,7 +94,10 @@ export class Agreement {
   apply(step: Step): void {
     if (step.kind === 'rewind') {
       if (step.height < this.#floor)
-        this.#find(`block ${this.#floor} was replaced, and a run follows no deeper reorganisation`)
+        this.#find(
+          `block ${this.#floor} was replaced, and the generator cannot follow a reorganisation ` +
+            'that deep',
+        )
       while (this.height > step.height) this.#confirmed.delete(this.height--)
       return
     }

@@ -287,8 +287,10 @@ export class ChainDriver implements Driver {
 
 /** Why a transaction was lost. None is called dropped: a node may mine one that it disowns. */
 function causeOf({ answer, mayBeHeld }: Flight, isBehind: boolean): string {
-  if (answer?.kind === 'nonceUsed') return 'their nonces are used, says the node'
+  if (answer?.kind === 'nonceUsed') return 'the node says that their nonces are already used'
   if (answer?.kind === 'fee') return 'their fee was too low for the node'
-  if (!mayBeHeld) return 'no node took them'
-  return isBehind ? 'behind an earlier nonce' : 'a node took them, and may still include them'
+  if (!mayBeHeld) return 'no node accepted them'
+  return isBehind
+    ? 'they wait behind an earlier nonce of their sender'
+    : 'a node accepted them, and may still include them'
 }

@@ -187,7 +187,7 @@ function resultOf<Result>(shape: z.ZodType<Result>, method: string, reply?: Repl
     throw new RpcError('refused', `${method}: ${reply.error}`)
   const parsed = shape.safeParse(reply?.result)
   if (parsed.success) return parsed.data
-  const got = (reply?.result ?? null) === null ? 'no result' : 'a result of another form'
+  const got = (reply?.result ?? null) === null ? 'no result' : 'a result with an unexpected format'
   throw new RpcError('malformed', `${method}: ${got}`)
 }
 

@@ -104,7 +104,7 @@ export class Follower {
     const [head, { height }] = [Math.max(...heads), this.agreement]
     if (heads.length === 0 || head >= height - FALL_BLOCKS)
       return this.agreement.openFork(this.isUp)
-    return `the head had fallen to ${head}, below block ${height} that counted`
+    return `the head had fallen to ${head}, below block ${height} that had counted as committed`
   }
 
   /** By endpoint, why it is down or null. */

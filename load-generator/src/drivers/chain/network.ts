@@ -75,7 +75,7 @@ export async function ask<Result>(
     } catch (error) {
       const { message } = rpcErrorOf(error)
       if (performance.now() > untilMs && tries + 1 >= endpoints.length)
-        throw new LoadError('unreachable', `${endpoint.name} gives no answer (${message}).`)
+        throw new LoadError('unreachable', `${endpoint.name} does not answer (${message}).`)
       await delay(ASK_AGAIN_MS)
     }
   }
@@ -92,9 +92,9 @@ export async function identify({ chain, endpoints }: Access, spec: ChainSpec): P
       const identity = await chain.identify(endpoint).catch(rpcErrorOf)
       if (!(identity instanceof RpcError)) return { ...identity, name }
       if (identity.code === 'silent')
-        throw new LoadError('unreachable', `${name} gives no answer (${identity.message}).`)
+        throw new LoadError('unreachable', `${name} does not answer (${identity.message}).`)
       const expected = `the JSON-RPC of a node of kind ${spec.kind} (check kind, port and token)`
-      throw ChainInputError.of('endpoints', expected, `${name}, which gives ${identity.message}`)
+      throw ChainInputError.of('endpoints', expected, `${name}, which returns ${identity.message}`)
     }),
   )
   for (const field of ['chainId', 'genesis'] as const) {
@@ -151,7 +151,7 @@ async function mustKnowTag({ chain, endpoints, tag }: Access): Promise<void> {
   for (const endpoint of tag === 'latest' ? [] : endpoints) {
     const head = await chain.head(endpoint, tag).catch(rpcErrorOf)
     if (!(head instanceof RpcError) || head.code === 'silent') continue
-    const got = `${tag}, for which ${endpoint.name} gives ${head.message}`
+    const got = `${tag}, for which ${endpoint.name} returns ${head.message}`
     throw ChainInputError.of('finality', 'a tag that the node has (try latest)', got)
   }
 }

@@ -20,10 +20,10 @@ export function parseSigned(text: string, chain: Pick<Chain, 'encode'>): readonl
     const { data } = Line.safeParse(parsedJson(line))
     const bytes = data === undefined ? null : bytesOf(data.raw)
     if (bytes === null)
-      throw ChainInputError.of('file', FORM, `something else in line ${index + 1}`)
+      throw ChainInputError.of('file', FORM, `an invalid entry in line ${index + 1}`)
     const encoded = chain.encode(bytes)
     if (lineOf.has(encoded.id)) {
-      const got = `that of line ${lineOf.get(encoded.id)} again in line ${index + 1}`
+      const got = `the transaction of line ${lineOf.get(encoded.id)} again in line ${index + 1}`
       throw ChainInputError.of('file', 'each transaction once', got)
     }
     lineOf.set(encoded.id, index + 1)

@@ -65,7 +65,7 @@ export class TimeLine {
   onRewind(atMs: number, height: number, depth: number, transactions: number): void {
     this.reorganisations += 1
     this.blocks = this.blocks.filter((block) => block.height <= height)
-    const text = `A reorganisation of depth ${depth} from block ${height + 1} took back ${transactions} transactions`
+    const text = `A reorganisation of depth ${depth} from block ${height + 1} reverted ${transactions} transactions`
     this.#mark({ kind: 'note', atMs, text })
   }
 
@@ -97,7 +97,7 @@ export class TimeLine {
   onUnread(problem: string | null): void {
     const { endpoints, quorum: needed } = this.#network
     const [given, fromMs] = [endpoints.length, this.#blockMs]
-    const text = `Blocks were not read: ${problem ?? 'they came faster than their answers'}`
+    const text = `Blocks were not read: ${problem ?? 'blocks were made faster than the endpoints returned them'}`
     this.#mark({ kind: 'note', atMs: fromMs, text })
     const answered = given - this.#outages.size
     this.unseen.push({ shard: 0, fromMs, untilMs: null, given, answered, needed })

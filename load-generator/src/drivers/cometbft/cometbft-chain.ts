@@ -71,7 +71,8 @@ export const cometbftChain: Chain = {
   async header(endpoint, height) {
     const range = { minHeight: String(height), maxHeight: String(height) }
     const [meta] = (await endpoint.read(Metas, 'blockchain', range)).block_metas
-    if (meta.header.height !== height) throw new RpcError('malformed', 'blockchain: another block')
+    if (meta.header.height !== height)
+      throw new RpcError('malformed', 'blockchain: the node returned a different block')
     const parent = meta.header.last_block_id.hash
     return { height, hash: meta.block_id.hash, parent, transactions: meta.num_txs, gas: null }
   },
@@ -79,7 +80,7 @@ export const cometbftChain: Chain = {
     // First, because they may be stored later than the block.
     const results = await endpoint.read(Results, 'block_results', { height: String(header.height) })
     if (results.height !== header.height)
-      throw new RpcError('malformed', 'block_results: another block')
+      throw new RpcError('malformed', 'block_results: the node returned a different block')
     return (await includedIn(endpoint, header)).map(({ id }, index) => {
       const result = results.txs_results[index]
       if (result === undefined) throw new RpcError('malformed', 'block_results: too few results')
@@ -96,7 +97,8 @@ export const cometbftChain: Chain = {
 /** The transactions of a block, each as a success. @throws {RpcError} */
 export async function includedIn(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]> {
   const { block, block_id } = await endpoint.read(Block, 'block', { height: String(header.height) })
-  if (block_id.hash !== header.hash) throw new RpcError('malformed', 'block: another hash')
+  if (block_id.hash !== header.hash)
+    throw new RpcError('malformed', 'block: the node returned a different hash')
   return block.data.txs.map((tx) => ({ id: idOf(Buffer.from(tx, 'base64')), failure: null }))
 }
 

@@ -128,7 +128,7 @@ export async function deliver(
     if (open.length === 0) return null
     if (nowMs - movedMs > stuckMsOf(network)) {
       const count = open.reduce((sum, { used, until }) => sum + until - used, 0)
-      return `${count} transactions got into no block${objection}`
+      return `${count} transactions were not included in any block${objection}`
     }
     const window = Math.ceil(WINDOW / open.length)
     const batch = open.flatMap((each) => {

@@ -68,7 +68,7 @@ export const evmChain: Chain = {
   async header(endpoint, height) {
     const block = await endpoint.read(Block, 'eth_getBlockByNumber', [quantityOf(height), false])
     if (block.number !== height)
-      throw new RpcError('malformed', 'eth_getBlockByNumber: another block')
+      throw new RpcError('malformed', 'eth_getBlockByNumber: the node returned a different block')
     const { hash, parentHash: parent, gasUsed: used, gasLimit: limit, baseFeePerGas } = block
     const gas = { used, limit, baseFee: baseFeePerGas ?? null }
     return { height, hash, parent, transactions: block.transactions.length, gas }

@@ -147,7 +147,7 @@ export class Funder {
       return false
     })
     if (!isQuiet) {
-      const expected = 'a key that nothing else uses (wait for the other load, or take another key)'
+      const expected = 'a key that nothing else uses (wait for the other load, or use another key)'
       const got = `${this.#key.address}: it or its senders keep having transactions in the pool`
       throw ChainInputError.of('funder', expected, got)
     }

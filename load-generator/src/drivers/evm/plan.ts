@@ -82,7 +82,7 @@ export async function readGasPrices(
     if (typeof gas === 'bigint') return gas
     throw ChainInputError.of(
       'profile',
-      'another one, since no token can be deployed',
+      'another profile, since the token cannot be deployed',
       `erc20 (${gas})`,
     )
   }

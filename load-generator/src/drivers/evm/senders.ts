@@ -73,7 +73,7 @@ export class Senders implements Source {
   async begin(count: number, signal: AbortSignal): Promise<string | null> {
     const [network, keys] = [this.#network, this.#accounts.map(({ key }) => key)]
     const stuck = await this.settle()
-    if (stuck !== null) return `Of the trial before, ${stuck}.`
+    if (stuck !== null) return `From the previous trial, ${stuck}.`
     if (this.#turn > 0) await this.#letFeeFall(signal)
     const nonces = await noncesOf(network, keys)
     for (const [index, account] of this.#accounts.entries()) {

@@ -321,7 +321,7 @@ class ShardnetDriver implements Driver {
     const abort = (why: string): void =>
       this.#context.changes.onAbort(`The testnet ${change} in a resharding, and ${why}`)
     if (this.#supplier.scenario !== null)
-      return abort('the cells of a scenario belong to one layout')
+      return abort('a scenario cannot continue on a different shard layout')
     if (find === undefined) return abort('this run knows only the validators of the old network')
     const problem = this.#supplier.turnTo(successor)
     if (problem !== null) return abort(problem)

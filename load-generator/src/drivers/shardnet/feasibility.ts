@@ -74,7 +74,7 @@ function inTimeProblems(
   if (peakRate(arrivals) > rateMax) {
     problems.push({
       path: 'spec.arrivals.schedule',
-      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals and scenarios cannot be signed before`,
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals and scenarios cannot be signed in advance`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }
@@ -115,22 +115,24 @@ function rateProblems(
   const { cores, blockIntervalMs } = environment
   if (!signingPlanOf(arrivals, environment, cores).isBefore) return []
   const problems: LoadProblem[] = []
-  const rate = `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores sign as they go`
+  const rate =
+    `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores can sign during ` +
+    'the run'
   const got = `${Math.round(peakRate(arrivals))}/s`
   const total = Math.ceil(expectedCount(arrivals))
   const holds = windowsOf(environment)
   if (total > holds) {
-    const expected = `${rate}, or at most ${holds} transactions in all, which the accounts can have signed before`
+    const expected = `${rate}, or at most ${holds} transactions in all, which the accounts can sign in advance`
     problems.push({ path: 'spec.arrivals.schedule', expected, got: `${total} at up to ${got}` })
   }
   const bytes = total * transactionBytesMaxOf(workload)
   if (bytes > SIGNED_BYTES_MAX) {
-    const expected = `${rate}, or at most ${SIGNED_BYTES_MAX} bytes signed before`
+    const expected = `${rate}, or at most ${SIGNED_BYTES_MAX} bytes of transactions signed in advance`
     problems.push({ path: 'spec.arrivals.schedule', expected, got: `${bytes} at up to ${got}` })
   }
   const heights = Math.ceil(scheduleMs(arrivals) / Math.max(BUSY_PAUSE_MS_MIN, blockIntervalMs))
   if (heights > workload.validityHeights) {
-    const expected = `at least ${heights}: at ${got} everything is signed before, and must not expire within the schedule`
+    const expected = `at least ${heights}: at ${got} all transactions are signed in advance, and must not expire within the schedule`
     problems.push({
       path: 'spec.workload.validityHeights',
       expected,

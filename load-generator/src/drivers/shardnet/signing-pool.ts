@@ -42,7 +42,7 @@ export class SigningPool {
       if (this.#failure !== null) throw this.#failure
       return await this.#pool.run(job, { transferList: [job.seeds.buffer] })
     } catch (error) {
-      throw new LoadError('signing', 'a signing worker ended', { cause: this.#failure ?? error })
+      throw new LoadError('signing', 'a signing worker exited', { cause: this.#failure ?? error })
     }
   }
 

@@ -40,7 +40,8 @@ export function supplyPlanOf(
   if (signedCount > holds) {
     throw new LoadError(
       'tooManyTransactions',
-      `${signedCount} transactions do not fit the accounts, which hold ${holds}`,
+      `${signedCount} transactions must be signed in advance, but the nonce windows of the ` +
+        `accounts hold only ${holds}`,
     )
   }
   return {

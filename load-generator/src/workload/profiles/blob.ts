@@ -16,12 +16,13 @@ export const blob = profileOf({
     blobBytesMin: countField(
       { min: 0, max: PAYLOAD_BYTES_MAX },
       0,
-      'Least payload of a transaction; every size up to the most is as likely.',
+      'Minimum payload of a transaction in bytes; sizes are uniformly distributed up to the ' +
+        'maximum.',
     ),
     blobBytesMax: countField(
       { min: 0, max: PAYLOAD_BYTES_MAX },
       PAYLOAD_BYTES_MAX,
-      'Most payload of a transaction; the genesis may allow less.',
+      'Maximum payload of a transaction in bytes; the genesis may allow less.',
     ),
     crossShard: crossShardField,
     deals: dealsField,

@@ -23,7 +23,7 @@ export const cells = profileOf({
     gets: shareField('50%', 'Share of transactions that read.'),
     compareAndSets: shareField(
       '50%',
-      'Share of the writes that write only over an expected value; the others just put.',
+      'Share of the writes that are compareAndSet; the others are put.',
     ),
   },
   source: (settings, context) => new CellSource(settings, context),

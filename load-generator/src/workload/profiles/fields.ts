@@ -62,7 +62,7 @@ export const dataBytesField = countField(
 export const accountsField: Field<'uniform' | 'zipf', 'uniform' | 'zipf'> = {
   schema: z
     .enum(['uniform', 'zipf'])
-    .describe('How often each account takes part. uniform if left out.'),
+    .describe('Distribution of the transactions over the accounts. uniform if left out.'),
   fallback: 'uniform',
   resolve: (kind) => kind,
 }

@@ -42,12 +42,12 @@ const phases: Field<readonly WrittenPhase[], readonly MixPhase[]> = {
     .array(
       z.strictObject({
         for: Duration.describe('How long these weights hold.'),
-        weights: WeightsSpec.describe('How much of each profile, in proportion.'),
+        weights: WeightsSpec.describe('Relative weight of each profile.'),
       }),
     )
     .min(1)
     .max(1_000)
-    .describe('Weights of the profiles, phase after phase; after the last the first comes again.'),
+    .describe('Weights of the profiles, phase after phase; the phases repeat after the last.'),
   fallback: [{ for: '10s', weights: { payments: 70, 'hot-account': 10, cells: 15, blob: 5 } }],
   resolve: (written) =>
     written.map((phase) => ({ forMs: checkedDurationMs(phase.for), weights: phase.weights })),

@@ -81,7 +81,9 @@ function checkCollectible(history: readonly Outcome[], space: AccountSpace): Fin
     if (role === 'hand over' && !isDone) return broken('the reservation of a sale was lost')
     if (role === 'bid' || role === 'hand over') isReserved = role === 'bid'
     if (role === 'read' && read !== owner)
-      return broken(`a read found ${read}, and the deals leave the owner ${owner}`)
+      return broken(
+        `a read found the owner ${read}, but after the deals the owner must be ${owner}`,
+      )
   }
   return HOLDS
 }

@@ -99,7 +99,7 @@ export class ScenarioRun implements DraftSource {
     if (outcome.isUnpayable === true && isUnpaid) this.#counts.refusedOnPurpose += 1
     if (outcome.end === 'failed' && isOnCell(outcome.draft)) {
       if (tries < TRIES_MAX) return void this.#due.add({ ...attempt, tries: tries + 1 })
-      running.givenUp = `its step "${outcome.role}" ended ${'code' in status ? status.code : status.kind} ${tries} times`
+      running.givenUp = `its step "${outcome.role}" ended as ${'code' in status ? status.code : status.kind} ${tries} times`
     }
     running.outcomes[attempt.place] = outcome
     running.waiting -= 1

@@ -104,9 +104,9 @@ function newsSince(
     return [{ kind: EDITS[name as keyof typeof EDITS], subject: `spec.${name}`, ...times, text }]
   })
   const count = revision - before.revision
-  const hidden = `The Testnet was edited ${count} times, and the operator saw only the outcome`
-  const why = isAnother ? 'it was restarted or replaced' : 'it was cut off or held up'
-  const away = `The operator did not see this time: ${why}`
+  const hidden = `The Testnet was edited ${count} times, and the operator saw only the final spec`
+  const why = isAnother ? 'it was restarted or replaced' : 'it was disconnected or delayed'
+  const away = `The operator did not observe this period: ${why}`
   return [
     ...(wasAway ? [{ kind: 'Unseen', subject: 'operator', ...times, text: away } as const] : []),
     ...(count > 1 ? [{ kind: 'Change', subject: 'spec', ...times, text: hidden } as const] : []),
@@ -140,7 +140,7 @@ function otherImage(
   const known = digestsIn(facts)
   const other = digestsIn(news).find((digest) => !known.includes(digest))
   if (known.length === 0 || other === undefined) return []
-  const text = `Validators came to run another image, ${other}`
+  const text = `Validators changed to another image, ${other}`
   return [{ kind: 'Deviation', subject: DIGEST, from: podsSeenAt ?? since, until, text }]
 }
 
@@ -171,7 +171,7 @@ function faultsOfOthers({ faults }: Sight, since: string): readonly ObservedEven
     if (isPlanned || from === undefined || status.state === 'Failed') return []
     if (Date.parse(until ?? '') < Date.parse(since)) return []
     const whom = count > 8 ? `${count} validators` : targets.join(', ') || 'nobody'
-    const text = `Fault ${name}, which is not this load test’s: ${faultText(spec)} on ${whom}`
+    const text = `Fault ${name}, which does not belong to this load test: ${faultText(spec)} on ${whom}`
     return [{ kind: 'Fault', subject: uid, from, ...(until === undefined ? {} : { until }), text }]
   })
 }

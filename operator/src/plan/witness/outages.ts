@@ -75,7 +75,7 @@ function outageOf(
 function lastPodExit({ createdMs, lastEnd }: SeenPod, afterMs: number) {
   if (createdMs > afterMs) return { atMs: createdMs, text: 'lost its pod and got a new one' }
   if (lastEnd === null || lastEnd.atMs <= afterMs) return null
-  return { atMs: lastEnd.atMs, text: `ended (${lastEnd.reason}) and was started again` }
+  return { atMs: lastEnd.atMs, text: `exited (${lastEnd.reason}) and was restarted` }
 }
 
 /**

@@ -77,7 +77,7 @@ function gapsOf(seen: Observations | undefined, startMs: number, endMs: number):
       text,
     }
   }
-  const away = 'The operator did not see this time'
+  const away = 'The operator did not observe this period'
   if (seen === undefined) return [gap(startMs, endMs, away)]
   const [sinceMs, untilMs] = [Date.parse(seen.since), Date.parse(seen.seenUntil)]
   const full = 'More happened to the testnet from here on than the operator could record'

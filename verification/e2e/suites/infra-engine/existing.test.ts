@@ -190,7 +190,10 @@ describe('infra/ on two clusters that are there already', () => {
     const [east] = config['clouds'] as readonly unknown[]
     await stack.configure({ ...config, clouds: [east] })
     const refused = await stack.up()
-    assert.match(refused.said, /shardnet:clouds: west would be removed, but .* not seen to end/)
+    assert.match(
+      refused.said,
+      /shardnet:clouds: west would be removed, but .* not known to have finished/,
+    )
     assert.deepEqual(changes(refused), [])
 
     const { metadata } = await read(hub, 'testnet', 'demo')

@@ -124,7 +124,7 @@ describe('a testnet of real pods', () => {
       await fixture.kubectl('delete', 'pod', doomed.metadata.name, '--force', '--grace-period=0')
       await fixture.until('jsonpath={.status.verdict}=Aborted', 'loadtest/halved')
       const { message } = await fixture.read('loadtest', 'halved')
-      assert.match(String(message), /^The load was ended: /)
+      assert.match(String(message), /^The load was aborted: /)
     },
   )
 
@@ -215,8 +215,8 @@ describe('a testnet of real pods', () => {
     await fixture.until('condition=Ready=False', 'testnet/demo')
     const arrivals = { schedule: [{ rate: 10, for: '20s' }] }
     const { code, text } = await fixture.load('short', { testnet: 'demo', arrivals })
-    assert.match(text, /Waiting: \w+\. Testnet demo: .* stay away for a minute/)
-    assert.match(text, /PASSED[^]*Fault away, which is not this load test’s/)
+    assert.match(text, /Waiting: \w+\. Testnet demo: .* stay unready for a minute/)
+    assert.match(text, /PASSED[^]*Fault away, which does not belong to this load test/)
     assert.match(text, /PASSED[^]*demo-g1-shard-0-3 /)
     assert.equal(code, 0, text)
     await fixture.kubectl('delete', 'fault', 'away', WAIT)
@@ -270,7 +270,7 @@ describe('a testnet of real pods', () => {
     const { counts, deviations, marks } = await fixture.report('rolled')
     assert.match(deviations.join(), new RegExp(`spec.image was changed from none to ${NEXT_IMAGE}`))
     const said = marks.map(({ text }) => text).join('\n')
-    assert.match(said, /The operator did not see this time: it was restarted/)
+    assert.match(said, /The operator did not observe this period: it was restarted/)
     assert.match(said, /A rolling update/)
     assert.equal(said.match(/lost its pod/g)?.length, 8, said)
     const { text } = await fixture.shardnet('report', 'diff', 'light', 'rolled')

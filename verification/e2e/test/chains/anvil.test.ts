@@ -44,7 +44,7 @@ test('a rising base fee is no steady state', async (context) => {
   const run = await chain.load('--rate 90 --duration 24s --slo p99=10s').report()
   assert.equal(run.code, 3)
   assert.equal(run.steadyState.causes[0], 'baseFeeRises')
-  assert.match(run.output, /did not settle.*the base fee/)
+  assert.match(run.output, /did not reach a steady state.*the base fee/)
   await chain.recount(run)
 })
 
@@ -119,7 +119,7 @@ test('a reorganisation takes transactions back, and the counts are those of the 
   await chain.node.call('anvil_reorg', 2, [])
   const run = await load.report()
   assert.equal(run.code, 0)
-  assert.match(run.output, /A reorganisation .* took back [1-9]/)
+  assert.match(run.output, /A reorganisation .* reverted [1-9]/)
   assert.equal(run.counts.committed, run.counts.sent)
   await chain.recount(run)
 })

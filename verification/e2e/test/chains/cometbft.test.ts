@@ -78,6 +78,6 @@ test('a node that discards results is refused', async (context) => {
   await withCometbft(plan, async ({ rpcAddresses: [address] }) => {
     const { code, output } = await new User(context).load(`--chain cometbft --target ${address}`)
       .ended
-    assert.match(`${code} ${output}`, /^2 .*expected nodes that keep results/)
+    assert.match(`${code} ${output}`, /^2 .*expected nodes that keep transaction results/)
   })
 })

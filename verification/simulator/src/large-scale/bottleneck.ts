@@ -44,5 +44,7 @@ export function bottleneckOf(busy: Busy, { steadyState, counts }: LoadResult): B
   if (busy.blockCapacity >= FULL_BLOCKS) return none('The capacity of a block.')
   // These clients' transfers can fail in no other way.
   if (counts.failed > 0) return none('The window of an outbox.')
-  return isKept ? offered : none('Nothing was full: transfers waited for views, quotas or relays.')
+  return isKept
+    ? offered
+    : none('No resource was saturated: transfers waited for views, quotas or relays.')
 }
