@@ -100,14 +100,14 @@ describe('the rules fire on planted boards', () => {
       assert.deepEqual(rule(good), [])
   })
 
-  test('one Prometheus by name, in a panel, a variable or an annotation', () => {
+  test('a panel, variable or annotation that does not use the data source variable is reported', () => {
     assert.equal(dataSourceProblems(withPanel({ datasource: { uid: 'abc' } })).length, 1)
     assert.equal(dataSourceProblems({ ...good, templating: { list: [] } }).length, 1)
     const annotations = { list: [{ name: 'a', expr: 'up' }] }
     assert.equal(dataSourceProblems({ ...good, annotations }).length, 1)
   })
 
-  test('a panel over the edge, on another one, or nowhere', () => {
+  test('a panel that crosses the edge, overlaps another or has no position is reported', () => {
     const at = (x: number, y: number): LintedPanel => ({ ...panel, gridPos: { x, y, w: 12, h: 8 } })
     const problemCount = (...panels: LintedPanel[]) => layoutProblems({ ...good, panels }).length
     assert.equal(problemCount(at(0, 0), at(12, 0), at(0, 8)), 0)
@@ -116,17 +116,17 @@ describe('the rules fire on planted boards', () => {
     assert.equal(problemCount(panel), 1)
   })
 
-  test('a missing variable', () => {
+  test('a missing variable is reported', () => {
     assert.equal(variableProblems({ ...good, templating: { list: [] } }).length, 7)
   })
 
-  test('no uid, no description, editable, no links, no panels', () => {
+  test('a board without uid, description, links or panels, or an editable one, is reported', () => {
     assert.equal(textProblems({ panels: [] }).length, 5)
     assert.equal(textProblems(withPanel({ title: '', description: 'no full stop' })).length, 2)
     assert.equal(textProblems({ ...good, panels: [panel, panel] }).length, 1)
   })
 
-  test('no unit, or one that Grafana does not know', () => {
+  test('a missing unit, or one that Grafana does not know, is reported', () => {
     assert.equal(unitProblems(withPanel({ fieldConfig: {} })).length, 1)
     assert.equal(
       unitProblems(withPanel({ fieldConfig: { defaults: { unit: 'furlong' } } })).length,
@@ -134,11 +134,11 @@ describe('the rules fire on planted boards', () => {
     )
   })
 
-  test('a tile that looks back, or has neither words nor a neutral colour for no data', () => {
+  test('a tile with a range query, or without text and a neutral colour for no data, is reported', () => {
     assert.equal(tileProblems(withPanel({ type: 'stat', targets: [{ range: true }] })).length, 3)
   })
 
-  test('a zero for missing data, or a percentile without its bound', () => {
+  test('a zero in place of missing data, or a percentile without its bound, is reported', () => {
     for (const expr of ['up or vector(0)', 'shard:shardnet_order_seconds:p99'])
       assert.equal(madeUpValueProblems(withPanel({ targets: [{ expr }] })).length, 1)
   })
@@ -146,7 +146,7 @@ describe('the rules fire on planted boards', () => {
   const all = levelLabels.instance.map((label) => `${label}=~"$${label}"`).join(', ')
   const query = (expression: string) => [{ where: 'here', expression }]
 
-  test('what is not PromQL', () => {
+  test('a query that is not valid PromQL is reported', () => {
     assert.deepEqual(syntaxProblems(query(`rate(up{${all}}[$__rate_interval])`)), [])
     assert.equal(syntaxProblems(query('sum by (shard (up)')).length > 0, true)
     assert.equal(syntaxProblems(query('')).length, 1)
@@ -176,14 +176,14 @@ describe('the rules fire on planted boards', () => {
     assert.equal(generationProblems(named).length, 1)
   })
 
-  test('a fixed range', () => {
+  test('a rate over any range other than $__rate_interval is reported', () => {
     const votes = `shardnet_consensus_votes_total{${all}}`
     assert.equal(rateIntervalProblems(query(`rate(${votes}[5m])`)).length, 1)
     assert.equal(rateIntervalProblems(query(`rate(${votes}[$__interval])`)).length, 1)
     assert.deepEqual(rateIntervalProblems(query(`rate(${votes}[$__rate_interval])`)), [])
   })
 
-  test('a counter without rate, a gauge with one', () => {
+  test('a counter without rate, or a gauge with rate, is reported', () => {
     assert.equal(kindProblems(query('shardnet_consensus_votes_total')).length, 1)
     assert.equal(kindProblems(query('rate(shardnet_consensus_view[5m])')).length, 1)
     assert.deepEqual(kindProblems(query('sum(rate(shardnet_consensus_votes_total[5m]))')), [])

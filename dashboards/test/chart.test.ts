@@ -13,7 +13,7 @@ const chart = join(import.meta.dirname, '../../charts/shardnet-monitoring')
 const textOf = (path: string): string => readFileSync(join(chart, path), 'utf8')
 const templates = readdirSync(join(chart, 'templates')).map((name) => textOf(`templates/${name}`))
 
-test('the values that people get are complete and as the schema says', () => {
+test('the default values are complete and match the schema', () => {
   const values: unknown = parse(textOf('values.yaml'))
   assert.deepEqual(ChartValues.parse(values), values)
 })

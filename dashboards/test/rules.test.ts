@@ -65,7 +65,7 @@ describe('recording rules', () => {
 describe('another pace', () => {
   const withoutTimes = (text: string): string => text.replace(/\b\d+[smh]\b/g, 'TIME')
 
-  test('of alerts changes how long they look and wait, and no limit', () => {
+  test('of alerts changes their windows and durations, but no threshold', () => {
     const quick = alerts({ short: '3s', long: '9s', trend: '8s' })
     assert.notDeepEqual(quick, alerts())
     const reported = (each: ReturnType<typeof alerts>) =>
@@ -87,7 +87,7 @@ describe('alerts', () => {
     assert.deepEqual(unknownLabelProblems(alertQueries), [])
   })
 
-  test('say how bad it is, for how long, where, and what to do', () => {
+  test('have unique names, a duration, a summary with labels and a description', () => {
     const names = alerts().map(({ name }) => name)
     assert.equal(new Set(names).size, names.length)
     for (const alert of alerts()) {
@@ -98,7 +98,7 @@ describe('alerts', () => {
     }
   })
 
-  test('wake somebody only for a shard or testnet that stands still, and for broken safety', () => {
+  test('page only for a stalled shard, a stuck resharding and a failed safety check', () => {
     const pages = alerts().filter(({ severity }) => severity === 'page')
     assert.deepEqual(
       pages.map(({ name }) => name),
@@ -147,7 +147,7 @@ describe('metrics', () => {
     for (const { record } of rules) assert.ok(page.includes(`\`${record}\``), record)
   })
 
-  test('each is shown or ruled on somewhere, or listed here with the reason', () => {
+  test('each is used by a dashboard or a rule, or is listed here with a reason', () => {
     const unseen = new Map([
       ['shardnet_batches_made_total', 'its count stands in batches_size_transactions'],
       ['shardnet_batches_received_total', 'refusals show in refused messages; kept for questions'],

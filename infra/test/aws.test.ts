@@ -7,7 +7,7 @@ const runner = new MockRunner()
 after(() => runner.close())
 
 describe('EKS', () => {
-  test('lets the admins of the stack in, for as long as anything runs there', async () => {
+  test('grants the admins access before anything is installed in the cluster', async () => {
     const [aws] = threeClouds.clouds
     const admins = ['arn:aws:iam::123456789012:role/ops', 'arn:aws:iam::123456789012:user/eve']
     const { asked, error } = await runner.run({ ...threeClouds, clouds: [aws], admins })

@@ -41,7 +41,7 @@ test('an estimate is machines, spot machines, the hub’s and disks, and says wh
   assert.match(estimateText(estimateOf(configOf(threeClouds))), /all machines: \$\d+\.\d\d an hour/)
 })
 
-test('the table and its function need no package: `pulumi up` runs where only infra/ is installed', async () => {
+test('the price table and its function load without any installed package', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-cost-'))
   try {
     const source = join(import.meta.dirname, '..', '..', 'load-generator', 'src', 'cost')

@@ -79,13 +79,13 @@ function allEnd(run: MockRun, at: string): void {
 }
 
 describe('a stack that is forgotten', () => {
-  test('has no machine without a timer of its cloud, which is there before it', () => {
+  test('has an expiry timer in its cloud for every machine, created before the machine', () => {
     allEnd(first, END)
     assert.match(first.said, /The machines expire at 2027-01-01T04:30:00Z; until then/)
     assert.match(first.said, /The rest costs about \$0\.\d\d an hour, \$\d+\.\d\d a month/)
   })
 
-  test('gives each timer one right', () => {
+  test('gives each expiry timer only the permission that it needs', () => {
     const [policy] = matching(first, /:RolePolicy$/)
     assert.deepEqual(JSON.parse(String(policy?.inputs['policy'])).Statement, [
       {
@@ -113,7 +113,7 @@ describe('a stack that is forgotten', () => {
     }
   })
 
-  test('keeps its end in a later `up`', async () => {
+  test('keeps its expiry time in a later `up`', async () => {
     assert.deepEqual(changed(await next({}, '2027-01-01T01:00:00Z')), [])
   })
 
@@ -142,7 +142,7 @@ describe('a stack that is forgotten', () => {
     assert.ok(allBefore(run, start).some(({ type }) => TIMER.test(type)))
   })
 
-  test('has ended if an extension did not reach a timer', async () => {
+  test('counts as expired if an extension did not reach one of the timers', async () => {
     const extended = await next({ expires: '9d' }, NOW)
     const isOld = ({ type }: Asked): boolean => type.endsWith(':Job')
     const asked = [...extended.asked.filter((each) => !isOld(each)), ...first.asked.filter(isOld)]
@@ -174,7 +174,7 @@ describe('a stack that is forgotten', () => {
     assert.deepEqual(inputsOf(again), inputsOf(restarted))
   })
 
-  test('finds its volumes’ zones again on AWS, however many machines it has by then', async () => {
+  test('keeps the zones of its volumes on AWS when the number of machines changes', async () => {
     const on = (machines: number) => ({
       testnet: { ...threeClouds.testnet, shards: 1 },
       clouds: [{ ...aws, machines, spotMachines: 0 }],
@@ -206,7 +206,7 @@ describe('a stack that is forgotten', () => {
 })
 
 describe('`destroy` from an address that no API server admits', () => {
-  test('deletes nothing in a cluster: each object goes with its own', () => {
+  test('deletes no Kubernetes object by itself: each is deleted with its cluster', () => {
     const objects = matching(first, /^kubernetes:/)
     assert.ok(objects.length > 30)
     for (const object of objects) {
@@ -223,7 +223,7 @@ describe('`destroy` from an address that no API server admits', () => {
     assert.match(pool?.deletedWith ?? '', /ManagedCluster::azure-westeurope$/)
   })
 
-  test('looks for what Kubernetes left after the cluster and before the network, by their marks', () => {
+  test('sweeps the tagged leftovers of Kubernetes after the cluster and before the network', () => {
     const [eks, gke] = [/^aws:eks.*:Cluster$/, /^gcp:container.*:Cluster$/].map((pattern) => {
       const [cluster = assert.fail()] = matching(first, pattern)
       const sweep = allBefore(first, cluster).find(

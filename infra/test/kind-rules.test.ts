@@ -11,7 +11,7 @@ for (const [kind, plural, key] of [
   ['LoadTest', 'loadtests', 'load'],
 ] as const)
   describe(`the specification of a ${kind}`, () => {
-    test('is refused for every rule, in its words', () => {
+    test('is refused for every broken rule, with the message of that rule', () => {
       const broken = invalidDocuments(kind).filter(({ rule }) => rule !== undefined)
       assert.ok(broken.length > 50)
       for (const { title, before, object, field, says } of broken) {
@@ -41,7 +41,7 @@ for (const [kind, plural, key] of [
     })
   })
 
-test('a request may be its limit in another spelling, and has to be a quantity', () => {
+test('a request may equal its limit in another notation, and must be a quantity', () => {
   const problemsOf = (cpu: unknown) =>
     kindProblems('testnets', 'testnet', {
       resources: { requests: { cpu }, limits: { cpu: '0.7' } },

@@ -30,7 +30,7 @@ test('a key that the program would not use is refused', async () => {
   assert.match(run.error ?? '', /2 problems[^]*aws:profile: is not used/)
 })
 
-test('a cloud’s command needs a login of its own, beside the provider’s', async () => {
+test('a logged-out cloud CLI is refused even if the provider has credentials', async () => {
   for (const [index, loggedOut] of ['aws', 'gcloud'].entries()) {
     const run = await runner.run(small, { accounts: { loggedOut } })
     assert.match(refusalOf(run, `clouds[${index}]`), /fails \(no account\)\. Run .* login`/)
@@ -100,7 +100,7 @@ describe('names', () => {
       )
   })
 
-  test('of a second stack with the same settings are others, wherever they have to be', async () => {
+  test('of two stacks with the same settings differ wherever they must be unique', async () => {
     const config = named((letter) => letter, 1)
     const ours = await runner.run(config, { suffix: OURS, stack: 'Mine' })
     const theirs = await runner.run(config, { suffix: THEIRS, stack: 'mine' })
@@ -316,7 +316,7 @@ describe('a quota', () => {
       assert.ok(line.includes(`: ${text}`), line)
     })
 
-  test('that the stack itself uses is there for its next `up`, and not for a second stack', async () => {
+  test('that the stack already uses counts as available to its next `up`, but not to a second stack', async () => {
     const first = await runner.run(small)
     assert.doesNotMatch(first.said, /could not be read/)
     const accounts = { quotas: { CPUS: [24, 24] } } as const
@@ -324,7 +324,7 @@ describe('a quota', () => {
     refusalOf(await runner.run(small, { accounts }), `quotas.${GCP}.vcpus`)
   })
 
-  test('that could not be asked is said so, with the reason and the need', async () => {
+  test('that cannot be read is reported with the reason and the amount needed', async () => {
     const { error, said } = await runner.run(small, {
       accounts: { failure: 'Please log in.\nMore' },
     })

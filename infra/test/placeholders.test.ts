@@ -43,7 +43,7 @@ test('every sample of an image, address, mailbox or account in the pages and mes
   }
 })
 
-test('what only resembles a placeholder is taken, and no password is shown', () => {
+test('a value that only resembles a placeholder is accepted, and no password is shown', () => {
   for (const value of [
     'sre@counterexample.org',
     'registry.example.company.io/shardnet:1',

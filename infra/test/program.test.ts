@@ -257,7 +257,7 @@ describe('three clouds', () => {
 })
 
 describe('nothing is made', () => {
-  test('when the configuration is wrong: all of it is said, with the keys to set', async () => {
+  test('when the configuration is wrong, and every problem is reported with its key', async () => {
     const { asked, error } = await runner.run({
       ...threeClouds,
       image: 'shardnet',
@@ -276,7 +276,7 @@ describe('nothing is made', () => {
     azure: 'azure-native:authorization:getClientConfig',
   }
   for (const [index, [cloud, refuse]] of Object.entries(whoami).entries()) {
-    test(`when ${cloud} does not know us any more`, async () => {
+    test(`when ${cloud} refuses the credentials`, async () => {
       const { asked, error } = await runner.run(threeClouds, { refuse })
       assert.deepEqual(asked, [])
       assert.match(
@@ -301,7 +301,7 @@ describe('nothing is made', () => {
   })
 })
 
-test('a launch that failed anywhere names what failed, and the next one asks for the same again', async () => {
+test('a failed launch names the resource that failed, and the next launch requests the same resources', async () => {
   const place = (asked: Asked): string => JSON.stringify([placeOf(asked), asked.inputs])
   for (const cloud of threeClouds.clouds) {
     const config = {

@@ -184,7 +184,7 @@ describe('“What it creates”', () => {
   })
 })
 
-test('“Destroy” lists what outlasts its deletion, by its inputs or its provider’s documentation', async () => {
+test('“Destroy” lists exactly the resources that outlast the deletion of a stack', async () => {
   const { asked } = await runner.launch({ ...common, hub: 'gcp', imageArchive, budget, admins })
   const outlasts = ({ type, inputs, isRetained }: Asked): boolean => {
     const [provider = '', module = '', kind = ''] = type.split(':')

@@ -279,7 +279,7 @@ describe('a named image', () => {
       assert.match(message, new RegExp(`1 problem:\n.*${text}`))
     })
 
-  test('is needed for an existing cluster, and is taken unasked with skipChecks', async () => {
+  test('is required for an existing cluster, and is not looked up with skipChecks', async () => {
     const existing = { cloud: 'existing', name: 'here', kubeconfigFile: 'none' }
     assert.match(await refusal({ ...pushing, clouds: [aws, existing] }), /image: an existing/)
     const run = await runner.launch({ ...named, skipChecks: threeClouds.skipChecks })
@@ -304,7 +304,7 @@ describe('the caller’s address', () => {
     )
   })
 
-  test('is what `my-address` means, and another one changes only whom the API servers admit', async () => {
+  test('replaces `my-address`, and a new address changes only the allowed blocks of the clusters', async () => {
     const inputsFrom = async (address: string, down: readonly string[]) => {
       const { asked } = await runner.launch(allowing('my-address'), { internet: { address, down } })
       return asked.map(({ type, name, inputs }) => `${type}::${name} ${JSON.stringify(inputs)}`)
@@ -316,7 +316,7 @@ describe('the caller’s address', () => {
     for (const each of changed) assert.match(each, /^\S+Cluster::.*"192\.0\.2\.88\/32"/)
   })
 
-  test('that cannot be asked for is no verdict, and the way to go on is named', async () => {
+  test('that cannot be looked up is refused with advice on how to continue', async () => {
     for (const internet of [{ down: SERVICES }, { address: '<html>Sign in to the Wi-Fi' }]) {
       const message = await refusal(allowing('203.0.113.0/24'), { internet })
       assert.match(message, /could not be looked up .* To go on, add address to skipChecks/)
@@ -349,7 +349,7 @@ test('every program that a kubeconfig runs is looked for, and only for the cloud
   await runner.launch({ ...threeClouds, clouds: [aws] }, { programs: ['aws'] })
 })
 
-test('a first try hears of everything in one message, also beside a key of the wrong form', async () => {
+test('all problems of a first configuration come in one message, even beside a malformed key', async () => {
   const first = { ...stackOf('example'), imageArchive: 'none.tar', monitoring: 'maybe' }
   const message = await refusal(first, { programs: [], internet: { address: 'none' } })
   const keys = ['monitoring', 'owner', 'budget.email', 'imageArchive', 'apiAllowedCidrs']

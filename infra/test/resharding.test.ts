@@ -96,7 +96,7 @@ describe('a change of the network', () => {
     assert.equal((await ups(small, grown, large)).error, null)
   })
 
-  test('has the supply of the first generation, unless it begins a new ledger', async () => {
+  test('checks the supply against the first generation, unless it begins a new ledger', async () => {
     const genesis = { accountsPerShard: 1_000, balance: '2000000000000' }
     const [four, eight] = [stack({ genesis }), stack({ genesis, shards: 8 })]
     refuses(await ups(eight), 'testnet.genesis.balance', /at most/)
@@ -129,7 +129,7 @@ describe('scaling down', () => {
     assert.equal((await ups(resharded, retyped)).error, null)
   })
 
-  test('of one cluster keeps the weights, which would else reshard, and must leave room', async () => {
+  test('of one cluster requires explicit weights, and must leave room for its validators', async () => {
     const run = await ups(threeClouds, stack({}, [fewer, gcp, azure]))
     refuses(run, 'clouds[0].machines', new RegExp(`weights .*${AWS}: 100, ${GCP}: 100`))
     const kept = [{ ...fewer, weight: 100 }, gcp, azure]
@@ -138,7 +138,7 @@ describe('scaling down', () => {
     refuses(tooFew, 'clouds[0].machines', /room for 16 validators, and 21 are placed/)
   })
 
-  test('is also what more machines mean to a pool that has to be divided', async () => {
+  test('also applies when more machines split a pool, which is refused during a resharding', async () => {
     const on = (machines: number, shards: number): Config => ({
       ...stack({ shards }, [{ ...azure, machines }]),
       budget: { ...threeClouds.budget, usd: 5_000 },
@@ -180,7 +180,7 @@ describe('what would replace the ledger’s place is refused, unless the ledger 
       assert.equal((await ups(threeClouds, anew)).error, null)
     })
 
-  test('and so is a mere estimate, for which Pulumi would delete everything', async () => {
+  test('estimateOnly is refused for a deployed stack, because Pulumi would delete everything', async () => {
     refuses(
       await ups(threeClouds, { ...threeClouds, estimateOnly: true }),
       'estimateOnly',
@@ -226,7 +226,7 @@ describe('a resharding that does not succeed', () => {
       assert.deepEqual(testnetOf(later), testnetOf(again))
     })
 
-  test('is not what a testnet is whose time is over: it has no ledger to keep', async () => {
+  test('does not block changes to a testnet whose ttl has expired', async () => {
     const status = { ...statusWith('Stalled', 'TakenDown'), ended: 'its ttl is over' }
     const state = stateOf(await ups(threeClouds), { outputs: { status } })
     assert.equal((await runner.run(stack({ shards: 1 }, [aws]), { state, status })).error, null)

@@ -97,7 +97,7 @@ test('arrivals come in order, inside the schedule, and do not depend on how ofte
   )
 })
 
-test('the curve counts what the rate adds up to, and its inverse leads back', () => {
+test('the curve is the integral of the rate, and timeOf is its inverse', () => {
   fc.assert(
     fc.property(phases, fc.double({ min: 0, max: 1, noNaN: true }), (schedule, share) => {
       const curve = curveOf(schedule)
@@ -158,7 +158,7 @@ test('constant arrivals are exactly rate times duration, whatever the phases', (
   assert.equal(peakRate(arrivals), 1_100)
 })
 
-test('bursts come when they say, and the last one ends with its phase', () => {
+test('bursts start at their interval, and the last one is cut off at the end of its phase', () => {
   const burst = { rate: 1_000, everyMs: 1_000, forMs: 100 }
   const times = all({ process: 'constant', schedule: [{ rate: 10, forMs: 3_050, burst }] }, 1)
   const counts = [0, 1, 2, 3].map(
@@ -234,7 +234,7 @@ test('the times of a trace are given out as they are', () => {
   assert.equal(expectedCount(arrivals), 5)
 })
 
-test('durations read back what they write, and nothing else is one', () => {
+test('a formatted duration parses to the same value, and malformed text is refused', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 2_592_000_000 }), (ms) =>
       assert.equal(durationMsOf(durationText(ms)), ms),

@@ -24,7 +24,7 @@ test('a network has ended when shard 0 has decided and all others drained in tha
   assert.equal(watchOf(['decided', 2], null).decision, null)
 })
 
-test('a shard that has not heard of a cancel does not keep the load paused', () => {
+test('a shard that has not yet seen a cancel does not keep the load paused', () => {
   assert.equal(watchOf(null, null).isStopped, false)
   assert.equal(watchOf(null, ['stopped', 1]).isStopped, true)
   assert.equal(watchOf(['open', 1], ['stopped', 1]).isStopped, false)

@@ -130,7 +130,7 @@ function digestOf(event: CommitEvent): string {
 
 const fixed = (length: number) => () => Array.from({ length }, (_, validator) => validator)
 
-test('only the committee that an event names confirms it, and never an earlier one', () => {
+test('only the committee of an event’s configuration confirms it, never an earlier one', () => {
   const committees = [
     [0, 1, 2, 3],
     [0, 1, 2, 7],
@@ -207,7 +207,7 @@ test('a gap in the heights holds up what is above it', () => {
   assert.equal(tracker.height, 7)
 })
 
-test('a validator that claims heights far away makes nobody hold them', () => {
+test('reports for heights far above the confirmed one are not stored', () => {
   const tracker = new ConfirmationTracker(fixed(4), 0)
   for (let height = 1_000; height < 3_000; height++) tracker.reportDigest(0, height, 'ff')
   assert.equal(tracker.highestAgreed, 0)
@@ -282,7 +282,7 @@ test('each result that is not OK fails with its code, and only some of them use 
   assert.deepEqual(fixture.nonces, ['stale spent', 'poor spent', 'busy spent', 'late free'])
 })
 
-test('AHEAD leaves no trace: a later block may still execute it, and only without one it has failed', () => {
+test('a transaction that was AHEAD may still commit in a later block, and fails if it expires first', () => {
   const fixture = new Fixture()
   fixture.send('a', { validUntil: 5 })
   fixture.send('b', { validUntil: 5 })
@@ -310,7 +310,7 @@ test('the heights of another shard expire nothing', () => {
   assert.deepEqual(fixture.statusesInWords(), [])
 })
 
-test('a shard that is not the payer’s cannot order a transaction, nor credit its own', () => {
+test('an order from another shard than the payer’s, or a credit from the payer’s, is ignored', () => {
   const fixture = new Fixture()
   fixture.send('a', { credits: 1 })
   fixture.counter.onEvent(eventOf({ shard: 1, orders: { a: resultCode.ok } }))
@@ -364,7 +364,7 @@ test('money that arrives under the tag of a deal that is not settled is no credi
   assert.deepEqual(fixture.statusesInWords(), ['deal failed TIMED_OUT'])
 })
 
-test('a deal without a decision is lost, or ends as the lock that can never pay', () => {
+test('a deal without a decision is lost, or fails with the code of its failed lock', () => {
   const ends = [
     [resultCode.locked, 'deal lost'],
     [resultCode.busy, 'deal failed BUSY'],

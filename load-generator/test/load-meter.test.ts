@@ -50,7 +50,7 @@ test('a scrape shows the last progress, and after the end that it no longer runs
   }
 })
 
-test('it has no other endpoint: what is not a scrape is not found, and a stopped meter is closed', async () => {
+test('the meter answers 404 to anything but a scrape, and closes its port when it stops', async () => {
   const meter = new LoadMeter()
   const address = await meter.start()
   assert.equal((await fetch(`http://${address}/`)).status, 404)

@@ -51,7 +51,7 @@ test('merging two histograms is recording all values in one, also through the re
   )
 })
 
-test('an empty distribution has no percentile: nothing committed is no latency of zero', () => {
+test('an empty histogram has no summary, rather than a latency of zero', () => {
   const histogram = new LatencyHistogram()
   assert.equal(histogram.summary(), null)
   assert.deepEqual(histogram.bins(), [])

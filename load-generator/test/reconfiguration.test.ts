@@ -10,7 +10,7 @@ import {
 const NONE = new Uint8Array(0)
 const BATCH = { author: 0, sequence: 1, count: 1, tags: NONE, results: NONE, reads: NONE }
 
-test('a pause spans the empty blocks around a change, and is unknown in a shard that stands', () => {
+test('a pause spans the empty blocks around a change, and is unknown in a stalled shard', () => {
   const log = new ReconfigurationLog(2, { drawOf: () => ({ randomness: '', moved: 2 }) })
   log.onEvent({ shard: 0, configuration: 4, batches: [BATCH] }, 100)
   log.onEvent({ shard: 1, configuration: 4, batches: [BATCH] }, 100)
@@ -48,6 +48,6 @@ test('a run says when configurations that were due did not come', () => {
   assert.match(textOf(5_000, 3_000, 55_000), /for 52.*s after configuration 1/)
 })
 
-test('two faulty validators of eight share a committee of four in three draws of seven', () => {
+test('two faulty validators of eight share a committee of four with probability 3/7', () => {
   assert.match(captureText(2, 4), /^If 2 of 8 .*more than 1 of 4.* at most 0\.429$/)
 })

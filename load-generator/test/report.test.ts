@@ -93,7 +93,7 @@ test('the verdict comes first, then the figures, and every final status has a nu
   assert.ok(page.includes('npm start -- --rate 500 --seed 1'))
 })
 
-test('each verdict says its word', () => {
+test('the report shows the label of each verdict', () => {
   for (const [kind, word] of [
     ['passed', 'Passed'],
     ['failed', 'Failed'],
@@ -143,7 +143,7 @@ test('everything that takes the keyboard has a name, every head of a table a sco
   assert.match(page, /@media print/)
 })
 
-test('what is not known is not told: no cost, no search, no metrics, no 2018 figure', () => {
+test('the report omits cost, search, metrics and the 2018 figure when the result has none', () => {
   const { counting } = exampleResult()
   const page = renderReport(
     exampleResult({

@@ -250,7 +250,7 @@ test('saturation keeps the asked number in flight and counts everything', async 
   everyNonceOnceAndInItsWindow(testnet)
 })
 
-test('saturation that signs more goes on past what was signed before', async (t) => {
+test('with signsMore, a saturation run continues beyond the transactions signed in advance', async (t) => {
   const testnet = await fakeTestnet(t)
   const enough = new AbortController()
   const result = await runSaturation({

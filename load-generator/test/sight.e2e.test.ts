@@ -48,7 +48,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.equal(counts.unobserved + counts.committed, counts.sent)
   })
 
-  test('one that claims a seat or a configuration without a proof is sent nothing', async (t) => {
+  test('a validator that claims a seat or a configuration without a proof is sent nothing', async (t) => {
     const { testnet, options } = await behindGateways(t, 4)
     Object.assign(testnet.validator(0, 0), { claims: { validator: 1 }, busyLeft: 1 })
     Object.assign(testnet.validator(1, 0), { claims: { configuration: 7 }, busyLeft: 1 })
@@ -56,7 +56,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.deepEqual([counts.committed, admission.busy], [counts.scheduled, 0])
   })
 
-  test('silent validators are not observed, and those of a standing shard answer', async (t) => {
+  test('silent validators make a run undecided; a stalled shard that answers makes it fail', async (t) => {
     const run = async (isSilent: boolean) => {
       const { testnet, options } = await behindGateways(t, 4)
       const interrupt = (): void => {
@@ -92,7 +92,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.match(verdictMessage(verdict), /2 of the 2 .* but fewer than 2 reported the same/)
   })
 
-  test('two generators with 2f + 1 given: one is down from the start, one goes', async (t) => {
+  test('two generators with 2f + 1 addresses per shard pass although one validator of each is down', async (t) => {
     const { testnet, options } = await behindGateways(t, 3)
     await testnet.validator(0, 0).stop()
     const onProgress = steps([atOnce, () => testnet.validator(1, 0).stop()])
@@ -136,7 +136,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.equal(counts.committed, counts.scheduled)
   })
 
-  test('what an interruption cuts short is not lost', async (t) => {
+  test('transactions in flight at an interruption count as not observed, not as lost', async (t) => {
     const { testnet, options } = await behindGateways(t, 4)
     const stop = new AbortController()
     const onProgress = steps(

@@ -89,7 +89,7 @@ test('each stage has figures of its own, without the pause, and the result has t
   assert.equal(result.generator.wasLimit, false, 'waiting for the testnet is no lateness')
 })
 
-test('a stage does not give the lateness of the whole run as its own', () => {
+test('a stage labels the generator’s lateness as that of the whole run', () => {
   const textOf = ({ bottleneck }: Pick<LoadResult, 'bottleneck'>): string =>
     must(
       bottleneck.loads.find(({ kind }) => kind === 'generator'),
@@ -152,7 +152,7 @@ test('a window ends where a successor starts, unless too little is left', () => 
   assert.equal(whole, 12_000)
 })
 
-test('standstills of short stages fail a run only if together they are most of its windows', () => {
+test('stalls in short stages fail a run only if together they cover most of its windows', () => {
   const whole = resultOf({})
   const { stages, ...resharding } = must(reshardedResult().resharding, 'stages')
   /** Shard 1 makes no block in some seconds of a stage of 20 s and of one of 40 s. */

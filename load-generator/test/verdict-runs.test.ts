@@ -175,7 +175,7 @@ const fewTroubles = fc
     Object.fromEntries(Object.entries(script).filter((_, i) => kept[i])),
   )
 
-test('no verdict ignores what went wrong, invents it, or says anything twice', () => {
+test('every verdict reports each problem of its run once, and no other', () => {
   const law = (script: RunScript): void => {
     const result = resultOf(script)
     const { counts, verdict, configuration } = result

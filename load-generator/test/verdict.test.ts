@@ -211,7 +211,7 @@ test('exit codes follow the verdict', () => {
   assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3, 3])
 })
 
-test('the safety check turns a verdict that was good', () => {
+test('a safety finding turns a passed verdict into a failed one', () => {
   const result = exampleResult()
   assert.equal(result.verdict.kind, 'passed')
   assert.equal(withSafety(result, SAFE).verdict.criteria[0]?.outcome, 'met')
@@ -237,7 +237,7 @@ test('the JSON Schema describes every field of the result', () => {
   )
 })
 
-test('a fault in the window explains what is not steady; one outside of it, or another mark, does not', () => {
+test('a fault inside the window excuses an unsteady run; a fault outside it or an epoch does not', () => {
   const drifting = exampleResult({ marks: [], steadyState: notSteadySection })
   const marked = (kind: 'fault' | 'epoch', atMs: number) =>
     withMarks(drifting, [{ kind, atMs, untilMs: atMs + 1_000, text: '' }])
@@ -247,7 +247,7 @@ test('a fault in the window explains what is not steady; one outside of it, or a
   assert.equal(marked('fault', 4_500).steadyState.isDisturbed, true, 'it reaches into the window')
 })
 
-test('while validators end and start, nobody else is called the limit', () => {
+test('a validator restart inside the window makes the bottleneck unknown', () => {
   const result = exampleResult({ marks: [] })
   const text = 'demo-g1-shard-0-1 ended (no space left for the log) and is started again'
   const marked = withMarks(result, [{ kind: 'restart', atMs: 10_000, text }])

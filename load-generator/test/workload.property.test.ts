@@ -112,7 +112,7 @@ test('payments: the cross-shard share is what was asked, within five standard de
     )
 })
 
-test('one shard has nothing to cross', () => {
+test('with one shard no transaction is cross-shard', () => {
   for (const draft of draw(workload({}), { shards: 1, accountsPerShard: 10 }, 500))
     assert.equal(draft.payeeShard, 0)
 })

@@ -7,7 +7,7 @@ const HEAD = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata: {
 const change = (spec: object) => () =>
   refuseChange(Testnet.parse({ ...HEAD, spec: {} }), Testnet.parse({ ...HEAD, spec }))
 
-test('only a change that no resharding can make is told how to remove the testnet', () => {
+test('a refusal suggests removing the testnet only if no resharding can make the change', () => {
   assert.throws(change({ genesis: { keys: 'Distributed' } }), {
     message:
       /Choose another --name to keep testnet mine\. To remove it: .* down mine --remove-data/,

@@ -20,7 +20,7 @@ test('validators begin when the last one is prepared or has ended, and a later o
   assert.deepEqual(begun, ['a', 'b', 'c again'])
 })
 
-test('one that hangs keeps the others back for three seconds, and only once', ({ mock }) => {
+test('a validator that hangs delays the others for three seconds, and only once', ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout'] })
   const gate = new StartGate()
   let begun = 0

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { keepRecentlyUsed } from '../recently-used.ts'
 
-test('a version that nobody asked for in two weeks goes, and only those of the same kind', (context) => {
+test('cached versions unused for two weeks are removed, but only those with the same prefix', (context) => {
   const cache = mkdtempSync(join(tmpdir(), 'shardnet-cache-'))
   context.after(() => rmSync(cache, { recursive: true }))
   const daysAgo = (days: number) => new Date(Date.now() - days * 24 * 3_600_000)

@@ -75,12 +75,12 @@ test('bottleneck: a late generator does not hide a full processor', () => {
   assert.match(textOf(full), /at least 150 ms late, and 98 % of 2 cores were used\.$/)
 })
 
-test('bottleneck: without metrics nothing is said but of the generator', () => {
+test('bottleneck: without validator metrics it is unknown, unless the generator was late', () => {
   assert.equal(bottleneckOf({ ...HELD, resources: null }).kind, 'unknown')
   assert.equal(bottleneckOf({ ...HELD, latenessP99Ms: 500, resources: null }).kind, 'generator')
 })
 
-test('a clock that is set, and a machine that slept, are seen; a clock that is slewed is not', () => {
+test('a clock that is set or a machine that slept counts as a jump; a slewed clock does not', () => {
   const watch = new ClockWatch()
   for (let i = 0; i < 100; i++) watch.observe(i * 100, 1_000_000 + i * 100.5)
   assert.deepEqual(watch.jumps, [])
@@ -144,7 +144,7 @@ shardnet_log_fsync_seconds_bucket{le="0.01"} ${90 * factor}
 shardnet_log_fsync_seconds_bucket{le="+Inf"} ${100 * factor}
 `
 
-test('resources are the difference of two readings; a validator that was started anew does not count', () => {
+test('resource use is the difference of two readings, without validators that restarted', () => {
   const reading = (validator: number, factor: number, start: number) =>
     readingOf({ shard: 0, validator }, parseMetrics(METRICS(factor, start)))
   const at = (atMs: number, factor: number, starts: readonly number[]) => ({
@@ -169,7 +169,7 @@ test('resources are the difference of two readings; a validator that was started
   assert.equal(resourcesOf(readings.slice(0, 1), { fromMs: 0, toMs: 1 }, 2), null)
 })
 
-test('the wait after the last send does not make slices wider, and their latencies still count', () => {
+test('the wait after the last send does not widen the slices, and its latencies still count', () => {
   const slices = new Slices(1, 10_000)
   for (let timeMs = 0; timeMs < 10_000; timeMs += 50) {
     slices.offered(timeMs)
@@ -189,7 +189,7 @@ test('the wait after the last send does not make slices wider, and their latenci
   )
 })
 
-test('a block of the future says nothing of its time, but for what clocks differ', () => {
+test('a block timestamp in the future gives no busy time, unless it is within the clock skew', () => {
   const proposedMs = 1_800_000_000_000
   const busy = [250, -20, -3_600_000].map((laterMs) => busyMsOf(proposedMs, proposedMs + laterMs))
   assert.deepEqual(busy, [250, 1, null])

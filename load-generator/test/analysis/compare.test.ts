@@ -62,7 +62,7 @@ test('twice as fast is better, half as fast is worse, the same is the same', () 
   assert.equal(compare(base, base).outcome, 'same')
 })
 
-test('a side that committed nothing is worse, whatever else can be told', () => {
+test('a side that committed nothing is worse than one that committed', () => {
   const silent = (name: string): NamedResult => ({
     name,
     result: {
@@ -96,7 +96,7 @@ test('figures at different offered rates are not judged, but the knees of search
   assert.equal(compare(offered(20, search), offered(40, search)).outcome, 'better')
 })
 
-test('what drowns in noise cannot be told', () => {
+test('a difference within the noise has the outcome cannotTell', () => {
   const comparison = compare(
     runs(2, 1, 1_000, { p99Ms: 300, noise: 0.4 }),
     runs(2, 20, 1_100, { p99Ms: 300, noise: 0.4 }),
@@ -115,7 +115,7 @@ test('false alarms: two sides of the same are called worse at most 4 times of 10
   assert.ok(worse.length <= 4, `${worse.length}`)
 })
 
-test('one run a side goes by its batches', () => {
+test('with one run on each side, its batch means are the sample', () => {
   const comparison = compare(
     runs(1, 1, 1_000, { p99Ms: 300, noise: 0.01 }),
     runs(1, 2, 900, { p99Ms: 300, noise: 0.01 }),
@@ -139,7 +139,7 @@ test('one run a side goes by its batches', () => {
   )
 })
 
-test('a small change that is sure does not matter, and a tolerance of nothing makes it matter', () => {
+test('a significant change below the tolerance counts as the same, but not with tolerance 0', () => {
   const [before, after] = [
     runs(4, 1, 1_000, { p99Ms: 300, noise: 0.001 }),
     runs(4, 9, 990, { p99Ms: 300, noise: 0.001 }),
@@ -148,7 +148,7 @@ test('a small change that is sure does not matter, and a tolerance of nothing ma
   assert.equal(compare(before, after, 0).metrics[0]?.outcome, 'worse')
 })
 
-test('what makes sides incomparable is said', () => {
+test('a comparison warns of a run that did not pass, and of different sizes and modes', () => {
   const [run] = runs(1, 1, 1_000)
   assert.ok(run)
   const other: LoadResult = {
@@ -201,7 +201,7 @@ test('a side that lost transactions is worse, however quick the others were', ()
   assert.match(compare(whole, losing).warnings.join(), /run-4: it lost 109 of \d+ transactions/)
 })
 
-test('a run that passed without settling is named, and a bare figure has no interval', () => {
+test('a passed run that was not steady gets a warning, and a run without batches has no interval', () => {
   const steadyState = { ...BASE.steadyState, kind: 'notSteady', batches: null } as const
   const unsettled = { name: 'b', result: { ...BASE, steadyState } }
   const { warnings, metrics } = compare([{ name: 'a', result: BASE }], [unsettled])

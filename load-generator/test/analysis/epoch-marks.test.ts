@@ -13,7 +13,7 @@ function reading(epochs: readonly number[]): Reading {
   return { atMs: 0, validators, generatorCpuSeconds: 0, machineCpuSeconds: null }
 }
 
-test('ends within a run are marked once, where their height was committed, whoever joins', () => {
+test('each epoch end within a run is marked once, at the time its height was committed', () => {
   const readings = [reading([2, 0]), reading([3, 0]), reading([5, 5]), reading([6, 5])]
   const series = { timeMs: [0, 1_000, 2_000, 3_000], heights: [[29], [30], [49], [58]] }
   assert.deepEqual(epochMarksOf(readings, series, [22]), [

@@ -54,7 +54,7 @@ test('MSER finds the same point as trying every one', () => {
   )
 })
 
-test('a settled series is cut after its steep beginning, and before its middle', () => {
+test('the warm-up of a series ends after its steep beginning and before its middle', () => {
   for (const seed of SEEDS) {
     const noise = autoregression(seed, 100, 0.3)
     const values = noise.map((value, i) => 100 + 3 * value - 60 * Math.exp(-i / 5))
@@ -93,7 +93,7 @@ test('trends: a slope of one deviation in twenty observations is always found, a
   }
 })
 
-test('trends: turning the series around turns the slope around and leaves the p-value', () => {
+test('trends: reversing a series negates the slope and keeps the p-value', () => {
   const series = fc.array(fc.integer({ min: -50, max: 50 }), { minLength: 4, maxLength: 40 })
   fc.assert(
     fc.property(series, (values) => {
@@ -109,7 +109,7 @@ test('trends: turning the series around turns the slope around and leaves the p-
   )
 })
 
-test('intervals by batch means hold the truth about as often as they say', () => {
+test('intervals by batch means contain the true mean about as often as their confidence level', () => {
   for (const memory of [0, 0.5, 0.8]) {
     const holding = SEEDS.filter((seed) => {
       const values = autoregression(seed, 200, memory).map((value) => 500 + 20 * value)
@@ -129,7 +129,7 @@ test('intervals by batch means hold the truth about as often as they say', () =>
   }
 })
 
-test('batches grow until their means stop to resemble each other', () => {
+test('batches grow until their means are uncorrelated', () => {
   const short = batchingOf(autoregression(3, 300, 0))
   const long = batchingOf(autoregression(3, 300, 0.9))
   assert.ok(

@@ -48,7 +48,7 @@ test('a backlog that grows is named with its rate, near the truth', () => {
   }
 })
 
-test('a cold start ends where the test says: not before it is over, not long after', () => {
+test('the detected warm-up of a cold start ends soon after the cold start', () => {
   // Cold by 90 % for a time constant of 2 s: the queue built up meanwhile is gone after about 6 s.
   for (const seed of SEEDS.slice(0, 20)) {
     const state = run(600, 60_000, { seed, noise: 0.05, coldShare: 0.9, coldMs: 2_000 })
@@ -96,7 +96,7 @@ test('a run of a few seconds, or with a few transactions, is too short to tell',
   assert.deepEqual(SteadyState.parse(nothing), nothing)
 })
 
-test('whoever says how long the warm-up is gets it', () => {
+test('a requested warm-up length replaces the detected one', () => {
   const server = new QueueServer({ seed: 5, capacity: 1_000, noise: 0.1 })
   const columns = observed(server.load(500, 30_000), 30_000)
   const state = steadyStateOf({ columns, warmUpMs: 7_100, generatorReasons: [] })

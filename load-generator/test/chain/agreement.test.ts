@@ -26,7 +26,7 @@ function endpoints(count: number, quorum: number, isFinal = false) {
   return { findings: agreement.findings, openFork: () => agreement.openFork(isUp), show, down }
 }
 
-test('a block counts when the last endpoint of a quorum showed it, and one faulty endpoint is none', () => {
+test('a block counts once a quorum of endpoints has reported it, not on one faulty endpoint', () => {
   const { show, findings } = endpoints(4, 2, true)
   assert.deepEqual([show(0, 'xy', 1), show(1, 'ab', 9), show(2, 'a', 5)], [[], [], ['a@9']])
   assert.equal(findings[0], 'block 1 is x at node0 and a at node1')
@@ -52,14 +52,14 @@ test('a fork of the heads may heal, and is a finding when both sides build on it
   assert.deepEqual(findings, ['block 4 is axy0 at node0 and axy1 at node1'])
 })
 
-test('an endpoint that died on the losing side holds nothing up', () => {
+test('a dead endpoint on the losing side of a fork does not block the rewind', () => {
   const { show, down } = endpoints(2, 1)
   show(0, 'ab')
   down.add(0)
   assert.deepEqual(show(1, 'ax'), ['to 1', 'ax@0'])
 })
 
-test('a reorganisation that reaches what was counted for good is a finding', () => {
+test('a reorganisation deeper than the limit is a finding', () => {
   for (const depth of [DEPTH_MAX, DEPTH_MAX + 1]) {
     const { show, findings } = endpoints(1, 1)
     show(0, 'a'.repeat(100))

@@ -51,7 +51,7 @@ test('a sender keeps its address, has another on another chain, and shows no sec
   assert.notEqual(new Key(SECRET, 2).derive(0).address, sender.address)
 })
 
-test('an amount that is shown can be typed, and is not less', () => {
+test('a formatted amount parses again, and is rounded up by at most a thousandth', () => {
   assert.deepEqual([10n ** 19n, 1_500_000_000n, 0n].map(amountText), ['10ether', '1.5gwei', '0wei'])
   fc.assert(
     fc.property(fc.bigInt(0n, 10n ** 9n), fc.bigInt(0n, 20n), (digits, zeros) => {
@@ -121,7 +121,7 @@ function trendAt(rate: number, firstFee: number, elasticity: number, seed: numbe
   return gasOf(blocks, 1_000, Infinity)?.baseFee?.trend
 }
 
-test('a base fee rises above its target only, whatever that is, and also at a few wei', () => {
+test('the base fee counts as rising only above the gas target, even at a few wei', () => {
   for (const fee of [7, 1e9])
     for (const elasticity of [2, 6])
       for (let seed = 0; seed < 20; seed++) {

@@ -24,7 +24,7 @@ test('what a gateway repeats of a URL is not shown, nor are its control characte
   assert.deepEqual(replies, [{ error: ' [2J/v3/…?key=… /v3/…?key=… Basic …' }])
 })
 
-test('only loopback does without a chain id and a bound on spending', () => {
+test('a chain id and spendMax are required unless the endpoint is on loopback', () => {
   const missing = (url: string) =>
     problemsOfChain({ kind: 'evm' }, { endpoints: [url], funder: '' }).map(({ path }) => path)
   for (const url of ['localhost:8545', 'http://127.0.0.2', 'https://[::1]:1/a'])

@@ -35,7 +35,7 @@ test('a refusal ends a transaction only if no node may hold it', () => {
   }
 })
 
-test('a sender that is passed over sends its oldest again, and the others if that was dropped', () => {
+test('a stuck sender resends its oldest transaction, and the others if that one had been dropped', () => {
   for (const [kind, others] of [
     ['known', []],
     ['accepted', ['0/1', '0/2']],

@@ -80,7 +80,7 @@ test('everything without a price is told at once, with what there is', () => {
   assert.match(bill.problems[1]?.expected ?? '', /us-east-1/)
 })
 
-test('what is only estimated says so', () => {
+test('an estimated price is marked as unverified and gets a note', () => {
   const guess = pricedBill({ machines: [group({ machineType: 't3.micro', purchase: 'spot' })] })
   assert.equal(guess.machines[0]?.isVerified, false)
   assert.match(guess.notes.join(), /Estimated, not published: the price of t3.micro/)
@@ -129,7 +129,7 @@ test('cost is linear: twice the bytes, with twice the time or the machines, cost
   )
 })
 
-test('a shard in one place sends only what crosses shards; a shard over all sends its batches', () => {
+test('spreading a shard over regions causes more egress than keeping it in one', () => {
   const base = {
     shards: 4,
     validatorsPerShard: 4,

@@ -38,14 +38,14 @@ test('a testnet that sheds load keeps committing, and is back at once', () => {
   assert.equal(overload.recoveredAfterMs, 0)
 })
 
-test('a testnet that drowns and comes back late says when', () => {
+test('a testnet that collapses under overload and recovers late has its recovery time reported', () => {
   const overload = overloaded((second) => (second < 10 ? 200 : second < 25 ? 100 : 800))
   assert.equal(overload.goodputDuringShare, 0.2)
   assert.equal(overload.recoveredAfterMs, 15_000)
   assert.equal(overload.goodputAfterShare, 1)
 })
 
-test('a testnet that stays drowned has not come back', () => {
+test('a testnet that stays collapsed after the overload has no recovery time', () => {
   const overload = overloaded(() => 100)
   assert.equal(overload.recoveredAfterMs, null)
   assert.equal(overload.goodputAfterShare, 0.125)

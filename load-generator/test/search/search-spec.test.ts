@@ -13,7 +13,7 @@ import {
 const requestOf = (spec: object) => searchRequestOf(SearchSpec.parse(spec))
 
 describe('a search that a document asks for', () => {
-  test('is, where nothing more is said, the one of a command line', () => {
+  test('has the defaults of the command line if it is empty', () => {
     assert.deepEqual(requestOf({}), {
       limits: { p50MaxMs: null, p99MaxMs: 2_000 },
       rateMin: 100,
@@ -23,7 +23,7 @@ describe('a search that a document asks for', () => {
     })
   })
 
-  test('holds rates to the limits that are given, and to no others', () => {
+  test('applies only the latency limits that are given', () => {
     const limits = { p50MaxMs: 500, p99MaxMs: null }
     assert.deepEqual(requestOf({ p50Max: '500ms' }).limits, limits)
     assert.deepEqual(requestOf({ p50Max: '500ms', p99Max: '1s' }).limits, {
@@ -53,7 +53,7 @@ describe('a search that a document asks for', () => {
       assert.match(error.issues[0]?.message ?? '', words)
     })
 
-  test('ends in a time that is known before: each trial with what comes before and after it', () => {
+  test('has a maximum duration that covers every trial with its preparation and drain', () => {
     const { search, overload } = searchPlanOf(requestOf({ trial: '10s', overload: false }))
     assert.equal(overload, null)
     // With the slowest blocks a trial is lengthened to twenty of 15 s, and drains twice as long.
@@ -62,7 +62,7 @@ describe('a search that a document asks for', () => {
     assert.ok(searchMsMax(longer) > searchMsMax({ search, overload }) + 100_000)
   })
 
-  test('reaches a pod as it was said', () => {
+  test('reaches the pod unchanged', () => {
     const search = SearchSpec.parse({ rateMax: 400 })
     const pod = {
       format: 2,

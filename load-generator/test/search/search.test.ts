@@ -100,7 +100,7 @@ test('the knee of a moody, drifting server in a retry storm is found within 5 % 
   assert.ok(worst.error <= 0.05, `seed ${worst.seed}: ${(100 * worst.error).toFixed(1)} %`)
 })
 
-test('a server that cannot even carry the lowest rate, and one that nothing moves', () => {
+test('a search ends with floor if the lowest rate misses, and with ceiling if the highest meets', () => {
   const weak = searched(new QueueServer({ seed: 1, capacity: 50, noise: 0.05 }))
   assert.deepEqual([weak.step.limit, weak.step.knee], ['floor', null])
   const strong = searched(new QueueServer({ seed: 1, capacity: 1e5, noise: 0.05 }), {
@@ -137,7 +137,7 @@ test('a generator that cannot offer more ends the search and is named', () => {
   }
 })
 
-test('one late trial is repeated and forgotten, whatever the rate', () => {
+test('a trial in which the generator was late once is repeated at the same rate', () => {
   let state = startSearch(OPTIONS)
   const server = new QueueServer({ seed: 3, capacity: 1_500, noise: 0.05 })
   for (let step = nextStep(state); ; step = nextStep(state)) {

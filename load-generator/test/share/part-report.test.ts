@@ -78,7 +78,7 @@ test('what several generators counted adds up to what one would have counted, th
   )
 })
 
-test('one generator that cannot hold its part is the limit of the whole, however well the others do', () => {
+test('one late generator makes the whole run generator-limited, even if the others keep up', () => {
   const held = tallyOf([])
   for (let i = 0; i < 10_000; i++) held.onSent(0, i, i)
   const late = tallyOf([])

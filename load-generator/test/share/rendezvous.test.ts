@@ -76,7 +76,7 @@ test('three generators send one schedule together, and one result tells of all o
     assert.equal(new Set(nonces).size, nonces.length, 'no two generators take one nonce')
 })
 
-test('one generator alone needs nobody', async (t) => {
+test('a single generator runs without waiting for others', async (t) => {
   const testnet = await fakeTestnet(t)
   const result = await loadTogether(testnet, [alone])
   assert.equal(result.counts.committed, 600)
@@ -143,7 +143,7 @@ test('a generator that is stopped does not wait long for a first one that is gon
   assert.ok(waitedMs < 20_000, 'a pod is ended after half a minute')
 })
 
-test('words of another run, or of nobody’s number, count for nothing', async (t) => {
+test('the coordinator refuses requests of another run, or with an invalid generator index', async (t) => {
   const { address } = await company(t, 2)
   const ask = async (headers: Readonly<Record<string, string>>) =>
     (await fetch(`http://${address}/v1/present`, { method: 'POST', headers })).status

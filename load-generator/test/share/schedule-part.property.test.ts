@@ -86,7 +86,7 @@ function isSame(one: ScheduledDraft, other: ScheduledDraft): boolean {
   return one.scheduledMs === other.scheduledMs && one.draft.salt === other.draft.salt
 }
 
-test('every account is one generator’s, and the popular ones of different shards are with different generators', () => {
+test('each account has one generator, and the shards’ popular accounts have different ones', () => {
   const of = 3
   for (let account = 0; account < 10; account++) {
     const owners = [0, 1, 2].map((shard) =>

@@ -263,7 +263,7 @@ test('a whole quantity needs no quotes, as in a pod', () => {
   assert.deepEqual(problemsOf(testnet('{resources: {requests: {cpu: 1}, limits: {cpu: 2}}}')), [])
 })
 
-test('fields that contradict each other are told together with those that are wrong by themselves', () => {
+test('contradictions between fields are reported together with invalid fields', () => {
   const schedule = [
     '{rate: 0, for: 1m, steps: 3, burst: {rate: 9, every: 1s, for: 2s}}',
     '{for: 1m, to: 9, burst: {rate: 9, every: 2s, for: 1s}}',

@@ -107,7 +107,7 @@ test('numbers with a leading zero, `yes` and merge keys reach the document as th
   assert.match(refusal(merged('{cpu: 2m, <<: *some}')), /^file.yaml:5: expected `<<` as the first/)
 })
 
-test('a value that is refused is told as it was read and as it is written', () => {
+test('a refused value is reported both as kubectl reads it and as it is written', () => {
   const labelled = (label: string) => `${HEAD}metadata:\n  name: x\n  labels: {a: ${label}}\n`
   assert.match(refusal(labelled('yes')), /:5: .*expected text, got true, as kubectl reads yes/)
   assert.match(refusal(labelled('1.20')), /expected text, got 1.2, as kubectl reads 1.20 without/)

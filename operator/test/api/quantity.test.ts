@@ -38,12 +38,12 @@ test('quantities are ordered where floating-point numbers are equal', () => {
   assert.equal(compareQuantities('10Ti', '10995116277760001m'), -1)
 })
 
-test('a rule tells billionths apart, and an object thousandths', () => {
+test('parsed quantities are compared to a billionth, and stored ones to a thousandth', () => {
   assert.equal(compareQuantities('0.0001', '0.0002', 'parsed'), -1)
   assert.equal(compareQuantities('0.0001', '0.0002'), 0)
 })
 
-test('spellings that only others write are read too', () => {
+test('exponents, the suffix u and a trailing dot are parsed', () => {
   for (const other of ['1e3', '1E+3', '1000000e-3', '1000000000u', '1000.'])
     assert.equal(compareQuantities(other, '1k'), 0, other)
 })

@@ -14,7 +14,7 @@ function complaint(server: FakeApiServer, event: string, set: string, message: s
   server.put(`${EVENTS}/${event}`, { ...object, message, lastTimestamp })
 }
 
-test('one question answers for all sets of a namespace: the newest complaint of each', async (context) => {
+test('one request returns the newest FailedCreate event of each StatefulSet in a namespace', async (context) => {
   const server = await serverFor(context)
   complaint(server, '2', 'one', 'newer')
   complaint(server, '1', 'one', 'older')
@@ -33,7 +33,7 @@ test('one question answers for all sets of a namespace: the newest complaint of 
   assert.deepEqual(selectors, ['involvedObject.kind=StatefulSet,reason=FailedCreate'])
 })
 
-test('a question that failed is asked again', async (context) => {
+test('a request that failed is repeated', async (context) => {
   const server = await serverFor(context)
   complaint(server, '1', 'one', 'no room')
   server.interfere = () => ({ status: 500 })

@@ -39,7 +39,7 @@ async function follow(context: TestContext, timing: Partial<InformerTiming> = {}
   return { server, informer, changes, errors }
 }
 
-test('a copy follows what others do', async (context) => {
+test('the cache follows creations and deletions on the API server', async (context) => {
   const { server, informer, changes } = await follow(context)
   server.put(`${COLLECTION}/one`, { ...shard('one'), kind: '' })
   informer.start()
@@ -96,7 +96,7 @@ test('a version that is too old is followed by a list at once', async (context) 
   )
 })
 
-test('a watch that says nothing, not even a bookmark, is cut and is no error', async (context) => {
+test('a watch without events or bookmarks is restarted without an error', async (context) => {
   const { server, informer, errors } = await follow(context, { silentMs: 200 })
   server.isSilent = true
   server.put(`${COLLECTION}/one`, shard('one'))
@@ -110,14 +110,14 @@ test('a watch that says nothing, not even a bookmark, is cut and is no error', a
   assert.deepEqual(errors, [])
 })
 
-test('everything is told again from time to time, in case somebody overlooked it', async (context) => {
+test('every object is reported again at the resync interval', async (context) => {
   const { server, informer, changes } = await follow(context, { resyncMs: 30 })
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
   await until('the same object again', () => changes.length >= 4)
 })
 
-test('an answer to a write of ours counts until the watch tells something newer', async (context) => {
+test('the response to our own write stays in the cache until a newer version arrives', async (context) => {
   const { server, informer } = await follow(context)
   server.put(`${COLLECTION}/one`, shard('one', 1))
   informer.start()
@@ -154,7 +154,7 @@ for (const way of ['watch', 'list', 'refresh']) {
   })
 }
 
-test('what we wrote ourselves is told at once, and not again by its event', async (context) => {
+test('our own write is reported at once, and not again by its watch event', async (context) => {
   const { server, informer, changes } = await follow(context)
   informer.start()
   await until('a watch', () => server.watches === 1)
@@ -167,7 +167,7 @@ test('what we wrote ourselves is told at once, and not again by its event', asyn
   assert.deepEqual(changes, ['default/one', 'default/two'])
 })
 
-test('what a watch did not tell of is known after one object was read anew', async (context) => {
+test('refreshing an object picks up a change or deletion that the watch missed', async (context) => {
   const { server, informer, changes } = await follow(context)
   for (const name of ['one', 'two', 'three']) server.put(`${COLLECTION}/${name}`, shard(name))
   informer.start()
@@ -183,7 +183,7 @@ test('what a watch did not tell of is known after one object was read anew', asy
   assert.deepEqual(changes, ['default/one', 'default/two'])
 })
 
-test('an object that a list did not have yet stays', () => {
+test('a list that is older than an object does not remove it', () => {
   const list = new WatchedList()
   list.put(shardAt('one', '10'))
   assert.equal(list.removeAt('default/one', '9'), undefined)

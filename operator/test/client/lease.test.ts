@@ -47,7 +47,7 @@ function holderOf(server: FakeApiServer): unknown {
   return spec?.holderIdentity
 }
 
-test('of two that want it at once, one holds it; released, the other has it soon', async (context) => {
+test('only one of two candidates gets the lease, and the other gets it after a release', async (context) => {
   const { server } = await startFixture(context)
   const [one, two] = [leaseOf(context, server, 'one'), leaseOf(context, server, 'two')]
   const first = await Promise.race([

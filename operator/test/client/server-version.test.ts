@@ -10,13 +10,13 @@ const problemOf = (major: string, minor: string): string | null =>
   problemOfVersion(SERVER, JSON.stringify({ major, minor, gitVersion: `v${major}.${minor}.0` }))
 
 describe('the version of an API server', () => {
-  test('is good from the oldest one that knows all that is written', () => {
+  test('is accepted from the minimum version on', () => {
     assert.equal(problemOf('1', '31'), null)
     assert.equal(problemOf('1', '32+'), null, 'of a vendor')
     assert.equal(problemOf('2', '0'), null)
   })
 
-  test('that is too old is told with the one that is needed', () => {
+  test('that is too old is reported with the minimum version', () => {
     const needed = (version: string): string =>
       `The API server at https://a:6443 runs Kubernetes ${version}: 1.31 or newer is needed.`
     assert.equal(problemOf('1', '30'), needed('1.30'))
@@ -24,7 +24,7 @@ describe('the version of an API server', () => {
     assert.equal(problemOf('0', '99'), needed('0.99'))
   })
 
-  test('is not told by what is no API server', () => {
+  test('is refused if the answer is not that of a Kubernetes API server', () => {
     for (const text of ['', '<html></html>', '7', 'null', '{}', '{"major":"x","minor":"y"}'])
       assert.match(
         problemOfVersion(SERVER, text) ?? '',

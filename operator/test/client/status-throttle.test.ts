@@ -9,7 +9,7 @@ const figures = {
   significantFields: significantShardFields,
 }
 
-test('a successor writes figures half a minute after it first saw them: not at once, and not never', () => {
+test('a new operator first writes figures 30 seconds after it first saw them', () => {
   let nowMs = 0
   const throttle = new StatusThrottle(() => nowMs)
   assert.equal(throttle.dueInMs('default/demo', figures), 30_000)

@@ -31,12 +31,12 @@ async function startSessions(context: TestContext) {
   return { own, away, metrics }
 }
 
-test('a member that is away does not count in how long nothing was heard of our own API server', async (context) => {
+test('an unreachable member does not raise the watch age of our own API server', async (context) => {
   const { own, away } = await startSessions(context)
   assert.ok(own.oldestWatchMs < away.oldestWatchMs, 'the one that is away was heard of at no time')
 })
 
-test('the age of a watch is told by member, as long as the member is one', async (context) => {
+test('the watch age is exported for each member until its session stops', async (context) => {
   const { away, metrics } = await startSessions(context)
   const series = (await metrics.render()).split('\n').filter((line) => line.includes('watch_age'))
   const ofWest = series.find((line) => line.includes('member="west"'))

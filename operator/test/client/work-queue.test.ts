@@ -88,7 +88,7 @@ test('a key that fails comes back after longer and longer waits of its own, othe
   )
 })
 
-test('what no repetition mends is not repeated, until something happens', async (context) => {
+test('a key with a terminal error is not retried until it is added again', async (context) => {
   const pass = timeOf(context)
   const bench = new Bench()
   const { queue, errors } = queueOf(bench, 1)
@@ -101,7 +101,7 @@ test('what no repetition mends is not repeated, until something happens', async 
   assert.deepEqual(bench.begun, ['a', 'a'])
 })
 
-test('events do not hurry a key that is refused again and again, and none is lost', async (context) => {
+test('events do not shorten the backoff of a key that keeps failing, and none is lost', async (context) => {
   const pass = timeOf(context)
   const bench = new Bench()
   const { queue } = queueOf(bench, 1)
@@ -120,7 +120,7 @@ test('events do not hurry a key that is refused again and again, and none is los
   assert.equal(bench.begun.length, 4, 'all is well again')
 })
 
-test('a result asks for another look later; the earliest of several waits counts', async (context) => {
+test('a result can requeue its key, and the shortest of several delays applies', async (context) => {
   const pass = timeOf(context)
   const bench = new Bench()
   const { queue } = queueOf(bench, 1)

@@ -80,7 +80,7 @@ test('an API server answers text of the wrong form in words, not with a pattern'
   }
 })
 
-test('the columns are those that people know, and scale works on shards', () => {
+test('each kind has its printer columns and short name, and the scale subresource sets the shards', () => {
   const shown = (kind: (typeof kinds)[number]) =>
     versionOf(kind)
       .additionalPrinterColumns.filter(({ priority }) => priority === undefined)
@@ -163,7 +163,7 @@ test('every CEL rule of a CRD has one document that breaks it', () => {
   }
 })
 
-test('every forbidden change is told locally, with the values first and the rule last', () => {
+test('every forbidden change is refused locally too, with the values and then the rule', () => {
   const changes = invalidOfKind.Testnet.filter(({ before }) => before !== undefined)
   for (const { before, object, field, says } of changes) {
     // Disks of a laptop have no size or class of their own.
@@ -177,7 +177,7 @@ test('every forbidden change is told locally, with the values first and the rule
   }
 })
 
-test('a section with nothing in it is one that was left out', () => {
+test('an empty section counts as left out', () => {
   const all = kinds.flatMap(emptySections)
   for (const { title, empty, leftOut } of all)
     assert.deepEqual(checkDocument(empty), checkDocument(leftOut), title)

@@ -100,7 +100,7 @@ test('an edit during the first ceremony begins another one', async (context) => 
   assert.equal(hub.get(`${MAPS}/demo-g3-genesis-0`), undefined)
 })
 
-test('a volume claim admits one new key', async (context) => {
+test('a volume claim admits only one new key', async (context) => {
   const server = await FakeApiServer.start()
   const { session } = createSession(server)
   context.after(() => session.stop().then(() => server.stop()))

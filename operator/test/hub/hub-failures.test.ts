@@ -25,7 +25,7 @@ function degradedOf({ hub }: HubServers): string {
   return `${found?.status} ${found?.reason} ${found?.message}`
 }
 
-test('a step that one cluster refuses keeps nothing back in another one, and the testnet says what to do', async (context) => {
+test('a step that one cluster refuses does not block another cluster, and the status gives advice', async (context) => {
   let mend = (): void => undefined
   const servers = await startHub(context, {
     prepare: (all) => (mend = refuse(all, SHARDS, FORBIDDEN)),
@@ -44,7 +44,7 @@ test('a step that one cluster refuses keeps nothing back in another one, and the
   await until('the end of the word', () => !degradedOf(servers).startsWith('True StepFailed'))
 })
 
-test('what cannot be kept right in one cluster is told, and kept right in the other one', async (context) => {
+test('a repair that fails in one cluster is reported, and still happens in the other', async (context) => {
   const servers = await startHub(context)
   const message = 'namespaces "default" not found'
   const policies = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/demo-g1'

@@ -16,7 +16,7 @@ const BEFORE = {
   ],
 }
 
-test('a hub that was away for longer than idleAfter takes nothing down for it', async (context) => {
+test('a hub that was down for longer than idleAfter does not take the testnet down as idle', async (context) => {
   const { east, west } = await startHub(context, {
     spec: { idleAfter: '10m' },
     prepare: ({ hub }) => {
@@ -29,7 +29,7 @@ test('a hub that was away for longer than idleAfter takes nothing down for it', 
   assert.notEqual(west.get(SHARDS.west), undefined)
 })
 
-test('a testnet of which all shards told that they were idle is taken down, says so, and is not made anew', async (context) => {
+test('a testnet whose shards all report idleness is taken down with that reason, and not recreated', async (context) => {
   const { hub, east, west } = await startHub(context, { spec: { idleAfter: '100ms' } })
   let height = 0
   await until('the end of both shards', () => {

@@ -19,7 +19,7 @@ function reportMissingKeys(east: FakeApiServer): void {
   setStatus(east, SHARD, { conditions: mergeConditions([], [condition], 1, Date.now()) })
 }
 
-test('keys that came late are not written again because their member has not read them yet', async (context) => {
+test('keys are not written again while the member still reports them as missing', async (context) => {
   const { east } = await startHub(context)
   reportMissingKeys(east)
   for (let poll = 0; poll < 2; poll++) {
@@ -29,7 +29,7 @@ test('keys that came late are not written again because their member has not rea
   assert.equal(east.requests.filter((request) => request === `PATCH ${KEYS}`).length, 1)
 })
 
-test('keys are put back by a manager of their own, which takes nothing away from what was said of activations', async (context) => {
+test('keys are restored by a separate field manager, which leaves the activations alone', async (context) => {
   const managers: (string | null)[] = []
   const { east } = await startHub(context, {
     spec: { placement: { clusters: [{ name: 'east' }] } },

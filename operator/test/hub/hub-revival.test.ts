@@ -9,7 +9,7 @@ import { GENESIS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 const EAST = `${OWN}/shards/demo-g1-shard-0`
 const WEST = `${OWN}/shards/demo-g1-shard-1`
 
-test('a testnet whose ttl is taken away while its end is half done gets a new generation, and no activation in the old one', async (context) => {
+test('removing the ttl during a teardown starts a new generation, without activating the old one', async (context) => {
   const { hub, east, west } = await startHub(context, { spec: { ttl: '1h' } })
   const { interfere } = east
   east.interfere = (method, path, query) =>
@@ -32,7 +32,7 @@ test('a testnet whose ttl is taken away while its end is half done gets a new ge
   assert.deepEqual(written, [], 'what was removed is not made anew')
 })
 
-test('an edit is told of before anything is done about it, because keys of a large network take minutes', async (context) => {
+test('the status reports an edit before the hub acts on it', async (context) => {
   const { hub } = await startHub(context)
   const first = (wanted: string): number => {
     const index = hub.requests.indexOf(wanted)

@@ -22,7 +22,7 @@ function reportGateway(server: FakeApiServer, shard: string, address: string): v
   server.put(path, { ...object, status: { gateways: [{ validator: 0, address }] } })
 }
 
-test('what a network has in another cluster is put back when somebody takes or changes it there, and not written otherwise', async (context) => {
+test('objects in a member cluster are restored when deleted or changed, and not written otherwise', async (context) => {
   const { east, west } = await startHub(context)
   reportGateway(west, 'demo-g1-shard-1', '10.0.0.2:30001')
   await until('the gateway in the book', () => bookIn(east).includes('10.0.0.2:30001'))
@@ -43,7 +43,7 @@ test('what a network has in another cluster is put back when somebody takes or c
   )
 })
 
-test('an address book that another operator wrote since we looked is looked at again before it is written', async (context) => {
+test('an address book that another operator changed is read again after the write conflicts', async (context) => {
   const { east, west } = await startHub(context)
   const { interfere } = east
   let versions: readonly unknown[] = []
@@ -63,7 +63,7 @@ test('an address book that another operator wrote since we looked is looked at a
   assert.equal(writesTo(east, BOOK) - written, 2, 'refused once')
 })
 
-test('what comes to another cluster after its network was removed is taken out again', async (context) => {
+test('an object that reaches a member cluster after its network was removed is deleted', async (context) => {
   const { hub, east } = await startHub(context)
   const uid = 'one'
   const late = (generation: number): KubernetesObject => ({
@@ -92,7 +92,7 @@ test('what comes to another cluster after its network was removed is taken out a
   await until('the end of a book of no testnet', () => east.get(BOOK) === undefined)
 })
 
-test('a testnet comes to its end although nothing tells of that of its genesis', async (context) => {
+test('a testnet’s deletion completes even if no event reports the deletion of its genesis', async (context) => {
   const { hub } = await startHub(context)
   hub.interfere = (method, path) => {
     if (method !== 'DELETE' || path !== GENESIS || hub.get(GENESIS) === undefined) return null

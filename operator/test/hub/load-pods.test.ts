@@ -26,7 +26,7 @@ function putPod(server: FakeApiServer, name: string, job: string, status: object
   })
 }
 
-test('pods that the Job of an earlier load test of the name left are not those of this one', async (context) => {
+test('pods of an earlier Job of the same name do not count as pods of this load test', async (context) => {
   const server = await serverFor(context)
   const client = new ApiClient(server.access)
   const job = { namespace: 'default', name: 'light-load', uid: 'new', labels: LABELS }
@@ -38,7 +38,7 @@ test('pods that the Job of an earlier load test of the name left are not those o
   assert.deepEqual(names, ['light-load-0-new'])
 })
 
-test('pods that cannot start say why, and where there are none, who refused them', async (context) => {
+test('a load reports why its pods cannot start, or why their creation was refused', async (context) => {
   const server = await serverFor(context)
   const client = new ApiClient(server.access)
   const creationTimestamp = '2026-01-01T00:00:00Z'

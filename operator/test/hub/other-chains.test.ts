@@ -25,7 +25,7 @@ async function hubWith(context: TestContext, environment: Record<string, string>
   return { hub, metrics, create }
 }
 
-test('a flag allows them, whatever the variable says', () => {
+test('the flag for other chains overrides the environment variable', () => {
   const environment = { SHARDNET_OTHER_CHAINS: 'false' }
   assert.equal(operatorConfig(environment, {}).otherChains, false)
   assert.equal(operatorConfig(environment, { otherChains: true }).otherChains, true)

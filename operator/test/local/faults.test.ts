@@ -41,7 +41,7 @@ async function validatorOf(place: LocalPlace, name: string, index: number) {
 const on = (validator: number, rest: Readonly<Record<string, unknown>>) =>
   FaultPlan.parse({ selector: { shards: [0], validators: [validator] }, ...rest })
 
-test('a kill is restarted at once, one with a length stays down so long, and neither counts as a crash', async (context) => {
+test('a killed validator restarts at once or after the fault’s duration, and counts as no crash', async (context) => {
   const { place } = await launched(context, 'killing')
   const before = await validatorOf(place, 'killing', 1)
   const [fault] = await putFaults(place, 'killing', [on(1, { action: 'kill' })])
@@ -81,7 +81,7 @@ test('a pause stops the process where it stands and ends by itself; overlapping 
   assert.equal((await validatorOf(place, 'pausing', 2)).pid, pid)
 })
 
-test('a scheduled fault begins at its time without whoever asked for it, and can be taken back before', async (context) => {
+test('a scheduled fault begins on time without its client, and can be cleared before that', async (context) => {
   const { place } = await launched(context, 'later')
   const { pid } = await validatorOf(place, 'later', 0)
   const [, never] = await putFaults(place, 'later', [
@@ -103,7 +103,7 @@ test('a validator that is paused when its supervisor is killed is continued, see
   await until('it ended', () => letterOf(pid) === '' || letterOf(pid).startsWith('Z'))
 })
 
-test('a fault on links that nobody takes is tried until its end and then told as failed', async (context) => {
+test('a link fault whose admin API does not answer is retried until its end, and then fails', async (context) => {
   const { place, testnet } = await launched(context, 'deaf') // The stand-in has no admin API.
   const [fault] = await putFaults(place, 'deaf', [
     on(0, { action: 'loss', share: '5%', for: '800ms' }),
@@ -141,7 +141,7 @@ test('a fault that is cleared while its validator is down is undone when that is
   await until('the rule is gone', () => rules.size === 0)
 })
 
-test('a selector beyond the testnet takes no fault at all', async (context) => {
+test('one selector beyond the testnet refuses all faults of the request', async (context) => {
   const { place } = await launched(context, 'beyond')
   const faults = [on(0, { action: 'kill' }), on(7, { action: 'kill' })]
   await assert.rejects(putFaults(place, 'beyond', faults), {

@@ -197,7 +197,7 @@ test('a port of the testnet that somebody else has by now is named', async (cont
   await assert.rejects(second.waitUntilReady(soon()), new RegExp(`Port ${port} .* is in use`))
 })
 
-test('a validator that cannot start is told with its own words', async (context) => {
+test('a validator that cannot start is reported with its own error and exit code', async (context) => {
   const place = await createPlace(context)
   const first = launch(place, 'sick')
   const status = await first.waitUntilReady(soon())
@@ -216,7 +216,7 @@ test('a validator that cannot start is told with its own words', async (context)
   await second.stop()
 })
 
-test('what a run left behind is replaced by the next run, and by nothing else', async (context) => {
+test('a new run replaces the data of an earlier run, but not a kept ledger or other files', async (context) => {
   const place = await createPlace(context)
   const networkOf = async (isEphemeral: boolean, spec = {}) => {
     const document = smallTestnet('again', spec)

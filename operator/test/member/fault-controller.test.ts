@@ -27,7 +27,7 @@ function reportIn(server: FakeApiServer): FaultReport | undefined {
   return (server.get(FAULT)?.['status'] as FaultStatus | undefined)?.local
 }
 
-test('a kill is over once its pods went, and says who had none', async (context) => {
+test('a kill ends once its pods are deleted, and reports validators that had no pod', async (context) => {
   const server = await startMember(context)
   order(server, { selector: { validators: [1, 2] } })
   await until('its end', () => reportIn(server)?.over === true)

@@ -33,7 +33,7 @@ async function survey(context: TestContext, rows: readonly Row[], gone: readonly
   return { ...found, names: found.suspects.map(({ metadata }) => metadata.name), read }
 }
 
-test('pods that work or are on their way are counted, and not read', async (context) => {
+test('ready and starting pods are counted without being read individually', async (context) => {
   const { count, machines, ready, read } = await survey(context, [
     ['one', 'demo-0', '1/1', 'Running'],
     ['two', 'demo-1', '0/1', 'Running'],
@@ -46,7 +46,7 @@ test('pods that work or are on their way are counted, and not read', async (cont
   assert.deepEqual(read, [])
 })
 
-test('of each kind of trouble a few pods are read', async (context) => {
+test('only a few pods of each kind of problem are read', async (context) => {
   const { count, machines, names } = await survey(context, [
     ['one', 'demo-0', '0/1', 'CrashLoopBackOff'],
     ['<none>', 'demo-1', '0/1', 'Pending'],
@@ -57,7 +57,7 @@ test('of each kind of trouble a few pods are read', async (context) => {
   assert.deepEqual(names, ['demo-0', 'demo-1', 'demo-2', 'demo-3', 'demo-4'])
 })
 
-test('one that is gone since is left out', async (context) => {
+test('a pod that was deleted after the listing is not a suspect', async (context) => {
   const rows: readonly Row[] = [['one', 'demo-0', '0/1', 'ErrImagePull']]
   const { count, suspects } = await survey(context, rows, ['demo-0'])
   assert.equal(count, 1)

@@ -82,7 +82,7 @@ test('the time of a stop is found although every third request fails', async () 
   assert.ok(requests <= 30, 'it stops asking')
 })
 
-test('a drain never goes back, and after a cancel still names the shard that it waited for', () => {
+test('a drain never returns to an earlier round, and after a cancel names the shard that it waited for', () => {
   const stopped = { attempt: 2, round: 'stopped', successor: 'ab' } as const
   const said = { ...stopped, escrows: 0, overfullShard: null, waitsFor: [1, 9] }
   const waiting = drainAfter(undefined, stopped, said, 2)
@@ -110,7 +110,7 @@ test('a successor’s Shard counts the validators that stand by, and says what a
   }
 })
 
-test('what a shard inherited waits for the time of its first block, unless that is long gone', async () => {
+test('the inherited state is reported with the time of the first block, unless that block is too old', async () => {
   const predecessor = { generation: 1, networkId: 'cd', shards: 2, validatorsPerShard: 4 }
   const shard = shardWith({ network: { ...shardSpec({}).network, generation: 2, predecessor } })
   for (const [committedHeight, inherited] of [
@@ -129,7 +129,7 @@ test('what a shard inherited waits for the time of its first block, unless that 
   }
 })
 
-test('without a dealer, what a shard inherited is told by those who began in it', async () => {
+test('without a dealer, the inherited state comes from the validators that began in the shard', async () => {
   const predecessor = { generation: 1, networkId: 'cd', shards: 2, validatorsPerShard: 4 }
   const shard = shardWith({ network: { ...shardSpec({}).network, generation: 2, predecessor } })
   for (const [heirs, accounts] of [
@@ -146,7 +146,7 @@ test('without a dealer, what a shard inherited is told by those who began in it'
   }
 })
 
-test('a validator that sends no genesis takes nobody’s turn to be asked for it', async () => {
+test('when a validator sends no genesis, the next one is asked', async () => {
   const asked: string[] = []
   const clientOf = (name: string) => {
     const call = async () => {
@@ -164,7 +164,7 @@ test('a validator that sends no genesis takes nobody’s turn to be asked for it
   assert.deepEqual(asked, ['first', 'second', 'third'])
 })
 
-test('what a shard inherited is not one validator’s word, even if it is the first to speak', () => {
+test('the inherited state is reported only when several validators agree on it', () => {
   const saying = (accounts: number) => ({
     ...NOTHING,
     inherited: { accounts, cells: 0, balance: 5n },
@@ -174,7 +174,7 @@ test('what a shard inherited is not one validator’s word, even if it is the fi
   assert.equal(inheritedOf([saying(9), saying(1), saying(1), null])?.accounts, 1)
 })
 
-test('a validator’s sentence is cut before anything searches it', () => {
+test('a validator’s standby text is truncated before it is processed', () => {
   const standby = { phase: 'connecting', waitsFor: `${'.'.repeat(300)}x` } as const
   assert.equal(standbyOf([['name', { ...NOTHING, standby }]]).waitsFor, 'name: .')
 })

@@ -19,7 +19,7 @@ test('the figures of a validator are read from what it really exposes', async ()
   assert.deepEqual([within(0.1), within(0.25), within(Number.POSITIVE_INFINITY)], [0, 1, 1])
 })
 
-test('what is no validator has no figures, and does not stop anybody', async (context) => {
+test('scraping a server that is not a validator, or a closed port, returns null', async (context) => {
   const server = createServer((_request, response) => response.end('hello'))
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   context.after(() => server.close())

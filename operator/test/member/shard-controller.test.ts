@@ -53,7 +53,7 @@ function activationsIn(server: FakeApiServer): string {
   return Buffer.from(data['activations'] ?? '', 'base64').toString()
 }
 
-test('a set whose validators come one by one costs two statuses, no list of pods and no event', async (context) => {
+test('validators that become ready one by one cause two status writes, no pod listing and no event', async (context) => {
   // Figures and pods become due with time.
   stillClock(context)
   const turnWith = followTurns(context)
@@ -78,7 +78,7 @@ test('a set whose validators come one by one costs two statuses, no list of pods
   )
 })
 
-test('activations are closed and the budget is there before it is said that a shard was activated, whenever its last validator came', async (context) => {
+test('activations are closed and the disruption budget exists before the status says activated', async (context) => {
   const server = await startMember(context)
   await until('that it is on its way', () => isTrue(server, 'Progressing'))
   const set = server.get(SET) as KubernetesObject
@@ -124,7 +124,7 @@ test('while one validator never comes up, those that were ready are not activate
   assert.equal(activationsIn(server), 'closed')
 })
 
-test('the set of a Shard that changed is applied once, also where nothing is wanted that it lacks: a field may be gone', async (context) => {
+test('a changed Shard has its StatefulSet applied once, even without drift', async (context) => {
   const server = await startMember(context)
   await until('that it is on its way', () => isTrue(server, 'Progressing'))
   const applied = () => server.requests.filter((request) => request === `PATCH ${SET}`).length
@@ -136,7 +136,7 @@ test('the set of a Shard that changed is applied once, also where nothing is wan
   assert.equal(applied(), 2)
 })
 
-test('keys that are lost after the activation are missed once a validator waits for them, and are known to be back without an activation', async (context) => {
+test('keys lost after the activation are reported as missing, and their return opens no activation', async (context) => {
   const server = await startMember(context)
   await until('the set', () => server.get(SET) !== undefined)
   becomeReady(server, VALIDATORS)
@@ -182,7 +182,7 @@ test('a rollout carries out an eviction that was granted and then cut off: no ot
   assert.deepEqual(server.requests.filter(isReplacement), [`DELETE ${pods}/${NAME}-2`])
 })
 
-test('a part without a budget of its own says that its machine is being drained, until it is not', async (context) => {
+test('a part without its own disruption budget reports draining while its node is cordoned', async (context) => {
   const part = { ordinals: { start: 3, count: 1 }, maxUnavailable: 0 }
   const server = await startMember(context, part)
   const machine = '/api/v1/nodes/machine'
@@ -236,7 +236,7 @@ function budgetIn(server: FakeApiServer): number {
   return Math.round(Number(bytes) / 2 ** 30)
 }
 
-test('disks grow before their validators count on it, and the template of their set stays as it was', async (context) => {
+test('volume claims grow before the validators’ disk budget, and the claim template is unchanged', async (context) => {
   const server = await startMember(context)
   const claims = await withLargerDisks(server)
   await until('the larger budget', () => budgetIn(server) === 16)
@@ -269,7 +269,7 @@ test('where disks may not grow it is said why, and validators keep the budget th
   assert.equal(budgetIn(server), 8)
 })
 
-test('a set that an API server refuses for what its pods are to be is told of, in the server’s words', async (context) => {
+test('a StatefulSet that the API server refuses makes the Shard Degraded, with the server’s message', async (context) => {
   const server = await startMember(context)
   const message = 'spec.template.spec.tolerations[0].operator: Invalid value'
   server.interfere = (method, path) =>

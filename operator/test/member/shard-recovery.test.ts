@@ -124,7 +124,7 @@ test('of two deleted claims the second keeps its data until the first validator 
   assert.match(ofFirst[2]?.note ?? '', /votes only from epoch 8/)
 })
 
-test('a validator that is down gives up its disk only if the shard bears it', async (context) => {
+test('a validator that is down loses its disk only if enough others of its shard are ready', async (context) => {
   const { server, evicted, advance } = await startRecovery(context)
   for (const ordinal of [1, 2]) {
     putClaim(server, ordinal, DELETED)
@@ -137,7 +137,7 @@ test('a validator that is down gives up its disk only if the shard bears it', as
   assert.deepEqual(evicted, [2])
 })
 
-test('an observer is reported also where nobody saw its disk go, and a restart is not', async (context) => {
+test('a validator that starts as an observer gets an event, and an ordinary restart does not', async (context) => {
   const { reports, notes, advance } = await startRecovery(context)
   reports[3] = OBSERVING
   await advance(`${NAME}-0`, `${NAME}-3`)

@@ -104,7 +104,7 @@ test('a search is one pod, which is told of it and given the time that it may ta
   assert.deepEqual(pod.search, { rateMin: 100, rateMax: 400, trial: '10s', overload: true })
 })
 
-test('one generator has nobody to meet', () => {
+test('one generator needs only a Job, and no Service', () => {
   const [job, ...others] = objectsOf({ generators: 1 })
   assert.equal(job?.kind, 'Job')
   assert.equal(others.length, 0)
@@ -125,7 +125,7 @@ test('a trace is a key of a ConfigMap, and may last', () => {
   assert.equal(LoadPod.parse(JSON.parse(env[0].value)).workload.file, 'day.csv')
 })
 
-test('load generators run where people want them, beside what is ours', () => {
+test('the scheduling fields and labels of a LoadTest reach its pods, beside the operator’s labels', () => {
   const place = {
     nodeSelector: { pool: 'load' },
     tolerations: [{ key: 'load', operator: 'Exists' }],

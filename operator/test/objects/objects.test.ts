@@ -96,7 +96,7 @@ test('keys are mounted, read-only and by their group alone, and no variable hold
   assert.ok(!/secret|token|[0-9a-f]{64}/i.test(values), values)
 })
 
-test('what a pod is told is what its program reads', () => {
+test('the validator parses the configuration in its pod’s environment', () => {
   const { value = '' } =
     set.template.spec.containers[0].env.find(({ name }) => name === 'SHARDNET_POD') ?? {}
   const config = parsePodConfig(value)
@@ -200,7 +200,7 @@ test('pods that another version built stay until one of those fields changes', (
   }
 })
 
-test('people’s labels come beside ours, and a rule names each of ours', () => {
+test('user labels are added to the operator’s labels, and may not replace any of them', () => {
   const { labels } = (
     only('StatefulSet')['spec'] as { template: { metadata: { labels: Record<string, string> } } }
   ).template.metadata
@@ -238,7 +238,7 @@ test('disks that were kept are not those of a later testnet of the same name', (
   assert.deepEqual(new Set(other.map((name) => seatOfClaim(name, '0123456789'))), new Set([null]))
 })
 
-test('the budget is f, and what is down already may always go', () => {
+test('the disruption budget is f, and unhealthy pods may always be evicted', () => {
   assert.partialDeepStrictEqual(only('PodDisruptionBudget')['spec'], {
     maxUnavailable: 1,
     unhealthyPodEvictionPolicy: 'AlwaysAllow',

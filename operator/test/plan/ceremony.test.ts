@@ -40,7 +40,7 @@ function waitWith(...given: Parameters<typeof stepWith>): string {
   return `${step.isRefused ? 'refused' : step.phase}: ${step.message}`
 }
 
-test('the registry needs every entry, and who gives none for this ceremony is named', () => {
+test('the registry needs every entry, and the ceremony names the validators that have sent none', () => {
   assert.deepEqual(stepWith(parameters, {}), { kind: 'publishRegistry', draft: registry })
   for (const change of [null, { ceremonyId: ZERO_HASH }])
     assert.match(
@@ -56,7 +56,7 @@ test("no registry has an unproven key or another validator's", () => {
   assert.match(waitWith(parameters, sameSecrets), /^refused: .*0\/1, 0\/3 have the same/)
 })
 
-test('who shows a key without having its secret is named alone', () => {
+test('a validator that copies another’s key is the only one named in the refusal', () => {
   const { blsKey, peerKey } = keysOf(1)
   const foreign = [keysOf(1), { blsKey }, { peerKey }, { peerKey: parameters.ownerKey }]
   for (const copied of foreign) {

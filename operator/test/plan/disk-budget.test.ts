@@ -17,7 +17,7 @@ const KEPT = { isEphemeral: false }
 const sized = (size: string, spec: object = {}) =>
   smallTestnet('demo', { shards: 2, genesis: {}, storage: { size }, ...spec })
 
-test('an epochBytes that nobody names fits the disks, from the smallest to those of 2018', () => {
+test('the default epochBytes fits the disks, from the smallest network to that of 2018', () => {
   assert.equal(networkPlanOf(sized('10Gi'), 1).protocol.epochBytes, 512 * MEBIBYTE)
   assert.equal(networkPlanOf(sized('600Mi'), 1).protocol.epochBytes, 80 * MEBIBYTE)
   const smallest = sized('64Mi', { protocol: { epochBlocks: 3_600 } })
@@ -30,7 +30,7 @@ test('an epochBytes that nobody names fits the disks, from the smallest to those
   }
 })
 
-test('disks that grow leave the genesis as it is; an epochBytes that is named is another one', () => {
+test('growing the disks keeps the genesis; setting `epochBytes` changes it', () => {
   const first = planTestnet(sized('1Gi'), NOTHING_OBSERVED)
   const observed = carriedOut(first, NOTHING_OBSERVED)
   assert.deepEqual(planTestnet(sized('10Gi'), observed).network, first.network)
@@ -51,7 +51,7 @@ test('a hub makes nothing on disks that are too small, and both ways out that it
   assert.deepEqual(planOf('1Gi', Number(epochBytes)).blockers, [])
 })
 
-test('on this machine they are refused before a folder is made', async (context) => {
+test('a local testnet with too small disks is refused before a folder is made', async (context) => {
   const place = await createPlace(context)
   const document = sized('64Mi', { validatorsPerShard: 7 })
   const refusal = { code: 'unsupported', message: /^spec.storage.size.*batchBytesMax/ }

@@ -141,7 +141,7 @@ test('a fault that leaves a shard without a quorum says so, and no other does', 
   }
 })
 
-test('what a testnet does not have is told with its path', () => {
+test('a selector index beyond the testnet is reported with its path', () => {
   const plan = FaultPlan.parse({ action: 'kill', selector: { shards: [0, 2], validators: [4] } })
   const all = [0, 1].map((shard) => ({ shard, size: 4, proposer: null }))
   assert.deepEqual(

@@ -26,7 +26,7 @@ const orphaned = {
   message: 'generator 1 of 3 exited before the start',
 }
 
-test('one generator that is ended ends the load, and what befell it is the reason, not what the others say', () => {
+test('a killed generator aborts the load, and its termination is the reason, not the others’ messages', () => {
   const killed = pod(1, { exitCode: 137, reason: 'OOMKilled', finishedAt: at(1) })
   const other = pod(0, { ...orphaned, finishedAt: at(1) })
   const late = pod(2, { ...orphaned, finishedAt: at(2) })
@@ -36,7 +36,7 @@ test('one generator that is ended ends the load, and what befell it is the reaso
   })
 })
 
-test('what a generator says of itself is an error, in its own last words', () => {
+test('a generator that fails by itself gives the verdict Error, with its last log line', () => {
   const message = '10 s of load\nno validator of shard 1 reports the nonces of its accounts\n'
   const failed = pod(2, { exitCode: 3, reason: 'Error', message, finishedAt: at(1) })
   assert.deepEqual(end(pod(0, { ...orphaned, finishedAt: at(2) }), failed, pod(1, null)), {
@@ -45,7 +45,7 @@ test('what a generator says of itself is an error, in its own last words', () =>
   })
 })
 
-test('a generator that nobody saw again is told by those that missed it; one that was evicted by the cluster', () => {
+test('a vanished generator is reported by the others, and an evicted one by the cluster', () => {
   const alone = end(pod(0, { ...orphaned, finishedAt: at(1) }))
   assert.deepEqual(alone, {
     verdict: 'Aborted',

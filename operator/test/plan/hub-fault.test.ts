@@ -200,7 +200,7 @@ test('a Fault that is deleted while it lasts is a deviation, and one deleted aft
   assert.deepEqual(accountOf(world.at(25), CREATED + 30_000).deviations, [])
 })
 
-test('faults of load tests whose names begin alike have names of their own, which a name has room for', () => {
+test('faults of load tests with a common name prefix get distinct names of at most 32 characters', () => {
   const long = 'a-load-with-quite-a-long-name-'
   const names = [`${long}1`, `${long}2`, 'short'].flatMap((name) =>
     [0, 1].map((index) => faultName(name, index)),

@@ -63,7 +63,7 @@ function byPlace(one: { name: string; cluster: string | null }, other: typeof on
   return key(one).localeCompare(key(other))
 }
 
-test('an edit in the midst of another converges too: to the last one', () => {
+test('an edit during another edit converges to the last spec', () => {
   fc.assert(
     fc.property(anyTestnet, anyTestnet, anyTestnet, fc.nat(6), (first, second, third, steps) => {
       const clusters = [...clustersOfBoth(first, second), ...clustersOf(third)].filter(
@@ -82,7 +82,7 @@ test('an edit in the midst of another converges too: to the last one', () => {
   )
 })
 
-test('deleted, nothing is left, whatever was under way; a cluster that is away blocks the deletion', () => {
+test('a deletion removes everything at any step, and waits for an unreachable cluster', () => {
   fc.assert(
     fc.property(anyTestnet, fc.nat(8), (testnet, steps) => {
       const clusters = clustersOf(testnet)
@@ -186,7 +186,7 @@ test('without capacity for both generations nothing is begun, and the reason say
   assert.equal(later.generations[0]?.network.shards, 3, 'it recovers by itself')
 })
 
-test('room that other testnets have is not given twice; what is there already stays', () => {
+test('capacity that other testnets use is not given twice, and a placed testnet stays', () => {
   const testnet = testnetWith({ shards: 2, placement: { clusters: [{ name: 'a' }] } })
   const beside = (others: number) =>
     clustersOf(testnet).map((cluster) =>
@@ -211,7 +211,7 @@ test('an unknown cluster blocks its own part and no other', () => {
   assert.equal(blockers[0]?.reason, 'ClusterUnknown')
 })
 
-test('the budgets of all parts of a shard come to at most f, and gateways meet what they are for', () => {
+test('the disruption budgets of a shard add up to at most f, and it has enough gateways', () => {
   fc.assert(
     fc.property(anyTestnet, (testnet) => {
       const { shards } = planTestnet(testnet, NOTHING_OBSERVED)

@@ -19,11 +19,11 @@ function watched(...polls: readonly Partial<WorkReport>[]): readonly number[] {
   })
 }
 
-test('a testnet is idle from the first look at it, and for as long as each of its sets says so', () => {
+test('idle time counts from the first poll, for as long as every StatefulSet reports no work', () => {
   assert.deepEqual(watched({}, {}, {}), [0, 1, 2])
 })
 
-test('work in any set begins the time anew, however little of it there is', () => {
+test('any work in any StatefulSet resets the idle time', () => {
   assert.deepEqual(watched({}, {}, { committedPerSecond: 7 }, {}), [0, 1, 0, 1])
   const late = { lastCommitTime: 'after' }
   assert.deepEqual(watched({}, {}, late, late), [0, 1, 0, 1])
@@ -34,7 +34,7 @@ test('silence is not idleness: of validators that do not answer, nothing is know
   assert.deepEqual(watched({}, {}, silent, silent, {}, {}), [0, 1, 0, 0, 0, 1])
 })
 
-test('a report that stays as it is proves nothing more: its member may be away', () => {
+test('an unchanged report adds no idle time, because its member may be down', () => {
   const old = { height: 1 }
   assert.deepEqual(watched({}, {}, old, old, {}), [0, 1, 1, 1, 4])
 })

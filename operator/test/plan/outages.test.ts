@@ -138,7 +138,7 @@ test('validators that the operator never reached are not called available, and c
   assert.deepEqual([...world.live({ validators: four('dead') }).shards.values()][1], before)
 })
 
-test('neither one validator’s word nor a rise during a silence shows that a shard commits', () => {
+test('neither one validator’s height nor a validator that comes and goes shows that a shard commits', () => {
   const stateAfter = (...rounds: readonly (readonly (number | null)[])[]) => {
     let watch = null
     for (const [round, heights] of rounds.entries()) {
@@ -271,7 +271,7 @@ const situations = fc.record({
   unreachable: rarely(fc.subarray([...CLUSTERS]), []),
 })
 
-test('whatever happens, STATUS and conditions agree, and in the end with what is the case', () => {
+test('STATUS and conditions always agree with each other, and eventually with the real state', () => {
   const spreads = fc.constantFrom('Shards', 'Validators')
   const histories = fc.array(situations, { minLength: 1, maxLength: 3 })
   const property = fc.property(spreads, histories, (spread, history) => {

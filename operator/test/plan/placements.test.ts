@@ -79,7 +79,7 @@ for (const [name, testnet] of Object.entries(PLACEMENTS)) {
       }
     })
 
-    test('gets from each action and selector what one machine gets, and says so', () => {
+    test('has the same validators hit by each action and selector as a local testnet', () => {
       const committees = [6, 0, 3].map((validator, shard) => ({
         shard,
         size: 7,

@@ -58,7 +58,7 @@ test('a plan carried out leads to a plan without actions, whatever was wanted be
   )
 })
 
-test('the plan is a function of what is wanted and found: asked twice, it says the same', () => {
+test('the plan is a pure function of the desired and the observed state', () => {
   fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
       const { snapshot } = settle(first, NOTHING_OBSERVED)
@@ -178,7 +178,7 @@ test('a generation that never became ready goes at once when a third one is want
   assert.equal(plan.network.generation, 3)
 })
 
-test('back to what it was before the new generation is ready: the one that serves is kept, the other one goes', () => {
+test('reverting an edit before the new generation is ready keeps the serving one and removes the other', () => {
   const wanted = testnetWith({ shards: 2 })
   const { snapshot: two } = settle(wanted, NOTHING_OBSERVED)
   const begun = planTestnet(testnetWith({ shards: 3 }), two)
@@ -203,7 +203,7 @@ test('back to what it was before the new generation is ready: the one that serve
   )
 })
 
-test('a generation of which anything is gone is not gone back to: its numbers are used up', () => {
+test('reverting to a generation that is partly removed creates a new generation', () => {
   const wanted = testnetWith({ shards: 2 })
   const { snapshot: two } = settle(wanted, NOTHING_OBSERVED)
   const both = carriedOut(planTestnet(testnetWith({ shards: 3 }), two), two, 0)
@@ -219,7 +219,7 @@ test('a generation of which anything is gone is not gone back to: its numbers ar
   assert.equal(planTestnet(wanted, ready).network.generation, 3, 'nor one that was replaced')
 })
 
-test('revived while it is taken down, a testnet gets a new generation: what was removed is not activated a second time', () => {
+test('a testnet that is revived during its teardown gets a new generation', () => {
   const wanted = testnetWith({ shards: 3 })
   const mortal = testnetWith({ shards: 3, ttl: '1h' })
   const { snapshot } = settle(mortal, NOTHING_OBSERVED)
@@ -252,7 +252,7 @@ test('an edit while the generation before last is being removed keeps the one th
   assert.deepEqual(removed, ['demo-g1-shard-1'])
 })
 
-test('another image or disk is another state of the same sets, not another generation', () => {
+test('a new image or disk size updates the Shards and keeps the generation', () => {
   const { snapshot } = settle(testnetWith({ image: 'one' }), NOTHING_OBSERVED)
   const plan = planTestnet(testnetWith({ image: 'two', storage: { size: '20Gi' } }), snapshot)
   assert.equal(plan.network.generation, 1)
@@ -283,7 +283,7 @@ test('a testnet goes when its time is over or nothing happens, and never while i
   }
 })
 
-test('what was said to have ended for idleness stays ended without figures, until idleAfter is another one', () => {
+test('a testnet that ended for idleness stays ended until idleAfter changes', () => {
   const wanted = testnetWith({ idleAfter: '10m' })
   const ended = 'it committed nothing for its idleAfter of 10m'
   const { actions, ending } = planTestnet(wanted, { ...NOTHING_OBSERVED, ended })

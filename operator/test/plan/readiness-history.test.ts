@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { recordReadiness, pollAtMs } from '../../src/plan/readiness-history.ts'
 
-test('while more and more validators become ready nobody looks at the pods', () => {
+test('pods are not listed while more validators keep becoming ready', () => {
   let history = recordReadiness(undefined, 0, 0)
   for (let second = 1; second <= 60; second++) {
     history = recordReadiness(history, second, second * 1_000)
@@ -11,7 +11,7 @@ test('while more and more validators become ready nobody looks at the pods', () 
   assert.equal(pollAtMs(history, 60, false), 75_000, 'but when no further one comes')
 })
 
-test('a set that does not move is looked at soon, and again after a pause that grows with it', () => {
+test('a StatefulSet without progress is polled soon, and then at an interval that grows with its size', () => {
   const fresh = recordReadiness(undefined, 0, 1_000)
   assert.equal(pollAtMs(fresh, 4, false), 6_000)
   const looked = { ...recordReadiness(fresh, 0, 6_000), lookedMs: 6_000 }
@@ -19,7 +19,7 @@ test('a set that does not move is looked at soon, and again after a pause that g
   assert.equal(pollAtMs(looked, 370, false), 24_500)
 })
 
-test('what stands still is looked at ever less often, and at once again after a change', () => {
+test('the poll interval grows while nothing changes, and resets after a change', () => {
   const still = recordReadiness(undefined, 0, 0)
   const next = (lookedMs: number) => pollAtMs({ ...still, lookedMs }, 4, false)
   const polls = [5_000]
@@ -30,13 +30,13 @@ test('what stands still is looked at ever less often, and at once again after a 
   assert.ok(pollAtMs(lost, 4, false) <= 621_000, 'a pause after the last look')
 })
 
-test('a set that loses validators is looked at without delay', () => {
+test('a StatefulSet that loses validators is polled without delay', () => {
   const ready = recordReadiness(recordReadiness(undefined, 3, 0), 4, 10_000)
   const lost = recordReadiness(ready, 3, 11_000)
   assert.ok(pollAtMs(lost, 4, false) <= 11_000)
 })
 
-test('a trouble that was told is looked at again although others become ready', () => {
+test('a reported problem is polled again although other validators become ready', () => {
   const reported = { ...recordReadiness(undefined, 1, 0), lookedMs: 10_000 }
   const grown = recordReadiness(reported, 2, 14_000)
   assert.equal(pollAtMs(grown, 4, true), 15_000)

@@ -45,7 +45,7 @@ test('validators that move have one disruption budget of f, and each is a gatewa
   assert.equal(gatewaysOf(first, sets, true), 4)
 })
 
-test('a shard is judged by those who sit in it, whatever the pods of its set do', () => {
+test('a shard’s availability follows its current committee, not the pods of its StatefulSet', () => {
   const availableAfter = (ready: number, ...rounds: (number | null)[][]) => {
     const commits = rounds.reduce<CommitWatch | null>((before, heights, round) => {
       const of = new Map(heights.map((height, seat) => [`pod-${seat}`, height]))

@@ -74,7 +74,7 @@ test('a new claim is registered in place of the newest key of its id', async () 
   assert.deepEqual((await step([claim])).sent[0], { id: ids[0], claim, replaces })
 })
 
-test('one member alone cannot say why a registration waits, or that it is refused', async () => {
+test('one validator’s answer alone neither refuses a registration nor sets the reason for its wait', async () => {
   const textAfter = async (...codes: string[]) => (await step([claimOf(0)], {}, codes)).text
   for (const code of ['MALFORMED', 'RESHARDING', 'NONCE_USED'])
     assert.match(await textAfter(code), /^false .*wait for shard 0/)

@@ -46,7 +46,7 @@ function stepsOf(spec: object, observed: ObservedTestnet): readonly string[] {
   return [...new Set(steps)]
 }
 
-test('what each edit does in each phase', () => {
+test('each edit leads to the expected steps in each phase of a resharding', () => {
   const standby = observedWith({ next: { standbyValidators: 3 } })
   const draining = observedWith({ attempt: RUNNING })
   const starting = observedWith({ attempt: DECIDED, next: { readyValidators: 2 } })

@@ -63,7 +63,7 @@ test('a rollout ends with every pod updated, whatever the start', () => {
   )
 })
 
-test('one that is ready but behind holds the next one back until it has caught up', () => {
+test('an updated validator that is behind delays the next replacement until it has caught up', () => {
   const pod = (name: string, isUpdated: boolean, height: number): ObservedPod => {
     return { ...SERVING, name, uid: name, isUpdated, height }
   }
@@ -81,7 +81,7 @@ test('one that is ready but behind holds the next one back until it has caught u
   )
 })
 
-test('an image that cannot start takes f validators, not one more; the way back replaces those first', () => {
+test('an image that cannot start takes down at most f validators, and a rollback replaces those first', () => {
   const pod = (name: string, isUpdated: boolean, isReady: boolean): ObservedPod => {
     return { ...SERVING, name, uid: name, isUpdated, isReady }
   }
@@ -99,7 +99,7 @@ test('an image that cannot start takes f validators, not one more; the way back 
   )
 })
 
-test('one whose eviction was granted and not carried out goes before others, and not while another one is away', () => {
+test('a pod with a granted but unfinished eviction is replaced first, unless another is leaving', () => {
   const pods = ['a', 'b', 'c', 'd'].map((name): ObservedPod => {
     return { ...SERVING, name, uid: name, isUpdated: false, isHalfEvicted: name === 'c' }
   })

@@ -28,7 +28,7 @@ function essenceOf({ metadata, spec }: Shard) {
   return { testnet, shard, ordinals, network, storage, names }
 }
 
-test('npm start and the Kubernetes side make the same of one file', async (context) => {
+test('the local backend and the operator derive the same validators from one file', async (context) => {
   const text = readFileSync(FILE, 'utf8')
   // The road of npm start: the file, the plan, and what the local backend keeps in its state after
   // carrying it out.

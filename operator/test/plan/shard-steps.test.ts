@@ -57,7 +57,7 @@ function stepsFrom(
 const kindsFrom = (...snapshot: Parameters<typeof stepsFrom>) =>
   stepsFrom(...snapshot).map(({ kind }) => kind)
 
-test('a Shard that is as it should be is compared with its children and claims and reported, nothing else', () => {
+test('an up-to-date Shard only applies its children, checks its claims and reports', () => {
   assert.deepEqual(stepsFrom({}), [
     { kind: 'applyChildren' },
     { kind: 'recover' },
@@ -74,13 +74,13 @@ test('a Shard waits for its first keys for a while, and is then reported without
   assert.deepEqual(kindsFrom({ hasKeys: false, ageMs: 0 }), ['report'])
 })
 
-test('without an image nothing is applied, and pods that are there are looked after all the same', () => {
+test('without an image nothing is applied, but outdated pods are still rolled out', () => {
   const steps = stepsFrom({ defaultImage: '', hasOutdatedPods: true })
   assert.deepEqual(steps[0], { kind: 'rollOut' })
   assert.ok(steps[1]?.kind === 'report' && steps[1].problem?.reason === 'ImageMissing')
 })
 
-test('activations that nobody spoke of are opened only while no validator can have voted', () => {
+test('unset activations are opened only while no validator can have voted', () => {
   const activationsOf = (changes: Partial<ShardObservation>) => {
     const [step] = stepsFrom({ activations: null, ...changes })
     return step?.kind === 'setActivations' ? step.activations : null
@@ -107,7 +107,7 @@ test('pods are inspected when that is due, and never once all of them are ready'
   assert.deepEqual(kindsFrom({ ...NEW, arePodsDue: true }), ['applyChildren', 'report'])
 })
 
-test('a set that is complete for the first time gets its budget and the end of activations before anybody reads of it', () => {
+test('a StatefulSet that first becomes ready gets its budget and closed activations before the report', () => {
   const completed = ['applyChildren', 'completeChildren', 'closeActivations', 'report']
   assert.deepEqual(kindsFrom({ before: {}, activations: 'open' }), completed)
   assert.deepEqual(kindsFrom(NEW, [{}, { set: setWith(4) }]), completed, 'while we apply')

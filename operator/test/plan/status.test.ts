@@ -124,7 +124,7 @@ const claim = (type: string, status: 'True' | 'False', reason: string, message: 
   message,
 })
 
-test('a shard gets its budget once the budget may allow something, and keeps it from its activation on', () => {
+test('a shard gets its disruption budget once a quorum is ready, and keeps it after its activation', () => {
   const ready = (count: number, before: ShardSnapshot['before'] = {}) =>
     needsBudget(snapshotWith({ set: { ready: count, updated: 4, isCurrent: true }, before }), 1)
   assert.deepEqual(
@@ -280,7 +280,7 @@ test('what keeps validators from starting is told with the next step', () => {
   )
 })
 
-test('figures come from two readings; a validator that began anew says nothing', () => {
+test('figures are the difference of two readings, without validators that restarted', () => {
   const reading = (
     atMs: number,
     rows: Readonly<Record<string, readonly [number, number]>>,
@@ -315,7 +315,7 @@ test('figures come from two readings; a validator that began anew says nothing',
   assert.deepEqual(silent, { ...NO_FIGURES, lastCommitMs: 10_000 })
 })
 
-test('a part of a spread shard is what it was told once its budget counts so, and nobody is on the way out any more', () => {
+test('a part’s disruption budget is in force once it is current and no pod is leaving', () => {
   const whole = snapshotWith({ before: { activated: true } })
   assert.ok(isInForce(whole, null), 'nobody lends to a shard that lies in one cluster')
   const ordinals = { start: 0, count: 2 }

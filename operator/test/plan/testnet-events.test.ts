@@ -27,7 +27,7 @@ test('a testnet warns once in its last ten minutes, whatever ends it', () => {
   }
 })
 
-test('another image is told with the one before, and that of another network is none', () => {
+test('an image change gets an event with both images, unless the generation changed too', () => {
   const notesOf = (before: object, after: object): readonly string[] =>
     testnetEvents(testnetWith({}), NOTHING_OBSERVED, { before, after }).map(({ note }) => note)
   const old = { generation: 1, image: 'a' }

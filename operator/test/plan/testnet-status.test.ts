@@ -77,7 +77,7 @@ test('a testnet is steady when it has been ready for a minute in which nothing m
   assert.equal(calm['Progressing'], 'False UpToDate')
 })
 
-test('a rollout moves a testnet whose validators are all ready, and is followed by a minute of calm', () => {
+test('a rollout makes a testnet unsteady until a minute after it ends', () => {
   const reporter = new Reporter()
   reporter.poll(0)
   assert.equal(reporter.poll(MINUTE_MS)['Steady'], 'True Stable')
@@ -98,7 +98,7 @@ test('validators that come up for the first time are no rollout', () => {
   assert.equal(new Reporter().poll(0, young, young)['Progressing'], 'False UpToDate')
 })
 
-test('deleted, a testnet says which cluster is away and how to leave it behind, and remembers what is there', () => {
+test('a deleted testnet names the unreachable cluster and how to abandon it, and keeps its status', () => {
   const placement = { clusters: [{ name: 'west' }] }
   const abroad = Testnet.parse({ ...desired, spec: { ...desired.spec, placement } })
   const { network } = planTestnet(abroad, NOTHING_OBSERVED)
@@ -121,7 +121,7 @@ test('deleted, a testnet says which cluster is away and how to leave it behind, 
   assert.deepEqual(testnetStatus(snapshot).clusters, kept, 'of what can be looked at, what is seen')
 })
 
-test('a Shard of which nobody says anything wants a member, and the testnet says where', () => {
+test('a Shard without a status for a minute makes the testnet Degraded with NoMember', () => {
   const degraded = (ageMs: number) =>
     testnetConditions(snapshotOf([{ ageMs }], {}, 0)).find(({ type }) => type === 'Degraded')
   assert.equal(degraded(MINUTE_MS - 1)?.status, 'False')
@@ -179,7 +179,7 @@ function kstatusOf(snapshot: StatusSnapshot): 'InProgress' | 'Failed' | 'Current
   return holds('Ready') ? 'Current' : 'InProgress'
 }
 
-test('a testnet says in words how it is, and tools that know no Testnet come to the same', () => {
+test('the state of a testnet agrees with its Available condition and with kstatus', () => {
   const working: ShardStatus = { ...running, height: 7, committedPerSecond: 900 }
   const three = withSpec({ shards: 3, reshard: 'Recreate' })
   const degraded = {
@@ -281,7 +281,7 @@ test('the figures are those of the network that serves, whatever is wanted next'
   }
 })
 
-test('what nobody measured is left out, and a shard that lies in several clusters is counted once', () => {
+test('unmeasured figures are left out, and a shard spread over clusters is counted once', () => {
   const silent = testnetStatus(lifecycleSnapshot(desired, [[desired, running]]))
   for (const field of ['committedPerSecond', 'height', 'p99', 'costPerHour'])
     assert.ok(!(field in silent), field)

@@ -121,7 +121,7 @@ test('an edit of any field is a mark, and one that replaces pods makes the run i
   }
 })
 
-test('another spelling of an amount is no edit, and another amount is', () => {
+test('another notation of the same quantity is no deviation, but another quantity is', () => {
   const deviationsWith = (cpu: number, size: string) => {
     const resources = { requests: { cpu, memory: '0.5Gi' }, limits: { memory: '1024Mi' } }
     const edited = { revision: 2, spec: { resources, storage: { ...TESTNET.spec.storage, size } } }
@@ -228,7 +228,7 @@ test('an image that changed while the operator was away, or behind its tag, make
   )
 })
 
-test('a testnet that never stops failing fills neither the status nor the room for deviations', () => {
+test('endless failures keep the recorded events and deviations within their limits', () => {
   const looks = Array.from({ length: 20 }, (_, second) => {
     return [
       second + 1,

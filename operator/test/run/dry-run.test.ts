@@ -80,7 +80,7 @@ test('a dry run prints nothing of what a Secret would hold', async (context) => 
     assert.deepEqual(secret.match(/\b(?:d|stringD)ata:.*/g), ['data: (hidden)'])
 })
 
-test('what an account may apply and not read is named, and nothing is compared', async (context) => {
+test('a dry run names an object that it may apply but not read, without a diff', async (context) => {
   const { hub, west } = await startServers(context, ['west'])
   const { interfere } = west
   west.interfere = (method, path, query) =>

@@ -93,7 +93,7 @@ describe('the program of an operator that cannot begin says why in one sentence 
     })
   }
 
-  test('flags that are none', async () => {
+  test('an unknown flag', async () => {
     assert.match(await refusal(await kubeconfig(), '--rolle', 'hub'), /--rolle/)
   })
 })
