@@ -89,8 +89,8 @@ function checkIdentity(
   if (header.proposer !== proposer) {
     report(
       'proposerWrong',
-      `the proposer of view ${header.view} is validator ${proposer}, not validator ` +
-        `${header.proposer}`,
+      `the proposer of view ${header.view} is validator ${proposer}, not ` +
+        `validator ${header.proposer}`,
     )
   }
   const key = rules.peerKeys[header.proposer]
@@ -113,8 +113,8 @@ function checkHeader({ header }: RecordedBlock, parent: Parent, report: Report):
   if (header.parentView !== parent.view || header.view <= parent.view) {
     report(
       'viewWrong',
-      `view ${header.view} names parent view ${header.parentView}, but the parent's view is ` +
-        `${parent.view}`,
+      `view ${header.view} names parent view ${header.parentView}, but the parent's view ` +
+        `is ${parent.view}`,
     )
   }
   if (header.timeMs <= parent.timeMs)

@@ -128,8 +128,8 @@ export function checkSupply(
       if (isRunning) isApart ||= taken > channel.sent.size || taken < channel.sent.first
       else if (taken > channel.sent.size) {
         const message =
-          `${taken} messages were imported from shard ${rules.shard}, which sent only ` +
-          `${channel.sent.size}`
+          `${taken} messages were imported from shard ${rules.shard}, which sent ` +
+          `only ${channel.sent.size}`
         findings.add({ code: 'importedMoreThanSent', shard: other, message })
       }
     }

@@ -158,8 +158,8 @@ class RootComparison {
     if (named === own) return true
     const { shard } = this.#replay.rules
     const message =
-      `the header has ${named} for executed height ${this.#replay.height}, but the replay has ` +
-      `${own}`
+      `the header has ${named} for executed height ${this.#replay.height}, but the replay ` +
+      `has ${own}`
     this.#findings.add({ code, shard, height, message })
     return false
   }

@@ -161,8 +161,8 @@ function checkImportAges(ordered: readonly OrderedBlock[], findings: FindingLog)
     for (const { header } of imports) {
       if (Math.abs(header.configuration - configuration) <= 1) continue
       const message =
-        `a block of configuration ${configuration} imports a bundle of configuration ` +
-        `${header.configuration}`
+        `a block of configuration ${configuration} imports a bundle of ` +
+        `configuration ${header.configuration}`
       findings.add({ code: 'configurationWrong', shard, height, message })
     }
   }

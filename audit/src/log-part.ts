@@ -259,8 +259,8 @@ export class PartReading {
     if (problem !== null) {
       this.#report(
         'falseEvidence',
-        `invalid evidence against validator ${evidence.validator} in view ${evidence.view}: ` +
-          `${problem}`,
+        `invalid evidence against validator ${evidence.validator} in view ` +
+          `${evidence.view}: ${problem}`,
       )
       return
     }

@@ -194,7 +194,7 @@ describe('a stack that is forgotten', () => {
     ['2027-01-02T18:00', /expires: .*with its zone/],
     ['0h', /expires: hours or days/],
     ['8', /expires: hours or days/],
-    ['2026-12-31', /expires: 2026-12-31T00:00:00Z is past/],
+    ['2026-12-31', /expires: 2026-12-31T00:00:00Z is in the past/],
     ['2026-12-31T21:00Z', /expires: .*needs up to 45 minutes/],
     ['2099-12-31', /expires: at most 90 days/],
   ] as const)

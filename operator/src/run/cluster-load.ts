@@ -88,8 +88,8 @@ export async function followLoadTest(
       const advice = 'Is one running with the role hub or both, and does it watch that namespace?'
       return {
         problem:
-          `No operator picked up LoadTest ${name} in ${cluster.place}, so it was deleted. ` +
-          `${advice}`,
+          `No operator picked up LoadTest ${name} in ${cluster.place}, so it was ` +
+          `deleted. ${advice}`,
       }
     }
     const { events = [], seenUntil = '' } = status.observations ?? {}

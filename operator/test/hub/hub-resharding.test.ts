@@ -169,7 +169,7 @@ test('a check of the cut whose Job is refused says so, and a discarded predecess
   assert.match(statusIn(hub).cutCheck?.message ?? '', /^Generation 1 was removed before a check/)
   assert.match(
     await safetyOfLoad(new PlayedJobs(hub)),
-    /^Undecided: .*no check has compared the cut/,
+    /^Undecided: .*no check has compared the inherited state/,
   )
 })
 
