@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { createProgram } from '../src/program.ts'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 /** Command line, and what each line of the answer must say. */
 const refused: readonly (readonly [string, readonly RegExp[]])[] = [
@@ -177,10 +177,11 @@ describe('bad input exits with 2, lists all problems and no stack', { concurrenc
     'apiVersion: shardnet.dev/v1alpha1\nkind: Testnet\nmetadata: {name: x}\nspec: {shrads: 2}\n'
   for (const [line, expected] of refused) {
     test(line, async (context) => {
-      const place = await Workplace.create(context)
-      writeFileSync(join(place.home, 'bad.yaml'), file)
-      for (const [name, text] of Object.entries(files)) writeFileSync(join(place.home, name), text)
-      const { code, output, errors } = await place.run(line.split(' '))
+      const testnet = LocalTestnet.forTest(context)
+      writeFileSync(join(testnet.home, 'bad.yaml'), file)
+      for (const [name, text] of Object.entries(files))
+        writeFileSync(join(testnet.home, name), text)
+      const { code, output, errors } = await testnet.run(line)
       assert.equal(code, 2, errors)
       for (const pattern of expected) assert.match(errors, pattern)
       assert.doesNotMatch(errors, /\n\s+at /)
@@ -190,8 +191,8 @@ describe('bad input exits with 2, lists all problems and no stack', { concurrenc
 })
 
 test('config print prints the effective documents, and accepts its own output', async (context) => {
-  const place = await Workplace.create(context)
-  const first = await place.run([
+  const testnet = LocalTestnet.forTest(context)
+  const first = await testnet.run([
     'config',
     'print',
     '--shards',
@@ -202,25 +203,25 @@ test('config print prints the effective documents, and accepts its own output', 
     '9s',
   ])
   assert.equal(first.code, 0, first.errors)
-  writeFileSync(join(place.home, 'printed.yaml'), first.output)
-  const second = await place.run(['config', 'print', 'printed.yaml'])
+  writeFileSync(join(testnet.home, 'printed.yaml'), first.output)
+  const second = await testnet.run(['config', 'print', 'printed.yaml'])
   assert.equal(second.output, first.output)
   assert.match(first.output, /shards: 3/)
   assert.match(first.output, /rate: 70\n\s+for: 9s/)
 })
 
 test('help lists the main options of start', async (context) => {
-  const place = await Workplace.create(context)
-  const { code, output } = await place.run(['start', '--help'])
+  const testnet = LocalTestnet.forTest(context)
+  const { code, output } = await testnet.run(['start', '--help'])
   assert.equal(code, 0)
   const flags = ['out', 'duration', 'shards', 'validators', 'rate', 'cross-shard', 'seed', 'json']
   for (const flag of flags) assert.match(output, new RegExp(`--${flag} `))
 })
 
 test('completion scripts know every command', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   for (const shell of ['bash', 'zsh', 'fish']) {
-    const { code, output } = await place.run(['completion', shell])
+    const { code, output } = await testnet.run(['completion', shell])
     assert.equal(code, 0)
     const words = new Set(output.match(/[\w-]+/g))
     for (const command of createProgram(() => undefined).commands)

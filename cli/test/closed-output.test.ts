@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 test('a command finishes its work after its standard output is closed', async (context) => {
-  const place = await Workplace.create(context)
-  const { child, ended } = place.start(['help'])
+  const testnet = LocalTestnet.forTest(context)
+  const { child, ended } = testnet.start(['help'])
   child.stdout?.destroy()
   const { code, errors } = await ended
   assert.equal(errors, '')

@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { allCommands, createProgram } from '../src/program.ts'
 import { runHere } from './run-here.ts'
-import { textOf, Workplace } from './shardnet.ts'
+import { LocalTestnet, textOf } from './local-testnet.ts'
 
 const LOAD = `apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
@@ -21,7 +21,7 @@ type Answer = (method: string, path: string) => readonly [status: number, body?:
 
 /** One server for the contexts east and west, which tells them apart by their tokens. */
 async function startClusters(context: TestContext) {
-  const place = await Workplace.create(context)
+  const local = LocalTestnet.forTest(context)
   const state = {
     requests: [] as string[],
     created: [] as unknown[],
@@ -50,12 +50,12 @@ async function startClusters(context: TestContext) {
     })),
     'current-context': 'east',
   }
-  await writeFile(join(place.home, 'config'), JSON.stringify(config))
-  await writeFile(join(place.home, 'load.yaml'), LOAD)
-  process.env['INIT_CWD'] = place.home
+  await writeFile(join(local.home, 'config'), JSON.stringify(config))
+  await writeFile(join(local.home, 'load.yaml'), LOAD)
+  process.env['INIT_CWD'] = local.home
   const wordsOf = (line: string) => `${line} --kubeconfig config`.split(' ')
-  const start = (line: string) => place.start(wordsOf(line))
-  return { place, state, start, run: (line: string) => runHere(context, wordsOf(line)) }
+  const start = (line: string) => local.start(wordsOf(line))
+  return { local, state, start, run: (line: string) => runHere(context, wordsOf(line)) }
 }
 
 /** Every command that talks to a cluster, but for those that have kubectl do it. */
@@ -149,7 +149,7 @@ function clusterWith(status: () => object, kind: 'passed' | 'failed' | 'invalid'
 }
 
 test('a run in a cluster, and its report afterwards, end with the exit code of its verdict', async (context) => {
-  const { place, state, run } = await startClusters(context)
+  const { local, state, run } = await startClusters(context)
   for (const [kind, code] of [
     ['passed', 0],
     ['failed', 1],
@@ -161,7 +161,7 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
       assert.equal(outcome.code, code, outcome.errors)
       assert.match(outcome.output, new RegExp(kind.toUpperCase()))
     }
-    assert.match(await readFile(join(place.home, kind, 'report.html'), 'utf8'), /<html/)
+    assert.match(await readFile(join(local.home, kind, 'report.html'), 'utf8'), /<html/)
   }
   const spec = { arrivals: { schedule: [{ rate: 7 }] } }
   assert.partialDeepStrictEqual(state.created, [{ metadata: { generateName: 'light-' }, spec }])

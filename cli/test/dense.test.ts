@@ -6,14 +6,14 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type ObservedValidator, observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
-import { expect, runMeasured, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 /** A dense testnet of four validators, and what a test does with it. */
 async function denseTestnet(context: TestContext) {
-  const place = await Workplace.create(context)
-  const run = (line: string) => expect(place, line, /^0 /)
+  const testnet = LocalTestnet.forTest(context)
+  const run = (line: string) => testnet.expect(line, /^0 /)
   const observe = async () => {
-    const { validators } = await observeTestnet(place.local, 'local')
+    const { validators } = await observeTestnet(testnet.place, 'local')
     const height = Math.min(...validators.slice(0, 3).map((each) => each.height ?? 0))
     return { last: must(validators[3], 'there are four'), height, validators }
   }
@@ -26,11 +26,11 @@ async function denseTestnet(context: TestContext) {
     return untilSeen((_, height) => height > from)
   }
   assert.match(await run('up --detach --shards 1 --mode dense'), /Dense mode/)
-  return { place, run, untilSeen, goesOn }
+  return { testnet, run, untilSeen, goesOn }
 }
 
 test('the other validators of a dense process continue when one is killed, paused, cut off or fails', async (context) => {
-  const { place, run, untilSeen, goesOn } = await denseTestnet(context)
+  const { testnet, run, untilSeen, goesOn } = await denseTestnet(context)
   const first = await untilSeen((last) => last.height !== null)
   const { pid, dataDirectory, httpAddress, logFile } = first.last
   assert.deepEqual(new Set(first.validators.map((each) => each.pid)), new Set([pid]))
@@ -79,7 +79,7 @@ test('the other validators of a dense process continue when one is killed, pause
   assert.match(again.last.lastEnd ?? '', /the dense process exited with signal SIGKILL/)
   await goesOn(healed.height)
 
-  const refused = await place.run('up --detach --mode processes'.split(' '))
+  const refused = await testnet.run('up --detach --mode processes')
   assert.match(
     `${refused.code} ${refused.errors}`,
     /^2 .*--mode: expected dense .* runs, got processes: stop/,
@@ -91,20 +91,20 @@ test('the other validators of a dense process continue when one is killed, pause
 })
 
 test('summary, result and report of a dense run say so, and it is compared with no other mode', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   const { output, errors } = await runMeasured(5, (seconds) =>
-    place.run(`start --shards 2 --mode dense --rate 20 --duration ${seconds}s --out a`.split(' ')),
+    testnet.run(`start --shards 2 --mode dense --rate 20 --duration ${seconds}s --out a`),
   )
   assert.match(output, /^Mode +dense: the validators share one process/m, errors)
   assert.match(
-    readFileSync(join(place.home, 'a', 'report.html'), 'utf8'),
+    readFileSync(join(testnet.home, 'a', 'report.html'), 'utf8'),
     /not those of real validators/,
   )
-  const result = place.resultIn('a')
+  const result = testnet.resultIn('a')
   assert.deepEqual([result.configuration.mode, result.safety.kind], ['dense', 'passed'])
   assert.ok(result.counts.committedCrossShard > 0)
   const configuration = { ...result.configuration, mode: 'processes', shared: [] }
-  writeFileSync(join(place.home, 'b.json'), JSON.stringify({ ...result, configuration }))
-  const diff = await place.run(['report', 'diff', 'a', 'b.json'])
+  writeFileSync(join(testnet.home, 'b.json'), JSON.stringify({ ...result, configuration }))
+  const diff = await testnet.run(['report', 'diff', 'a', 'b.json'])
   assert.match(`${diff.code} ${diff.errors}`, /^2 .*expected runs of one mode/)
 })

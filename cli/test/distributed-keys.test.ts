@@ -11,11 +11,11 @@ import {
 } from '@shardnet/node/config'
 import { observeStatus } from '@shardnet/operator/local'
 import { bytesOfHex, hexOf, must } from '@shardnet/protocol/primitives'
-import { ScaledTestnet, signalAll } from './reshard/scaled-testnet.ts'
-import { runMeasured, Workplace } from './shardnet.ts'
+import { freeze, mustPassAudit, signalAll, startScale } from './reshard/steps.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 test('a run without a dealer passes, and flags that contradict it are refused', async (t) => {
-  const local = new ScaledTestnet(await Workplace.create(t), t)
+  const local = LocalTestnet.forTest(t)
   await local.expect('up --keys mine', /^2 .*--keys: expected dealer or distributed, got "mine"/s)
   await local.expect('up --keys distributed --mode dense', /^2 .*--mode: expected processes/s)
   const run = (seconds: number) =>
@@ -27,16 +27,16 @@ test('a run without a dealer passes, and flags that contradict it are refused', 
 })
 
 test('a testnet with distributed keys', async (t) => {
-  const local = new ScaledTestnet(await Workplace.create(t), t)
+  const local = LocalTestnet.forTest(t)
 
   await t.test('names silent validators, and resumes after all processes are killed', async () => {
     const up = local.start('up --keys distributed --shards 1')
-    const { validators, supervisor } = await local.until(
+    const { validators, supervisor } = await local.untilStatus(
       'started',
       (status) => status.validators.filter(({ pid }) => pid !== null).length === 4,
     )
     // Two, so that neither a registry nor a draw can do without them.
-    local.freeze(validators.slice(2))
+    freeze(validators.slice(2))
     await up.says(/The ceremony waits for .* validators 0\/2, 0\/3\./)
     await local.expect('status', /Starting 0\/4.*validators 0\/2, 0\/3\./s)
     process.kill(must(supervisor, 'it runs').pid, 'SIGSTOP')
@@ -49,8 +49,8 @@ test('a testnet with distributed keys', async (t) => {
   await t.test('hands its ledger to a successor with a ceremony of its own', async () => {
     const payee = 'f'.repeat(64)
     await local.expect(`send --from 0/1 --to ${payee} --amount 7`, /^0 /)
-    await local.expect(local.scale('2'), /^0 /)
-    const { networkId, genesisFile, handover } = await local.until(
+    await local.expect(startScale(local, '2'), /^0 /)
+    const { networkId, genesisFile, handover } = await local.untilStatus(
       'running',
       ({ state }) => state === 'running',
     )
@@ -88,5 +88,5 @@ test('a testnet with distributed keys', async (t) => {
     }
   })
 
-  await local.mustPassAudit(2)
+  await mustPassAudit(local, 2)
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 /** The delay of all links of each shard. */
 const DELAYS = ['300ms', '700ms', '1500ms', '3000ms']
@@ -9,9 +9,9 @@ const DELAYS = ['300ms', '700ms', '1500ms', '3000ms']
 const IDLE_MS = 60_000
 
 test('after a minute without work on evenly slow links, every shard commits a payment', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   const succeeds = async (command: string): Promise<string> => {
-    const { code, output, errors } = await place.run(command.split(' '))
+    const { code, output, errors } = await testnet.run(command)
     assert.equal(code, 0, `${command}\n${output}${errors}`)
     return output
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { z } from 'zod'
 import { until } from '@shardnet/node/until'
-import { runMeasured, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 const Faults = z.array(
   z.looseObject({ id: z.string(), state: z.string(), targets: z.array(z.string()) }),
@@ -13,20 +13,24 @@ const Status = z.looseObject({
   validators: z.array(z.looseObject({ httpAddress: z.string(), height: z.number().nullable() })),
 })
 
-async function json<T>(place: Workplace, schema: z.ZodType<T>, words: readonly string[]) {
-  const { code, output, errors } = await place.run([...words, '--json', '-'])
+async function json<T>(testnet: LocalTestnet, schema: z.ZodType<T>, words: readonly string[]) {
+  const { code, output, errors } = await testnet.run([...words, '--json', '-'])
   assert.equal(code, 0, errors)
   return schema.parse(JSON.parse(output))
 }
 
 test('a partition of all validators stalls the chain and counts dropped frames, and clearing it resumes the chain', async (context) => {
-  const place = await Workplace.create(context)
-  const up = await place.run(['up', '--detach', '--name', 'links', '--shards', '1'])
+  const testnet = LocalTestnet.forTest(context)
+  const up = await testnet.run(['up', '--detach', '--name', 'links', '--shards', '1'])
   assert.equal(up.code, 0, up.errors)
-  const [fault] = await json(place, Faults, 'fault partition --validator 0,1 --for 10m'.split(' '))
+  const [fault] = await json(
+    testnet,
+    Faults,
+    'fault partition --validator 0,1 --for 10m'.split(' '),
+  )
   assert.equal(fault?.targets.length, 2)
   const heights = async () =>
-    (await json(place, Status, ['status'])).validators.map(({ height }) => height ?? 0)
+    (await json(testnet, Status, ['status'])).validators.map(({ height }) => height ?? 0)
   // Blocks whose last votes were under way may still come.
   const seen: number[][] = []
   const isStill = async () => {
@@ -34,23 +38,23 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
     return seen.push(now) >= 4 && seen.slice(-4).every((each) => each.join() === now.join()) && now
   }
   const stopped = await until('the same heights four times', isStill, { everyMs: 1_000 })
-  const [first] = (await json(place, Status, ['status'])).validators
+  const [first] = (await json(testnet, Status, ['status'])).validators
   const metrics = await (await fetch(`http://${first?.httpAddress}/metrics`)).text()
   assert.match(metrics, /shardnet_network_link_rules\{[^}]*\} 2/)
   assert.match(metrics, /shaped_frames_total\{direction="outbound",verdict="dropped"[^}]*\} [1-9]/)
-  const cleared = await json(place, Faults, ['fault', 'clear'])
+  const cleared = await json(testnet, Faults, ['fault', 'clear'])
   assert.equal(cleared[0]?.state, 'cleared')
   await until('a new block', heights, { holds: (now) => Math.min(...now) > Math.max(...stopped) })
-  await json(place, Faults, 'fault kill --validator 3 --for 10m'.split(' '))
-  await until('the kill', () => json(place, Faults, ['fault', 'ls']), {
+  await json(testnet, Faults, 'fault kill --validator 3 --for 10m'.split(' '))
+  await until('the kill', () => json(testnet, Faults, ['fault', 'ls']), {
     holds: (faults) => faults.at(-1)?.state === 'active',
   })
-  const futile = await place.run('fault pause --validator 3 --for 1m'.split(' '))
+  const futile = await testnet.run('fault pause --validator 3 --for 1m')
   assert.match(futile.output, /scheduled .* no validator affected yet/)
 })
 
 test('a load test with faults passes, and its result tells when each began and ended', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   const fileOf = (seconds: number) => `
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet
@@ -73,11 +77,11 @@ metadata: {name: kill}
 spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators: [1, 2, 3], role: Proposer}}
 `
   const { code, output, errors } = await runMeasured(8, (seconds) => {
-    writeFileSync(join(place.home, 'run.yaml'), fileOf(seconds))
-    return place.run(['start', 'run.yaml', '--out', 'out'])
+    writeFileSync(join(testnet.home, 'run.yaml'), fileOf(seconds))
+    return testnet.run(['start', 'run.yaml', '--out', 'out'])
   })
   assert.equal(code, 0, errors + output)
-  const { marks, counts, safety } = place.resultIn('out')
+  const { marks, counts, safety } = testnet.resultIn('out')
   assert.equal(counts.lost, 0)
   assert.equal(safety.kind, 'passed')
   const faults = marks.filter(({ kind }) => kind === 'fault')

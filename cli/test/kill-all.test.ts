@@ -13,7 +13,7 @@ import {
 import { statusOf, type LocalPlace, type TestnetStatus } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
 import { loadNetworkOf, targetsOf } from '../src/run/load-network.ts'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 /**
  * The first one finds a testnet without backlog; the three after it are the ones that the test is
@@ -147,10 +147,10 @@ class Killer {
 }
 
 test('kill -9 of all validators, again and again at full default load: nothing is lost and the checks pass', async (context) => {
-  const workplace = await Workplace.create(context)
-  const up = await workplace.run(['up', '--detach', '--name', 'kill'])
+  const testnet = LocalTestnet.forTest(context)
+  const up = await testnet.run(['up', '--detach', '--name', 'kill'])
   assert.equal(up.code, 0, up.errors + up.output)
-  const place = workplace.local
+  const place = testnet.place
   const status = await statusOf(place, 'kill')
   const killer = new Killer(place)
   const result = await runLoad({
@@ -173,7 +173,7 @@ test('kill -9 of all validators, again and again at full default load: nothing i
   }
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.sent)
-  const down = await workplace.run(['down', 'kill', '--check'])
+  const down = await testnet.run(['down', 'kill', '--check'])
   assert.equal(down.code, 0, down.output + down.errors)
   assert.match(down.output, /Safety check passed/)
 })

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict'
 import { chmod, mkdir, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { test } from 'node:test'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 const PLACE = '--namespace=nets --context=west --kubeconfig=/config'
 const POD = 'shardnet.dev/testnet=demo,app.kubernetes.io/component=validator'
 
 test('the plugin runs kubectl with the given namespace and context', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   // Stands in for kubectl, which needs a cluster: says what it was asked, and knows no testnet
   // "none". The context "bare" is a hub without validators, and "member" has no Testnet.
-  const folder = join(place.home, 'bin')
+  const folder = join(testnet.home, 'bin')
   await mkdir(folder)
   const program = `#!/bin/sh
 case "$*" in
@@ -30,7 +30,7 @@ esac
   process.env['PATH'] = `${folder}${delimiter}${PATH}`
   context.after(() => (process.env['PATH'] = PATH))
   const run = (...words: readonly string[]) =>
-    place.run(['kubectl', ...words, '-n', 'nets', '--context', 'west', '--kubeconfig', '/config'])
+    testnet.run(['kubectl', ...words, '-n', 'nets', '--context', 'west', '--kubeconfig', '/config'])
 
   const status = await run('status', 'demo')
   assert.equal(status.code, 0, status.errors)
@@ -51,7 +51,7 @@ esac
   assert.equal((await run('logs', 'demo', '--shard', 'x')).code, 2)
 
   const runIn = (cluster: string, command: string) =>
-    place.run(['kubectl', command, 'demo', '--context', cluster])
+    testnet.run(['kubectl', command, 'demo', '--context', cluster])
   const [bareLogs, bareOpen, memberStatus, memberOpen] = await Promise.all([
     runIn('bare', 'logs'),
     runIn('bare', 'open'),

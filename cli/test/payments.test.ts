@@ -6,8 +6,8 @@ import { test } from 'node:test'
 import { connect } from '@shardnet/client'
 import { RpcClient } from '@shardnet/client/rpc'
 import { until } from '@shardnet/node/until'
-import { type Running, textOf } from './shardnet.ts'
-import { Session } from './typed-session.ts'
+import { type LocalTestnet, type Running, textOf } from './local-testnet.ts'
+import { mustHave, untilPrints, upInProcess } from './typed-session.ts'
 
 const CREDITED =
   /^0 Transaction \w{64}: OK in block \d+ of shard 0, credited at height \d+ of shard 1\n/
@@ -21,10 +21,14 @@ const adviceIn = (text: string) =>
   `${/To look it up later: npx shardnet (.*)/.exec(text)?.[1] ?? assert.fail(text)} ${LONG}`
 
 /** Runs `during` while a fault holds. */
-async function under(user: Session, fault: string, during: () => Promise<void>): Promise<void> {
+async function under(
+  user: LocalTestnet,
+  fault: string,
+  during: () => Promise<void>,
+): Promise<void> {
   const put = await user.expect(`fault ${fault} --for 1h`, /^0 /)
   const id = /\n(\S+) /.exec(put)?.[1]
-  await user.until('fault ls', new RegExp(`\n${id} +active`))
+  await untilPrints(user, 'fault ls', new RegExp(`\n${id} +active`))
   try {
     await during()
   } finally {
@@ -33,9 +37,9 @@ async function under(user: Session, fault: string, during: () => Promise<void>):
 }
 
 /** A command that is to run into its timeout, after it has got as far as `expected` says. */
-async function timedOut(user: Session, line: (turn: number) => string, expected: RegExp) {
+async function timedOut(user: LocalTestnet, line: (turn: number) => string, expected: RegExp) {
   for (let turn = 0; ; turn++) {
-    const text = await user.run(`${line(turn)} --timeout ${5 * 4 ** turn}s`)
+    const text = textOf(await user.run(`${line(turn)} --timeout ${5 * 4 ** turn}s`))
     if (expected.test(text)) return { text, turn }
     assert.ok(turn < 2, text)
   }
@@ -51,12 +55,12 @@ async function interrupted(running: Running, signal: NodeJS.Signals, said = /Sen
   return running.ended
 }
 
-const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
+const CASES: Readonly<Record<string, (user: LocalTestnet) => Promise<void>>> = {
   async 'pay, look at the balance, swap over two shards, and prove it, by one URL'(user) {
-    const { networkId, validators } = user.status
+    const { networkId, validators } = await user.status()
     const far = `--target http://${validators[0]?.httpAddress}/ --genesis ${networkId}`
     const home = process.env['SHARDNET_HOME']
-    process.env['SHARDNET_HOME'] = join(user.place.home, 'nothing')
+    process.env['SHARDNET_HOME'] = join(user.home, 'nothing')
     try {
       const id = idIn(await user.expect(`send --to 1/1 --amount 10 ${far}`, CREDITED))
       await user.expect(`balance 1/1 ${far}`, /^0 .*\n1\/1 +\w{64} +1 +5010\n/)
@@ -81,12 +85,12 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
     const sends = [21, 21, 23].map((to) => user.start(`send --from 0/10 --to 0/${to} --amount 7`))
     const texts = await Promise.all(sends.map((each) => user.expect(each, /^0 .*: OK in block/)))
     assert.equal(new Set(texts.map(idIn)).size, 3)
-    await user.mustHave({ '0/10': 4976, '0/21': 5014, '0/23': 5007 })
+    await mustHave(user, { '0/10': 4976, '0/21': 5014, '0/23': 5007 })
   },
 
   async 'a key of one’s own comes from a file or a pipe, and never shows'(user) {
     const secret = randomBytes(32).toString('hex')
-    writeFileSync(join(user.place.home, 'key'), `${secret}\n`)
+    writeFileSync(join(user.home, 'key'), `${secret}\n`)
     const address = idIn(await user.expect('balance --key-file key', /^0 .*\n– .* 0\n/))
     await user.expect('send --key-file key', /^2 .*Nothing was sent: there is no account/)
     await user.expect(`send --from 0/30 --to ${address} --amount 50`, /^0 /)
@@ -115,7 +119,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
     const even = 'send deal --payer 0/12=1 --payer 1/12=1 --payee 1/12=2'
     await user.expect(`${even} --deadline 0`, /^2 .*--deadline: expected a height from \d+ to/)
     await user.expect(`${even} --fee 4000000000`, /^2 .*at most the balance of 0\/12, 5000, got/)
-    await user.mustHave({ '0/12': 5000, '1/12': 5000 })
+    await mustHave(user, { '0/12': 5000, '1/12': 5000 })
   },
 
   async 'a deal without the money is refused, one without a lock times out'(user) {
@@ -124,17 +128,14 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
       { account: '0/13', amount: 5000 },
     ]
     const payees = [{ account: '0/14', amount: 5005 }]
-    writeFileSync(join(user.place.home, 'poor.json'), JSON.stringify({ payers, payees }))
+    writeFileSync(join(user.home, 'poor.json'), JSON.stringify({ payers, payees }))
     await user.expect('send deal --file poor.json --json out.json', /^1 .*: REFUSED in block/s)
-    assert.partialDeepStrictEqual(
-      JSON.parse(readFileSync(join(user.place.home, 'out.json'), 'utf8')),
-      {
-        decision: 'REFUSED',
-        locks: [{ result: 'LOCKED' }, { result: 'INSUFFICIENT' }],
-      },
-    )
-    await user.until('balance 0/13 1/13 0/14', / 4900\n.* 4900\n.* 5000\n/)
-    const address = user.status.validators[1]?.httpAddress ?? ''
+    assert.partialDeepStrictEqual(JSON.parse(readFileSync(join(user.home, 'out.json'), 'utf8')), {
+      decision: 'REFUSED',
+      locks: [{ result: 'LOCKED' }, { result: 'INSUFFICIENT' }],
+    })
+    await untilPrints(user, 'balance 0/13 1/13 0/14', / 4900\n.* 4900\n.* 5000\n/)
+    const address = (await user.status()).validators[1]?.httpAddress ?? ''
     const [testnet, validator] = [await connect(address), new RpcClient(address)]
     const parties = [0, 1].map((shard) => ({
       account: testnet.fundedAccount(shard, 15),
@@ -164,7 +165,7 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
     let advice = ''
     await under(user, 'partition --shard 0', async () => {
       waiting.push(user.start(`send --from 0/6 --to 1/6 --amount 500 ${LONG}`))
-      await user.until('balance 0/6', / 4499\n/)
+      await untilPrints(user, 'balance 0/6', / 4499\n/)
       await user.expect(
         'send --from 1/7 --to 1/6 --amount 1',
         /^0 .*: OK in block \d+ of shard 1\n/,
@@ -177,11 +178,11 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
       )
       advice = adviceIn(text)
       await timedOut(user, () => `transaction ${idIn(text)}`, /^1 .*: OK .* shard 1 was not seen/)
-      await user.mustHave({ '1/6': 5001, '1/5': 5000 })
+      await mustHave(user, { '1/6': 5001, '1/5': 5000 })
       assert.equal(waiting[0]?.child.exitCode, null)
     })
     for (const each of waiting) await user.expect(each, CREDITED)
-    await user.mustHave({ '1/6': 5501 })
+    await mustHave(user, { '1/6': 5501 })
     await user.expect(advice, CREDITED)
   },
 
@@ -213,14 +214,18 @@ const CASES: Readonly<Record<string, (user: Session) => Promise<void>>> = {
   async 'the word of one validator is not enough'(user) {
     await under(user, 'kill --validator 1/1,1/2,1/3', async () => {
       const short = '1 of the 4 validators of shard 1 answered, and 2 are needed'
-      await user.until('balance 0/90 1/90', new RegExp(`^3 .* 5000\n.* unknown\n.*${short}`, 's'))
+      await untilPrints(
+        user,
+        'balance 0/90 1/90',
+        new RegExp(`^3 .* 5000\n.* unknown\n.*${short}`, 's'),
+      )
       await user.expect('send --from 1/90', new RegExp(`^3 .*Nothing was sent: ${short}`, 's'))
     })
   },
 }
 
 test('client commands work while one validator of each shard is cut off', async (context) => {
-  const user = await Session.up(context, 'two', { shards: 2 })
+  const user = await upInProcess(context, 'two', { shards: 2 })
   await under(user, 'partition --validator 0', async () => {
     for (const [name, run] of Object.entries(CASES)) await context.test(name, () => run(user))
   })

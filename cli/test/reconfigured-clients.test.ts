@@ -6,15 +6,15 @@ import { connect } from '@shardnet/client'
 import { observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
-import { expect, Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 const PATIENT = { timeoutMs: 600_000 }
 
 test('clients and a load that knows one address join a testnet whose validators have moved', async (context) => {
-  const place = await Workplace.create(context)
-  const run = (line: string) => expect(place, line, /^0 /)
+  const local = LocalTestnet.forTest(context)
+  const run = (line: string) => local.expect(line, /^0 /)
   await run('up --detach --shards 2 --reconfigure-every 5s')
-  const { validators } = await observeTestnet(place.local, 'local')
+  const { validators } = await observeTestnet(local.place, 'local')
   const addresses = validators.map(({ httpAddress }) => httpAddress)
   const testnet = await connect(addresses, PATIENT)
   const [from, to] = [testnet.fundedAccount(0, 1), testnet.fundedAccount(1, 1)]
@@ -33,15 +33,15 @@ test('clients and a load that knows one address join a testnet whose validators 
 
   // The verdict of so short a run depends on the machine, and so does whether it meets a change.
   const load = (duration: string) =>
-    place.run(`load --target ${addresses[0]} --rate 20 --duration ${duration} --out out`.split(' '))
+    local.run(`load --target ${addresses[0]} --rate 20 --duration ${duration} --out out`)
   const short = await load('20s')
   const { output, errors } = short.output.includes(' moves, ') ? short : await load('2m')
   assert.match(output, /^Reconfigured +(once|\d+ times): /m, `${output}${errors}`)
-  const { counts, reconfigurations } = place.resultIn('out')
+  const { counts, reconfigurations } = local.resultIn('out')
   assert.equal(counts.committed, counts.sent, output)
   const { configuration, randomness } = must(reconfigurations?.[0], 'the load met one')
   assert.ok(
-    readFileSync(join(place.home, 'out', 'report.html'), 'utf8').includes(randomness.slice(0, 16)),
+    readFileSync(join(local.home, 'out', 'report.html'), 'utf8').includes(randomness.slice(0, 16)),
   )
   assert.match(
     await run(`verify randomness ${configuration} --timeout 10m`),

@@ -7,8 +7,8 @@ import { fetchKeyClaim } from '@shardnet/node/client'
 import { type ObservedStatus, observeStatus, type ValidatorStatus } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
-import { ScaledTestnet, signalAll } from './reshard/scaled-testnet.ts'
-import { Workplace } from './shardnet.ts'
+import { mustPassAudit, signalAll, startScale } from './reshard/steps.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 const UP = 'up --detach --keys distributed'
 const REPLACED = /^0 .*votes with new keys/s
@@ -16,7 +16,7 @@ const REPLACED = /^0 .*votes with new keys/s
 const PATIENCE_MS = 180_000
 const PAYEE = 'f'.repeat(64)
 
-function untilSeen(local: ScaledTestnet, expected: RegExp): Promise<ObservedStatus> {
+function untilSeen(local: LocalTestnet, expected: RegExp): Promise<ObservedStatus> {
   return until(String(expected), async () => observeStatus(await local.status()), {
     holds: ({ summary, message }) => expected.test(`${summary}. ${message}`),
     withinMs: PATIENCE_MS,
@@ -27,14 +27,14 @@ function claimOf({ httpAddress }: ValidatorStatus) {
   return until('a key claim', () => fetchKeyClaim(httpAddress), { withinMs: PATIENCE_MS })
 }
 
-async function validatorOf(local: ScaledTestnet, index: number): Promise<ValidatorStatus> {
+async function validatorOf(local: LocalTestnet, index: number): Promise<ValidatorStatus> {
   return must((await local.status()).validators[index], 'a validator')
 }
 
 /** Changes the data folder of a validator of shard 0 while a fault keeps it down. */
-async function whileDown(local: ScaledTestnet, index: number, change: (data: string) => unknown) {
+async function whileDown(local: LocalTestnet, index: number, change: (data: string) => unknown) {
   await local.expect(`fault kill --validator 0/${index} --for 1h`, /^0 /)
-  await local.until('down', ({ validators }) => validators[index]?.pid === null)
+  await local.untilStatus('down', ({ validators }) => validators[index]?.pid === null)
   await change((await validatorOf(local, index)).dataDirectory)
   await local.expect('fault clear', /^0 /)
 }
@@ -44,12 +44,11 @@ function putBack(copy: string, data: string): void {
   renameSync(copy, data)
 }
 
-const asideOf = (local: ScaledTestnet, name: string | number) =>
-  join(local.place.home, `aside-${name}`)
-const secretOf = (local: ScaledTestnet) => join(local.place.home, 'testnets/local/root.secret')
+const asideOf = (local: LocalTestnet, name: string | number) => join(local.home, `aside-${name}`)
+const secretOf = (local: LocalTestnet) => join(local.home, 'testnets/local/root.secret')
 
 /** Each goes on from the one before. */
-const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => Promise<void>>> = {
+const STEPS: Readonly<Record<string, (local: LocalTestnet, t: TestContext) => Promise<void>>> = {
   'an emptied validator generates keys once and reports why they wait': async (local) => {
     renameSync(secretOf(local), asideOf(local, 'secret'))
     await local.expect('validator replace 0/0', /^2 .*need the root secret/s)
@@ -62,7 +61,7 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
     assert.match((await client.get('/metrics')).text, /consensus_voting\{.*id="0\/0"\} 0/)
     const claim = await claimOf(waiting)
     signalAll([waiting], 'SIGKILL')
-    await local.until(
+    await local.untilStatus(
       'waiting again',
       ({ validators: [first] }) => first?.pid !== waiting.pid && first?.registration !== undefined,
     )
@@ -124,30 +123,30 @@ const STEPS: Readonly<Record<string, (local: ScaledTestnet, t: TestContext) => P
 }
 
 test('a shard of four validators replaces the keys of lost disks', async (t) => {
-  const local = new ScaledTestnet(await Workplace.create(t), t)
+  const local = LocalTestnet.forTest(t)
   await local.expect(`${UP} --shards 1`, /^0 /)
   for (const [name, step] of Object.entries(STEPS)) {
     const done = step(local, t)
     await t.test(name, () => done)
     await done
   }
-  await local.mustPassAudit()
+  await mustPassAudit(local)
 })
 
 test('keys are replaced under load, before and after a resharding', async (t) => {
-  const local = new ScaledTestnet(await Workplace.create(t), t)
+  const local = LocalTestnet.forTest(t)
   await local.expect(`${UP} --shards 2`, /^0 /)
   const load = local.start('load --rate 20 --duration 30s --cross-shard 50% --out out')
   await load.says(/s of 30 s/)
   for (const id of ['0/1', '1/2'])
     t.diagnostic(await local.expect(`validator replace ${id}`, REPLACED))
   const { output, errors } = await load.ended
-  const { counts } = local.place.resultIn('out')
+  const { counts } = local.resultIn('out')
   assert.equal(counts.committed, counts.sent, `${output}${errors}`)
   await local.expect(`send --from 0/1 --to ${PAYEE} --amount 7`, /^0 /)
-  await local.expect(local.scale('1'), /^0 /)
-  await local.until('running', ({ state }) => state === 'running')
+  await local.expect(startScale(local, '1'), /^0 /)
+  await local.untilStatus('running', ({ state }) => state === 'running')
   await local.expect('validator replace 0/3', REPLACED)
   await local.expect(`verify account ${PAYEE}`, /^0 .*: balance 7\n/)
-  await local.mustPassAudit(2)
+  await mustPassAudit(local, 2)
 })

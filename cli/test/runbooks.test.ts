@@ -6,7 +6,7 @@ import { NodeConfig } from '@shardnet/node/config'
 import { customResourceOf } from '@shardnet/operator/crd'
 import { LABEL } from '@shardnet/operator/labels'
 import { z } from 'zod'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 const FOLDER = join(import.meta.dirname, '../../docs/how-to/runbooks')
 const kinds = ['Testnet', 'Shard', 'LoadTest', 'Fault', 'Cluster'] as const
@@ -110,8 +110,8 @@ describe('runbooks', () => {
   })
 
   test('use only commands and flags that shardnet has', async (context) => {
-    const place = await Workplace.create(context)
-    const { output } = await place.run(['completion', 'bash'])
+    const testnet = LocalTestnet.forTest(context)
+    const { output } = await testnet.run(['completion', 'bash'])
     // Of each command: its subcommands and flags.
     const known = new Map(
       [...output.matchAll(/^ {4}(\w+)\) .*?-W "([^"]*)"/gm)].map(([, command = '', words = '']) => [

@@ -7,29 +7,33 @@ import { gunzipSync } from 'node:zlib'
 import { programFile } from '@shardnet/node/config'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
-import { expect, runMeasured, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 /** Not of the genesis, and in the last shard of every layout. */
 const STRANGER = 'f'.repeat(64)
 const GENESIS = { accountsPerShard: 200, balance: '50000' }
 
-function untilObserved(place: Workplace, name: string, holds: (status: ObservedStatus) => boolean) {
-  return until(String(holds), () => observeTestnet(place.local, name), { holds })
+function untilObserved(
+  testnet: LocalTestnet,
+  name: string,
+  holds: (status: ObservedStatus) => boolean,
+) {
+  return until(String(holds), () => observeTestnet(testnet.place, name), { holds })
 }
 
 /** Until every validator has the snapshot of an epoch that ended after this call. */
-async function untilSnapshots(place: Workplace, name: string): Promise<void> {
+async function untilSnapshots(testnet: LocalTestnet, name: string): Promise<void> {
   const isKnown = ({ validators }: ObservedStatus) =>
     validators.every(({ epoch }) => epoch !== null)
-  const before = await untilObserved(place, name, isKnown)
-  await untilObserved(place, name, ({ validators }) =>
+  const before = await untilObserved(testnet, name, isKnown)
+  await untilObserved(testnet, name, ({ validators }) =>
     validators.every(({ epoch }, at) => (epoch ?? 0) > (before.validators[at]?.epoch ?? 0) + 2),
   )
 }
 
 /** A command with bytes on both standard streams. */
-function piped({ home }: Workplace, line: string, input: Uint8Array = new Uint8Array(0)) {
-  const env = { ...process.env, SHARDNET_HOME: join(home, 'testnets'), INIT_CWD: home }
+function piped({ env: own }: LocalTestnet, line: string, input: Uint8Array = new Uint8Array(0)) {
+  const env = { ...process.env, ...own }
   const words = [programFile('cli/src/main.ts'), ...line.split(' ')]
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { env, input })
   assert.equal(status, 0, String(stderr))
@@ -37,40 +41,39 @@ function piped({ home }: Workplace, line: string, input: Uint8Array = new Uint8A
 }
 
 /** Leaves the files `early` of shard 0 before a transfer from it, and `0.gz` and `1` after. */
-async function exportSource(place: Workplace): Promise<string> {
+async function exportSource(testnet: LocalTestnet): Promise<string> {
   const protocol = { epochBlocks: 8, idleBlockIntervalMs: 250 }
-  place.writeTestnet('source', { shards: 2, genesis: GENESIS, protocol })
-  await expect(place, 'up source.json --detach', /^0 /)
+  testnet.writeTestnet('source', { shards: 2, genesis: GENESIS, protocol })
+  await testnet.expect('up source.json --detach', /^0 /)
   const { networkId } = await untilObserved(
-    place,
+    testnet,
     'source',
     ({ validators }) => (validators[0]?.epoch ?? 0) > 1,
   )
-  await expect(place, 'snapshot export 0/0 early', /^0 Snapshot of shard 0/)
-  await expect(place, 'snapshot export 0/0 early', /^2 .*FILE: expected a new file/)
+  await testnet.expect('snapshot export 0/0 early', /^0 Snapshot of shard 0/)
+  await testnet.expect('snapshot export 0/0 early', /^2 .*FILE: expected a new file/)
   await Promise.all([
-    expect(place, 'send put --from 1/1 --cell note --value kept', /^0 /),
-    expect(place, `send --from 0/1 --to ${STRANGER} --amount 7`, /^0 /),
+    testnet.expect('send put --from 1/1 --cell note --value kept', /^0 /),
+    testnet.expect(`send --from 0/1 --to ${STRANGER} --amount 7`, /^0 /),
   ])
-  await untilSnapshots(place, 'source')
-  await expect(
-    place,
+  await untilSnapshots(testnet, 'source')
+  await testnet.expect(
     `snapshot verify 1/2 --genesis ${networkId}`,
     /^0 Snapshot of shard 1.*valid/s,
   )
-  await expect(place, 'snapshot import early 0/1', /^2 .*has a log/)
-  writeFileSync(join(place.home, '1'), piped(place, 'snapshot export source-g1-shard-1-3 -'))
-  await expect(place, 'down', /^0 /)
-  await expect(place, 'snapshot export 0/2 0.gz', /^0 /)
-  const compressed = readFileSync(join(place.home, '0.gz'))
+  await testnet.expect('snapshot import early 0/1', /^2 .*has a log/)
+  writeFileSync(join(testnet.home, '1'), piped(testnet, 'snapshot export source-g1-shard-1-3 -'))
+  await testnet.expect('down', /^0 /)
+  await testnet.expect('snapshot export 0/2 0.gz', /^0 /)
+  const compressed = readFileSync(join(testnet.home, '0.gz'))
   assert.equal(gunzipSync(compressed).toString('latin1', 0, 8), 'shardexp')
-  const verified = piped(place, `snapshot verify - --genesis ${networkId} --json -`, compressed)
+  const verified = piped(testnet, `snapshot verify - --genesis ${networkId} --json -`, compressed)
   assert.partialDeepStrictEqual(JSON.parse(String(verified)), { kind: 'proved', shard: 0 })
   return networkId ?? assert.fail('no network')
 }
 
-async function mustRefuse(place: Workplace, source: string): Promise<void> {
-  place.writeTestnet('other', { genesis: { ...GENESIS, balance: '1' } })
+async function mustRefuse(testnet: LocalTestnet, source: string): Promise<void> {
+  testnet.writeTestnet('other', { genesis: { ...GENESIS, balance: '1' } })
   const up = `up --name copy --detach --genesis ${source} --snapshot`
   const refusals = [
     [`${up} early 1`, /shard 1 shows what shard 0 did after its own.*stop the load/],
@@ -81,51 +84,50 @@ async function mustRefuse(place: Workplace, source: string): Promise<void> {
     [`${up} 0.gz 1 -- other.json`, /spec.genesis.balance: expected "50000"/],
   ] as const
   for (const [line, expected] of refusals)
-    await expect(place, line, new RegExp(`^2 .*${expected.source}`, 's'))
-  assert.ok(!existsSync(join(place.home, 'testnets', 'copy')))
+    await testnet.expect(line, new RegExp(`^2 .*${expected.source}`, 's'))
+  assert.ok(!existsSync(join(testnet.home, 'testnets', 'copy')))
 }
 
 test('snapshots of two shards seed a testnet of one, which is used, restarted, repaired and resharded', async (context) => {
-  const place = await Workplace.create(context)
-  const source = await exportSource(place)
-  await mustRefuse(place, source)
-  await expect(place, 'down source --remove-data', /^0 /)
+  const testnet = LocalTestnet.forTest(context)
+  const source = await exportSource(testnet)
+  await mustRefuse(testnet, source)
+  await testnet.expect('down source --remove-data', /^0 /)
   const up = `up --name copy --shards 1 --detach --genesis ${source} --snapshot 1 0.gz`
-  await expect(place, up, /^0 .*accounts 403, cells 1.*Every shard commits/s)
+  await testnet.expect(up, /^0 .*accounts 403, cells 1.*Every shard commits/s)
   const mustHave = async (balance: number) => {
     const { networkId: id } = await untilObserved(
-      place,
+      testnet,
       'copy',
       ({ state }) => state === 'Available',
     )
     assert.notEqual(id, source)
-    await expect(
-      place,
+    await testnet.expect(
       `verify account ${STRANGER} --genesis ${id}`,
       new RegExp(`^0 .*balance ${balance}\\b`, 's'),
     )
   }
   const checked = /^0 .*inherited by generation 1:? passed: 403 accounts and 1 cell/s
-  await expect(place, 'check', checked)
-  await expect(place, 'send get --from 1/1 --cell note', /^0 .*kept/s)
+  await testnet.expect('check', checked)
+  await testnet.expect('send get --from 1/1 --cell note', /^0 .*kept/s)
   const load = await runMeasured(2, (seconds) =>
-    place.run(['load', '--rate', '20', '--duration', `${seconds}s`]),
+    testnet.run(['load', '--rate', '20', '--duration', `${seconds}s`]),
   )
   assert.equal(load.code, 0, load.output + load.errors)
 
-  const { validators, folder, networkId } = await untilObserved(place, 'copy', () => true)
-  const sent = await expect(place, `send --from 0/1 --to ${STRANGER} --amount 5`, /^0 /)
-  await expect(place, 'down --check', /^0 .*Safety check passed/s)
+  const { validators, folder, networkId } = await untilObserved(testnet, 'copy', () => true)
+  const sent = await testnet.expect(`send --from 0/1 --to ${STRANGER} --amount 5`, /^0 /)
+  await testnet.expect('down --check', /^0 .*Safety check passed/s)
   rmSync(validators[3]?.dataDirectory ?? assert.fail('no validator'), { recursive: true })
-  await expect(place, 'up --detach', /^0 /)
+  await testnet.expect('up --detach', /^0 /)
   const proof = `verify transaction ${/[0-9a-f]{64}/.exec(sent)?.[0]} --genesis ${networkId}`
-  await expect(place, proof, /^0 .*: OK\nProved/)
-  await untilObserved(place, 'copy', (status) => status.validators[3]?.state === 'ready')
+  await testnet.expect(proof, /^0 .*: OK\nProved/)
+  await untilObserved(testnet, 'copy', (status) => status.validators[3]?.state === 'ready')
   await mustHave(12)
 
-  await expect(place, 'scale 2 --drain-timeout 1h', /^0 /)
+  await testnet.expect('scale 2 --drain-timeout 1h', /^0 /)
   await mustHave(12)
-  await expect(place, 'down --check', /^0 .*Safety check passed/s)
-  await expect(place, 'down copy --remove-data', /^0 /)
+  await testnet.expect('down --check', /^0 .*Safety check passed/s)
+  await testnet.expect('down copy --remove-data', /^0 /)
   assert.ok(!existsSync(folder))
 })

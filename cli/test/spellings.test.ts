@@ -6,8 +6,8 @@ import { test, type TestContext } from 'node:test'
 import { API_VERSION } from '@shardnet/operator/api'
 import { reportsHome } from '../src/place.ts'
 import { type Kind, USES } from './argument-uses.ts'
-import { runMeasured, textOf } from './shardnet.ts'
-import { Session } from './typed-session.ts'
+import { type LocalTestnet, runMeasured, textOf } from './local-testnet.ts'
+import { startProxy, untilPrints, upInProcess } from './typed-session.ts'
 
 const documentOf = (kind: string, spec: object) =>
   JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name: 'x' }, spec })
@@ -29,10 +29,10 @@ const hexIn = (text: string) => /[0-9a-f]{64}/.exec(text)?.[0] ?? assert.fail(te
 /** Tries every use of a kind with every spelling, and tells all that fail. */
 class Table {
   readonly values: Record<string, string> = {}
-  readonly #user: Session
+  readonly #user: LocalTestnet
   readonly #context: TestContext
 
-  constructor(context: TestContext, user: Session) {
+  constructor(context: TestContext, user: LocalTestnet) {
     this.#context = context
     this.#user = user
   }
@@ -53,8 +53,8 @@ class Table {
   }
 
   async #run(line: string, piped: string | null): Promise<string> {
-    if (piped === null) return this.#user.run(line)
-    const input = piped === '' ? Buffer.alloc(0) : readFileSync(join(this.#user.place.home, piped))
+    if (piped === null) return textOf(await this.#user.run(line))
+    const input = piped === '' ? Buffer.alloc(0) : readFileSync(join(this.#user.home, piped))
     return textOf(await this.#user.start(line, input).ended)
   }
 
@@ -69,15 +69,15 @@ class Table {
 /** A testnet of one shard with a cell, and a key of the user's. */
 async function prepare(context: TestContext) {
   const protocol = { epochBlocks: 30, payloadBytesMax: 100 }
-  const user = await Session.up(context, 'one', { shards: 1, protocol })
-  const { home } = user.place
+  const user = await upInProcess(context, 'one', { shards: 1, protocol })
+  const { home } = user
   for (const [name, text] of Object.entries(FILES)) {
     mkdirSync(dirname(join(home, name)), { recursive: true })
     writeFileSync(join(home, name), text, { mode: 0o700 })
   }
   process.env['PATH'] = `${join(home, 'bin')}${delimiter}${process.env['PATH']}`
   const table = new Table(context, user)
-  table.values['HASH'] = user.status.networkId ?? ''
+  table.values['HASH'] = (await user.status()).networkId ?? ''
   table.values['ID'] = hexIn(await user.expect('send', /^0 .*: OK in block \d+ of shard 0\n/))
   table.values['ADDRESS'] = hexIn(await user.expect('balance 0/3', /^0 /))
   const own = hexIn(await user.expect('balance --key-file key', /^0 /))
@@ -101,11 +101,11 @@ function* reportSpellings(context: TestContext, home: string, isRemoved: boolean
 
 test('names, paths and ids that commands print are accepted as arguments', async (context) => {
   const { user, table, home } = await prepare(context)
-  const { validators, folder, networkId } = user.status
+  const { validators, folder, networkId } = await user.status()
   const { name, httpAddress, dataDirectory } = validators[2] ?? assert.fail('no validator')
   const { ADDRESS: address = '' } = table.values
   await table.try('ACCOUNT', () => ['0/3', address, `0x${address.toUpperCase()}`])
-  const proxy = await user.proxy(httpAddress)
+  const proxy = await startProxy(context, user, httpAddress)
   const local = httpAddress.replace('127.0.0.1', 'localhost')
   await table.try('URL', () => [`${httpAddress}/`, `http://${local}`, `${proxy.http},127.0.0.1:1`])
   await context.test('a validator behind a TLS proxy is asked, and takes load', async () => {
@@ -122,8 +122,8 @@ test('names, paths and ids that commands print are accepted as arguments', async
     assert.deepEqual(copy, readFileSync(join(home, 'run/result.json')))
   })
   await table.try('REPORT', (_, use) => reportSpellings(context, home, use.includes(' rm ')))
-  await user.until('snapshot export 0/2 state', /^0 /)
-  cpSync(user.status.genesisFile ?? '', join(home, 'genesis'))
+  await untilPrints(user, 'snapshot export 0/2 state', /^0 /)
+  cpSync((await user.status()).genesisFile ?? '', join(home, 'genesis'))
   await table.try('VALIDATOR', () => [
     '0/2',
     name,

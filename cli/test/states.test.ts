@@ -4,32 +4,32 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
-import { expect, runMeasured, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 const MINE = 'mine.txt'
 
 /** A testnet `st` of one shard, with short epochs. */
-async function upSmall(place: Workplace): Promise<ObservedStatus> {
+async function upSmall(testnet: LocalTestnet): Promise<ObservedStatus> {
   const spec = { genesis: { accountsPerShard: 200 }, protocol: { epochBlocks: 10 } }
-  place.writeTestnet('other', spec, 'st.json')
-  await expect(place, 'up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
-  return untilSummary(place, 'Available')
+  testnet.writeTestnet('other', spec, 'st.json')
+  await testnet.expect('up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
+  return untilSummary(testnet, 'Available')
 }
 
-function untilSummary(place: Workplace, wanted: string): Promise<ObservedStatus> {
-  return until(wanted, () => observeTestnet(place.local, 'st'), {
+function untilSummary(testnet: LocalTestnet, wanted: string): Promise<ObservedStatus> {
+  return until(wanted, () => observeTestnet(testnet.place, 'st'), {
     holds: ({ summary }) => summary === wanted,
     everyMs: 200,
   })
 }
 
 /** The text of `ls` and `status`, and the JSON of both, have one state. */
-async function mustAllSay(place: Workplace, summary: string, message: RegExp): Promise<void> {
-  assert.match((await untilSummary(place, summary)).message, message)
-  await expect(place, 'ls', new RegExp(`^0 .*\nst +${summary} `))
-  await expect(place, 'status', new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`))
+async function mustAllSay(testnet: LocalTestnet, summary: string, message: RegExp): Promise<void> {
+  assert.match((await untilSummary(testnet, summary)).message, message)
+  await testnet.expect('ls', new RegExp(`^0 .*\nst +${summary} `))
+  await testnet.expect('status', new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`))
   for (const line of ['ls --json -', 'status --json -'])
-    await expect(place, line, new RegExp(`"summary": "${summary}"`))
+    await testnet.expect(line, new RegExp(`"summary": "${summary}"`))
 }
 
 function adviceIn(text: string, label: string): string {
@@ -54,94 +54,94 @@ function plant(folder: string): string[] {
 }
 
 test('every command reports the same testnet state, under faults and after the supervisor died', async (context) => {
-  const place = await Workplace.create(context)
-  const { networkId, supervisor } = await upSmall(place)
-  await expect(place, 'fault pause --validator 0 --for 1h', /^0 /)
-  await mustAllSay(place, 'Degraded: FaultActive', /3 of 4 .*pause for 1h.* ends in \d+ s/)
-  await expect(place, 'fault partition --validator 1 --for 1h', /^0 /)
-  await mustAllSay(place, 'Unavailable: FaultActive', /Shard 0 has \d of the 3/)
-  await expect(place, 'up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
+  const testnet = LocalTestnet.forTest(context)
+  const { networkId, supervisor } = await upSmall(testnet)
+  await testnet.expect('fault pause --validator 0 --for 1h', /^0 /)
+  await mustAllSay(testnet, 'Degraded: FaultActive', /3 of 4 .*pause for 1h.* ends in \d+ s/)
+  await testnet.expect('fault partition --validator 1 --for 1h', /^0 /)
+  await mustAllSay(testnet, 'Unavailable: FaultActive', /Shard 0 has \d of the 3/)
+  await testnet.expect('up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
   const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['send', 'load --out out', verify, 'scale 1']) {
-    const command = place.start(line.split(' '))
+    const command = testnet.start(line)
     await command.says(/Testnet st: Unavailable: FaultActive\. Shard 0 has/)
     command.child.kill('SIGKILL')
   }
-  await expect(place, 'logs', /^0 .*st-g1-shard-0-0/s)
-  await expect(place, 'fault clear', /^0 /)
-  await untilSummary(place, 'Available')
+  await testnet.expect('logs', /^0 .*st-g1-shard-0-0/s)
+  await testnet.expect('fault clear', /^0 /)
+  await untilSummary(testnet, 'Available')
   process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')
-  await mustAllSay(place, 'Stopped: SupervisorDied', /To resume it/)
+  await mustAllSay(testnet, 'Stopped: SupervisorDied', /To resume it/)
   const stopped = /^3 shardnet: Testnet st does not run. To resume it: .* --name st /
-  for (const line of ['load', 'fault ls', 'scale 2', verify]) await expect(place, line, stopped)
-  const resume = adviceIn(await expect(place, 'send', stopped), 'To resume it')
-  await expect(place, resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
+  for (const line of ['load', 'fault ls', 'scale 2', verify]) await testnet.expect(line, stopped)
+  const resume = adviceIn(await testnet.expect('send', stopped), 'To resume it')
+  await testnet.expect(resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
 })
 
 test('import and up refuse a shard that lost its quorum of logs, and restoring the logs repairs it', async (context) => {
-  const place = await Workplace.create(context)
-  const { networkId, validators } = await upSmall(place)
+  const testnet = LocalTestnet.forTest(context)
+  const { networkId, validators } = await upSmall(testnet)
   const folders = validators.map(({ dataDirectory }) => dataDirectory)
   const home = dirname(folders[0] ?? '')
   await until('a snapshot', () => globSync(join(home, 'data/snapshot/*.state')).length > 0)
-  await expect(place, 'down', /^0 /)
-  await expect(place, `snapshot export ${home} state`, /^0 /)
+  await testnet.expect('down', /^0 /)
+  await testnet.expect(`snapshot export ${home} state`, /^0 /)
   for (const folder of folders) renameSync(folder, `${folder}.away`)
-  await expect(
-    place,
+  await testnet.expect(
     'snapshot import state 0/0',
     /^2 .*could never commit, and nothing.*--snapshot/,
   )
-  await expect(place, 'up --detach', /^3 .*Unavailable: VotersMissing.*move them back.*--snapshot/s)
-  await untilSummary(place, 'Stopped')
+  await testnet.expect(
+    'up --detach',
+    /^3 .*Unavailable: VotersMissing.*move them back.*--snapshot/s,
+  )
+  await untilSummary(testnet, 'Stopped')
   for (const folder of folders) {
     rmSync(folder, { recursive: true })
     renameSync(`${folder}.away`, folder)
   }
-  await expect(place, 'up --detach', new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'))
+  await testnet.expect('up --detach', new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'))
 })
 
 test('commands remove all that they wrote, and keep the files of the user in the same folders', async (context) => {
-  const place = await Workplace.create(context)
-  const { folder } = await upSmall(place)
-  const thesis = join(place.home, 'thesis')
+  const testnet = LocalTestnet.forTest(context)
+  const { folder } = await upSmall(testnet)
+  const thesis = join(testnet.home, 'thesis')
   mkdirSync(thesis)
   const beside = plant(thesis)
   await runMeasured(2, (seconds) =>
-    place.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
+    testnet.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
   )
   assert.equal(filesIn(thesis).length, 3)
-  await expect(
-    place,
+  await testnet.expect(
     'report rm thesis',
     /^0 Removed .* These other files were kept:\n.*mine.txt\n$/,
   )
   assert.deepEqual(filesIn(thesis), beside)
   const first = plant(folder)
-  await expect(place, 'scale 1 --validators 5', /^0 .*generation 2,/s)
-  await expect(place, 'down', /^0 /)
-  await expect(place, 'up --detach', /^0 .*1 shard x 5 validators/s)
+  await testnet.expect('scale 1 --validators 5', /^0 .*generation 2,/s)
+  await testnet.expect('down', /^0 /)
+  await testnet.expect('up --detach', /^0 .*1 shard x 5 validators/s)
   assert.deepEqual(
     filesIn(folder).filter((file) => file.endsWith(MINE)),
     first,
   )
   const planted = plant(folder)
-  await expect(place, 'scale 1 --validators 4 --reshard Recreate', /^0 .*generation 3,/s)
-  await expect(
-    place,
-    adviceIn(await expect(place, 'down', /^0 /), 'To remove it'),
+  await testnet.expect('scale 1 --validators 4 --reshard Recreate', /^0 .*generation 3,/s)
+  await testnet.expect(
+    adviceIn(await testnet.expect('down', /^0 /), 'To remove it'),
     /These other files were kept/,
   )
   assert.deepEqual(filesIn(folder), planted)
 })
 
 test('with several testnets, resuming or removing needs a name, and ls lists a damaged one', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   for (const name of ['a', 'b']) {
-    mkdirSync(join(place.home, 'testnets', name), { recursive: true })
-    writeFileSync(join(place.home, 'testnets', name, 'testnet.json'), '{}')
+    mkdirSync(join(testnet.home, 'testnets', name), { recursive: true })
+    writeFileSync(join(testnet.home, 'testnets', name, 'testnet.json'), '{}')
   }
-  await expect(place, 'up', /^2 .*--name: expected one of a, b/)
-  await expect(place, 'down --remove-data', /^2 .*TESTNET: expected the testnet/)
-  await expect(place, 'ls', /^0 .*\na +Unknown: Unreadable.*\nb +Unknown: Unreadable/)
+  await testnet.expect('up', /^2 .*--name: expected one of a, b/)
+  await testnet.expect('down --remove-data', /^2 .*TESTNET: expected the testnet/)
+  await testnet.expect('ls', /^0 .*\na +Unknown: Unreadable.*\nb +Unknown: Unreadable/)
 })

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 const CLONE = join(import.meta.dirname, '../..')
 /** Runs the words after it where the clone is mounted read-only, which binds root as well. */
@@ -17,11 +17,10 @@ test(
   'a testnet with new accounts runs from a read-only clone, behind a proxy that is dead',
   { skip: !canMount && 'needs the mount namespaces of Linux' },
   async (context) => {
-    const { home } = await Workplace.create(context)
+    const { home, env: own } = LocalTestnet.forTest(context)
     const env = {
       ...process.env,
-      SHARDNET_HOME: join(home, 'testnets'),
-      INIT_CWD: home,
+      ...own,
       HTTP_PROXY: 'http://127.0.0.1:9',
       http_proxy: 'http://127.0.0.1:9',
       NO_PROXY: '',

@@ -8,7 +8,7 @@ import { networkIdOf, parseGenesis } from '@shardnet/node/config'
 import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
 import { until } from '@shardnet/node/until'
-import { runMeasured, textOf, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured, textOf } from './local-testnet.ts'
 
 const Status = z.object({
   state: z.string(),
@@ -23,18 +23,18 @@ const Status = z.object({
   ),
 })
 
-async function statusOf(place: Workplace, name: string) {
-  return Status.parse(JSON.parse((await place.run(['status', name, '--json', '-'])).output))
+async function statusOf(testnet: LocalTestnet, name: string) {
+  return Status.parse(JSON.parse((await testnet.run(['status', name, '--json', '-'])).output))
 }
 
 /** Without a command, whose start can take a busy machine longer than a short run lasts. */
-function askSupervisor({ local }: Workplace, name: string) {
-  return supervisorStatusOf(local, name)
+function askSupervisor({ place }: LocalTestnet, name: string) {
+  return supervisorStatusOf(place, name)
 }
 
 /** Every process of a testnet that is there now. */
-async function processesOf(place: Workplace, name: string): Promise<readonly number[]> {
-  const { validators, supervisor } = await askSupervisor(place, name)
+async function processesOf(testnet: LocalTestnet, name: string): Promise<readonly number[]> {
+  const { validators, supervisor } = await askSupervisor(testnet, name)
   return [supervisor?.pid, ...validators.map(({ pid }) => pid)].filter(
     (pid) => typeof pid === 'number',
   )
@@ -53,12 +53,19 @@ function gentle(seconds: number): readonly string[] {
 
 describe('start', () => {
   test('runs a testnet, passes its own checks, and leaves a report and no process', async (context) => {
-    const place = await Workplace.create(context)
+    const testnet = LocalTestnet.forTest(context)
     let processes: readonly number[] = []
     const { code, output, errors } = await runMeasured(4, async (seconds) => {
-      const run = place.start(['start', '--shards', '2', ...gentle(seconds), '--json', 'copy.json'])
+      const run = testnet.start([
+        'start',
+        '--shards',
+        '2',
+        ...gentle(seconds),
+        '--json',
+        'copy.json',
+      ])
       await run.says(/First block/)
-      processes = await processesOf(place, 'local')
+      processes = await processesOf(testnet, 'local')
       return run.ended
     })
     assert.equal(processes.length, 9)
@@ -66,20 +73,20 @@ describe('start', () => {
     assert.match(output, /PASSED/)
     assert.match(output, /TEST KEY/)
     assert.deepEqual(processes.filter(isAlive), [])
-    const result = place.resultIn('out')
+    const result = testnet.resultIn('out')
     assert.equal(result.safety.kind, 'passed')
     assert.equal(result.counts.lost, 0)
     assert.ok(result.counts.committed > 0 && result.counts.committedCrossShard > 0)
     assert.deepEqual(
-      LoadResult.parse(JSON.parse(readFileSync(join(place.home, 'copy.json'), 'utf8'))),
+      LoadResult.parse(JSON.parse(readFileSync(join(testnet.home, 'copy.json'), 'utf8'))),
       result,
     )
-    assert.match(readFileSync(join(place.home, 'out', 'report.html'), 'utf8'), /<html/)
+    assert.match(readFileSync(join(testnet.home, 'out', 'report.html'), 'utf8'), /<html/)
   })
 
   test('Ctrl-C shuts it down gracefully, with a report of what was measured', async (context) => {
-    const place = await Workplace.create(context)
-    const run = place.start([
+    const testnet = LocalTestnet.forTest(context)
+    const run = testnet.start([
       'start',
       '--rate',
       '40',
@@ -91,7 +98,7 @@ describe('start', () => {
       '-',
     ])
     await run.says(/ [1-9]\S* committed /)
-    const processes = await processesOf(place, 'local')
+    const processes = await processesOf(testnet, 'local')
     run.child.kill('SIGINT')
     const { code, output, errors } = await run.ended
     assert.equal(code, 130, errors)
@@ -105,14 +112,14 @@ describe('start', () => {
   })
 
   test('killing it stops all of its processes, and the next run reuses the name', async (context) => {
-    const place = await Workplace.create(context)
-    const run = place.start(['start', '--rate', '40', '--duration', '10m', '--out', 'out'])
+    const testnet = LocalTestnet.forTest(context)
+    const run = testnet.start(['start', '--rate', '40', '--duration', '10m', '--out', 'out'])
     await run.says(/First block/)
-    const processes = await processesOf(place, 'local')
+    const processes = await processesOf(testnet, 'local')
     run.child.kill('SIGKILL')
     await until('the end of all processes', () => !processes.some(isAlive))
     const { code, output } = await runMeasured(4, (seconds) =>
-      place.run(['start', '--shards', '1', ...gentle(seconds)]),
+      testnet.run(['start', '--shards', '1', ...gentle(seconds)]),
     )
     assert.equal(code, 0, output)
     assert.match(output, /Testnet local:/)
@@ -123,104 +130,118 @@ const SHORT_EPOCHS = { shards: 2, validatorsPerShard: 4, protocol: { epochBlocks
 
 describe('in steps', () => {
   test('up, ls, status, send, load, logs and down run and use a testnet step by step', async (context) => {
-    const place = await Workplace.create(context)
-    place.writeTestnet('steps', SHORT_EPOCHS, 'epochs.json')
-    const up = await place.run(['up', 'epochs.json', '--detach', '--name', 'steps'])
+    const testnet = LocalTestnet.forTest(context)
+    testnet.writeTestnet('steps', SHORT_EPOCHS, 'epochs.json')
+    const up = await testnet.run(['up', 'epochs.json', '--detach', '--name', 'steps'])
     assert.equal(up.code, 0, up.errors)
     const page = /Live page and RPC[^]*?(http:\S+\/)/.exec(up.output + up.errors)?.[1] ?? ''
     assert.match(await (await fetch(page)).text(), /<!doctype html>/, up.output)
-    const processes = await processesOf(place, 'steps')
+    const processes = await processesOf(testnet, 'steps')
     assert.equal(processes.filter(isAlive).length, 9, 'it outlives the command')
-    assert.match((await place.run(['ls'])).output, /steps\s+Available\s+2\s+8\/8/)
+    assert.match((await testnet.run(['ls'])).output, /steps\s+Available\s+2\s+8\/8/)
 
-    const near = await place.run(['send', '--from', '0/1', '--to', '0/2', '--amount', '5'])
+    const near = await testnet.run(['send', '--from', '0/1', '--to', '0/2', '--amount', '5'])
     assert.match(near.output, /: OK in block \d+ of shard 0\n/)
-    const far = await place.run(['send', '--from', '0/1', '--to', '1/2', '--amount', '5'])
+    const far = await testnet.run(['send', '--from', '0/1', '--to', '1/2', '--amount', '5'])
     assert.match(far.output, /: OK in block \d+ of shard 0, credited at height \d+ of shard 1\n/)
-    await mustBeProved(place, up.output, far.output)
-    const poor = await place.run(['send', '--from', '1/3', '--to', '0/2', '--amount', '99999999'])
+    await mustBeProved(testnet, up.output, far.output)
+    const poor = await testnet.run(['send', '--from', '1/3', '--to', '0/2', '--amount', '99999999'])
     assert.deepEqual([poor.code, /INSUFFICIENT/.test(poor.output)], [1, true])
-    await mustSendCells(place)
+    await mustSendCells(testnet)
     const swap = 'send deal --payer 0/11=10 --payer 1/11=7 --payee 1/11=10 --payee 0/11=7'
-    assert.match((await place.run(swap.split(' '))).output, /^Deal \w{64}: SETTLED in block/m)
+    assert.match((await testnet.run(swap)).output, /^Deal \w{64}: SETTLED in block/m)
 
-    const { supervisor, validators } = await statusOf(place, 'steps')
+    const { supervisor, validators } = await statusOf(testnet, 'steps')
     assert.deepEqual([supervisor?.pid, ...validators.map(({ pid }) => pid)], processes)
     process.kill(validators[2]?.pid ?? assert.fail('no process'), 'SIGKILL')
     await until(
       'a restart',
-      async () => (await askSupervisor(place, 'steps')).validators[2]?.restarts === 1,
+      async () => (await askSupervisor(testnet, 'steps')).validators[2]?.restarts === 1,
     )
-    assert.equal((await statusOf(place, 'steps')).validators[2]?.restarts, 1)
-    const load = await runMeasured(4, (seconds) => place.run(['load', ...gentle(seconds)]))
+    assert.equal((await statusOf(testnet, 'steps')).validators[2]?.restarts, 1)
+    const load = await runMeasured(4, (seconds) => testnet.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
-    assert.equal(place.resultIn('out').safety.kind, 'notChecked')
-    const running = await place.run(['check'])
+    assert.equal(testnet.resultIn('out').safety.kind, 'notChecked')
+    const running = await testnet.run(['check'])
     assert.equal(running.code, 0, running.errors + running.output)
     assert.match(
       running.output,
       /shard 1 of generation 1: validators 1\/0, 1\/1, 1\/2, 1\/3 read, heights/,
     )
     assert.match(
-      (await place.run(['logs', 'steps', '0/2', '--lines', '200'])).output,
+      (await testnet.run(['logs', 'steps', '0/2', '--lines', '200'])).output,
       /^\S+Z {2}steps-g1-shard-0-2 {2}info +ready/m,
     )
 
-    const snapshots = join(place.home, 'testnets/steps/*/shard-0/validator-0/data/snapshot/*.state')
+    const snapshots = join(
+      testnet.home,
+      'testnets/steps/*/shard-0/validator-0/data/snapshot/*.state',
+    )
     await until('a snapshot', () => globSync(snapshots).length > 0)
-    const down = await place.run(['down', 'steps', '--check'])
+    const down = await testnet.run(['down', 'steps', '--check'])
     assert.equal(down.code, 0, down.output)
     assert.match(down.output, /9 processes stopped/)
     assert.match(down.output, /Safety check passed/)
     assert.deepEqual(processes.filter(isAlive), [])
-    const folder = join(place.home, 'testnets', 'steps')
+    const folder = join(testnet.home, 'testnets', 'steps')
     assert.ok(statSync(folder).isDirectory())
-    const copies = copyAsFromCluster(place, join(folder, 'generation-1'))
-    const checked = await place.run(['check', 'evidence'])
+    const copies = copyAsFromCluster(testnet, join(folder, 'generation-1'))
+    const checked = await testnet.run(['check', 'evidence'])
     assert.equal(checked.code, 0, checked.errors + checked.output)
     assert.match(checked.output, /Safety check passed \(validators read 8,/)
     for (const copy of copies.slice(0, 4)) rmSync(copy, { recursive: true })
-    const halved = await place.run(['check', 'evidence'])
+    const halved = await testnet.run(['check', 'evidence'])
     assert.equal(halved.code, 1, halved.errors)
     assert.match(halved.output, /no folder of this shard was given/)
-    await mustMoveSnapshot(place, join(folder, 'generation-1'), up.output)
-    assert.equal((await place.run(['down', 'steps', '--remove-data'])).code, 0)
+    await mustMoveSnapshot(testnet, join(folder, 'generation-1'), up.output)
+    assert.equal((await testnet.run(['down', 'steps', '--remove-data'])).code, 0)
     assert.throws(() => statSync(folder), { code: 'ENOENT' })
   })
 })
 
-async function mustSendCells(place: Workplace): Promise<void> {
-  const words = async (...line: string[]) => (await place.run(['send', ...line])).output.trim()
+async function mustSendCells(testnet: LocalTestnet): Promise<void> {
+  const words = async (...line: string[]) => (await testnet.run(['send', ...line])).output.trim()
   assert.match(await words('get', '--cell', 'note'), /: OK in block \d+ of shard 0, read nothing$/)
   assert.match(await words('put', '--cell', 'note', '--value', 'one'), /: OK in block \d+/)
   const swap = ['compareAndSet', '--cell', 'note', '--expect', 'one', '--value', '0x00ff']
   assert.match(await words(...swap), /: OK in block/)
   assert.match(await words(...swap), /: CAS_MISMATCH in block/)
   assert.match(await words('get', '--cell', 'note'), /, read 0x00ff$/)
-  const mixed = await place.run(['send', 'get', '--value', 'x', '--amount', '1', '--fee', '-1'])
+  const mixed = await testnet.run(['send', 'get', '--value', 'x', '--amount', '1', '--fee', '-1'])
   assert.equal(mixed.code, 2)
   for (const flag of ['amount', 'fee', 'value', 'cell'])
     assert.match(mixed.errors, new RegExp(`--${flag}: expected`))
 }
 
 /** The light client, with nothing but what `up` and `send` printed. */
-async function mustBeProved(place: Workplace, up: string, sent: string): Promise<void> {
+async function mustBeProved(testnet: LocalTestnet, up: string, sent: string): Promise<void> {
   const [hash = '', address = ''] = up.match(/[0-9a-f]{64}/g) ?? []
   const [id = ''] = /[0-9a-f]{64}/.exec(sent) ?? []
-  const account = await place.run(['verify', 'account', address, '--genesis', hash, '--max-age=1h'])
+  const account = await testnet.run([
+    'verify',
+    'account',
+    address,
+    '--genesis',
+    hash,
+    '--max-age=1h',
+  ])
   assert.match(account.output, /: balance \d+\nProved by block \d+ of shard 0/, account.errors)
-  const receipt = await place.run(['verify', 'transaction', id, '--genesis', hash, '--json', '-'])
+  const receipt = await testnet.run(['verify', 'transaction', id, '--genesis', hash, '--json', '-'])
   assert.partialDeepStrictEqual(JSON.parse(receipt.output), { kind: 'proved', result: 'OK' })
-  const other = await place.run(['verify', 'account', address, '--genesis', id])
+  const other = await testnet.run(['verify', 'account', address, '--genesis', id])
   assert.match(other.output, /^Not proved \(wrongGenesis\)/)
   assert.deepEqual([account.code, receipt.code, other.code], [0, 0, 1])
 }
 
-async function mustMoveSnapshot(place: Workplace, generation: string, up: string): Promise<void> {
+async function mustMoveSnapshot(
+  testnet: LocalTestnet,
+  generation: string,
+  up: string,
+): Promise<void> {
   const [hash = ''] = /[0-9a-f]{64}/.exec(up) ?? []
   const home = join(generation, 'shard-0', 'validator-0')
   const expect = async (words: readonly string[], expected: RegExp) => {
-    assert.match(textOf(await place.run(['snapshot', ...words])), expected)
+    assert.match(textOf(await testnet.run(['snapshot', ...words])), expected)
   }
   await expect(['export', home, 'state'], /^0 Snapshot of shard 0, epoch \d+/)
   await expect(['verify', 'state', '--genesis', hash], /^0 .*The snapshot is valid/s)
@@ -231,8 +252,8 @@ async function mustMoveSnapshot(place: Workplace, generation: string, up: string
 }
 
 /** What docs/how-to/runbooks/safety-check-failed.md copies: disks by the names of their claims. */
-function copyAsFromCluster(place: Workplace, generation: string): readonly string[] {
-  const evidence = join(place.home, 'evidence')
+function copyAsFromCluster(testnet: LocalTestnet, generation: string): readonly string[] {
+  const evidence = join(testnet.home, 'evidence')
   const genesisFile = join(generation, 'genesis.json')
   cpSync(genesisFile, join(evidence, 'genesis.json'))
   const networkId = networkIdOf(parseGenesis(readFileSync(genesisFile, 'utf8')))

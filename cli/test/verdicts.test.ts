@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LoadResult } from '@shardnet/load-generator'
-import { Workplace } from './shardnet.ts'
+import { LocalTestnet } from './local-testnet.ts'
 
 /** A limit that no machine misses, and one that a stall of eight seconds does. */
 const EASY = '60s'
@@ -31,23 +31,23 @@ const UNTOLD = new Set<LoadResult['verdict']['kind']>(['generatorLimited', 'unde
  * Loads once more when a run has told nothing; a verdict that is wrong both times fails the test.
  */
 async function load(
-  place: Workplace,
+  testnet: LocalTestnet,
   name: string,
   spec: string,
   untold = UNTOLD,
 ): Promise<LoadResult> {
-  writeFileSync(join(place.home, `${name}.yaml`), loadTest(spec))
+  writeFileSync(join(testnet.home, `${name}.yaml`), loadTest(spec))
   const once = async () => {
-    const { output, errors } = await place.run(['load', `${name}.yaml`, '--out', name])
-    return resultIn(place, name, errors + output)
+    const { output, errors } = await testnet.run(['load', `${name}.yaml`, '--out', name])
+    return resultIn(testnet, name, errors + output)
   }
   const first = await once()
   return untold.has(first.verdict.kind) ? once() : first
 }
 
-function resultIn(place: Workplace, name: string, report: string): LoadResult {
+function resultIn(testnet: LocalTestnet, name: string, report: string): LoadResult {
   assert.match(report, /Report/)
-  return place.resultIn(name)
+  return testnet.resultIn(name)
 }
 
 const STEADY = '[{rate: 60, for: 24s}]'
@@ -61,13 +61,13 @@ const LONG = '[{rate: 60, for: 60s}]'
 const CLIMBING = `[${Array.from({ length: 10 }, (_, i) => `{rate: ${20 + 10 * i}, for: 7s}`).join(', ')}]`
 
 test('a clean run, one that is never steady, one with a fault and one with a slow generator get the four right verdicts', async (context) => {
-  const place = await Workplace.create(context)
-  writeFileSync(join(place.home, 'testnet.yaml'), TESTNET)
-  const up = await place.run(['up', '--detach', 'testnet.yaml'])
+  const testnet = LocalTestnet.forTest(context)
+  writeFileSync(join(testnet.home, 'testnet.yaml'), TESTNET)
+  const up = await testnet.run(['up', '--detach', 'testnet.yaml'])
   assert.equal(up.code, 0, up.errors)
 
   const clean = await load(
-    place,
+    testnet,
     'clean',
     `arrivals: {process: constant, schedule: ${LONG}}, criteria: {p99Max: ${EASY}}`,
     // Other programs that start or end during the run move its backlog, and the verdict says so.
@@ -84,7 +84,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.ok((clean.counting.signatureChecks ?? 0) >= 4 * 60)
 
   const climbing = await load(
-    place,
+    testnet,
     'climbing',
     `arrivals: {process: constant, schedule: ${CLIMBING}}, criteria: {p99Max: ${EASY}}`,
   )
@@ -94,7 +94,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
 
   const faults = '[{action: pause, selector: {validators: [0, 1]}, at: 8s, for: 8s}]'
   const broken = await load(
-    place,
+    testnet,
     'broken',
     `arrivals: {process: constant, schedule: ${STEADY}}, criteria: {p99Max: ${TIGHT}}, faults: ${faults}`,
   )
@@ -110,32 +110,37 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   // Stopped as a machine stops that is busy with something else: the schedule goes on, the
   // generator does not.
   writeFileSync(
-    join(place.home, 'slow.yaml'),
+    join(testnet.home, 'slow.yaml'),
     loadTest(`arrivals: {process: constant, schedule: ${STEADY}}, criteria: {p99Max: ${EASY}}`),
   )
-  const slow = place.start(['load', 'slow.yaml', '--out', 'slow'])
+  const slow = testnet.start(['load', 'slow.yaml', '--out', 'slow'])
   await slow.says(/ s of 24 s/)
   slow.child.kill('SIGSTOP')
   await delay(4_000)
   slow.child.kill('SIGCONT')
   const { output, errors } = await slow.ended
-  const late = resultIn(place, 'slow', errors + output)
+  const late = resultIn(testnet, 'slow', errors + output)
   assert.equal(late.verdict.kind, 'generatorLimited', JSON.stringify(late.verdict))
   assert.equal(late.bottleneck.kind, 'generator')
 })
 
 test('accounts without money fail a load and a search, with that cause; a run whose fault never began is invalid', async (context) => {
-  const place = await Workplace.create(context)
+  const testnet = LocalTestnet.forTest(context)
   const poor = TESTNET.replace(
     'shards: 1,',
     "shards: 1, genesis: {accountsPerShard: 20, balance: '40'},",
   )
-  writeFileSync(join(place.home, 'testnet.yaml'), poor)
-  const up = await place.run(['up', '--detach', 'testnet.yaml'])
+  writeFileSync(join(testnet.home, 'testnet.yaml'), poor)
+  const up = await testnet.run(['up', '--detach', 'testnet.yaml'])
   assert.equal(up.code, 0, up.errors)
 
   for (const words of ['--rate 20 --duration 4s', '--search --trial 8s --rate 20']) {
-    const { code, output } = await place.run(['load', ...words.split(' '), '--price-per-hour', '2'])
+    const { code, output } = await testnet.run([
+      'load',
+      ...words.split(' '),
+      '--price-per-hour',
+      '2',
+    ])
     assert.equal(code, 1, output)
     assert.match(output, /Cost .*\$2\.00 an hour/)
     assert.match(output, /FAILED: \d+ failed: INSUFFICIENT \(the accounts have too little money/)
@@ -144,8 +149,8 @@ test('accounts without money fail a load and a search, with that cause; a run wh
 
   const faults = '[{action: pause, selector: {validators: [3]}, at: 10m, for: 1s}]'
   const spec = `arrivals: {schedule: [{rate: 20, for: 2s}]}, faults: ${faults}`
-  writeFileSync(join(place.home, 'late.yaml'), loadTest(spec))
-  const { code, output } = await place.run(['load', 'late.yaml', '--failed-max', '100%'])
+  writeFileSync(join(testnet.home, 'late.yaml'), loadTest(spec))
+  const { code, output } = await testnet.run(['load', 'late.yaml', '--failed-max', '100%'])
   assert.equal(code, 3, output)
   assert.match(output, /INVALID: faults\[0\] \(pause for 1s\) never began/)
 })

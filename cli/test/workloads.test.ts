@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import type { LoadResult } from '@shardnet/load-generator'
 import { z } from 'zod'
-import { runMeasured, Workplace } from './shardnet.ts'
+import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 const Status = z.looseObject({ validators: z.array(z.looseObject({ httpAddress: z.string() })) })
 const Comparison = z.looseObject({
@@ -13,16 +13,16 @@ const Comparison = z.looseObject({
 
 /** A load that has to pass, with its result. */
 async function load(
-  place: Workplace,
+  testnet: LocalTestnet,
   name: string,
   seconds: number,
   wordsFor: (seconds: number) => string,
 ): Promise<LoadResult> {
   const { code, output, errors } = await runMeasured(seconds, (length) =>
-    place.run(['load', ...wordsFor(length).split(' '), '--out', name]),
+    testnet.run(['load', ...wordsFor(length).split(' '), '--out', name]),
   )
   assert.equal(code, 0, errors + output)
-  return place.resultIn(name)
+  return testnet.resultIn(name)
 }
 
 /**
@@ -43,65 +43,65 @@ function scaled(result: LoadResult, factor: number): LoadResult {
 }
 
 test('every profile runs on a real testnet, by its name or by the addresses of its validators, and its results can be compared', async (context) => {
-  const place = await Workplace.create(context)
-  const up = await place.run(['up', '--detach', '--name', 'w'])
+  const testnet = LocalTestnet.forTest(context)
+  const up = await testnet.run(['up', '--detach', '--name', 'w'])
   assert.equal(up.code, 0, up.errors)
 
-  const cells = await load(place, 'cells', 6, (s) => `--profile cells --rate 60 --duration ${s}s`)
+  const cells = await load(testnet, 'cells', 6, (s) => `--profile cells --rate 60 --duration ${s}s`)
   assert.ok(cells.counts.committed > 200, `${cells.counts.committed}`)
   assert.equal(cells.counts.lost, 0)
   assert.equal(cells.counts.committedCrossShard, 0, 'cells stay in the shard of their payer')
 
-  const blob = await load(place, 'blob', 6, (s) => `--profile blob --rate 8 --duration ${s}s`)
+  const blob = await load(testnet, 'blob', 6, (s) => `--profile blob --rate 8 --duration ${s}s`)
   assert.ok(blob.counts.committed > 20)
   const wire = (result: LoadResult) => result.counting.networkBytesPerTransaction ?? 0
   assert.ok(wire(blob) > 5 * wire(cells), `${wire(blob)} and ${wire(cells)} bytes on the wire`)
 
-  const trace = await load(place, 'trace', 4.5, (seconds) => {
+  const trace = await load(testnet, 'trace', 4.5, (seconds) => {
     const rows = Array.from(
       { length: 150 },
       (_, i) => `${(i * seconds * 1_000) / 150},${i % 3 === 0 ? 'cells' : 'payments'}`,
     )
-    writeFileSync(join(place.home, 'times.csv'), `timeMs,kind\n${rows.join('\n')}\n`)
+    writeFileSync(join(testnet.home, 'times.csv'), `timeMs,kind\n${rows.join('\n')}\n`)
     return '--trace times.csv'
   })
   assert.equal(trace.counts.committed + trace.counts.failed, 150)
 
-  const status = await place.run(['status', '--json', '-'])
+  const status = await testnet.run(['status', '--json', '-'])
   const { validators } = Status.parse(JSON.parse(status.output))
   const urls = validators.map(({ httpAddress }) => `http://${httpAddress}`)
   const target = `--target ${urls.join(' ')} --profile hot-account --rate 60`
-  const hot = await load(place, 'target', 12, (s) => `${target} --duration ${s}s`)
+  const hot = await load(testnet, 'target', 12, (s) => `${target} --duration ${s}s`)
   assert.equal(hot.counts.lost, 0)
   assert.ok(hot.counts.committed > 400)
 
   const priced = ['--rate', '40', '--duration', '60s', '--price-per-hour', '3600', '--budget', '4']
-  const broke = await place.run(['load', ...priced, '--out', 'priced'])
+  const broke = await testnet.run(['load', ...priced, '--out', 'priced'])
   assert.equal(broke.code, 3, broke.errors + broke.output)
   assert.match(broke.output, /ABORTED: The budget was used up/)
-  const { cost, elapsedMs } = place.resultIn('priced')
+  const { cost, elapsedMs } = testnet.resultIn('priced')
   assert.equal(cost?.budget?.endedTheRun, true)
   assert.ok(elapsedMs < 60_000, `ended before its schedule: ${elapsedMs} ms`)
 
-  writeFileSync(join(place.home, 'half.json'), JSON.stringify(scaled(hot, 0.5)))
-  writeFileSync(join(place.home, 'whole.json'), JSON.stringify(scaled(hot, 1)))
+  writeFileSync(join(testnet.home, 'half.json'), JSON.stringify(scaled(hot, 0.5)))
+  writeFileSync(join(testnet.home, 'whole.json'), JSON.stringify(scaled(hot, 1)))
   /** Exit code, and what became of the committed rate. */
   const rateOf = async (a: string, b: string) => {
-    const { code, output, errors } = await place.run(['report', 'diff', a, b, '--json', '-'])
+    const { code, output, errors } = await testnet.run(['report', 'diff', a, b, '--json', '-'])
     assert.equal(errors.includes('    at '), false, errors)
     const { metrics } = Comparison.parse(JSON.parse(output))
     return [code, metrics.find(({ name }) => name === 'committedPerSecond')?.outcome]
   }
   assert.deepEqual(await rateOf('whole.json', 'half.json'), [1, 'worse'])
   assert.deepEqual(await rateOf('half.json', 'whole.json'), [0, 'better'])
-  mkdirSync(join(place.home, 'run [1]'))
-  copyFileSync(join(place.home, 'half.json'), join(place.home, 'run [1]', 'result.json'))
+  mkdirSync(join(testnet.home, 'run [1]'))
+  copyFileSync(join(testnet.home, 'half.json'), join(testnet.home, 'run [1]', 'result.json'))
   assert.deepEqual(await rateOf('whole.json', 'run [1]'), [1, 'worse'])
   assert.deepEqual(await rateOf('whole.json', 'run*'), [1, 'worse'])
   const [code, outcome] = await rateOf('target', 'target')
   assert.equal(code, 0)
   assert.ok(outcome === 'same' || outcome === 'cannotTell', `${outcome}`)
-  const bad = await place.run(['report', 'diff', 'nowhere', 'times.csv', '--tolerance', 'some'])
+  const bad = await testnet.run(['report', 'diff', 'nowhere', 'times.csv', '--tolerance', 'some'])
   assert.equal(bad.code, 2)
   for (const part of [/A: expected/, /B: .*expected JSON/, /--tolerance: expected/])
     assert.match(bad.errors, part)

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { observeStatus } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
-import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
-import { Workplace } from '../shardnet.ts'
+import { freeze, mustPassAudit } from '../reshard/steps.ts'
+import { LocalTestnet } from '../local-testnet.ts'
 
 const PAYEE = 'f'.repeat(64)
 
 test('four shards of four lose a machine with one member of each, and all vote again', async (context) => {
-  const testnet = new ScaledTestnet(await Workplace.create(context), context)
+  const testnet = LocalTestnet.forTest(context)
   const spec = { shards: 4, genesis: { accountsPerShard: 100 } }
-  testnet.place.writeTestnet('local', spec, 'testnet.json')
+  testnet.writeTestnet('local', spec, 'testnet.json')
   await testnet.expect('up testnet.json --detach --keys distributed', /^0 /)
   const committeesNow = async () =>
     must((await observeStatus(await testnet.status())).reconfiguration, 'seats').committees
@@ -21,7 +21,7 @@ test('four shards of four lose a machine with one member of each, and all vote a
     )
   const lost = await inSeat(1)
   const ids = lost.map(({ shard, validator }) => `${shard}/${validator}`)
-  testnet.freeze(lost)
+  freeze(lost)
   await testnet.expect(`send --from 0/1 --to ${PAYEE} --amount 7`, /^0 /)
 
   const repair = `validator replace ${ids.join(' ')} --timeout 10m`
@@ -29,10 +29,10 @@ test('four shards of four lose a machine with one member of each, and all vote a
 
   assert.deepEqual(await committeesNow(), committees)
   // Every shard now needs the vote of its new key.
-  const resume = testnet.freeze(await inSeat(2))
+  const resume = freeze(await inSeat(2))
   for (const shard of committees.keys())
     await testnet.expect(`send --from ${shard}/2 --to ${PAYEE} --amount 1`, /^0 /)
   resume()
   await testnet.expect(`verify account ${PAYEE}`, /^0 .*: balance 11\n/)
-  await testnet.mustPassAudit()
+  await mustPassAudit(testnet)
 })

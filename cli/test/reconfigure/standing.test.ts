@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import { RpcClient } from '@shardnet/client/rpc'
 import type { ValidatorStatus } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
-import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
+import { freeze, mustPassAudit, upWithLedger } from '../reshard/steps.ts'
+import type { LocalTestnet } from '../local-testnet.ts'
 
 const EVERY_MS = 3_000
 
@@ -16,7 +17,7 @@ function ask(validators: readonly ValidatorStatus[]) {
 }
 
 /** Freezes two members of a shard between two draws, so that neither is on its way to the other. */
-async function stop(testnet: ScaledTestnet, shard: number, signal: AbortSignal) {
+async function stop(testnet: LocalTestnet, shard: number, signal: AbortSignal) {
   const { validators } = await testnet.status()
   const tryToFreeze = async () => {
     const before = await ask(validators)
@@ -26,7 +27,7 @@ async function stop(testnet: ScaledTestnet, shard: number, signal: AbortSignal) 
     if (configuration === 0 || !before.every((one) => isAtRest(one) && one.notReady === null))
       return null
     const frozen = validators.filter((_, at) => before[at]?.shard === shard).slice(0, 2)
-    const resume = testnet.freeze(frozen)
+    const resume = freeze(frozen)
     const after = await ask(validators.filter((one) => !frozen.includes(one)))
     if (after.every(isAtRest)) return { configuration, [Symbol.dispose]: resume }
     resume()
@@ -36,7 +37,7 @@ async function stop(testnet: ScaledTestnet, shard: number, signal: AbortSignal) 
 }
 
 test('while one shard stalls for five periods the other commits, and status names the stalled one', async (context) => {
-  const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: `${EVERY_MS}ms` } })
+  const testnet = await upWithLedger(context, { reconfiguration: { every: `${EVERY_MS}ms` } })
   const untilStatus = (holds: (text: string) => boolean): Promise<string> =>
     until(String(holds), () => testnet.expect('status', /./), {
       holds,
@@ -63,5 +64,5 @@ test('while one shard stalls for five periods the other commits, and status name
     const last = await stand(shard, sentence)
     await untilStatus((text) => numberIn(text) > last)
   }
-  await testnet.mustPassAudit()
+  await mustPassAudit(testnet)
 })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { connect } from '@shardnet/client'
-import { Workplace } from '../shardnet.ts'
-import { ScaledTestnet } from './scaled-testnet.ts'
+import { LocalTestnet } from '../local-testnet.ts'
+import { startScale } from './steps.ts'
 
 /** Only ends a test that fails. */
 const PATIENT = { timeoutMs: 300_000 }
@@ -10,9 +10,9 @@ const BALANCE = 1_000_000n
 const ORIGIN = 'https://app.example.com'
 
 test('one URL of a validator that is cut off serves a client, also across a resharding', async (t) => {
-  const local = new ScaledTestnet(await Workplace.create(t), t)
+  const local = LocalTestnet.forTest(t)
   const spec = { shards: 2, genesis: { accountsPerShard: 10 }, corsOrigins: [ORIGIN] }
-  local.place.writeTestnet('local', spec, 'testnet.json')
+  local.writeTestnet('local', spec, 'testnet.json')
   await local.expect('up testnet.json --detach', /^0 /)
   await local.expect('fault partition --shard 0 --validator 0 --for 1h', /^0 /)
   const status = await local.status()
@@ -60,7 +60,7 @@ test('one URL of a validator that is cut off serves a client, also across a resh
 
   await t.test('payments go on into the successor, each of them once', async () => {
     const [payer = 0n, payee = 0n] = await balances()
-    const scaled = local.expect(local.scale('1'), /^0 /)
+    const scaled = local.expect(startScale(local, '1'), /^0 /)
     let count = 0n
     const paying = async () => {
       for (; testnet.layout.shards === 2; count++)

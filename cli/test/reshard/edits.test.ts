@@ -2,18 +2,28 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { ScaledTestnet } from './scaled-testnet.ts'
+import {
+  freeze,
+  holdDrain,
+  holdStandby,
+  mustHaveLedger,
+  mustPassAudit,
+  startScale,
+  untilPhase,
+  upWithLedger,
+} from './steps.ts'
+import type { LocalTestnet } from '../local-testnet.ts'
 
 const REPLACED = /^1 .*Another command has replaced this change/s
 const UNCHANGED = /^0 .*has 2 shards x 4 validators: generation 1, network \w+\n$/s
 
-async function editInStandby(testnet: ScaledTestnet): Promise<void> {
-  await testnet.holdStandby()
-  const first = testnet.scale('1 --validators 5')
+async function editInStandby(testnet: LocalTestnet): Promise<void> {
+  await holdStandby(testnet)
+  const first = startScale(testnet, '1 --validators 5')
   await first.says(/standby 5\/5 .*waits for a quorum of ready validators in shard 0/)
   // Once pings have closed the links to the two paused validators, their peers are unready too.
   await testnet.expect('ls', /local +Unavailable: FaultActive +2 → 1 +[4-6]\/8/)
-  const second = testnet.scale('1 --validators 4')
+  const second = startScale(testnet, '1 --validators 4')
   await testnet.expect(first, REPLACED)
   await second.says(/standby 4\/4 +Generation 3 stands by/)
   second.child.kill('SIGINT')
@@ -23,9 +33,9 @@ async function editInStandby(testnet: ScaledTestnet): Promise<void> {
   await testnet.expect('fault clear', /^0 /)
 }
 
-async function editInDrain(testnet: ScaledTestnet): Promise<void> {
-  const release = await testnet.holdDrain()
-  const first = testnet.scale('1 --validators 5')
+async function editInDrain(testnet: LocalTestnet): Promise<void> {
+  const release = await holdDrain(testnet)
+  const first = startScale(testnet, '1 --validators 5')
   await first.says(/Attempt 1 to drain generation 1 for generation 4 waits for shard 1/)
   await testnet.expect('status', /Resharding: draining 0\/2.*local-g1-shard-0-\d +drain: stopped/s)
   const second = testnet.start('up --shards 1 --validators 4')
@@ -38,19 +48,19 @@ async function editInDrain(testnet: ScaledTestnet): Promise<void> {
   await release()
   // The credit comes behind the markers of both attempts, so shard 1 has resumed too.
   await testnet.expect('send', /^0 .*credited/)
-  await testnet.mustHaveLedger()
+  await mustHaveLedger(testnet)
 }
 
-async function editInStart(testnet: ScaledTestnet): Promise<void> {
-  const release = await testnet.holdDrain()
-  const first = testnet.scale('1')
-  const { otherValidators } = await testnet.untilPhase('draining', /Attempt 3 .* shard 1/)
-  const thaw = testnet.freeze(otherValidators.slice(2))
+async function editInStart(testnet: LocalTestnet): Promise<void> {
+  const release = await holdDrain(testnet)
+  const first = startScale(testnet, '1')
+  const { otherValidators } = await untilPhase(testnet, 'draining', /Attempt 3 .* shard 1/)
+  const thaw = freeze(otherValidators.slice(2))
   await release()
   await first.says(/starting 0\/4 +Generation 6 inherits/)
-  const second = testnet.scale('1 --validators 5')
+  const second = startScale(testnet, '1 --validators 5')
   await testnet.expect(first, REPLACED)
-  const back = testnet.scale('2 --validators 4')
+  const back = startScale(testnet, '2 --validators 4')
   await testnet.expect(second, REPLACED)
   const { generations, resharding } = await testnet.status()
   assert.deepEqual(
@@ -63,14 +73,14 @@ async function editInStart(testnet: ScaledTestnet): Promise<void> {
 }
 
 test('a resharding can be changed and undone in each of its phases', async (context) => {
-  const testnet = await ScaledTestnet.up(context)
+  const testnet = await upWithLedger(context)
   await editInStandby(testnet)
   await editInDrain(testnet)
   await editInStart(testnet)
-  await testnet.mustHaveLedger()
+  await mustHaveLedger(testnet)
   await testnet.expect('logs local-g1-shard-1-0', /^0 \S+ {2}local-g1-shard-1-0 /)
   await testnet.expect('logs local-g5-shard-1-0', /^2 .*a validator of local/)
-  await testnet.mustPassAudit(6, 7)
+  await mustPassAudit(testnet, 6, 7)
   const { folder } = await testnet.status()
   const kept = [1, 2, 3, 4, 5, 6, 7].filter((each) =>
     existsSync(join(folder, `generation-${each}`)),

@@ -3,9 +3,20 @@ import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { ValidatorStatus } from '@shardnet/operator/local'
-import { ScaledTestnet, signalAll } from './scaled-testnet.ts'
+import {
+  freeze,
+  holdDrain,
+  holdStandby,
+  mustHaveLedger,
+  mustPassAudit,
+  signalAll,
+  startScale,
+  untilPhase,
+  upWithLedger,
+} from './steps.ts'
+import type { LocalTestnet } from '../local-testnet.ts'
 
-async function loseRootSecret(testnet: ScaledTestnet): Promise<void> {
+async function loseRootSecret(testnet: LocalTestnet): Promise<void> {
   const secret = join((await testnet.status()).folder, 'root.secret')
   renameSync(secret, `${secret}.lost`)
   await testnet.expect('scale 1', /^1 .*root secret .* is lost.*shardnet scale 2 /s)
@@ -15,9 +26,9 @@ async function loseRootSecret(testnet: ScaledTestnet): Promise<void> {
   renameSync(`${secret}.lost`, secret)
 }
 
-async function freezeShard(testnet: ScaledTestnet): Promise<void> {
-  const release = await testnet.holdDrain()
-  const first = testnet.scale('1')
+async function freezeShard(testnet: LocalTestnet): Promise<void> {
+  const release = await holdDrain(testnet)
+  const first = startScale(testnet, '1')
   await first.says(/Attempt 1 .* waits for shard 1/)
   await testnet.expect('fault pause --shard 1 --for 1h', /^0 /)
   await release()
@@ -30,12 +41,12 @@ async function freezeShard(testnet: ScaledTestnet): Promise<void> {
   await testnet.expect('fault clear', /^0 /)
 }
 
-async function deleteDisk(testnet: ScaledTestnet, validator?: ValidatorStatus): Promise<void> {
+async function deleteDisk(testnet: LocalTestnet, validator?: ValidatorStatus): Promise<void> {
   assert.ok(validator)
-  testnet.freeze([validator])
+  freeze([validator])
   rmSync(validator.dataDirectory, { recursive: true, maxRetries: 3 })
   signalAll([validator], 'SIGKILL')
-  await testnet.until(`${validator.name} is back`, ({ validators, otherValidators }) =>
+  await testnet.untilStatus(`${validator.name} is back`, ({ validators, otherValidators }) =>
     [...validators, ...otherValidators].some(
       ({ name, state, pid }) =>
         name === validator.name && pid !== validator.pid && ['running', 'standby'].includes(state),
@@ -43,14 +54,14 @@ async function deleteDisk(testnet: ScaledTestnet, validator?: ValidatorStatus): 
   )
 }
 
-async function deleteDisks(testnet: ScaledTestnet): Promise<void> {
-  const release = await testnet.holdDrain()
-  await testnet.holdStandby()
-  const scale = testnet.scale('1')
+async function deleteDisks(testnet: LocalTestnet): Promise<void> {
+  const release = await holdDrain(testnet)
+  await holdStandby(testnet)
+  const scale = startScale(testnet, '1')
   // No attempt begins until this one is activated again.
-  await deleteDisk(testnet, (await testnet.untilPhase('standby', /stands by/)).otherValidators[2])
+  await deleteDisk(testnet, (await untilPhase(testnet, 'standby', /stands by/)).otherValidators[2])
   await testnet.expect('fault clear', /^0 /)
-  const { validators, otherValidators } = await testnet.untilPhase('draining', /for shard 1/)
+  const { validators, otherValidators } = await untilPhase(testnet, 'draining', /for shard 1/)
   await Promise.all([deleteDisk(testnet, validators[6]), deleteDisk(testnet, otherValidators[3])])
   await release()
   await testnet.expect(scale, /^0 .*generation 3, .*a supply of 2,000,000,000,/s)
@@ -59,8 +70,8 @@ async function deleteDisks(testnet: ScaledTestnet): Promise<void> {
 }
 
 /** As docs/how-to/runbooks/safety-check-failed.md copies them from a cluster. */
-async function copyDisks(testnet: ScaledTestnet): Promise<void> {
-  const evidence = join(testnet.place.home, 'evidence')
+async function copyDisks(testnet: LocalTestnet): Promise<void> {
+  const evidence = join(testnet.home, 'evidence')
   const { generations, networkId: newest } = await testnet.status()
   for (const { network, networkId, genesisFile, validators } of generations) {
     const name = networkId === newest ? 'genesis' : `genesis-${network.generation}`
@@ -73,7 +84,7 @@ async function copyDisks(testnet: ScaledTestnet): Promise<void> {
 }
 
 test('a resharding keeps the ledger despite a lost root secret, a frozen shard and deleted disks', async (context) => {
-  const testnet = await ScaledTestnet.up(context)
+  const testnet = await upWithLedger(context)
   const { networkId } = await testnet.status()
   const put = await testnet.expect('send put --from 1/2 --cell key --value v --json -', /^0 /)
   const [, key] = /"cell": "(\w+)"/.exec(put) ?? []
@@ -82,15 +93,15 @@ test('a resharding keeps the ledger despite a lost root secret, a frozen shard a
   await loseRootSecret(testnet)
   await freezeShard(testnet)
   await deleteDisks(testnet)
-  await testnet.mustHaveLedger()
+  await mustHaveLedger(testnet)
   await testnet.expect(`send get --cell ${key}`, /^0 .*of shard 0, read "v"/)
   await testnet.expect('send deal --payer 0/5=3 --payer 1/5=4 --payee 1/6=7', /^0 .*SETTLED/s)
   await testnet.expect(`verify account ${key} --genesis ${networkId}`, /^2 .*that of generation 1/)
   await testnet.expect('check', /^0 Safety check passed .*inherited by generation 3: passed/s)
-  await testnet.mustPassAudit(3)
+  await mustPassAudit(testnet, 3)
   await copyDisks(testnet)
   await testnet.expect('check evidence', /^0 .*inherited by generation 3: passed/s)
-  rmSync(join(testnet.place.home, 'evidence', 'genesis-1.json'))
+  rmSync(join(testnet.home, 'evidence', 'genesis-1.json'))
   await testnet.expect(
     'check evidence',
     /^3 Safety not checked: the inherited state of generation 3/,

@@ -1,16 +1,26 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import type { Running } from '../shardnet.ts'
-import { ScaledTestnet, signalAll } from './scaled-testnet.ts'
+import type { LocalTestnet, Running } from '../local-testnet.ts'
+import {
+  hidePredecessor,
+  holdDrain,
+  holdStandby,
+  mustHaveLedger,
+  mustPassAudit,
+  signalAll,
+  startScale,
+  untilPhase,
+  upWithLedger,
+} from './steps.ts'
 
 function allOf({ validators, otherValidators }: TestnetStatus) {
   return [...validators, ...otherValidators]
 }
 
 /** Until all twelve validators have listened, none of them in a process that was killed. */
-function untilRunning(testnet: ScaledTestnet, killed: readonly (number | null)[] = []) {
-  return testnet.until('all validators run', (status) => {
+function untilRunning(testnet: LocalTestnet, killed: readonly (number | null)[] = []) {
+  return testnet.untilStatus('all validators run', (status) => {
     const running = allOf(status).filter(
       ({ state, pid }) => ['running', 'standby', 'paused'].includes(state) && !killed.includes(pid),
     )
@@ -18,7 +28,7 @@ function untilRunning(testnet: ScaledTestnet, killed: readonly (number | null)[]
   })
 }
 
-async function killValidators(testnet: ScaledTestnet): Promise<void> {
+async function killValidators(testnet: LocalTestnet): Promise<void> {
   const alive = allOf(await untilRunning(testnet))
   signalAll(alive, 'SIGKILL')
   const killed = alive.map(({ pid }) => pid)
@@ -26,7 +36,7 @@ async function killValidators(testnet: ScaledTestnet): Promise<void> {
 }
 
 /** Returns the `up` that goes on with the resharding. */
-async function killSupervisor(testnet: ScaledTestnet, follower: Running): Promise<Running> {
+async function killSupervisor(testnet: LocalTestnet, follower: Running): Promise<Running> {
   const { supervisor } = await testnet.status()
   process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')
   await testnet.expect(follower, /^3 /)
@@ -34,24 +44,24 @@ async function killSupervisor(testnet: ScaledTestnet, follower: Running): Promis
 }
 
 test('a resharding keeps the ledger when all validators and the supervisor are killed in each phase', async (context) => {
-  const testnet = await ScaledTestnet.up(context)
-  await testnet.holdStandby()
-  let follower = testnet.scale('1')
+  const testnet = await upWithLedger(context)
+  await holdStandby(testnet)
+  let follower = startScale(testnet, '1')
   await untilRunning(testnet)
-  const showPredecessor = await testnet.hidePredecessor()
+  const showPredecessor = await hidePredecessor(testnet)
 
   await killValidators(testnet)
-  await testnet.untilPhase('standby')
+  await untilPhase(testnet, 'standby')
   follower = await killSupervisor(testnet, follower)
   await follower.says(/standby 0\/4 .*predecessor.json names no validator/)
   await testnet.expect('send', /^0 /)
 
-  await testnet.holdDrain()
+  await holdDrain(testnet)
   await showPredecessor()
-  await testnet.untilPhase('draining', /waits for shard 1/)
-  await testnet.hidePredecessor()
+  await untilPhase(testnet, 'draining', /waits for shard 1/)
+  await hidePredecessor(testnet)
   await killValidators(testnet)
-  await testnet.untilPhase('draining', /Attempt 1 .* waits for shard 1/)
+  await untilPhase(testnet, 'draining', /Attempt 1 .* waits for shard 1/)
   // The next supervisor ends the link rules that hold the drain. The audit shows the attempt.
   follower = await killSupervisor(testnet, follower)
 
@@ -63,7 +73,7 @@ test('a resharding keeps the ledger when all validators and the supervisor are k
   follower.child.kill('SIGINT')
   await follower.ended
   await testnet.expect('status', /^0 Testnet local: Stopped.*\n.*\nResharding: starting 0\/4/)
-  const between = await testnet.mustPassAudit()
+  const between = await mustPassAudit(testnet)
   assert.match(
     between,
     /decided in attempt 1.*generation 2: 1 shard, no validator has left standby/s,
@@ -71,6 +81,6 @@ test('a resharding keeps the ledger when all validators and the supervisor are k
 
   await showPredecessor()
   await testnet.expect('up --detach', /^0 .*accounts with a supply of 2,000,000,000,/s)
-  await testnet.mustHaveLedger()
-  await testnet.mustPassAudit(2)
+  await mustHaveLedger(testnet)
+  await mustPassAudit(testnet, 2)
 })

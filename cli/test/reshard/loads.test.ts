@@ -5,13 +5,21 @@ import { criteriaOf, runSaturation } from '@shardnet/load-generator'
 import { workloadOf } from '@shardnet/load-generator/schema'
 import { defaultLoadTest } from '@shardnet/operator/api'
 import { loadNetworkOf, targetsOf } from '../../src/run/load-network.ts'
-import { Workplace } from '../shardnet.ts'
-import { ScaledTestnet } from './scaled-testnet.ts'
+import {
+  freeze,
+  holdStandby,
+  mustHaveLedger,
+  mustPassAudit,
+  startScale,
+  untilPhase,
+  upWithLedger,
+} from './steps.ts'
+import { LocalTestnet } from '../local-testnet.ts'
 
 const ACCOUNTS = 20_000
 
-async function mustShareAccounts(testnet: ScaledTestnet, shards: number): Promise<void> {
-  const { validators } = await testnet.until('running', ({ state }) => state === 'running')
+async function mustShareAccounts(testnet: LocalTestnet, shards: number): Promise<void> {
+  const { validators } = await testnet.untilStatus('running', ({ state }) => state === 'running')
   assert.equal(validators.length, 4 * shards)
   for (const validator of validators) {
     const accounts = (await new RpcClient(validator.httpAddress).status()).accounts ?? 0
@@ -25,7 +33,7 @@ function committing(shards: number): RegExp {
 }
 
 test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the accounts', async (context) => {
-  const testnet = new ScaledTestnet(await Workplace.create(context), context)
+  const testnet = LocalTestnet.forTest(context)
   const run = testnet.start(
     'start --rate 20 --duration 10m --cross-shard 50% --deals 20% --out out',
   )
@@ -41,7 +49,7 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
   run.child.kill('SIGINT')
   const summary = await testnet.expect(run, /^130 .*Stage 3 +1 shard .*generation 3: passed/s)
   assert.match(summary, /Pause +Resharding 2 → 3 shards: paused for/)
-  const { resharding, counts, safety, marks } = testnet.place.resultIn('out')
+  const { resharding, counts, safety, marks } = testnet.resultIn('out')
   assert.deepEqual(
     resharding?.stages.map(({ shards }) => shards.filter(({ committed }) => committed > 0).length),
     [2, 3, 1],
@@ -55,12 +63,12 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
 })
 
 test('a saturated network drains and is resharded to committees of seven', async (context) => {
-  const testnet = await ScaledTestnet.up(context)
-  await testnet.holdStandby()
-  const scale = testnet.scale('1 --validators 7')
-  const status = await testnet.untilPhase('standby', /stands by/)
-  const thaw = testnet.freeze(status.otherValidators.slice(6))
-  await testnet.untilPhase('standby', /those of shard 0 do not yet/)
+  const testnet = await upWithLedger(context)
+  await holdStandby(testnet)
+  const scale = startScale(testnet, '1 --validators 7')
+  const status = await untilPhase(testnet, 'standby', /stands by/)
+  const thaw = freeze(status.otherValidators.slice(6))
+  await untilPhase(testnet, 'standby', /those of shard 0 do not yet/)
   await testnet.expect('fault clear', /^0 /)
 
   const { workload, criteria } = defaultLoadTest('local').spec
@@ -83,6 +91,6 @@ test('a saturated network drains and is resharded to committees of seven', async
   await testnet.expect(scale, /^0 .*has 1 shard x 7 validators.* of 2,000,000,000,/s)
   const { resharding, verdict } = await load
   assert.deepEqual([resharding?.earlyEnd?.kind, verdict.kind], ['aborted', 'aborted'])
-  await testnet.mustHaveLedger()
-  await testnet.mustPassAudit(2)
+  await mustHaveLedger(testnet)
+  await mustPassAudit(testnet, 2)
 })

@@ -1,12 +1,12 @@
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import { ScaledTestnet } from './scaled-testnet.ts'
+import { mustHaveLedger, mustPassAudit, startScale, upWithLedger } from './steps.ts'
 
 test(
   'a testnet whose validators have moved says where they sit, and is resharded',
   { timeout: 600_000 },
   async (context) => {
-    const testnet = await ScaledTestnet.up(context, { reconfiguration: { every: '3s' } })
+    const testnet = await upWithLedger(context, { reconfiguration: { every: '3s' } })
     const described =
       /^0 .*\nConfiguration \d+; committees change every 3s\..*with probability.* ID +SEAT +CONFIG +STATE /s
     const moved = / 1\/\d +0\/\d +\d+ +ready/
@@ -16,8 +16,8 @@ test(
       withinMs: Infinity,
       signal: context.signal,
     })
-    await testnet.expect(testnet.scale('1'), /^0 .*generation 2,/s)
-    await testnet.mustHaveLedger()
-    await testnet.mustPassAudit(2)
+    await testnet.expect(startScale(testnet, '1'), /^0 .*generation 2,/s)
+    await mustHaveLedger(testnet)
+    await mustPassAudit(testnet, 2)
   },
 )

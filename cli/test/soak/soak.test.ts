@@ -4,8 +4,8 @@ import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Random } from '@shardnet/protocol/primitives'
 import { folderBytes } from '../../src/folder-size.ts'
-import { ScaledTestnet } from '../reshard/scaled-testnet.ts'
-import { Workplace } from '../shardnet.ts'
+import { LocalTestnet } from '../local-testnet.ts'
+import { startScale } from '../reshard/steps.ts'
 
 const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
@@ -32,9 +32,9 @@ interface Reading {
 }
 
 test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, async (context) => {
-  const testnet = new ScaledTestnet(await Workplace.create(context), context)
+  const testnet = LocalTestnet.forTest(context)
   const spec = { shards: 2, protocol: { epochBlocks: 200, reconfiguration: { every: '45s' } } }
-  testnet.place.writeTestnet('local', spec, 'testnet.json')
+  testnet.writeTestnet('local', spec, 'testnet.json')
   await testnet.expect('up testnet.json --mode processes --detach', /^0 /)
   const load = testnet.start(`load --rate 20 --cross-shard 30% --duration ${MINUTES}m --out out`)
   await load.says(/ [1-9]\d* committed\/s/)
@@ -46,7 +46,7 @@ test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, a
     assert.equal(load.child.exitCode, null, `the load ended in minute ${minute}`)
     await testnet.expect(`fault ${drawFault(random)}`, /^0 /)
     const shards = SHARDS_AT.get(minute)
-    if (shards !== undefined) await testnet.expect(testnet.scale(`${shards}`), /^0 /)
+    if (shards !== undefined) await testnet.expect(startScale(testnet, `${shards}`), /^0 /)
     // Logs are pruned, so one check at the end would see only the last minutes.
     if (minute % 4 === 3) await testnet.expect('check', /^0 .*Safety check passed/s)
     for (let part = 1; part <= READINGS_PER_MINUTE; part++) {
@@ -59,7 +59,7 @@ test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, a
   }
 
   const { output } = await load.ended
-  const { counts, resharding, reconfigurations = [] } = testnet.place.resultIn('out')
+  const { counts, resharding, reconfigurations = [] } = testnet.resultIn('out')
   context.diagnostic(`${counts.committed} transactions, ${reconfigurations.length} configurations`)
   const growths = (['memory', 'disk'] as const).map((name) => {
     const means = [0, 1, 2, 3].map((at) =>
@@ -88,7 +88,7 @@ function drawFault(random: Random): string {
     : `${random.pick(OTHER_FAULTS)} --for 20s --validator ${shard}/${random.below(4)}`
 }
 
-async function read(testnet: ScaledTestnet, quarter: number): Promise<Reading> {
+async function read(testnet: LocalTestnet, quarter: number): Promise<Reading> {
   const { validators } = await testnet.status()
   const spared = validators.filter(({ validator }) => validator > 0)
   const resident = spared.map(({ name, pid, restarts, lastEnd }) => {

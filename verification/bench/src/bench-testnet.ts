@@ -2,15 +2,10 @@ import { type LoadNetwork, scrape, type Target } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
 import { refuseMemoryFileSystem } from '@shardnet/node/bench'
 import { defaultTestnet, type Testnet } from '@shardnet/operator/api'
-import {
-  type LaunchedTestnet,
-  launchTestnet,
-  type LocalPlace,
-  type TestnetStatus,
-} from '@shardnet/operator/local'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import type { LocalPlace } from '@shardnet/operator/local'
+import { mkdir } from 'node:fs/promises'
 import { InputError, loadNetworkOf, localPlace, targetsOf } from '@shardnet/cli'
+import { LocalTestnet } from '@shardnet/cli/testing'
 import type { TestnetSize } from './context.ts'
 
 /** Validators of the one shard that is measured. */
@@ -23,11 +18,8 @@ export const defaultSize: TestnetSize = {
   accounts: defaultTestnet().spec.genesis.accountsPerShard,
 }
 
-/**
- * A testnet of one shard under measurement: real processes on a real disk, brought up as every
- * local testnet is.
- */
-export interface BenchTestnet {
+/** What a bench needs to load and measure a running testnet. */
+export interface BenchSetup {
   readonly place: LocalPlace
   readonly document: Testnet
   readonly network: LoadNetwork
@@ -56,25 +48,20 @@ export function benchDocument(): Testnet {
  */
 export async function withBenchTestnet<Result>(
   signal: AbortSignal,
-  work: (testnet: BenchTestnet) => Promise<Result>,
+  work: (testnet: BenchSetup) => Promise<Result>,
   document = benchDocument(),
 ): Promise<Result> {
   mustBeLinux()
   const { place, fileSystem } = await benchHome()
-  const home = await mkdtemp(join(place.home, 'bench-'))
+  const testnet = new LocalTestnet({ name: document.metadata.name, parent: place.home })
   try {
-    const launched = launchTestnet({ ...place, home }, { document, isEphemeral: true })
-    try {
-      const status = await launched.waitUntilReady(signal)
-      await launched.waitUntilCommitting(signal)
-      const result = await work(await benchTestnetOf({ ...place, home }, status, fileSystem))
-      await mustBeUnbroken(launched)
-      return result
-    } finally {
-      await launched.stop()
-    }
+    const launched = await testnet.launch(document, signal)
+    await launched.waitUntilCommitting(signal)
+    const result = await work(await readSetup(testnet, fileSystem))
+    await mustBeUnbroken(testnet)
+    return result
   } finally {
-    await rm(home, { recursive: true, force: true })
+    await testnet.close()
   }
 }
 
@@ -96,14 +83,11 @@ export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: stri
   return { place, fileSystem: (await refuseMemoryFileSystem(place.home)).name }
 }
 
-async function benchTestnetOf(
-  place: LocalPlace,
-  status: TestnetStatus,
-  fileSystem: string,
-): Promise<BenchTestnet> {
+async function readSetup(testnet: LocalTestnet, fileSystem: string): Promise<BenchSetup> {
+  const status = await testnet.status()
   const pids = status.validators.flatMap(({ pid }) => pid ?? [])
   return {
-    place,
+    place: testnet.place,
     document: status.document,
     fileSystem,
     network: await loadNetworkOf(status),
@@ -115,9 +99,8 @@ async function benchTestnetOf(
 }
 
 /** A restart of a validator during the run would distort every figure. */
-async function mustBeUnbroken(launched: LaunchedTestnet): Promise<void> {
-  const now = await launched.status()
-  const died = now?.validators.find(({ restarts }) => restarts > 0)
+async function mustBeUnbroken(testnet: LocalTestnet): Promise<void> {
+  const died = (await testnet.status()).validators.find(({ restarts }) => restarts > 0)
   if (died === undefined) return
   throw new Error(`validator ${died.name} died while it was measured: ${died.lastEnd ?? 'killed'}`)
 }

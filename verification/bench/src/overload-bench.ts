@@ -6,7 +6,7 @@ import {
   runSaturation,
 } from '@shardnet/load-generator'
 import { BenchError } from './bench-error.ts'
-import { type BenchTestnet, defaultSize } from './bench-testnet.ts'
+import { type BenchSetup, defaultSize } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
@@ -33,7 +33,7 @@ export function measureOverload(context: BenchContext): Promise<Figures> {
   )
 }
 
-async function measureOn(testnet: BenchTestnet, context: BenchContext): Promise<Figures> {
+async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Figures> {
   const { network, targets, pids } = testnet
   const { signal, log, warn, options } = context
   const nonces = new NonceTracker(ACCOUNTS)

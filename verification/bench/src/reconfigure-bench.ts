@@ -3,7 +3,7 @@ import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { type LoadResult, runLoad, type Target } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from './bench-error.ts'
-import { benchDocument, type BenchTestnet, defaultSize, withBenchTestnet } from './bench-testnet.ts'
+import { benchDocument, type BenchSetup, defaultSize, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
@@ -61,7 +61,7 @@ function measureCase(context: BenchContext, one: Case, windowMs: number): Promis
   const forMs = WARM_UP_MS + windowMs
   const payers = Math.ceil((one.rate * forMs) / 1_000 / SHARDS / NONCES)
   const genesis = { ...base.spec.genesis, accountsPerShard: Math.max(defaultSize.accounts, payers) }
-  const work = async ({ network, targets, pids, fileSystem }: BenchTestnet): Promise<void> => {
+  const work = async ({ network, targets, pids, fileSystem }: BenchSetup): Promise<void> => {
     context.note('file system', fileSystem)
     log(`reconfigure: ${one.name}, ${one.rate}/s`)
     // The supervisor would start a killed one again.

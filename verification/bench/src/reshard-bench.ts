@@ -2,7 +2,7 @@ import { successorFinder } from '@shardnet/cli'
 import { type LoadProgress, runLoad } from '@shardnet/load-generator'
 import { applyTo } from '@shardnet/operator/local'
 import { BenchError } from './bench-error.ts'
-import { type BenchTestnet, VALIDATORS } from './bench-testnet.ts'
+import { type BenchSetup, VALIDATORS } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
@@ -35,7 +35,7 @@ export async function measureReshard(context: BenchContext): Promise<Figures> {
 
 async function pauseOf(
   { signal, note, warn }: BenchContext,
-  { network, targets, place, document, fileSystem }: BenchTestnet,
+  { network, targets, place, document, fileSystem }: BenchSetup,
   shards: number,
 ): Promise<Pick<Row<'reshard'>, 'pauseSeconds' | 'drainSeconds'>> {
   note('file system', fileSystem)

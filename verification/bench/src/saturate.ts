@@ -1,7 +1,7 @@
 import { type LoadResult, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
 import { BenchError } from './bench-error.ts'
-import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
+import { benchDocument, type BenchSetup, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, TestnetSize } from './context.ts'
 import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
 import { meanPssMegabytes } from './process-readings.ts'
@@ -115,7 +115,7 @@ type LoopPlan = Omit<SaturationOptions, 'network' | 'targets' | 'workload' | 'cr
 
 /** The load of every bench at saturation. @throws LoadError, and the reason of the signal. */
 export async function runClosedLoop(
-  { network, targets }: BenchTestnet,
+  { network, targets }: BenchSetup,
   signal: AbortSignal,
   plan: LoopPlan,
 ): Promise<LoadResult> {
@@ -129,7 +129,7 @@ export async function runClosedLoop(
 export async function withTestnetOf<Result>(
   { shards, validators, accounts }: TestnetSize,
   signal: AbortSignal,
-  work: (testnet: BenchTestnet) => Promise<Result>,
+  work: (testnet: BenchSetup) => Promise<Result>,
 ): Promise<Result> {
   const base = benchDocument()
   const genesis = { ...base.spec.genesis, accountsPerShard: accounts }

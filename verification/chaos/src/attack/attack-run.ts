@@ -1,30 +1,30 @@
 import { type ChildProcess, fork } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { DISK_BYTES_MIN } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
-  launchTestnet,
   loadTokenSecrets,
-  type LocalPlace,
   type TestnetStatus,
   type ValidatorStatus,
 } from '@shardnet/operator/local'
 import type { Seat } from '@shardnet/protocol/wire'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
 import type { CheckedFigures } from '../result.ts'
 import { commitOfClone } from '../commit.ts'
 import { diskUseOf } from '../epochs/disk-watch.ts'
 import { ExitWatch } from '../testnet/exit-watch.ts'
 import { Workload } from '../workload/workload.ts'
-import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { type Attack, type AttackFacts, type AttackResult, checkAttack } from './attack-result.ts'
 import { triggerFileOf, reportOf, untilAllTried } from './attack-loop.ts'
 import { tryOwnSecrets } from './own-secrets.ts'
+import { heightOf } from '../testnet/probes.ts'
+import { createHarness } from '../testnet/temporary-testnet.ts'
 
 const VALIDATORS = 4
 const ACCOUNTS_PER_SHARD = 256
@@ -51,7 +51,7 @@ export class AttackRun {
   readonly #options: ChaosOptions
   readonly #say: (line: string) => void
   readonly #signal: AbortSignal
-  readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-attack-'))
+  readonly #testnet: LocalTestnet
   readonly #violations: string[] = []
   /** Validators that the checks treat as faulty. */
   readonly #faulty: readonly Seat[]
@@ -67,18 +67,17 @@ export class AttackRun {
     this.#options = options
     this.#say = say
     this.#signal = signal
+    const program = fileURLToPath(new URL('validator.ts', import.meta.url))
+    this.#testnet = createHarness(document(this.#attack).metadata.name, program, signal)
     this.#faulty = attack === 'hostile-member' ? [HOSTILE] : []
   }
 
   /** Runs to the end. Whatever happens, no process of it is left. */
   async run(): Promise<AttackResult> {
-    const launched = launchTestnet(this.#place(), {
-      document: document(this.#attack),
-      isEphemeral: true,
-    })
     const clients = this.#attack === 'hostile-clients' ? this.#startClients() : null
     try {
-      const status = await launched.waitUntilReady(this.#signal)
+      const launched = await this.#testnet.launch(document(this.#attack), this.#signal)
+      const status = await this.#testnet.status()
       const seen = await this.#underLoad(launched, status)
       const isClean = this.#violations.length === 0
       const result = checkAttack({
@@ -91,34 +90,26 @@ export class AttackRun {
             ? { bytes: this.#diskBytes, bytesMax: DISK_BYTES_MIN }
             : null,
         violations: this.#violations,
-        folder: isClean ? null : this.#folder,
+        folder: isClean ? null : this.#testnet.home,
       })
-      if (isClean) rmSync(this.#folder, { recursive: true, force: true })
+      if (isClean) this.#testnet.remove()
       return result
     } finally {
       clients?.kill('SIGKILL')
-      await launched.stop()
-      if (this.#signal.aborted) rmSync(this.#folder, { recursive: true, force: true })
-    }
-  }
-
-  #place(): LocalPlace {
-    return {
-      home: join(this.#folder, 'testnets'),
-      cacheFolder: join(this.#folder, 'accounts'),
-      program: fileURLToPath(new URL('validator.ts', import.meta.url)),
+      await this.#testnet.stop()
+      if (this.#signal.aborted) this.#testnet.remove()
     }
   }
 
   #startClients(): ChildProcess {
-    return fork(new URL('hostile-clients.ts', import.meta.url), [this.#folder])
+    return fork(new URL('hostile-clients.ts', import.meta.url), [this.#testnet.home])
   }
 
   async #underLoad(
     launched: LaunchedTestnet,
     status: TestnetStatus,
   ): Promise<Pick<AttackFacts, 'perSecond' | 'attacker' | 'checked'>> {
-    const testnet = new ChaosTestnet(this.#place(), launched.name, this.#signal)
+    const testnet = this.#testnet
     const { seed, rate } = this.#options
     const load = new Workload(status, { seed, rate, faulty: this.#faulty })
     const exits = new ExitWatch(testnet, (violation) => {
@@ -130,14 +121,14 @@ export class AttackRun {
       exits.expect({ ...seat, killsOfEach: Infinity, killsOfAll: Infinity, exitMessage: /^/ })
     load.start()
     try {
-      await testnet.until('first blocks', async () => (await testnet.heightOf(0)) >= FIRST_HEIGHT)
+      await testnet.until('first blocks', async () => (await heightOf(testnet, 0)) >= FIRST_HEIGHT)
       const measured = await this.#measure(load, status)
       await this.#drain(testnet, load, status)
       if (this.#attack === 'hostile-member') await this.#intrude(launched, status)
       await exits.close()
       load.close()
       const last = await testnet.status()
-      await launched.stop()
+      await testnet.stop()
       return { ...measured, checked: await this.#check(load, last) }
     } finally {
       clearInterval(disks)
@@ -174,7 +165,7 @@ export class AttackRun {
 
   /** The folder of the attacker's trigger file and report. */
   #attackersFolder(status: TestnetStatus): string {
-    if (this.#attack === 'hostile-clients') return this.#folder
+    if (this.#attack === 'hostile-clients') return this.#testnet.home
     return dirname(hostileIn(status).dataDirectory)
   }
 
@@ -201,7 +192,7 @@ export class AttackRun {
   }
 
   async #drain(
-    testnet: ChaosTestnet,
+    testnet: LocalTestnet,
     load: Workload,
     { validators }: TestnetStatus,
   ): Promise<void> {

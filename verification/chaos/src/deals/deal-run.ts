@@ -1,6 +1,7 @@
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet } from '@shardnet/operator/local'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
 import { commitOfClone } from '../commit.ts'
 import { scenarioVerdict } from '../result.ts'
@@ -10,7 +11,8 @@ import { killAll } from '../faults/kill-steps.ts'
 import { runUnderLoad } from '../workload/under-load.ts'
 import { Workload, ESCROWS_METRIC } from '../workload/workload.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
-import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { heightOf, readMetric } from '../testnet/probes.ts'
+import { clearFault, putFault } from '../testnet/inject.ts'
 
 const STILL_SHARD = 1
 
@@ -29,10 +31,8 @@ type Say = (line: string) => void
  */
 export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = programFile('node/src/host/main.ts')
-  const { seen, folder } = await withTemporaryTestnet(
-    { document, program },
-    signal,
-    (launched, testnet) => underLoad(launched, testnet, options, say),
+  const { seen, folder } = await withTemporaryTestnet({ document, program }, signal, (testnet) =>
+    underLoad(testnet, options, say),
   )
   const { violations, ...checked } = seen
   const run = { format: 1, scenario: 'deals', seed: options.seed, commit: commitOfClone() }
@@ -44,15 +44,10 @@ export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSig
   return { result: { ...run, checked, violations, missing: [] }, text }
 }
 
-async function underLoad(
-  launched: LaunchedTestnet,
-  testnet: ChaosTestnet,
-  { seed, rate }: ChaosOptions,
-  say: Say,
-) {
+async function underLoad(testnet: LocalTestnet, { seed, rate }: ChaosOptions, say: Say) {
   const status = await testnet.status()
   const load = new Workload(status, { seed, rate, faulty: [], hasDeals: true })
-  const { last, problems } = await runUnderLoad(launched, testnet, load, async (exits) => {
+  const { last, problems } = await runUnderLoad(testnet, load, async (exits) => {
     await runScenario(testnet, exits, say)
     await load.drain(testnet, status.validators)
   })
@@ -61,13 +56,13 @@ async function underLoad(
   return { ...checked, violations: [...problems, ...checked.violations] }
 }
 
-async function runScenario(testnet: ChaosTestnet, exits: ExitWatch, say: Say): Promise<void> {
+async function runScenario(testnet: LocalTestnet, exits: ExitWatch, say: Say): Promise<void> {
   const witness = { shard: 0, validator: 0 }
   const escrows = async () =>
-    testnet.metric((await testnet.validator(witness)).httpAddress, ESCROWS_METRIC)
+    readMetric((await testnet.validator(witness)).httpAddress, ESCROWS_METRIC)
   await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
   say(
-    `Killing all, with ${await testnet.poll('escrows', async () => (await escrows()) || null)} escrows open`,
+    `Killing all, with ${await testnet.until('escrows', async () => (await escrows()) || null)} escrows open`,
   )
   const kills = { killsOfEach: 1, killsOfAll: Infinity, exitMessage: null }
   const release = exits.expect({ shard: null, validator: null, ...kills })
@@ -75,18 +70,20 @@ async function runScenario(testnet: ChaosTestnet, exits: ExitWatch, say: Say): P
   release()
   await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
   const selector = { shards: [STILL_SHARD] }
-  const { id } = await testnet.put({ action: 'pause', for: '2h', selector })
+  const { id } = await putFault(testnet, { action: 'pause', for: '2h', selector })
   await untilHigher(testnet, 0, 2 * DEADLINE_HEIGHTS)
-  if ((await testnet.heightOf(STILL_SHARD)) > 0) throw new StuckError('the paused shard answers')
+  if ((await heightOf(testnet, STILL_SHARD)) > 0) throw new StuckError('the paused shard answers')
   say(`Shard ${STILL_SHARD} stood still for two deadlines; shard 0 has ${await escrows()} escrows`)
-  await testnet.clear(id)
-  await testnet.until('the shard answers', async () => (await testnet.heightOf(STILL_SHARD)) > 0)
+  await clearFault(testnet, id)
+  await testnet.until('the shard answers', async () => (await heightOf(testnet, STILL_SHARD)) > 0)
   await untilHigher(testnet, STILL_SHARD, DEADLINE_HEIGHTS)
 }
 
-async function untilHigher(testnet: ChaosTestnet, shard: number, by: number): Promise<void> {
-  let height = await testnet.poll('a height', async () => (await testnet.heightOf(shard)) || null)
+async function untilHigher(testnet: LocalTestnet, shard: number, by: number): Promise<void> {
+  let height = await testnet.until('a height', async () => (await heightOf(testnet, shard)) || null)
   const target = height + by
-  const isReached = async () => (height = await testnet.heightOf(shard)) >= target
-  await testnet.until(`shard ${shard} reaches height ${target}`, isReached, () => `(${height})`)
+  const isReached = async () => (height = await heightOf(testnet, shard)) >= target
+  await testnet.until(`shard ${shard} reaches height ${target}`, isReached, {
+    progress: () => `(${height})`,
+  })
 }

@@ -1,13 +1,11 @@
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet } from '@shardnet/operator/local'
 import type { ChaosOptions } from '../options.ts'
 import { commitOfClone } from '../commit.ts'
 import { scenarioVerdict } from '../result.ts'
 import { runUnderLoad } from '../workload/under-load.ts'
 import { Workload } from '../workload/workload.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
-import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
 import { EpochScenario, WIPED, WITNESS } from './epoch-scenario.ts'
 import { auditProblems } from '../checks/files.ts'
@@ -15,6 +13,7 @@ import { PROGRAM_VARIABLE, restorePruned } from './crash-point.ts'
 import { auditTestnet } from '@shardnet/audit'
 import { must } from '@shardnet/protocol/primitives'
 import { programFile } from '@shardnet/node/config'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 
 const REMOVALS_MIN = 10
 
@@ -40,21 +39,14 @@ type Say = (line: string) => void
 export async function runEpochs(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
   process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
-  const { seen, folder } = await withTemporaryTestnet(
-    { document, program },
-    signal,
-    (launched, testnet) => underLoad(launched, testnet, options, say),
+  const { seen, folder } = await withTemporaryTestnet({ document, program }, signal, (testnet) =>
+    underLoad(testnet, options, say),
   )
   const run = { format: 1, scenario: 'epochs', seed: options.seed, commit: commitOfClone() }
   return { result: { ...run, ...seen, missing: [] }, text: textOf(seen, folder) }
 }
 
-async function underLoad(
-  launched: LaunchedTestnet,
-  testnet: ChaosTestnet,
-  { seed, rate, epochs }: ChaosOptions,
-  say: Say,
-) {
+async function underLoad(testnet: LocalTestnet, { seed, rate, epochs }: ChaosOptions, say: Say) {
   const status = await testnet.status()
   const disk = new DiskWatch((await testnet.validator(WITNESS)).dataDirectory)
   const load = new Workload(status, {
@@ -65,11 +57,11 @@ async function underLoad(
     hasDeals: true,
   })
   const { removals } = disk
-  const { last, problems } = await runUnderLoad(launched, testnet, load, async (exits) => {
+  const { last, problems } = await runUnderLoad(testnet, load, async (exits) => {
     const scenario = new EpochScenario(testnet, exits, say)
     await scenario.run()
     await scenario.untilAbove(WITNESS, 'shardnet_epoch', epochs - 1)
-    await testnet.until('ten removals', () => Promise.resolve(removals.length >= REMOVALS_MIN))
+    await testnet.until('ten removals', () => removals.length >= REMOVALS_MIN)
     disk.stop()
     await load.drain(testnet, status.validators)
   }).finally(() => disk.stop())

@@ -1,9 +1,13 @@
 import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
-import { LogSince, StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { CRASH_STEPS, crashFileOf, type CrashStep, saveCrashPoint } from './crash-point.ts'
+import { askStatus, heightOf, readMetric, untilInSync } from '../testnet/probes.ts'
+import { keepDown } from '../testnet/inject.ts'
+import { LogSince } from '../testnet/log-since.ts'
 
 /** Keeps its folder from start to end. */
 export const WITNESS: Seat = { shard: 0, validator: 0 }
@@ -15,11 +19,11 @@ const STATELESS: Seat = { shard: 0, validator: 1 }
  * Wipes, crashes and isolates validators while logs are pruned, and waits until each votes again.
  */
 export class EpochScenario {
-  readonly #testnet: ChaosTestnet
+  readonly #testnet: LocalTestnet
   readonly #exits: ExitWatch
   readonly #say: (line: string) => void
 
-  constructor(testnet: ChaosTestnet, exits: ExitWatch, say: (line: string) => void) {
+  constructor(testnet: LocalTestnet, exits: ExitWatch, say: (line: string) => void) {
     this.#testnet = testnet
     this.#exits = exits
     this.#say = say
@@ -38,16 +42,14 @@ export class EpochScenario {
     let seen = ''
     const isAbove = async (): Promise<boolean> => {
       const { httpAddress } = await this.#testnet.validator(seat)
-      const status = await this.#testnet.askStatus({ httpAddress })
+      const status = await askStatus({ httpAddress })
       if (status !== null) seen = `(epoch ${Math.min(status.epoch, value + EPOCHS_WAITED_MAX)})`
-      return ((await this.#testnet.metric(httpAddress, metric)) ?? 0) > value
+      return ((await readMetric(httpAddress, metric)) ?? 0) > value
     }
-    await this.#testnet.until(
-      `${metric} of ${seatName(seat)} is above ${value}`,
-      isAbove,
-      () => seen,
-      500,
-    )
+    await this.#testnet.until(`${metric} of ${seatName(seat)} is above ${value}`, isAbove, {
+      progress: () => seen,
+      everyMs: 500,
+    })
   }
 
   /** The join is interrupted twice. */
@@ -68,7 +70,7 @@ export class EpochScenario {
       AWAY,
       'was away until its peers had pruned what it missed',
       async (start) => {
-        const height = await this.#testnet.heightOf(AWAY.shard)
+        const height = await heightOf(this.#testnet, AWAY.shard)
         for (const validator of [0, 1, 3])
           await this.untilAbove({ ...AWAY, validator }, 'shardnet_log_first_height', height)
         await start()
@@ -92,7 +94,7 @@ export class EpochScenario {
   ): Promise<void> {
     const log = new LogSince((await this.#testnet.validator(seat)).logFile)
     await harm(await this.#hold([seat]))
-    await this.#testnet.untilInSync(seat)
+    await untilInSync(this.#testnet, seat)
     if (!log.text().includes('joining from a snapshot'))
       throw new StuckError(`${seatName(seat)} ${what}, and did not join`)
     // Its counters began with the join.
@@ -111,7 +113,7 @@ export class EpochScenario {
     await (
       await this.#hold(validators)
     )()
-    for (const each of validators) await this.#testnet.untilInSync(each)
+    for (const each of validators) await untilInSync(this.#testnet, each)
     if (logs.some((log) => /thrown away|no state here/.test(log.text())))
       throw new StuckError(`a kill after "${step}" cost a validator its state`)
     this.#say(`kill -9 of all: ${step}`)
@@ -126,16 +128,14 @@ export class EpochScenario {
     const file = crashFileOf(dirname((await this.#testnet.validator(seat)).dataDirectory))
     saveCrashPoint(file, { step, pids })
     await start?.()
-    await this.#testnet.until(`${seatName(seat)}: ${step}`, () =>
-      Promise.resolve(!existsSync(file)),
-    )
+    await this.#testnet.until(`${seatName(seat)}: ${step}`, () => !existsSync(file))
   }
 
   /** Kills validators; the returned function starts them again. */
   async #hold(seats: readonly Seat[]): Promise<() => Promise<void>> {
     for (const { shard, validator } of seats)
       this.#exits.expect({ shard, validator, killsOfEach: 1, killsOfAll: 1, exitMessage: null })
-    const starts = await Promise.all(seats.map((seat) => this.#testnet.hold(seat)))
+    const starts = await Promise.all(seats.map((seat) => keepDown(this.#testnet, seat)))
     return async () => {
       await Promise.all(starts.map((start) => start()))
     }

@@ -1,15 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
-import {
-  type LaunchedTestnet,
-  launchTestnet,
-  type LocalPlace,
-  type TestnetStatus,
-} from '@shardnet/operator/local'
+import type { TestnetStatus } from '@shardnet/operator/local'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
 import { type ChaosResult, type CheckedFigures, resultOf, type CompletedStep } from '../result.ts'
 import { commitOfClone } from '../commit.ts'
@@ -28,7 +24,9 @@ import {
 import { canMount, SmallDisks } from './small-disk.ts'
 import type { StepContext } from './step.ts'
 import { InvariantViolation, runStep } from './steps.ts'
-import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { heightOf } from '../testnet/probes.ts'
+import { clearFault } from '../testnet/inject.ts'
+import { createHarness } from '../testnet/temporary-testnet.ts'
 
 const SHARDS = 2
 const VALIDATORS = 4
@@ -42,7 +40,7 @@ export class ChaosRun {
   readonly #options: ChaosOptions
   readonly #say: (line: string) => void
   readonly #signal: AbortSignal
-  readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-chaos-'))
+  readonly #testnet: LocalTestnet
   readonly #disks: SmallDisks | null
   readonly #fired = nothingFired()
   readonly #steps: CompletedStep[] = []
@@ -57,7 +55,9 @@ export class ChaosRun {
     this.#options = options
     this.#say = say
     this.#signal = signal
-    this.#disks = canMount(this.#folder) ? new SmallDisks() : null
+    const program = fileURLToPath(new URL('validator.ts', import.meta.url))
+    this.#testnet = createHarness(document().metadata.name, program, signal)
+    this.#disks = canMount(this.#testnet.home) ? new SmallDisks() : null
     this.#forgetful = Array.from({ length: SHARDS }, (_, shard) => ({
       shard,
       validator: amnesiacOf(options.seed, shard, VALIDATORS),
@@ -66,19 +66,16 @@ export class ChaosRun {
 
   /** Runs to the end. Whatever happens, no process and no mount of it is left. */
   async run(): Promise<ChaosResult> {
-    const launched = launchTestnet(this.#place(), {
-      document: document(),
-      isEphemeral: true,
-    })
     let checked: CheckedFigures | null = null
-    this.#say(`Files are in ${this.#folder}, which is removed after a clean run`)
+    this.#say(`Files are in ${this.#testnet.home}, which is removed after a clean run`)
     try {
-      const status = await launched.waitUntilReady(this.#signal)
-      checked = await this.#underLoad(launched, status)
+      await this.#testnet.launch(document(), this.#signal)
+      const status = await this.#testnet.status()
+      checked = await this.#underLoad(status)
     } finally {
-      await launched.stop()
+      await this.#testnet.stop()
       this.#disks?.close()
-      if (this.#signal.aborted) rmSync(this.#folder, { recursive: true, force: true })
+      if (this.#signal.aborted) this.#testnet.remove()
     }
     const result = resultOf({
       seed: this.#options.seed,
@@ -90,22 +87,14 @@ export class ChaosRun {
       steps: this.#steps,
       checked,
       violations: this.#violations,
-      folder: this.#violations.length > 0 ? this.#folder : null,
+      folder: this.#violations.length > 0 ? this.#testnet.home : null,
     })
-    if (this.#violations.length === 0) rmSync(this.#folder, { recursive: true, force: true })
+    if (this.#violations.length === 0) this.#testnet.remove()
     return result
   }
 
-  #place(): LocalPlace {
-    return {
-      home: join(this.#folder, 'testnets'),
-      cacheFolder: join(this.#folder, 'accounts'),
-      program: fileURLToPath(new URL('validator.ts', import.meta.url)),
-    }
-  }
-
-  async #underLoad(launched: LaunchedTestnet, status: TestnetStatus): Promise<CheckedFigures> {
-    const testnet = new ChaosTestnet(this.#place(), launched.name, this.#signal)
+  async #underLoad(status: TestnetStatus): Promise<CheckedFigures> {
+    const testnet = this.#testnet
     const { seed, rate } = this.#options
     const load = new Workload(status, { seed, rate, faulty: this.#forgetful, hasDeals: true })
     load.start()
@@ -121,7 +110,7 @@ export class ChaosRun {
       load.close()
     }
     const last = await testnet.status()
-    await launched.stop()
+    await testnet.stop()
     this.#disks?.close()
     this.#say('Reading the files of all validators')
     const { violations, ...checked } = await load.verify(last)
@@ -130,22 +119,24 @@ export class ChaosRun {
   }
 
   /** Before the first fault every shard has some blocks. */
-  #begun(testnet: ChaosTestnet, shard: number): Promise<void> {
+  async #begun(testnet: LocalTestnet, shard: number): Promise<void> {
     let height = 0
     const hasBegun = async (): Promise<boolean> => {
-      height = await testnet.heightOf(shard)
+      height = await heightOf(testnet, shard)
       return height >= FIRST_HEIGHT
     }
-    return testnet.until(`first blocks of shard ${shard}`, hasBegun, () => `(height ${height})`)
+    await testnet.until(`first blocks of shard ${shard}`, hasBegun, {
+      progress: () => `(height ${height})`,
+    })
   }
 
   /** One lane of steps per shard, until the time is over and the run counts. */
   async #injectFaults(
-    testnet: ChaosTestnet,
+    testnet: LocalTestnet,
     client: RecordingClient,
     exits: ExitWatch,
   ): Promise<void> {
-    const copies = join(this.#folder, 'copies')
+    const copies = join(this.#testnet.home, 'copies')
     mkdirSync(copies)
     const tools = { testnet, disks: this.#disks, exits, copies }
     const lanes = Array.from({ length: SHARDS }, (_, shard) => this.#lane(shard, tools, client))
@@ -206,10 +197,10 @@ export class ChaosRun {
   }
 
   /** Ends every fault, and lets the load come to its end. */
-  async #drain(testnet: ChaosTestnet, load: Workload): Promise<void> {
+  async #drain(testnet: LocalTestnet, load: Workload): Promise<void> {
     this.#say('Waiting for pending transactions')
     load.stopSending()
-    await testnet.clear(null)
+    await clearFault(testnet, null)
     try {
       await load.drain(testnet, (await testnet.status()).validators)
     } catch (error) {

@@ -1,10 +1,13 @@
 import type { ValidatorStatus } from '@shardnet/operator/local'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { selectorOf, type StepOutcome, type StepContext, victimOf } from './step.ts'
 import { stateOfProcess } from '../testnet/process-state.ts'
 import type { Step } from './schedule.ts'
-import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { type ProcessExit, commitGapAfter, type ShardSample, type CommitGap } from './commit-gap.ts'
+import { newestBlock, untilInSync } from '../testnet/probes.ts'
+import { faultStatus, putFault } from '../testnet/inject.ts'
 
 /** A process ends within milliseconds of its signal, and recovery counts from there. */
 const POLL_END_EVERY_MS = 5
@@ -12,7 +15,7 @@ const POLL_END_EVERY_MS = 5
 export async function killOne(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
   const seat = victimOf(step)
   const before = await testnet.validator(seat)
-  await testnet.put({ action: 'kill', selector: selectorOf(seat) })
+  await putFault(testnet, { action: 'kill', selector: selectorOf(seat) })
   const goneMs = await untilGone(testnet, [before])
   const inSyncMs = await recoveryOf(testnet, before, goneMs)
   return { victims: [seat], hasFired: true, seen: 'another process', inSyncMs }
@@ -23,9 +26,12 @@ export async function killProposer(
   { testnet }: StepContext,
 ): Promise<StepOutcome> {
   const before = await testnet.status()
-  const put = await testnet.put({ action: 'kill', selector: { shards: [shard], role: 'Proposer' } })
-  const targets = await testnet.poll('a proposer that is hit', async () => {
-    const { targets } = put.targets.length > 0 ? put : await testnet.fault(put.id)
+  const put = await putFault(testnet, {
+    action: 'kill',
+    selector: { shards: [shard], role: 'Proposer' },
+  })
+  const targets = await testnet.until('a proposer that is hit', async () => {
+    const { targets } = put.targets.length > 0 ? put : await faultStatus(testnet, put.id)
     return targets.length > 0 ? targets : null
   })
   const members = before.validators.filter((each) => each.shard === shard)
@@ -52,7 +58,7 @@ export async function killAll(
 ): Promise<StepOutcome> {
   const { validators } = await testnet.status()
   const shards = [...new Set(validators.map(({ shard }) => shard))]
-  await testnet.put({ action: 'kill', selector: { all: true } })
+  await putFault(testnet, { action: 'kill', selector: { all: true } })
   const goneMs = await untilGone(testnet, validators)
   const goneAtMs = Date.now()
   // Heights from before the kill are unknown, so the block's timestamp shows that it is newer.
@@ -60,61 +66,58 @@ export async function killAll(
   await testnet.until(
     'every shard commits a block that was proposed after all were gone',
     async () => {
-      const blocks = await Promise.all(left.map((shard) => testnet.newestBlock(shard)))
+      const blocks = await Promise.all(left.map((shard) => newestBlock(testnet, shard)))
       left = left.filter((_, at) => (blocks[at]?.timeMs ?? 0) <= goneAtMs)
       return left.length === 0
     },
   )
   const firstCommitMs = performance.now() - goneMs
   for (const seat of validators) await untilAnother(testnet, seat)
-  for (const seat of validators) await testnet.untilInSync(seat)
+  for (const seat of validators) await untilInSync(testnet, seat)
   return { victims: validators, hasFired: true, seen: 'all new processes', firstCommitMs }
 }
 
 /** Waits until all these processes are gone, and returns that time. */
 async function untilGone(
-  testnet: ChaosTestnet,
+  testnet: LocalTestnet,
   killed: readonly ValidatorStatus[],
 ): Promise<number> {
   const isGone = () => killed.every(({ pid }) => pid === null || stateOfProcess(pid) === 'gone')
-  await testnet.until(
-    `${killed.map(seatName).join(', ')} gone`,
-    () => Promise.resolve(isGone()),
-    () => '',
-    POLL_END_EVERY_MS,
-  )
+  await testnet.until(`${killed.map(seatName).join(', ')} gone`, () => isGone(), {
+    everyMs: POLL_END_EVERY_MS,
+  })
   return performance.now()
 }
 
 /** Polls a shard until it commits past the next view of its killed proposer. */
-function gapAfter(testnet: ChaosTestnet, shard: number, exit: ProcessExit): Promise<CommitGap> {
+function gapAfter(testnet: LocalTestnet, shard: number, exit: ProcessExit): Promise<CommitGap> {
   const polled: ShardSample[] = []
   const observe = async (): Promise<CommitGap | null> => {
-    const block = await testnet.newestBlock(shard, exit.validator)
+    const block = await newestBlock(testnet, shard, exit.validator)
     if (block !== null) polled.push({ atMs: performance.now(), view: block.shardView, block })
     return commitGapAfter(exit, polled)
   }
   const name = seatName({ shard, validator: exit.validator })
   const height = (): string => `(height ${polled.at(-1)?.block.height})`
-  return testnet.poll(`a block past the turn of ${name}`, observe, height)
+  return testnet.until(`a block past the turn of ${name}`, observe, { progress: height })
 }
 
 /** Milliseconds from the exit until the restarted validator is in sync. */
 async function recoveryOf(
-  testnet: ChaosTestnet,
+  testnet: LocalTestnet,
   killed: ValidatorStatus,
   goneMs: number,
 ): Promise<number> {
   await untilAnother(testnet, killed)
-  await testnet.untilInSync(killed)
+  await untilInSync(testnet, killed)
   return performance.now() - goneMs
 }
 
-function untilAnother(
-  testnet: ChaosTestnet,
+async function untilAnother(
+  testnet: LocalTestnet,
   before: Seat & Pick<ValidatorStatus, 'pid'>,
 ): Promise<void> {
-  return testnet.until(`${seatName(before)} is another process`, async () => {
+  await testnet.until(`${seatName(before)} is another process`, async () => {
     const { pid } = await testnet.validator(before)
     return pid !== null && pid !== before.pid
   })

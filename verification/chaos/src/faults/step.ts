@@ -1,12 +1,12 @@
 import type { Seat } from '@shardnet/protocol/wire'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
 import type { Step } from './schedule.ts'
 import type { SmallDisks } from './small-disk.ts'
-import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
 
 /** What a step needs to inject its fault. */
 export interface StepContext {
-  readonly testnet: ChaosTestnet
+  readonly testnet: LocalTestnet
   /** Null where this machine does not let us mount. */
   readonly disks: SmallDisks | null
   readonly exits: ExitWatch

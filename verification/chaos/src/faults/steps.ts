@@ -1,6 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { expectedExitOf, EXIT_MESSAGES } from '../testnet/expected-exits.ts'
 import { killAll, killOne, killProposer } from './kill-steps.ts'
 import { flipInTheMiddle, keepLog, restoreLog, tearTail, truncateTail } from './log-damage.ts'
@@ -13,7 +14,9 @@ import {
 } from './step.ts'
 import { stateOfProcess } from '../testnet/process-state.ts'
 import type { FaultClass, Step } from './schedule.ts'
-import { type FaultRequest, LogSince, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { readMetric, shapedFrames, untilInSync } from '../testnet/probes.ts'
+import { type FaultRequest, faultStatus, keepDown, putFault } from '../testnet/inject.ts'
+import { LogSince } from '../testnet/log-since.ts'
 
 /** A validator did not react to a damaged log or a failing disk as specified. */
 export class InvariantViolation extends Error {
@@ -71,7 +74,7 @@ const runners: Readonly<Record<FaultClass | FaultRequest['action'], StepRunner>>
 async function pause(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
   const seat = victimOf(step)
   const { pid } = await testnet.validator(seat)
-  const { id } = await testnet.put({
+  const { id } = await putFault(testnet, {
     action: 'pause',
     for: `${step.lengthMs}ms`,
     selector: selectorOf(seat),
@@ -80,10 +83,10 @@ async function pause(step: Step, { testnet }: StepContext): Promise<StepOutcome>
   await testnet.until('the pause is over', async () => {
     // Ask the operating system: that the supervisor sent a signal does not prove its effect.
     if (pid !== null && stateOfProcess(pid) === 'stopped') stoppedAtMs.push(performance.now())
-    return (await testnet.fault(id)).endedAtMs !== null
+    return (await faultStatus(testnet, id)).endedAtMs !== null
   })
   const startedMs = performance.now()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   const stoodMs = Math.round((stoppedAtMs.at(-1) ?? 0) - (stoppedAtMs[0] ?? 0))
   return {
     victims: [seat],
@@ -99,16 +102,19 @@ async function onLinks(
   fault: FaultRequest,
 ): Promise<StepOutcome> {
   const seat = victimOf(step)
-  const framesBefore = await testnet.shapedFrames(seat)
-  const { id } = await testnet.put({
+  const framesBefore = await shapedFrames(testnet, seat)
+  const { id } = await putFault(testnet, {
     ...fault,
     for: `${step.lengthMs}ms`,
     selector: selectorOf(seat),
   })
-  await testnet.until('the fault is over', async () => (await testnet.fault(id)).endedAtMs !== null)
+  await testnet.until(
+    'the fault is over',
+    async () => (await faultStatus(testnet, id)).endedAtMs !== null,
+  )
   const startedMs = performance.now()
-  await testnet.untilInSync(seat)
-  const frames = (await testnet.shapedFrames(seat)) - framesBefore
+  await untilInSync(testnet, seat)
+  const frames = (await shapedFrames(testnet, seat)) - framesBefore
   return {
     victims: [seat],
     hasFired: frames > 0,
@@ -128,12 +134,12 @@ async function onLog(
 ): Promise<StepOutcome> {
   const seat = victimOf(step)
   const { dataDirectory, logFile } = await testnet.validator(seat)
-  const release = await testnet.hold(seat)
+  const release = await keepDown(testnet, seat)
   const log = new LogSince(logFile)
   const bytes = damage(dataDirectory)
   const startedMs = performance.now()
   await release()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   const inSyncMs = performance.now() - startedMs
   const reported = /"bytes":(\d+),"msg":"dropped a cut-off write/.exec(log.text())
   if (Number(reported?.[1]) !== bytes) {
@@ -150,16 +156,16 @@ async function onLog(
 async function corruptMiddle(step: Step, { testnet, copies }: StepContext): Promise<StepOutcome> {
   const seat = victimOf(step)
   const { dataDirectory } = await testnet.validator(seat)
-  const release = await testnet.hold(seat)
+  const release = await keepDown(testnet, seat)
   const copy = join(copies, `${seat.shard}-${seat.validator}`)
   keepLog(dataDirectory, copy)
   const at = flipInTheMiddle(dataDirectory, step.draws)
   await expectExit(testnet, seat, release, EXIT_MESSAGES.corruptMiddle)
-  const releaseRestored = await testnet.hold(seat)
+  const releaseRestored = await keepDown(testnet, seat)
   restoreLog(dataDirectory, copy)
   const startedMs = performance.now()
   await releaseRestored()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   return {
     victims: [seat],
     hasFired: true,
@@ -172,10 +178,10 @@ async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<St
   const seat = victimOf(step)
   if (disks === null) return { victims: [], hasFired: false, seen: 'no disk of its own here' }
   const { dataDirectory } = await testnet.validator(seat)
-  const release = await testnet.hold(seat)
+  const release = await keepDown(testnet, seat)
   disks.mount(dataDirectory, SMALL_DISK_BYTES)
   await release()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   const { restarts, httpAddress } = await testnet.validator(seat)
   disks.fill(dataDirectory)
   // A write fails, unless the validator notices first and pauses.
@@ -184,7 +190,7 @@ async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<St
     await testnet.until(`${seatName(seat)} ends or pauses`, async () => {
       const now = await testnet.validator(seat)
       if (now.restarts === restarts)
-        return (await testnet.metric(httpAddress, PRESSURE_METRIC)) === EXHAUSTED
+        return (await readMetric(httpAddress, PRESSURE_METRIC)) === EXHAUSTED
       mustHaveEndedWith(seat, now.lastEnd, EXIT_MESSAGES.fillDisk)
       seen = 'stopped on a full disk'
       return true
@@ -193,7 +199,7 @@ async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<St
     disks.clear(dataDirectory)
   }
   const startedMs = performance.now()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   const inSyncMs = performance.now() - startedMs
   return {
     victims: [seat],
@@ -214,14 +220,14 @@ async function failSync(step: Step, { testnet }: StepContext): Promise<StepOutco
     if (existsSync(order)) rmSync(order)
   }
   const startedMs = performance.now()
-  await testnet.untilInSync(seat)
+  await untilInSync(testnet, seat)
   const inSyncMs = performance.now() - startedMs
   return { victims: [seat], hasFired: true, seen: 'stopped on a failed fsync', inSyncMs }
 }
 
 /** Runs `cause`, and waits until the validator exits with the expected message. */
 async function expectExit(
-  testnet: ChaosTestnet,
+  testnet: LocalTestnet,
   seat: Seat,
   cause: () => Promise<void>,
   exitMessage: RegExp,

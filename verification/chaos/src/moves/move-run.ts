@@ -3,8 +3,8 @@ import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { commitOfClone } from '../commit.ts'
 import {
   crashFileOf,
@@ -15,11 +15,12 @@ import {
 } from '../epochs/crash-point.ts'
 import type { ChaosOptions } from '../options.ts'
 import { scenarioVerdict } from '../result.ts'
-import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
 import { runUnderLoad } from '../workload/under-load.ts'
 import { Workload } from '../workload/workload.ts'
+import { askStatus, untilInSync } from '../testnet/probes.ts'
+import { keepDown } from '../testnet/inject.ts'
 
 /** Half of all configurations of two shards of four move nobody. */
 const CONFIGURATIONS_WAITED_MAX = 30
@@ -46,10 +47,8 @@ type Say = (line: string) => void
 export async function runMoves(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = fileURLToPath(new URL('../epochs/validator.ts', import.meta.url))
   process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
-  const { seen, folder } = await withTemporaryTestnet(
-    { document, program },
-    signal,
-    (launched, testnet) => underLoad(launched, testnet, options, say),
+  const { seen, folder } = await withTemporaryTestnet({ document, program }, signal, (testnet) =>
+    underLoad(testnet, options, say),
   )
   const { violations, ...checked } = seen
   const run = { format: 1, scenario: 'moves', seed: options.seed, commit: commitOfClone() }
@@ -60,15 +59,10 @@ export async function runMoves(options: ChaosOptions, say: Say, signal: AbortSig
   return { result: { ...run, checked, violations, missing: [] }, text }
 }
 
-async function underLoad(
-  launched: LaunchedTestnet,
-  testnet: ChaosTestnet,
-  { seed, rate }: ChaosOptions,
-  say: Say,
-) {
+async function underLoad(testnet: LocalTestnet, { seed, rate }: ChaosOptions, say: Say) {
   const status = await testnet.status()
   const load = new Workload(status, { seed, rate, faulty: [] })
-  const { last, problems } = await runUnderLoad(launched, testnet, load, async (exits) => {
+  const { last, problems } = await runUnderLoad(testnet, load, async (exits) => {
     for (const step of MOVE_STEPS) {
       await killAllAt(step, testnet, exits)
       say(`kill -9 of all: ${step}; all vote again in configuration ${await untilVoting(testnet)}`)
@@ -84,7 +78,7 @@ async function underLoad(
 /** Nobody knows who moves next, so each validator gets the order to freeze at that step. */
 async function killAllAt(
   step: (typeof MOVE_STEPS)[number],
-  testnet: ChaosTestnet,
+  testnet: LocalTestnet,
   exits: ExitWatch,
 ): Promise<void> {
   const { validators } = await testnet.status()
@@ -92,25 +86,28 @@ async function killAllAt(
   for (const file of files) saveCrashPoint(file, { step, pids: [] })
   const passed = new Set<number>()
   const isReached = async (): Promise<boolean> => {
-    const status = await testnet.askStatus(must(validators[0], 'a testnet has validators'))
+    const status = await askStatus(must(validators[0], 'a testnet has validators'))
     if (status !== null && passed.size < CONFIGURATIONS_WAITED_MAX) passed.add(status.configuration)
     return !files.every((file) => existsSync(file))
   }
-  await testnet.until(step, isReached, () => `(${passed.size} configurations)`, POLL_EVERY_MS)
+  await testnet.until(step, isReached, {
+    progress: () => `(${passed.size} configurations)`,
+    everyMs: POLL_EVERY_MS,
+  })
   for (const { shard, validator } of validators)
     exits.expect({ shard, validator, killsOfEach: 1, killsOfAll: 1, exitMessage: null })
-  const starts = await Promise.all(validators.map((id) => testnet.hold(id)))
+  const starts = await Promise.all(validators.map((id) => keepDown(testnet, id)))
   for (const file of files) rmSync(file, { force: true })
   await Promise.all(starts.map((start) => start()))
 }
 
 /** One by one, since on a slow machine somebody always moves. Returns the configuration. */
-async function untilVoting(testnet: ChaosTestnet): Promise<number> {
+async function untilVoting(testnet: LocalTestnet): Promise<number> {
   let configuration = 0
   for (const each of (await testnet.status()).validators) {
-    await testnet.untilInSync(each)
-    configuration = await testnet.poll(`${each.name} votes`, async () => {
-      const status = await testnet.askStatus(each)
+    await untilInSync(testnet, each)
+    configuration = await testnet.until(`${each.name} votes`, async () => {
+      const status = await askStatus(each)
       return status?.notReady === null ? status.configuration : null
     })
   }

@@ -1,16 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet } from '@shardnet/operator/local'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { commitOfClone } from '../commit.ts'
 import type { ChaosOptions } from '../options.ts'
 import { prunedLines, scenarioVerdict } from '../result.ts'
-import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
 import { runUnderLoad } from '../workload/under-load.ts'
 import { Workload } from '../workload/workload.ts'
 import { checkLinks, type LinkFacts, linksText } from './link-result.ts'
 import { Relays } from './relays.ts'
+import { readMetric } from '../testnet/probes.ts'
 
 const VALIDATORS = 4
 const LINK = { delayMs: 50, bitsPerSecond: 20e6 }
@@ -47,10 +47,8 @@ export async function runSlowLinks(options: ChaosOptions, say: Run['say'], signa
   using relays = new Relays(VALIDATORS, LINK)
   await relays.start()
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
-  const { seen, folder } = await withTemporaryTestnet(
-    { document, program },
-    signal,
-    (launched, testnet) => underLoad(launched, testnet, { ...options, relays, say, signal }),
+  const { seen, folder } = await withTemporaryTestnet({ document, program }, signal, (testnet) =>
+    underLoad(testnet, { ...options, relays, say, signal }),
   )
   const { links, checked, violations, missing } = seen
   const text = [
@@ -63,19 +61,19 @@ export async function runSlowLinks(options: ChaosOptions, say: Run['say'], signa
   return { result: { ...run, ...seen }, text }
 }
 
-async function underLoad(launched: LaunchedTestnet, testnet: ChaosTestnet, run: Run) {
+async function underLoad(testnet: LocalTestnet, run: Run) {
   const { seed, rate } = run
   const status = await testnet.status()
   const transfers = { rate, payloadBytes: PAYLOAD_BYTES, pendingMax: PENDING_MAX }
   const load = new Workload(status, { seed, faulty: [], ...transfers })
   let links = null as LinkFacts | null
-  const { last, problems } = await runUnderLoad(launched, testnet, load, async () => {
+  const { last, problems } = await runUnderLoad(testnet, load, async () => {
     const measured = await measure(testnet, load, run)
     await load.drain(testnet, status.validators)
     let stalledStreams = 0
     for (const { httpAddress } of status.validators)
-      stalledStreams += await testnet.poll('stalled streams', () =>
-        testnet.metric(httpAddress, STALLS_METRIC),
+      stalledStreams += await testnet.until('stalled streams', () =>
+        readMetric(httpAddress, STALLS_METRIC),
       )
     links = { ...measured, stalledStreams }
   })
@@ -85,9 +83,11 @@ async function underLoad(launched: LaunchedTestnet, testnet: ChaosTestnet, run: 
   return { links, checked, violations: [...problems, ...violations, ...inFiles], missing }
 }
 
-async function measure(testnet: ChaosTestnet, load: Workload, { relays, lengthMs, signal }: Run) {
+async function measure(testnet: LocalTestnet, load: Workload, { relays, lengthMs, signal }: Run) {
   const isWarm = async () => load.transfersCommitted >= WARM_UP_TRANSACTIONS
-  await testnet.until('the first transactions commit', isWarm, () => `(${load.transfersCommitted})`)
+  await testnet.until('the first transactions commit', isWarm, {
+    progress: () => `(${load.transfersCommitted})`,
+  })
   const { bytes, connections } = relays
   const [committed, sinceMs] = [load.transfersCommitted, performance.now()]
   await delay(lengthMs, undefined, { signal })

@@ -1,19 +1,20 @@
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { type ExpectedExit, ExpectedExits } from './expected-exits.ts'
-import { StuckError, type ChaosTestnet } from './chaos-testnet.ts'
 
 const POLL_EVERY_MS = 250
 
 /** Polls the supervisor, and reports every exit of a validator that no step caused. */
 export class ExitWatch {
   readonly #onUnexpected: (violation: string) => void
-  readonly #testnet: ChaosTestnet
+  readonly #testnet: LocalTestnet
   readonly #expected = new ExpectedExits()
   readonly #timer: NodeJS.Timeout
   #polling: Promise<void> | null = null
   /** Why the last poll failed. Exits are counted, so the next poll makes up for it. */
   #pollError: string | null = null
 
-  constructor(testnet: ChaosTestnet, onUnexpected: (violation: string) => void) {
+  constructor(testnet: LocalTestnet, onUnexpected: (violation: string) => void) {
     this.#testnet = testnet
     this.#onUnexpected = onUnexpected
     this.#timer = setInterval(() => void this.#poll(), POLL_EVERY_MS)

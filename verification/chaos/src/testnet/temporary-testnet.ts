@@ -1,9 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { LocalTestnet } from '@shardnet/cli/testing'
 import type { Testnet } from '@shardnet/operator/api'
-import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
-import { ChaosTestnet } from './chaos-testnet.ts'
+
+/** The longest wait without progress; enough for a machine ten times slower than a laptop. */
+const WAITS = { withinMs: 120_000, everyMs: 100 } as const
+
+/** The harness of a scenario. A `StuckError` of its `until` is a violation of liveness. */
+export function createHarness(name: string, program: string, signal: AbortSignal): LocalTestnet {
+  return new LocalTestnet({ name, program, waits: { ...WAITS, signal } })
+}
 
 /**
  * Runs a scenario on a testnet in a temporary folder, and stops all its processes. The folder is
@@ -12,19 +16,17 @@ import { ChaosTestnet } from './chaos-testnet.ts'
 export async function withTemporaryTestnet<Seen extends { readonly violations: readonly string[] }>(
   { document, program }: { readonly document: Testnet; readonly program: string },
   signal: AbortSignal,
-  scenario: (launched: LaunchedTestnet, testnet: ChaosTestnet) => Promise<Seen>,
+  scenario: (testnet: LocalTestnet) => Promise<Seen>,
 ): Promise<{ readonly seen: Seen; readonly folder: string }> {
-  const folder = mkdtempSync(join(tmpdir(), `shardnet-${document.metadata.name}-`))
-  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
-  const launched = launchTestnet(place, { document, isEphemeral: true })
+  const testnet = createHarness(document.metadata.name, program, signal)
   let isKept = true
   try {
-    await launched.waitUntilReady(signal)
-    const seen = await scenario(launched, new ChaosTestnet(place, launched.name, signal))
+    await testnet.launch(document, signal)
+    const seen = await scenario(testnet)
     isKept = seen.violations.length > 0
-    return { seen, folder }
+    return { seen, folder: testnet.home }
   } finally {
-    await launched.stop()
-    if (!isKept || signal.aborted) rmSync(folder, { recursive: true, force: true })
+    await testnet.stop()
+    if (!isKept || signal.aborted) testnet.remove()
   }
 }

@@ -1,5 +1,5 @@
-import type { LaunchedTestnet } from '@shardnet/operator/local'
-import { type ChaosTestnet, StuckError } from '../testnet/chaos-testnet.ts'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { ExitWatch } from '../testnet/exit-watch.ts'
 import type { Workload } from './workload.ts'
 
@@ -8,8 +8,7 @@ import type { Workload } from './workload.ts'
  * @returns the testnet's last status, and as `problems` unexpected exits and a step that was stuck.
  */
 export async function runUnderLoad(
-  launched: LaunchedTestnet,
-  testnet: ChaosTestnet,
+  testnet: LocalTestnet,
   load: Workload,
   steps: (exits: ExitWatch) => Promise<void>,
 ) {
@@ -26,6 +25,6 @@ export async function runUnderLoad(
     await exits.close()
   }
   const last = await testnet.status()
-  await launched.stop()
+  await testnet.stop()
   return { last, problems }
 }

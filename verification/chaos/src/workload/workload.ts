@@ -2,15 +2,17 @@ import { readFileSync } from 'node:fs'
 import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { StuckError } from '@shardnet/node/until'
+import type { LocalTestnet } from '@shardnet/cli/testing'
 import { CellLoad } from './cell-load.ts'
 import { DealLoad } from './deal-load.ts'
 import { checkCells } from '../checks/cells.ts'
 import { RecordingClient } from './client.ts'
 import type { SigningNetwork } from './signer.ts'
-import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { TransferLoad } from './transfer-load.ts'
 import { verifyFiles } from '../checks/files.ts'
 import type { CheckedFigures } from '../result.ts'
+import { readBalance, readMetric, untilInSync } from '../testnet/probes.ts'
 
 const CROSS_SHARD = 0.3
 const IN_FLIGHT_METRIC = 'shardnet_crossshard_outbox_in_flight'
@@ -99,23 +101,24 @@ export class Workload {
    * validators are in sync. Then it checks the balances of the deals.
    * @throws {StuckError} if progress stops.
    */
-  async drain(testnet: ChaosTestnet, seats: readonly Seat[]): Promise<void> {
+  async drain(testnet: LocalTestnet, seats: readonly Seat[]): Promise<void> {
     this.stopSending()
     const left = (): string => `(${this.client.underWay} are not)`
     const isAll = (): Promise<boolean> => Promise.resolve(this.client.underWay === 0)
-    await testnet.until('everything sent is committed', isAll, left)
-    for (const seat of seats) await testnet.untilInSync(seat)
+    await testnet.until('everything sent is committed', isAll, { progress: left })
+    for (const seat of seats) await untilInSync(testnet, seat)
     // Deposits arrive, their escrows end, and what those pay arrives.
     for (const metric of [IN_FLIGHT_METRIC, ESCROWS_METRIC, IN_FLIGHT_METRIC])
       await untilZero(testnet, seats, metric)
-    for (const seat of seats) await testnet.untilInSync(seat)
+    for (const seat of seats) await untilInSync(testnet, seat)
     const faulty = new Set(this.#faulty.map(seatName))
     const honest = await validatorsAt(
       testnet,
       seats.filter((seat) => !faulty.has(seatName(seat))),
     )
     const balanceOf = (shard: number, address: string) =>
-      testnet.balanceOf(
+      readBalance(
+        testnet,
         must(
           honest.find((one) => one.shard === shard),
           'a validator',
@@ -168,15 +171,19 @@ export function signingNetworkOf({
   }
 }
 
-async function validatorsAt(testnet: ChaosTestnet, seats: readonly Seat[]) {
+async function validatorsAt(testnet: LocalTestnet, seats: readonly Seat[]) {
   const names = new Set(seats.map(seatName))
   return (await testnet.status()).validators.filter((each) => names.has(seatName(each)))
 }
 
-function untilZero(testnet: ChaosTestnet, seats: readonly Seat[], metric: string): Promise<void> {
-  return testnet.until(`${metric} is 0`, async () => {
+async function untilZero(
+  testnet: LocalTestnet,
+  seats: readonly Seat[],
+  metric: string,
+): Promise<void> {
+  await testnet.until(`${metric} is 0`, async () => {
     const asked = await validatorsAt(testnet, seats)
-    const values = await Promise.all(asked.map((each) => testnet.metric(each.httpAddress, metric)))
+    const values = await Promise.all(asked.map((each) => readMetric(each.httpAddress, metric)))
     return values.every((value) => value === 0)
   })
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core'
 import { until } from '@shardnet/node/until'
-import { BrowserTestnet } from '../../browser/browser-testnet.ts'
+import { LocalTestnet } from '@shardnet/cli/testing'
 import { chromiumProgram } from '../../browser/chromium.ts'
 import { type DrawnText, faintTexts } from '../../browser/contrast.ts'
 
@@ -19,14 +19,14 @@ interface Watched {
   readonly asked: string[]
 }
 
-let testnet: BrowserTestnet
+const testnet = new LocalTestnet({ name: 'live-page' })
 let browser: Browser
 let address: string
 
 before(async () => {
   mkdirSync(PICTURES, { recursive: true })
-  testnet = await BrowserTestnet.start('live-page', ['--shards=2', '--validators=4'])
-  address = await testnet.page(0, 0)
+  await testnet.expect('up --detach --name live-page --shards=2 --validators=4', /^0 /)
+  address = `http://${(await testnet.validator({ shard: 0, validator: 0 })).httpAddress}/`
   const executablePath = await chromiumProgram()
   assert.ok(executablePath !== null, 'the runner found a Chromium')
   browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] })
@@ -34,7 +34,7 @@ before(async () => {
 
 after(async () => {
   await browser?.close()
-  await testnet?.[Symbol.asyncDispose]()
+  await testnet.close()
 })
 
 async function open(options: Parameters<Browser['newContext']>[0] = {}): Promise<Watched> {
@@ -64,7 +64,7 @@ describe('the live page in a real browser', () => {
     await page.locator('#state', { hasText: 'ready' }).waitFor()
     const height = (): Promise<number> => tile(page, 'Height').then(numberOf)
     const first = await height()
-    const loading = testnet.load(['--rate=40', '--duration=40s', '--cross-shard=50%'])
+    const loading = testnet.run('load --out report --rate=40 --duration=40s --cross-shard=50%')
     await until('a higher block', height, {
       holds: (seen) => seen > first + 2,
       withinMs: WAIT_MS_MAX,
@@ -194,11 +194,11 @@ describe('the live page in a real browser', () => {
       has: page.locator('td:first-child', { hasText: /^2$/ }),
     })
     await peer.filter({ hasText: '● connected' }).waitFor()
-    await testnet.kill(0, 2)
+    await testnet.expect('fault kill --shard 0 --validator 2 --for 30m', /^0 /)
     await peer.filter({ hasText: '○ gone' }).waitFor()
     assert.equal(await tile(page, 'Peers connected'), '2 of 3')
     await page.screenshot({ path: join(PICTURES, 'peer-gone.png'), fullPage: true })
-    await testnet.heal()
+    await testnet.expect('fault clear', /^0 /)
     await peer.filter({ hasText: '● connected' }).waitFor()
     assert.deepEqual(complaints, [])
     await page.context().close()
@@ -209,13 +209,13 @@ describe('the live page in a real browser', () => {
     await page.locator('#state', { hasText: 'ready' }).waitFor()
     const problem = page.getByRole('alert')
     assert.equal(await problem.isVisible(), false)
-    await testnet.kill(0, 0)
+    await testnet.expect('fault kill --shard 0 --validator 0 --for 30m', /^0 /)
     await problem.filter({ hasText: 'This validator does not answer' }).waitFor()
     assert.equal(await page.locator('#state').innerText(), 'no answer')
     assert.match(await page.title(), /^No answer/)
     assert.ok(numberOf(await tile(page, 'Height')) > 0, 'the last figures stay')
     await page.screenshot({ path: join(PICTURES, 'no-answer.png'), fullPage: true })
-    await testnet.heal()
+    await testnet.expect('fault clear', /^0 /)
     await problem.waitFor({ state: 'hidden' })
     await page.locator('#state', { hasText: 'ready' }).waitFor()
     await page.context().close()

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { boardQueries } from '../../monitoring/board-queries.ts'
-import { MonitoredTestnet } from '../../monitoring/monitored-testnet.ts'
 import { filledIn } from '../../monitoring/prometheus-client.ts'
+import { startMonitored } from '../../monitoring/start-monitored.ts'
 
 const MAX_MS = 180_000
 const NAME = 'resharded'
@@ -11,19 +11,19 @@ const COMMITTED = 'testnet:shardnet_committed:rate'
 const SHARDS = 'testnet:shardnet_shards:count'
 
 test('the Prometheus of `up --monitor` follows a resharding under load', async (context) => {
-  const testnet = await MonitoredTestnet.start(NAME, ['--shards=1', '--validators=4'])
+  const monitored = await startMonitored(NAME, '--shards=1 --validators=4')
   context.after(async () => {
-    await testnet.stop()
-    await testnet.remove()
+    await monitored.stop()
+    monitored.testnet.remove()
   })
-  const prometheus = testnet.ofPeople
-  const load = testnet.load('--rate=20', '--duration=10m')
+  const prometheus = monitored.ofPeople
+  const load = monitored.load('--rate=20 --duration=10m')
   const untilSeries = (expression: string) =>
     load.during(prometheus.untilSeries(expression, MAX_MS))
   await untilSeries(`${SUPPLY} and ${COMMITTED} > 0`)
   const fromSeconds = Math.ceil(Date.now() / 1_000)
 
-  await load.during(testnet.scale(2))
+  await load.during(monitored.testnet.expect('scale 2', /^0 /))
   const mark = boardQueries.find(({ where }) => where.endsWith('annotation New generations'))
   await untilSeries(filledIn(mark ?? assert.fail('no annotation')).expression)
   await untilSeries('count(shard:shardnet_committed:rate{generation="2"} > 0) == 2')

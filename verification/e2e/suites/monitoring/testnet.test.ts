@@ -13,20 +13,20 @@ import {
   isOfOperator,
   ruleQueries,
 } from '../../monitoring/board-queries.ts'
-import { MonitoredTestnet } from '../../monitoring/monitored-testnet.ts'
 import {
   type AlertSought,
   type BoardQuery,
   filledIn,
   type PrometheusClient,
 } from '../../monitoring/prometheus-client.ts'
+import { interrupt, type Monitored, startMonitored } from '../../monitoring/start-monitored.ts'
 
 /**
  * Each alert takes seconds at the short pace; the rest is for a machine that others use as well.
  */
 const MAX_MS = 180_000
 const NAME = 'monitored'
-const STEADY_LOAD = ['--rate=20', '--duration=10m', '--cross-shard=50%']
+const STEADY_LOAD = '--rate=20 --duration=10m --cross-shard=50%'
 /** All that these cores can sign, while they also have a testnet to run. */
 const FLOOD_PER_SECOND = 8_000 * availableParallelism()
 const COMMITTED_BY_CLIENTS = 'shardnet_load_committed_transactions_total'
@@ -47,31 +47,31 @@ const ofValidator = (name: string, instance: string): AlertSought => ({
 // The alerts here are those that operators get, at the short pace of `monitoring/short-pace.ts`.
 describe('a real Prometheus on a real testnet', () => {
   const disks = new SmallDisks()
-  let testnet: MonitoredTestnet
+  let monitored: Monitored
   before(async () => {
-    testnet = await MonitoredTestnet.start(NAME, ['--shards=2', '--validators=4'])
+    monitored = await startMonitored(NAME, '--shards=2 --validators=4')
   })
   after(async () => {
-    await testnet?.stop()
+    await monitored?.stop()
     disks.close()
-    await testnet?.remove()
+    monitored?.testnet.remove()
   })
   // So that one that failed leaves nothing to the next.
-  afterEach(() => testnet.quiet())
+  afterEach(() => monitored.quiet())
   const fires = (alert: AlertSought): Promise<void> =>
-    testnet.prometheus.untilAlert(alert, true, MAX_MS)
+    monitored.prometheus.untilAlert(alert, true, MAX_MS)
   const resolves = (alert: AlertSought): Promise<void> =>
-    testnet.prometheus.untilAlert(alert, false, MAX_MS)
+    monitored.prometheus.untilAlert(alert, false, MAX_MS)
   /** Into all boards, over what they show. */
   const isDrawn = async (annotation: string): Promise<void> => {
     const queries = annotations.filter(({ where }) => where.endsWith(annotation))
     assert.ok(queries.length > 1, annotation)
     for (const query of queries)
-      await testnet.prometheus.untilSeries(filledIn(query).expression, MAX_MS)
+      await monitored.prometheus.untilSeries(filledIn(query).expression, MAX_MS)
   }
 
   test('has data for every query of every board and for every rule while load is on', async () => {
-    const load = testnet.load(...STEADY_LOAD)
+    const load = monitored.load(STEADY_LOAD)
     // A local testnet has no price, conditions or gas, and no load has ended yet.
     const isLacking = ({ expression }: BoardQuery): boolean =>
       /namespace:shardnet|_price_|_condition|_verdict|_evm_/.test(expression)
@@ -79,35 +79,35 @@ describe('a real Prometheus on a real testnet', () => {
       const lacking = queries.filter(isLacking).map(({ where }) => where)
       return load.during(prometheus.untilFilled(queries, MAX_MS, lacking))
     }
-    await filled(testnet.prometheus, [...panels, ...ruleQueries])
-    assert.deepEqual(await testnet.prometheus.ruleErrors(), [])
-    await filled(testnet.ofPeople, ruleQueries)
-    assert.deepEqual(await testnet.ofPeople.ruleErrors(), [])
+    await filled(monitored.prometheus, [...panels, ...ruleQueries])
+    assert.deepEqual(await monitored.prometheus.ruleErrors(), [])
+    await filled(monitored.ofPeople, ruleQueries)
+    assert.deepEqual(await monitored.ofPeople.ruleErrors(), [])
 
-    await load.interrupt()
-    await testnet.ofPeople.untilSeries('count(shardnet_testnet_verdict) == 1', MAX_MS)
+    await interrupt(load)
+    await monitored.ofPeople.untilSeries('count(shardnet_testnet_verdict) == 1', MAX_MS)
   })
 
   test('ShardnetDiskFilling: a validator on a disk with little space, until the disk is enlarged', async (context) => {
     if (!canMount(tmpdir())) return context.skip('mounting needs root')
     const alert = ofValidator('ShardnetDiskFilling', '0/1')
     await resolves(alert)
-    await testnet.fault('kill', '--shard=0', '--validator=1', '--for=2m')
+    await monitored.testnet.expect('fault kill --shard=0 --validator=1 --for=2m', /^0 /)
     await until(
       'the end of 0/1',
       async () => {
-        return (await testnet.validator(0, 1)).state === 'down'
+        return (await monitored.testnet.validator({ shard: 0, validator: 1 })).state === 'down'
       },
       { withinMs: MAX_MS },
     )
-    const { dataDirectory } = await testnet.validator(0, 1)
+    const { dataDirectory } = await monitored.testnet.validator({ shard: 0, validator: 1 })
     const log = join(dataDirectory, 'log')
     const usedBytes = await bytesIn(log)
     // At least 82 % of what the log may take are used from the start, and it grows.
     const keptBytes = SEGMENT_FULL_BYTES + diskReserveOf(DEFAULT_PROTOCOL).low
     const diskBytes = Math.ceil((usedBytes * 1.22 + keptBytes) / 4_096) * 4_096
     disks.mount(log, diskBytes)
-    await testnet.fault('clear')
+    await monitored.testnet.expect('fault clear', /^0 /)
     await isDrawn('Restarts')
     await fires(alert)
     disks.resize(log, 100 * diskBytes)
@@ -123,19 +123,22 @@ describe('a real Prometheus on a real testnet', () => {
     assert.ok(paused !== undefined && cutOff !== undefined)
     const all = [notCommitting, stuck, paused, cutOff]
     for (const alert of all) await resolves(alert)
-    const load = testnet.load(...STEADY_LOAD)
+    const load = monitored.load(STEADY_LOAD)
     // A generator that cannot read both shards does not start.
-    await load.during(testnet.prometheus.untilSeries(`${COMMITTED_BY_CLIENTS} > 0`, MAX_MS))
+    await load.during(monitored.prometheus.untilSeries(`${COMMITTED_BY_CLIENTS} > 0`, MAX_MS))
 
-    await testnet.fault('pause', '--shard=1', '--validator=0,1', '--for=10m')
-    await testnet.fault('partition', '--shard=0', '--validator=3', '--for=10m')
+    await monitored.testnet.expect('fault pause --shard=1 --validator=0,1 --for=10m', /^0 /)
+    await monitored.testnet.expect('fault partition --shard=0 --validator=3 --for=10m', /^0 /)
     await Promise.all(all.map(fires))
     // Cut off and not down: it answers, and is behind.
-    await testnet.prometheus.untilSeries('instance:shardnet_behind:seconds{instance="0/3"} > 30', 1)
+    await monitored.prometheus.untilSeries(
+      'instance:shardnet_behind:seconds{instance="0/3"} > 30',
+      1,
+    )
     await isDrawn('Scrape failures')
     await isDrawn('Links shaped')
 
-    await testnet.fault('clear')
+    await monitored.testnet.expect('fault clear', /^0 /)
     await Promise.all(all.map(resolves))
   })
 
@@ -143,9 +146,9 @@ describe('a real Prometheus on a real testnet', () => {
     const limited: AlertSought = { name: 'ShardnetGeneratorLimited', labels: { instance: 'load' } }
     const full: AlertSought = { name: 'ShardnetQueueFull', labels: { testnet: NAME } }
     await Promise.all([limited, full].map(resolves))
-    const flood = testnet.load(`--rate=${FLOOD_PER_SECOND}`, '--duration=1m')
+    const flood = monitored.load(`--rate=${FLOOD_PER_SECOND} --duration=1m`)
     await flood.during(Promise.all([limited, full].map(fires)))
-    await flood.interrupt()
+    await interrupt(flood)
     await Promise.all([limited, full].map(resolves))
   })
 })
