@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { LocalTestnet, type Running } from '@shardnet/cli/testing'
 import { PrometheusClient } from './prometheus-client.ts'
 import { prometheusProgram } from './prometheus-programs.ts'
@@ -11,7 +11,8 @@ export type Monitored = Awaited<ReturnType<typeof startMonitored>>
  * second one with the rules at the short pace (`prometheus`).
  */
 export async function startMonitored(name: string, flags: string) {
-  const env = { SHARDNET_PROMETHEUS: await prometheusProgram('prometheus') }
+  const program = await prometheusProgram('prometheus')
+  const env = { PATH: [dirname(program), process.env['PATH']].join(delimiter) }
   const testnet = new LocalTestnet({ name, env })
   const up = testnet.start(`up --name ${name} --monitor ${flags}`)
   const loads: Running[] = []
