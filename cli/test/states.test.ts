@@ -59,12 +59,12 @@ test('every command reports the same testnet state, under faults and after the s
   await testnet.expect('fault pause --validator 0 --for 1h', /^0 /)
   await mustAllSay(testnet, 'Degraded: FaultActive', /3 of 4 .*pause for 1h.* ends in \d+ s/)
   await testnet.expect('fault partition --validator 1 --for 1h', /^0 /)
-  await mustAllSay(testnet, 'Unavailable: FaultActive', /Shard 0 has \d of the 3/)
+  await mustAllSay(testnet, 'Unavailable: FaultActive', /Shard 0 needs 3 ready .* and has \d/)
   await testnet.expect('up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
   const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['send', 'load --out out', verify, 'scale 1']) {
     const command = testnet.start(line)
-    await command.says(/Testnet st: Unavailable: FaultActive\. Shard 0 has/)
+    await command.says(/Testnet st: Unavailable: FaultActive\. Shard 0 needs/)
     command.child.kill('SIGKILL')
   }
   await testnet.expect('logs', /^0 .*st-g1-shard-0-0/s)
