@@ -128,7 +128,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['fault pause', [/--for: expected a duration, got nothing: pause is always undone/]],
   [
     'fault delay --for 1x --shard 0,a --role boss',
-    [/--for: expected a length/, /--shard: expected a/, /--role: expected one of proposer/],
+    [/--for: expected a duration/, /--shard: expected a/, /--role: expected one of proposer/],
   ],
   ['fault delay', [/--latency: expected a value/, /--for: expected a duration/]],
   ['fault kill --shard 0', [/There is no testnet named local/]],
