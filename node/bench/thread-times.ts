@@ -23,7 +23,10 @@ const kinds: Readonly<Record<string, string>> = {
 }
 const NO_TIME: ThreadTime = { running: 0, runnable: 0 }
 
-/** What the threads of some processes have taken so far; V8's sampling thread is left out. */
+/**
+ * The microseconds that the threads of these processes have run and have waited for a core, summed
+ * by kind of thread. V8's sampling thread is left out.
+ */
 export function threadTimesOf(pids: readonly number[]): ThreadTimes {
   const times = new Map<string, ThreadTime>()
   for (const pid of pids) {

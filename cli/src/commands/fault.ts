@@ -76,7 +76,7 @@ function withSelector(command: Command, action: string): Command {
   const common = command
     .option(
       '--shard <N,…>',
-      'only these shards; if seats are random, the shard in the validator id counts, except for --role proposer',
+      'only validators whose id has one of these shards (0 in 0/2), wherever they serve now; with --role proposer, the current proposers of these shards',
     )
     .option(
       '--validator <N|VALIDATOR,…>',

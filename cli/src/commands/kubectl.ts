@@ -33,7 +33,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
   add('logs', 'print the latest logs of the validators of a testnet')
     .option(
       '--shard <N>',
-      'only this shard; if seats are random, the shard in the validator id counts',
+      'only validators whose id has this shard (0 in 0/2), wherever they serve now',
     )
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))

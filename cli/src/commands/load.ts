@@ -36,7 +36,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     )
     .option(
       '--target <URL...>',
-      'RPC URLs of validators of any running testnet, or of the nodes of --chain',
+      'RPC URLs to send the load to: validators of any running testnet or, with --chain, nodes of that chain',
     )
     .option(
       '--cluster',

@@ -40,10 +40,8 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
     )
   verify
     .command('randomness')
-    .description(
-      'prove the distributed randomness of a configuration, and the seat assignment drawn from it',
-    )
-    .argument('[N]', 'the number of the configuration, from 1 (default: the newest)')
+    .description('prove the randomness of committee draw N, and which seat it gave each validator')
+    .argument('[N]', 'the number of the draw, from 1 (default: the newest)')
     .action(async (number: string | undefined, flags: VerifyFlags) =>
       end(await (await load()).runRandomness(number, flags)),
     )

@@ -67,7 +67,7 @@ export class Wire {
   }
 }
 
-/** Where a {@link TcpRelay} leads, and over which wires. */
+/** The address to which a {@link TcpRelay} forwards, and the simulated link in each direction. */
 export interface RelayRoute {
   /** Asked for each connection; null refuses it. */
   readonly target: () => { readonly host: string; readonly port: number } | null

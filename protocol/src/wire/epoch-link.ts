@@ -37,7 +37,7 @@ export interface EpochStart {
   readonly acknowledged: readonly number[]
 }
 
-/** Writes an epoch link: header, mark, optional filler and certificate. */
+/** Serializes an {@link EpochLink}, the proof of which block ended an epoch. */
 export function writeEpochLink(writer: ByteWriter, link: EpochLink): void {
   writeBlockHeader(writer, link.header)
   writer.hash(link.mark.previous).optional(link.filler, writeBlockHeader)

@@ -20,8 +20,8 @@ import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink, type EpochStart } from './epoch-link.ts'
 
 /**
- * The log record of a move to another seat, where the validator has no state yet. It begins a
- * segment, makes all earlier records obsolete, and is followed by an epoch start.
+ * The log record of a move to a seat of a later configuration, where the validator has no state
+ * yet. It begins a segment, makes all earlier records obsolete, and is followed by an epoch start.
  */
 export interface Moved {
   readonly kind: 'moved'
