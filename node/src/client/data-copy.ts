@@ -47,6 +47,7 @@ export interface DataRequest {
 
 /**
  * Asks a running validator for its log and snapshots, as a crash at this moment would leave them.
+ * Reads only the response's headers: download the files with `saveTo`, or `close` the offer.
  * @throws Error with a short message that quotes nothing of the response but its status.
  */
 export async function requestData(asked: DataRequest): Promise<DataOffer> {

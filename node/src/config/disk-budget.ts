@@ -84,9 +84,10 @@ export interface DiskReserve {
 }
 
 /**
- * Computes the thresholds of free disk space for a validator of this network.
- * @param dataBytes the distance between the first three thresholds; by default the data of one
- * block.
+ * Computes the free disk space, in bytes, below which a validator prunes its history (`prune`),
+ * refuses transactions (`low`), and counts its disk as `full` and then as `exhausted`.
+ * @param dataBytes the gap from `prune` to `low`, and from `low` to `full`; by default the data of
+ * one block.
  */
 export function diskReserveOf(
   { epochBlocks, batchBytesMax }: Pick<ProtocolParameters, 'epochBlocks' | 'batchBytesMax'>,

@@ -28,8 +28,9 @@ export async function initialise(configFiles: readonly string[]): Promise<void> 
 }
 
 /**
- * {@link initialise} for one validator, whose key file need not exist yet.
- * @returns whether the log holds nothing but this activation record.
+ * Writes the activation record, which lets a new validator vote, into its log if that is empty.
+ * Unlike {@link initialise}, it needs no key file.
+ * @returns whether the log now holds nothing but that record.
  */
 export async function activate({
   config,
