@@ -214,7 +214,36 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     /no block for 60 s.*loss/,
   ],
   ['one lagging', [committedAgo([0], 600)], 'Available 8 ready', /8 of 8/],
-  ['three restarted', [committedAgo([0, 1, 2])], 'Available 8 ready', /8 of 8/],
+  [
+    'three restarted',
+    [are([0, 1, 2], { upAtMs: NOW - 100 }), committedAgo([0, 1, 2])],
+    'Available 8 ready',
+    /8 of 8/,
+  ],
+  [
+    'three restarted long ago, and only the fourth claims blocks',
+    [committedAgo([0, 1, 2]), committedAgo([3], -3_600)],
+    'Unavailable: NotCommitting 8 ready',
+    /since the start/,
+  ],
+  [
+    'one claims that a stalled shard is slow',
+    [committedAgo(SHARD_0, 30, 31), committedAgo([1], 30, 65)],
+    'Unavailable: NotCommitting 8 ready',
+    /30 s/,
+  ],
+  [
+    'one claims that a slow shard is fast',
+    [committedAgo(SHARD_0, 20, 35, 50), committedAgo([1], 20)],
+    'Available 8 ready',
+    /8 of 8/,
+  ],
+  [
+    'one reports very many blocks',
+    [say([1], { commitTimesMs: Array.from({ length: 200_000 }, () => NOW - 900) })],
+    'Available 8 ready',
+    /8 of 8/,
+  ],
   [
     'only one catches up',
     [standing, committedAgo([0], 1)],

@@ -1,7 +1,7 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
-import { commitStateOf, reachedByAThird } from '../plan/commit-state.ts'
+import { commitStateOf, reachedByAThird, stallsAtMs } from '../plan/commit-state.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
@@ -230,14 +230,21 @@ function observeBlocks(
   members: readonly ValidatorStatus[],
 ) {
   const answering = members.filter(({ name }) => answers.has(name))
-  // A validator that has just started or moved has no commits to report yet.
-  const histories = answering
-    .map(({ name }) => answers.get(name)?.commitTimesMs ?? [])
-    .filter(({ length }) => length > 0)
+  const stallMs = stallMsOf(status)
+  const histories = answering.flatMap(({ name, upAtMs }) => {
+    const answer = answers.get(name)
+    const sinceMs = upAtMs ?? status.createdAtMs
+    const riseTimesMs = answer?.commitTimesMs ?? []
+    // A validator that has just started or moved has no commits to report yet.
+    const isNew = nowMs - sinceMs <= stallMs || answer?.notReady !== null
+    return isNew && riseTimesMs.length === 0 ? [] : [{ sinceMs, riseTimesMs }]
+  })
+  // Ranked by the resulting deadline, so that one validator cannot choose the shard's pace.
+  const history = reachedByAThird(histories, (each) => stallsAtMs(each, stallMs))
   return {
     answeredAtMs: answering.length > 0 ? nowMs : null,
     sinceMs: Math.min(nowMs, ...answering.map(({ upAtMs }) => upAtMs ?? status.createdAtMs)),
-    riseTimesMs: reachedByAThird(histories, ([newest = 0]) => newest) ?? [],
+    riseTimesMs: history?.riseTimesMs ?? [],
   }
 }
 

@@ -23,6 +23,8 @@ export interface ShardObservation {
 /** Whether a shard commits. It is `unknown` if the observation shows neither blocks nor a stall. */
 export type CommitState = 'committing' | 'noQuorum' | 'stalled' | 'unknown'
 
+/** The number of recent rises that show a shard's pace. */
+export const RISES_KEPT = 5
 /** A shard may take this many times the longest of its recent gaps between blocks. */
 const GAP_FACTOR = 1.5
 /** A gap of more than this many usual stall limits was an outage, and says nothing about pace. */
@@ -46,12 +48,20 @@ function progressOf(
   usualLimitMs: number,
 ): Exclude<CommitState, 'noQuorum'> {
   if (answeredAtMs === null) return 'unknown'
-  const gapsMs = riseTimesMs
-    .map((atMs, index) => atMs - (riseTimesMs[index + 1] ?? atMs))
-    .filter((gapMs) => gapMs <= OUTAGE_FACTOR * usualLimitMs)
-  const limitMs = Math.max(usualLimitMs, GAP_FACTOR * Math.max(0, ...gapsMs))
-  if (answeredAtMs - (riseTimesMs[0] ?? sinceMs) > limitMs) return 'stalled'
+  if (answeredAtMs > stallsAtMs({ sinceMs, riseTimesMs }, usualLimitMs)) return 'stalled'
   return riseTimesMs.length > 0 ? 'committing' : 'unknown'
+}
+
+/** The time after which a shard counts as stalled, unless its height rises again. */
+export function stallsAtMs(
+  { sinceMs, riseTimesMs }: Pick<ShardObservation, 'sinceMs' | 'riseTimesMs'>,
+  usualLimitMs: number,
+): number {
+  const recentMs = riseTimesMs.slice(0, RISES_KEPT)
+  const gapsMs = recentMs
+    .map((atMs, index) => atMs - (recentMs[index + 1] ?? atMs))
+    .filter((gapMs) => gapMs <= OUTAGE_FACTOR * usualLimitMs)
+  return (recentMs[0] ?? sinceMs) + Math.max(usualLimitMs, GAP_FACTOR * Math.max(0, ...gapsMs))
 }
 
 /**

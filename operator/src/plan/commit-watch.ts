@@ -1,4 +1,4 @@
-import { reachedByAThird, type ShardObservation } from './commit-state.ts'
+import { reachedByAThird, RISES_KEPT, type ShardObservation } from './commit-state.ts'
 
 /** The committed heights that some validators of a set gave at one time. */
 export interface Heights {
@@ -36,8 +36,6 @@ interface Suspicion {
   /** Whether it was a suspect in the previous poll too. A single time may be a busy machine. */
   readonly isRepeated: boolean
 }
-
-const RISES_KEPT = 5
 
 /** What is known after one more round of answers. */
 export function commitWatchAfter(
