@@ -36,3 +36,14 @@ test('a signal ends until before its deadline', async () => {
     { name: 'AbortError' },
   )
 })
+
+test('a poll that never answers ends until at its deadline, or at its signal', async () => {
+  const poll = () => new Promise<never>(() => {})
+  await assert.rejects(until('an answer', poll, { withinMs: 1 }), {
+    name: 'StuckError',
+    message: 'Waited 0.001 s for: an answer. Last seen: a poll that did not return',
+  })
+  await assert.rejects(until('an answer', poll, { signal: AbortSignal.timeout(1) }), {
+    name: 'AbortError',
+  })
+})

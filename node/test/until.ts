@@ -7,6 +7,10 @@ export const WAIT_MS = 600_000
 /** The default pause is a multiple of the last poll's duration, so costly polls come rarely. */
 const PAUSE = { perPollMs: 10, minMs: 10, maxMs: 500 } as const
 
+/** The longest delay that a timer accepts. */
+const TIMER_MS_MAX = 2 ** 31 - 1
+const UNANSWERED = Symbol('unanswered')
+
 /** An expected event did not happen, and slowness cannot explain it. */
 export class StuckError extends Error {
   override readonly name = 'StuckError'
@@ -28,7 +32,8 @@ export interface UntilOptions {
 
 /**
  * Polls until a value satisfies `holds`, or without `holds` until it is not null, undefined or
- * false. Returns that value. An error of `poll` ends the wait at once.
+ * false. Returns that value. An error of `poll` ends the wait at once, and so does a single poll
+ * that takes longer than `withinMs`.
  * @param what names what is awaited.
  * @throws {StuckError} after the deadline, with what was awaited and what was last seen.
  * @example
@@ -51,22 +56,38 @@ export async function until<Seen>(
   options: UntilOptions & { readonly holds?: (seen: Seen) => boolean } = {},
 ): Promise<Seen> {
   const { holds = isPresent, withinMs = WAIT_MS, everyMs, progress, signal } = options
+  const stuck = (last: string) =>
+    new StuckError(`Waited ${withinMs / 1_000} s for: ${what}. Last seen: ${last}`)
   let sinceMs = performance.now()
   let reported = progress?.()
   for (;;) {
     const pollStartMs = performance.now()
-    const seen = await poll()
+    const seen = await pollWithin(poll, withinMs, signal)
+    if (seen === UNANSWERED) throw stuck('a poll that did not return')
     if (holds(seen)) return seen
     const nowMs = performance.now()
     const current = progress?.()
     if (current !== reported) [reported, sinceMs] = [current, nowMs]
     if (nowMs - sinceMs > withinMs) {
       const last = (await options.explain?.()) ?? reported ?? inspect(seen, { depth: 4 })
-      throw new StuckError(`Waited ${withinMs / 1_000} s for: ${what}. Last seen: ${last}`)
+      throw stuck(last)
     }
     const pauseMs = Math.max(PAUSE.minMs, (nowMs - pollStartMs) * PAUSE.perPollMs)
     await delay(everyMs ?? Math.min(pauseMs, PAUSE.maxMs), undefined, { signal })
   }
+}
+
+async function pollWithin<Seen>(
+  poll: () => Seen | Promise<Seen>,
+  withinMs: number,
+  signal: AbortSignal | undefined,
+): Promise<Seen | typeof UNANSWERED> {
+  const answer = poll()
+  if (!(answer instanceof Promise)) return answer
+  const answered = new AbortController()
+  const options = { signal: AbortSignal.any([answered.signal, ...(signal ? [signal] : [])]) }
+  const late = delay<typeof UNANSWERED>(Math.min(withinMs, TIMER_MS_MAX), UNANSWERED, options)
+  return Promise.race([answer, late]).finally(() => answered.abort())
 }
 
 function isPresent(seen: unknown): boolean {
