@@ -136,6 +136,16 @@ describe('the rules fire on planted sources', () => {
     ])
   })
 
+  test('a host import in a template, by the name of the package, or after a glob', () => {
+    const texts = [
+      'await import(`../rpc/a.ts`)',
+      "export * from '@shardnet/node/parts'",
+      "const all = 'logs/*'\nawait import('../rpc/a.ts')\n/** A docstring. */",
+    ]
+    for (const text of texts)
+      assert.equal(hostOrderProblems([file('node/src/host/chain/a.ts', text)]).length, 1, text)
+  })
+
   test('a path into another package, but not one within it', () => {
     const planted = [
       file('node/src/a.ts', "import '../../operator/generate.ts'\nimport '../bench/a.ts'"),

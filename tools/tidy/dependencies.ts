@@ -63,6 +63,8 @@ export function hostOrderProblems(files: readonly SourceFile[]): readonly string
     if (own === undefined) return []
     if (levelOf(own) < 0) return [`${file.path}: ${own} is not in HOST_LEVELS`]
     return importsOf(file).flatMap((specifier) => {
+      if (specifier.startsWith('@shardnet/node/'))
+        return [`${file.path}: imports ${specifier}, which hides its level; use a relative path`]
       const target = folderOf(resolveRelative(file.path, specifier))
       if (target === undefined || target === own || levelOf(target) < levelOf(own)) return []
       return [`${file.path}: imports ${target}, which is not below ${own} in HOST_LEVELS`]

@@ -2,14 +2,14 @@ import { posix } from 'node:path'
 import type { SourceFile } from './source-file.ts'
 
 const importPattern =
-  /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]|new URL\(\s*['"]([^'"\n]+\.ts)['"]/g
+  /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]|new URL\(\s*['"]([^'"\n]+\.ts)['"]|\bimport\(\s*`([^`\n]+)`/g
 
 /**
  * What a source names: imports, re-exports, dynamic imports, and workers started by `new URL(…)`.
  */
 export function importsOf(file: SourceFile): readonly string[] {
   return [...withoutComments(file.text).matchAll(importPattern)].map(
-    ([, imported, started]) => imported ?? started ?? '',
+    ([, imported, started, template]) => imported ?? started ?? template ?? '',
   )
 }
 
@@ -20,9 +20,9 @@ export function resolveRelative(path: string, specifier: string): string | undef
 }
 
 /**
- * Block and line comments gone; a `//` inside a string survives because it follows a colon or a
- * quote.
+ * Removes block and line comments. A URL or a glob in a string survives, because no space precedes
+ * its slashes.
  */
 function withoutComments(text: string): string {
-  return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|[\s;{}])\/\/.*$/gm, '$1')
+  return text.replace(/(?<=^|[\s({[])\/\*[\s\S]*?\*\//g, '').replace(/(^|[\s;{}])\/\/.*$/gm, '$1')
 }
