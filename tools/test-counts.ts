@@ -14,14 +14,19 @@ export interface Counts {
  * in what it proves.
  */
 export function summedCounts(log: string): Counts | null {
-  const failing = process.env['CI'] === 'true' ? 'fail|cancelled|skipped' : 'fail|cancelled'
+  const isCi = process.env['CI'] === 'true'
   const text = stripVTControlCharacters(log)
   const sumOf = (words: string): number | null => {
     const lines = [...text.matchAll(new RegExp(`^[ℹ#] (?:${words}) (\\d+)$`, 'gm'))]
     return lines.length === 0 ? null : lines.reduce((sum, [, count]) => sum + Number(count), 0)
   }
   const passed = sumOf('pass')
-  return passed === null ? null : { passed, failed: sumOf(failing) ?? 0 }
+  if (passed === null) return null
+  // The summary omits a skipped `describe`, and counts a file without tests as a test that passed.
+  const skipped = Math.max(sumOf('skipped') ?? 0, text.match(/^ *﹣ /gm)?.length ?? 0)
+  const empty = text.match(/^✔ \S+\.test\.ts \(/gm)?.length ?? 0
+  const gaps = isCi ? skipped + (sumOf('todo') ?? 0) : 0
+  return { passed: passed - empty, failed: (sumOf('fail|cancelled') ?? 0) + empty + gaps }
 }
 
 /**

@@ -117,9 +117,13 @@ function printSummary(results: readonly Result[]): number {
     console.log(`\nThe steps took ${(process.uptime() / 60).toFixed(1)} minutes.`)
   }
   const { passed, failed } = total(results.flatMap(({ outcomes }) => outcomes))
-  if (passed + failed === 0) console.error('No test has such a name.')
+  // Commands ignore --only, so their counts do not show that it matched.
+  const ofFiles = results.filter(({ chosen }) => 'files' in chosen.step)
+  const matched = total(ofFiles.flatMap(({ outcomes }) => outcomes))
+  const isUnmatched = ofFiles.length > 0 && matched.passed + matched.failed === 0
+  if (isUnmatched) console.error('No test has such a name.')
   console.log(`\n${passed} passed, ${failed} failed`)
-  return failed === 0 && passed > 0 ? 0 : 1
+  return failed === 0 && passed > 0 && !isUnmatched ? 0 : 1
 }
 
 function resultLine({ chosen, outcomes, seconds }: Result, width: number): string {

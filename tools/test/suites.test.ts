@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { globSync, readFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
-import { allSteps, fixedList, stepsByName, stepsByPath } from '../suites/choose.ts'
+import { allSteps, fixedList, quickTests, stepsByName, stepsByPath } from '../suites/choose.ts'
 import { runProcess } from '../suites/process.ts'
 import type { ChosenStep } from '../suites/step.ts'
 import { E2E_FOLDER, suites } from '../suites/table.ts'
@@ -24,6 +25,29 @@ test('a process that stays silent is killed', async () => {
   })
   assert.equal(code, 1)
   assert.match(log, /killed after .* without output/)
+})
+
+test('a run fails on a file without tests, and on --only without a match', (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-runner-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  const [full, empty] = [join(folder, 'full.test.ts'), join(folder, 'empty.test.ts')]
+  writeFileSync(full, "import { test } from 'node:test'\ntest('one', () => {})")
+  writeFileSync(empty, '')
+  const codeOf = (paths: readonly string[], ...words: readonly string[]) => {
+    const steps = [{ command: 'true' }, { files: paths, isBatched: true }]
+    const main = join(folder, 'main.mjs')
+    writeFileSync(
+      main,
+      `import { runCommandLine } from '${import.meta.resolve('../suites/runner.ts')}'
+      const choose = () => ${JSON.stringify(steps)}.map((step) => ({ name: 'a', options: [], step }))
+      process.exitCode = await runCommandLine({ usage: '', choose, env: {} })`,
+    )
+    return spawnSync(process.execPath, [main, ...words]).status
+  }
+  assert.deepEqual(
+    [codeOf([full], '--only', 'one'), codeOf([full], '--only', 'two'), codeOf([full, empty])],
+    [0, 1, 1],
+  )
 })
 
 describe('the command line', () => {
@@ -64,9 +88,15 @@ describe('the command line', () => {
 describe('the table of suites', () => {
   const all = allSteps({})
 
-  test('runs every end-to-end file, and both ends of the supported Kubernetes', () => {
-    const existing = globSync(`${E2E_FOLDER}/**/*.test.ts`, { cwd: projectRoot })
-    assert.deepEqual([...new Set(existing).difference(new Set(files(all)))], [])
+  test('leaves each test file to exactly one step, or to npm test', () => {
+    // The command of infra:mocks finds the files of infra/test itself.
+    const exclude = ['**/node_modules', 'infra/test']
+    const existing = globSync('**/*.test.ts', { cwd: projectRoot, exclude })
+    const run = files([quickTests({}), ...stepsByName(Object.keys(suites), {})])
+    assert.deepEqual(run.toSorted(), existing.toSorted())
+  })
+
+  test('runs both ends of the supported Kubernetes', () => {
     const on = (version: string) =>
       all.filter(({ kubernetes }) => kubernetes === version).map(({ name }) => name)
     assert.deepEqual(on('oldest'), ['api-server', 'pods:testnet'])

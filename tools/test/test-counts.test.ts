@@ -26,6 +26,8 @@ describe('a log of a suite', () => {
     context.after(() => Object.assign(process.env, { CI: before ?? '' }))
     process.env['CI'] = 'true'
     assert.deepEqual(summedCounts(summary(3, 1, 2)), { passed: 3, failed: 3 })
+    assert.equal(summedCounts(`﹣ a suite (1ms) # SKIP\n${summary(3, 0)}`)?.failed, 1)
+    assert.equal(summedCounts(`${summary(3, 0)}ℹ todo 1\n`)?.failed, 1)
     process.env['CI'] = ''
     assert.deepEqual(summedCounts(summary(3, 1, 2)), { passed: 3, failed: 1 })
     assert.equal(summedCounts('process.exit(0)'), null)
