@@ -16,7 +16,9 @@ export function readCommandLine<const Options extends NonNullable<ParseArgsConfi
     return parseArgs({ allowPositionals: true, options })
   } catch (error) {
     if (!(error instanceof TypeError && 'code' in error)) throw error
-    process.stderr.write(`${error.message}\n\n${usage}`)
+    // Node's advice on positional arguments misleads after a mistyped option.
+    const [problem] = error.message.split(' To specify a positional')
+    process.stderr.write(`${problem}\n\n${usage}`)
     process.exit(2)
   }
 }

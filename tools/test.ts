@@ -6,7 +6,7 @@ const USAGE = `usage: npm test [-- PATH…] [OPTIONS]
 Runs test files in your environment, and installs no system package. Without a path it runs those
 that belong to no slow suite; npm run suites -- --all --list names the others.
 
-  PATH            a test file, or a folder with some`
+  PATH            a test file, or a folder with some, slow ones included`
 
 process.exitCode = await runCommandLine({
   usage: USAGE,

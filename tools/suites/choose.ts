@@ -59,7 +59,14 @@ export function stepsByName(names: readonly string[], form: Form): readonly Chos
   const unknown = names.filter((typed) => !known.some((each) => isNamed(each, typed)))
   if (unknown.length > 0) {
     const expected = `a suite or a step${form.short === true ? ' with a short form' : ''}`
-    const list = known.map(({ name }) => `\n  ${name}`).join('')
+    const bySuite = Map.groupBy(known, ({ name }) => name.split(':')[0])
+    const list = [...bySuite]
+      .map(([suite, its]) =>
+        its.length === 1
+          ? `\n  ${its[0]?.name}`
+          : `\n  ${suite} (${its.map(({ name }) => name).join(', ')})`,
+      )
+      .join('')
     throw new ChoiceError(`${unknown.join(', ')}: expected ${expected}, one of${list}`)
   }
   return known

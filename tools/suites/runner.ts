@@ -12,7 +12,7 @@ const INTERRUPTED = 130
 const NO_TEST = 'No test ran.'
 
 const OPTIONS = `
-  --only PATTERN  runs only the tests whose name matches; a step that is a command runs whole
+  --only REGEX    runs only the tests whose name matches; a step that is a command runs whole
   --short         takes the short form, which the fixed list runs, on the oldest Kubernetes
   --exhaustive    takes the long form: more seeds, longer runs, every case; some take hours
   --kubernetes V  oldest, newest (compiled with Go), or a version that conda-forge has
@@ -49,6 +49,8 @@ export async function runCommandLine({ usage, choose, env, install }: Entry): Pr
       throw new ChoiceError('--all: expected no names or paths beside it')
     if (!/^(?:oldest|newest|1\.\d+\.\d+)$/.test(values.kubernetes ?? 'oldest'))
       throw new ChoiceError('--kubernetes: expected oldest, newest or a version such as 1.34.3')
+    if (!isRegularExpression(values.only ?? ''))
+      throw new ChoiceError(`--only: expected a regular expression, got "${values.only}"`)
     const steps = values.all ? allSteps(values) : choose(positionals, values)
     if (!values.list) return await runSteps(steps, { env, install, only: values.only })
     for (const chosen of steps) {
@@ -60,6 +62,14 @@ export async function runCommandLine({ usage, choose, env, install }: Entry): Pr
     if (!(error instanceof ChoiceError)) throw error
     console.error(error.message)
     return BAD_INPUT
+  }
+}
+
+function isRegularExpression(text: string): boolean {
+  try {
+    return new RegExp(text) instanceof RegExp
+  } catch {
+    return false
   }
 }
 

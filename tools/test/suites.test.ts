@@ -72,7 +72,7 @@ describe('the command line', () => {
   test('refuses an unknown name, also beside a known one, and a form that does not exist', () => {
     const { status, stdout, stderr } = list('check', 'pod')
     assert.deepEqual([status, stdout], [2, ''])
-    assert.match(stderr, /^pod: expected a suite or a step, one of\n {2}check:code\n/)
+    assert.match(stderr, /^pod: expected a suite or a step, one of\n {2}check \(check:code, /)
     assert.equal(list('--all', 'pods').status, 2)
     assert.equal(list('pods', '--kubernetes', '1.*').status, 2)
     assert.throws(() => stepsByName(['proof'], { short: true }), /with a short form/)

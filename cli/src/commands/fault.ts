@@ -166,16 +166,18 @@ async function printFaults(
     return exitCode.passed
   }
   const nowMs = Date.now()
-  const startText = (startsAtMs: number) =>
-    startsAtMs > nowMs
-      ? `in ${clockText(startsAtMs - nowMs)}`
-      : 'no validator affected yet; retrying'
   const rows = faults.map(({ id, fault, state, targets, startsAtMs, endsAtMs, notes }) => [
     id,
     state,
     faultText(fault),
-    state === 'scheduled' ? startText(startsAtMs) : targets.join(' '),
-    state === 'active' ? `${clockText(endsAtMs - nowMs)} left` : '',
+    state === 'scheduled' && startsAtMs <= nowMs
+      ? 'none affected yet; retrying'
+      : targets.join(' '),
+    state === 'active'
+      ? `${clockText(endsAtMs - nowMs)} left`
+      : state === 'scheduled' && startsAtMs > nowMs
+        ? `in ${clockText(startsAtMs - nowMs)}`
+        : '',
     notes.join('; '),
   ])
   const titles = ['ID', 'STATE', 'FAULT', 'VALIDATORS', 'TIME', 'NOTES']
