@@ -131,10 +131,8 @@ describe('a real Prometheus on a real testnet', () => {
     await monitored.testnet.expect('fault partition --shard=0 --validator=3 --for=10m', /^0 /)
     await Promise.all(all.map(fires))
     // Cut off and not down: it answers, and is behind.
-    await monitored.prometheus.untilSeries(
-      'instance:shardnet_behind:seconds{instance="0/3"} > 30',
-      1,
-    )
+    const behind = 'instance:shardnet_behind:seconds{instance="0/3"} > 30'
+    assert.equal(await monitored.prometheus.seriesOf(behind), 1)
     await isDrawn('Scrape failures')
     await isDrawn('Links shaped')
 
