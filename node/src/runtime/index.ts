@@ -9,7 +9,7 @@ export { executedInputOf, type CommitEffect, type CommitNotice } from './chain/f
 export { findAnswer, type Lookup } from './chain/log-lookup.ts'
 export { blockDueAtMs } from './consensus/arrival.ts'
 export { HaltError } from './consensus/halt-error.ts'
-export { isOfBlock, Pace } from './consensus/pace.ts'
+export { isCrowdedAt, isOfBlock, lightCoresOf, Pace } from './consensus/pace.ts'
 export type * from './ports.ts'
 export { Runtime, type RuntimeListener } from './runtime.ts'
 export { ROW_WORDS, type SignatureJob } from './signature-job.ts'

@@ -107,7 +107,7 @@ test('a block is reported when the member after the f fastest has executed it', 
   const effect = { kind: 'commit', hash, proposal, certificate: null } as const
   for (const times of [[12, 11], [19, 13], [25]]) {
     chain.commit(effect).doneAtMs.push(...times)
-    chain.settle()
+    chain.settle(20)
   }
   assert.deepEqual(
     tally.blocks.map(({ atMs }) => atMs),
@@ -156,6 +156,52 @@ test('a size beyond memory is refused with the estimate', async () => {
     assert.match(error.message, /--size: 112x370 .* about \d{4} MB of memory, and 1000 MB are free/)
     return true
   })
+})
+
+/** All validators are at one site, and the clients at another. */
+function sitesOf(validatorsMs: number, clientsMs: number) {
+  const delaysMs = [
+    [validatorsMs, clientsMs],
+    [clientsMs, 0],
+  ]
+  return { delaysMs, ofValidators: [0, 1].map(() => [0, 0, 0, 0]), ofClients: 1 }
+}
+
+const LIGHT = { shards: 2, size: 4, rate: 100, loadMs: 12_000 }
+
+test('at light load the median latencies are close to those of real validators', (t) => {
+  // Measured on a dense testnet of this size and rate, with `fault delay --all`. Its validators
+  // shared one thread, which the model lacks: on the shorter links it is a fifth too fast.
+  for (const real of [
+    { delayMs: 40, inside: 301, across: 911, tolerance: 0.25 },
+    { delayMs: 100, inside: 559, across: 1_733, tolerance: 0.15 },
+  ]) {
+    const plan = { ...LIGHT, sites: sitesOf(real.delayMs, 0) }
+    const { latencies, frames, load } = runHere(plan)
+    assert.ok((frames['parcel'] ?? 0) > 0, 'the direct path is taken')
+    assert.equal(load.counts.failed, 0)
+    for (const kind of ['inside', 'across'] as const) {
+      const p50Ms = latencies[kind]?.p50Ms ?? NaN
+      t.diagnostic(`${real.delayMs} ms, ${kind}: simulated ${p50Ms} ms, real ${real[kind]} ms`)
+      assert.ok(
+        Math.abs(p50Ms / real[kind] - 1) <= real.tolerance,
+        `${kind} at ${real.delayMs}: ${p50Ms}`,
+      )
+    }
+  }
+})
+
+test('distant clients wait a round trip longer, and all their transfers count', async () => {
+  const [near, far] = await Promise.all(
+    [0, 300].map((clientsMs) => {
+      const plan = planLargeScale({ ...LIGHT, loadMs: 4_000, sites: sitesOf(20, clientsMs) })
+      return runLargeScale(plan, { workers: 1 })
+    }),
+  )
+  assert.ok(near && far)
+  assert.deepEqual(far.load.counts, near.load.counts)
+  const longerMs = (far.latencies.inside?.p50Ms ?? NaN) - (near.latencies.inside?.p50Ms ?? NaN)
+  assert.ok(Math.abs(longerMs - 600) < 50, `${longerMs} ms longer`)
 })
 
 test('flags of a large-scale simulation become its plan', () => {

@@ -11,6 +11,22 @@ const PAUSE_MS_MAX = 300
  * batches miss their block.
  */
 const NEWEST = 0.05
+/** The part of a machine's cores that its validators use at light load, together. */
+const MACHINE_SHARE = 0.62
+/** Cores that one process uses at most: nearly all of its work is on one thread. */
+const PROCESS_CORES_MAX = 0.8
+/** Validators for each core above which a machine is crowded. */
+const CROWDED_PER_CORE = 4
+
+/** The cores that a process may use at light load, if `cores` are its share of the machine. */
+export function lightCoresOf(cores: number): number {
+  return Math.min(PROCESS_CORES_MAX, MACHINE_SHARE * cores)
+}
+
+/** Whether a machine is crowded on which each validator has this share of the cores. */
+export function isCrowdedAt(coresEach: number): boolean {
+  return coresEach < 1 / CROWDED_PER_CORE
+}
 
 /** What messages of one member take, in milliseconds. */
 interface Spending {

@@ -98,7 +98,10 @@ export function settingsOf(plan: LargeScalePlan): Fact[] {
       'load',
       `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), at ${plan.entries} validators a shard`,
     ),
-    fact('machines', `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.delayMs} ms`),
+    fact(
+      'machines',
+      `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.sites === null ? '' : 'up to '}${plan.delayMs} ms`,
+    ),
     fact(
       'protocol',
       `block interval ${timing.blockIntervalMs} ms, batch age ${plan.batchAgeMs} ms, assumed delay ${timing.networkDelayMs} ms, view timeout ${timing.viewTimeoutMs} ms, ${plan.routing} routing, no epochs`,

@@ -1,13 +1,15 @@
 import { hash } from 'node:crypto'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import {
+  type Effect,
   type Input,
   ownBatchCapacity,
+  parcelCapacity,
   type Replica,
   type Uplink,
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
-import { type Hash, must, Random } from '@shardnet/protocol/primitives'
+import { type Hash, joinBytes, must, Random } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
   arenaOf,
@@ -31,6 +33,7 @@ const TRANSFERS_PER_BATCH_MAX = Math.floor(DEFAULT_PROTOCOL.batchBytesMax / TRAN
 interface EntryHost {
   readonly replica: Replica
   readonly queue: EventQueue
+  readonly clientDelayMs: number
   /** Checks so many signatures of clients; returns when that is done. */
   check(count: number): number
   feed(input: Input, costMs: number): void
@@ -39,8 +42,8 @@ interface EntryHost {
 
 /**
  * The clients of one validator, an open loop with Poisson arrivals, and its admission queue, which
- * packs by the host's rule, and never takes the direct path. It turns nobody away: in overload
- * transfers wait here.
+ * packs batches and parcels by the host's rules. It turns nobody away: in overload transfers wait
+ * here.
  */
 export class Entry {
   readonly #context: ShardContext
@@ -57,6 +60,13 @@ export class Entry {
   #checking = 0
   /** Batches of ours that no executed block has ordered. */
   #underWay = 0
+  /** The digests of those that are logged. Batches that we made of parcels are not among them. */
+  readonly #logged = new Set<Hash>()
+  /** The bodies of our parcels that are neither ordered nor returned, by id. */
+  readonly #parcels = new Map<number, Uint8Array>()
+  #parcelsMade = 0
+  /** Checked transfers that the direct path did not take; they begin our next batch. */
+  #returned: { readonly body: Uint8Array; readonly sinceMs: number }[] = []
   #packedForMs = -1
   #wakesAtMs = Infinity
 
@@ -73,34 +83,52 @@ export class Entry {
     this.#nextMs = Number.MIN_VALUE + this.#arrivals.exponential(this.#pauseMs)
   }
 
-  /** Takes all that clients have sent until now, whatever the validator is able to do. */
+  /** Takes all that has arrived from clients until now, whatever the validator is able to do. */
   receive(): void {
     const { plan, tally } = this.#context
-    const { queue } = this.#host
-    while (this.#nextMs <= queue.nowMs && this.#nextMs < plan.loadMs) {
+    const { queue, clientDelayMs } = this.#host
+    while (this.#nextMs + clientDelayMs <= queue.nowMs && this.#nextMs < plan.loadMs) {
       this.#waiting.push(this.#nextMs)
       tally.onSent(this.#nextMs)
       this.#nextMs += this.#arrivals.exponential(this.#pauseMs)
     }
   }
 
-  onBatchesExecuted(count: number): void {
-    this.#underWay -= count
+  onBatchLogged(digest: Hash): void {
+    this.#logged.add(digest)
+  }
+
+  onBatchesExecuted(batches: readonly { readonly digest: Hash }[]): void {
+    for (const { digest } of batches) if (this.#logged.delete(digest)) this.#underWay--
     this.tryPack()
   }
 
-  /** Packs what is full or old enough while the replica has capacity. */
+  onParcelEnded({ kind, id }: Extract<Effect, { kind: 'parcelOrdered' | 'parcelReturned' }>): void {
+    const body = must(this.#parcels.get(id), 'a parcel ends once')
+    this.#parcels.delete(id)
+    if (kind === 'parcelOrdered') return
+    this.#returned.push({ body, sinceMs: this.#host.queue.nowMs })
+    this.#wakeAt(this.#host.queue.nowMs)
+  }
+
+  /** Sends a parcel at once, and a batch when it is full or old enough, if there is capacity. */
   tryPack(): void {
     const { plan } = this.#context
-    const { queue } = this.#host
+    const { queue, clientDelayMs } = this.#host
     this.receive()
     while (ownBatchCapacity(this.#host.replica) > this.#checking) {
-      const firstMs = this.#waiting[this.#taken]
-      if (firstMs === undefined) {
-        if (this.#nextMs < plan.loadMs) this.#wakeAt(this.#nextMs)
+      const count = this.#waiting.length - this.#taken
+      if (count === 0 && this.#returned.length === 0) {
+        if (this.#nextMs < plan.loadMs) this.#wakeAt(this.#nextMs + clientDelayMs)
         return
       }
-      const missing = TRANSFERS_PER_BATCH_MAX - (this.#waiting.length - this.#taken)
+      if (this.#returned.length === 0 && this.#fitsParcel(count))
+        return this.#checking > 0 ? undefined : this.#packParcel(count)
+      const firstMs = Math.min(
+        (this.#waiting[this.#taken] ?? Infinity) + clientDelayMs,
+        this.#returned[0]?.sinceMs ?? Infinity,
+      )
+      const missing = TRANSFERS_PER_BATCH_MAX - count
       const dueMs = blockDueAtMs(this.#host.replica)
       const leavesMs = Math.max(
         firstMs + plan.batchAgeMs * AGE_GROWTH ** this.#underWay,
@@ -109,8 +137,13 @@ export class Entry {
       if (missing > 0 && leavesMs > queue.nowMs)
         return this.#wakeAt(Math.min(leavesMs, queue.nowMs + missing * this.#pauseMs))
       if (missing > 0) this.#packedForMs = dueMs
-      this.#pack()
+      this.#packBatch()
     }
+  }
+
+  #fitsParcel(count: number): boolean {
+    const { replica, queue } = this.#host
+    return count * TRANSFER_BYTES <= parcelCapacity(replica, Math.floor(queue.nowMs))
   }
 
   #wakeAt(atMs: number): void {
@@ -125,24 +158,57 @@ export class Entry {
     })
   }
 
-  #pack(): void {
+  #packParcel(count: number): void {
+    const body = this.#take(count)
+    this.#check(count, (costMs) => {
+      if (ownBatchCapacity(this.#host.replica) > this.#checking && this.#fitsParcel(count)) {
+        const id = this.#parcelsMade++
+        this.#parcels.set(id, body)
+        this.#host.feed({ kind: 'parcel', id, body, count }, costMs)
+      } else this.#returned.push({ body, sinceMs: this.#host.queue.nowMs })
+    })
+  }
+
+  #packBatch(): void {
+    const bodies: Uint8Array[] = []
+    let free = TRANSFERS_PER_BATCH_MAX
+    for (const { body } of this.#returned) {
+      if (body.length > free * TRANSFER_BYTES) break
+      bodies.push(body)
+      free -= body.length / TRANSFER_BYTES
+    }
+    this.#returned = this.#returned.slice(bodies.length)
+    const fresh = this.#take(free)
+    const body = bodies.length === 0 ? fresh : joinBytes([...bodies, fresh])
+    const bodyHash = hash('sha256', body, 'hex') as Hash
+    const count = body.length / TRANSFER_BYTES
+    this.#underWay++
+    this.#check(fresh.length / TRANSFER_BYTES, (costMs) => {
+      const packed = { body, bodyHash, count, uplink: this.#host.readUplink() }
+      this.#host.feed({ kind: 'packed', ...packed }, costMs)
+    })
+  }
+
+  /** Checks so many signatures, and then calls `hand` with the admission's cost. */
+  #check(count: number, hand: (costMs: number) => void): void {
     const { queue } = this.#host
-    const times = this.#waiting.slice(this.#taken, this.#taken + TRANSFERS_PER_BATCH_MAX)
-    const count = times.length
-    this.#taken += count
+    this.#checking++
+    queue.at(this.#host.check(count) - queue.nowMs, () => {
+      this.#checking--
+      hand(count * COSTS.admitTransactionMs)
+      this.tryPack()
+    })
+  }
+
+  /** Takes the oldest transfers that wait, and returns their bytes. */
+  #take(countMax: number): Uint8Array {
+    const times = this.#waiting.slice(this.#taken, this.#taken + countMax)
+    this.#taken += times.length
     if (2 * this.#taken >= this.#waiting.length) {
       this.#waiting = this.#waiting.slice(this.#taken)
       this.#taken = 0
     }
-    const body = this.#bodyOf(times)
-    const bodyHash = hash('sha256', body, 'hex') as Hash
-    this.#checking++
-    this.#underWay++
-    queue.at(this.#host.check(count) - queue.nowMs, () => {
-      this.#checking--
-      const packed = { body, bodyHash, count, uplink: this.#host.readUplink() }
-      this.#host.feed({ kind: 'packed', ...packed }, count * COSTS.admitTransactionMs)
-    })
+    return this.#bodyOf(times)
   }
 
   /** Each entry has payers of its own, who pay in turns: no nonce comes before its time. */

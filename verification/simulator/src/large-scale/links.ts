@@ -1,10 +1,11 @@
 import { Random } from '@shardnet/protocol/primitives'
 import type { MemberFrame } from './shard-context.ts'
-import { DELAY_SPREAD, type LargeScalePlan } from './plan.ts'
+import { DELAY_SPREAD, delayBetween, type LargeScalePlan } from './plan.ts'
 
 /** The links of a shard: their delays, and the frames that are on them. */
 export class Links {
-  readonly #delayMs: number
+  readonly #plan: LargeScalePlan
+  readonly #shard: number
   /** A number in [0, 1) for each seat; those of its two ends decide a link's delay. */
   readonly #places: Float64Array
   /** Three columns, in the order of sending: there are too many for an object each. */
@@ -12,16 +13,25 @@ export class Links {
   #receivers: number[] = []
   #frames: MemberFrame[] = []
 
-  constructor({ seed, size, delayMs }: LargeScalePlan, shard: number) {
+  constructor(plan: LargeScalePlan, shard: number) {
+    const { seed, size } = plan
     const random = new Random(seed, `links ${shard}`)
-    this.#delayMs = delayMs
+    this.#plan = plan
+    this.#shard = shard
     this.#places = Float64Array.from({ length: size }, () => random.float())
   }
 
   /** Fixed for each link, so that frames keep their order, as in TCP. */
-  delayMsOf(from: number, to: number): number {
+  delayMsOf(from: number, toShard: number, to: number): number {
+    const { sites, delayMs } = this.#plan
+    if (sites !== null)
+      return delayBetween(
+        sites,
+        sites.ofValidators[this.#shard]?.[from],
+        sites.ofValidators[toShard]?.[to],
+      )
     const sum = (this.#places[from] ?? 0) + (this.#places[to] ?? 0)
-    return this.#delayMs * (1 + DELAY_SPREAD * (2 * (sum < 1 ? sum : sum - 1) - 1))
+    return delayMs * (1 + DELAY_SPREAD * (2 * (sum < 1 ? sum : sum - 1) - 1))
   }
 
   add(to: number, frame: MemberFrame, arrivesAtMs: number): void {

@@ -1,6 +1,12 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { RelayPusher } from '@shardnet/node/parts'
-import { type CommitEffect, isOfBlock, Pace } from '@shardnet/node/runtime'
+import {
+  type CommitEffect,
+  isCrowdedAt,
+  isOfBlock,
+  lightCoresOf,
+  Pace,
+} from '@shardnet/node/runtime'
 import {
   type Effect,
   type Input,
@@ -18,6 +24,7 @@ import { ChargedCrypto } from '../world/charged-crypto.ts'
 import { COSTS, FACTORS } from './costs.ts'
 import { Entry } from './entry.ts'
 import { bytesOf, bytesOfRecord } from './lengths.ts'
+import { clientDelayMsOf } from './plan.ts'
 import { Disk, type Processor, Server } from './resources.ts'
 import { InvariantViolation, WALL_MS } from './shard-chain.ts'
 import type { CrossFrame, MemberTap, MemberFrame, ShardContext } from './shard-context.ts'
@@ -78,6 +85,10 @@ export class Member {
   #lastReceiver = -1
   /** All members are honest here, so what they cost is not told apart. */
   readonly #pace: Pace
+  /** `spentMs` when the last block was executed. */
+  #spentAtBlockMs = 0
+  /** The one-way delay of its link to the clients. */
+  readonly clientDelayMs: number
 
   constructor(context: ShardContext, { self, entry, processor, queue }: Placement) {
     const { plan, genesis, shard, chain } = context
@@ -85,6 +96,7 @@ export class Member {
     this.#context = context
     this.#self = self
     this.#pace = new Pace(plan.timing.blockIntervalMs, 0)
+    this.clientDelayMs = clientDelayMsOf(plan, { shard, validator: self })
     this.queue = queue
     this.processor = processor
     this.thread = processor.createThread()
@@ -228,7 +240,8 @@ export class Member {
       case 'send':
         return this.#send(effect.to, effect.purpose, effect.message)
       case 'checkBatch':
-        return this.#checkBatch(effect)
+      case 'checkParcel':
+        return this.#answerCheck(effect)
       case 'setTimer':
         return this.#setTimer(effect)
       case 'commit':
@@ -246,11 +259,12 @@ export class Member {
       case 'needConfiguration':
       case 'leave':
         throw this.#violation('asks for a snapshot, though no epoch has ended')
-      case 'prepared':
       case 'batchLogged':
-      case 'checkParcel':
+        return this.entry?.onBatchLogged(effect.digest)
       case 'parcelOrdered':
       case 'parcelReturned':
+        return this.entry?.onParcelEnded(effect)
+      case 'prepared':
         return
     }
   }
@@ -305,14 +319,15 @@ export class Member {
     return this.uplink.take(readyMs, (bytes * 8) / (this.#context.plan.uplinkMbit * 1_000))
   }
 
-  #checkBatch(effect: EffectOf<'checkBatch'>): void {
-    const verdict = this.#context.chain.checkBatch(effect)
-    const { digest, signed } = effect
-    this.at(this.thread.freeAtMs, () =>
-      this.at(this.check(signed.header.count), () =>
-        this.feed({ kind: 'batchChecked', digest, verdict }, 0),
-      ),
-    )
+  /** Clients and members are honest, so a parcel is always valid. */
+  #answerCheck(effect: EffectOf<'checkBatch' | 'checkParcel'>): void {
+    const { chain } = this.#context
+    const isBatch = effect.kind === 'checkBatch'
+    const count = isBatch ? effect.signed.header.count : effect.count
+    const input: Input = isBatch
+      ? { kind: 'batchChecked', digest: effect.digest, verdict: chain.checkBatch(effect) }
+      : { kind: 'parcelChecked', check: effect.check, from: effect.from, count, verdict: 'valid' }
+    this.at(this.thread.freeAtMs, () => this.at(this.check(count), () => this.feed(input, 0)))
   }
 
   #setTimer({ name, sequence, delayMs }: EffectOf<'setTimer'>): void {
@@ -326,17 +341,22 @@ export class Member {
     const execution = this.#context.chain.commit(effect)
     this.at(this.#compute(execution.costMs), () => {
       const { imports, batches } = execution.block
-      execution.doneAtMs.push(this.queue.nowMs)
+      execution.doneAtMs.push(this.queue.nowMs + this.clientDelayMs)
       this.#setPace()
       this.feed(execution.input, 0)
       this.#relay.onExecuted({ ...effect, imports })
-      this.entry?.onBatchesExecuted(batches.filter(({ author }) => author === this.#self).length)
+      this.entry?.onBatchesExecuted(batches)
     })
   }
 
   #setPace(): void {
-    this.#pace.onBlock(0)
-    const { stretch } = this.#pace
+    const { cores } = this.#context.plan
+    const { direct, nowMs } = this.replica
+    this.#pace.onBlock((this.spentMs - this.#spentAtBlockMs) / lightCoresOf(cores))
+    this.#spentAtBlockMs = this.spentMs
+    const stretch = direct.isLight(nowMs)
+      ? this.#pace.lightStretch(this.#context.plan.sharedCores !== null && isCrowdedAt(cores))
+      : this.#pace.stretch
     if (stretch !== this.replica.pacemaker.stretch) this.feed({ kind: 'paced', stretch }, 0)
   }
 

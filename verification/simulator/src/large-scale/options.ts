@@ -83,7 +83,7 @@ export function largeScaleOptions(): readonly Option[] {
     option(
       '--interval <time>',
       milliseconds(1),
-      'least time between blocks (default 50ms for up to 16 validators, else 2.5ms for each)',
+      'least time between blocks (default that of a genesis for up to 16 validators, else 2.5ms for each)',
     ),
     option(
       '--age <time>',

@@ -1,6 +1,20 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
+import { must } from '@shardnet/protocol/primitives'
+import type { Seat } from '@shardnet/protocol/wire'
 import { MACHINE_TYPES } from './costs.ts'
+
+/**
+ * Where validators and clients are, such as in cloud regions. The sites of a link's two ends decide
+ * its delay. It is a table rather than a function, because worker threads get a copy.
+ */
+export interface Sites {
+  /** One-way delays in milliseconds, by the indices of the sender's and the receiver's site. */
+  readonly delaysMs: readonly (readonly number[])[]
+  /** The site of each validator, by shard and seat. */
+  readonly ofValidators: readonly (readonly number[])[]
+  readonly ofClients: number
+}
 
 /** What a user may choose of a large-scale simulation. Times are simulated milliseconds. */
 export interface LargeScaleChoices {
@@ -24,6 +38,8 @@ export interface LargeScaleChoices {
   readonly batchAgeMs?: number | undefined
   /** The mean one-way network delay. */
   readonly delayMs?: number | undefined
+  /** Gives each link its own delay, the clients' too. It replaces `delayMs`. */
+  readonly sites?: Sites | undefined
   /** How bundles reach another shard, as in a genesis. */
   readonly routing?: 'direct' | 'xor' | undefined
   readonly machine?: keyof typeof MACHINE_TYPES | undefined
@@ -35,13 +51,14 @@ export interface LargeScaleChoices {
 
 type Chosen = {
   readonly [
-    Key in Exclude<keyof LargeScaleChoices, 'machine' | 'sharedCores' | 'blockIntervalMs'>
+    Key in Exclude<keyof LargeScaleChoices, 'machine' | 'sharedCores' | 'blockIntervalMs' | 'sites'>
   ]: NonNullable<LargeScaleChoices[Key]>
 }
 
 /** Everything that decides a large-scale simulation: the same plan leaves the same trace. */
 export interface LargeScalePlan extends Chosen {
   readonly sharedCores: number | null
+  readonly sites: Sites | null
   readonly timing: Timing
 }
 
@@ -50,7 +67,7 @@ export const RATE_MAX = 10_000_000
 /** Above so many validators only a sample of the shards is simulated, unless more are asked for. */
 export const WHOLE_VALIDATORS_MAX = 2_000
 export const SAMPLE_SHARDS = 2
-/** Up to this size a committee has the block interval of a busy shard, and clients at all seats. */
+/** Up to this size a committee has the default block interval, and clients at all seats. */
 const SMALL_SIZE_MAX = 16
 const ENTRIES_OF_LARGE = 4
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
@@ -62,12 +79,14 @@ export const APART_MS_MIN = 5
 
 /** Turns a user's choices into a complete simulation plan by filling in defaults. */
 export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
-  const { shards, size, sharedCores = null, loadMs = 60_000 } = choices
+  const { shards, size, sharedCores = null, sites = null, loadMs = 60_000 } = choices
   const isSmall = size <= SMALL_SIZE_MAX
   const machine = MACHINE_TYPES[choices.machine ?? 't3.micro']
-  const delayMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
-  const ofSize = isSmall ? 0 : Math.round(size * BLOCK_INTERVAL_PER_MEMBER_MS)
-  const intervalMs = choices.blockIntervalMs ?? Math.max(BUSY_PAUSE_MS_MIN, ofSize)
+  const evenMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
+  const delayMs = sites === null ? evenMs : Math.max(...validatorDelaysOf(sites))
+  const ofLarge = Math.max(BUSY_PAUSE_MS_MIN, Math.round(size * BLOCK_INTERVAL_PER_MEMBER_MS))
+  const intervalMs =
+    choices.blockIntervalMs ?? (isSmall ? DEFAULT_PROTOCOL.blockIntervalMs : ofLarge)
   // An envelope crosses shards between its ends, which a stand-in cannot do for it.
   const isSampled = shards * size > WHOLE_VALIDATORS_MAX && choices.routing !== 'xor'
   return {
@@ -84,6 +103,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     batchAgeMs:
       choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
     delayMs,
+    sites,
     routing: choices.routing ?? 'direct',
     cores: sharedCores === null ? (choices.cores ?? machine.cores) : sharedCores / (shards * size),
     uplinkMbit: choices.uplinkMbit ?? machine.uplinkMbit,
@@ -109,12 +129,17 @@ export function scaleOf({ shards, wholeShards }: LargeScalePlan): number {
   return shards / wholeShards
 }
 
+/** The shortest time between the blocks of a busy shard. */
+export function busyIntervalMsOf({ timing }: LargeScalePlan): number {
+  return Math.max(BUSY_PAUSE_MS_MIN, timing.blockIntervalMs)
+}
+
 /**
  * When a shard starts, within one block interval. Real shards are not in step, and multiples of the
  * golden ratio spread any number of them evenly.
  */
-export function phaseMsOf({ timing }: LargeScalePlan, shard: number): number {
-  return timing.blockIntervalMs * (((shard * (Math.sqrt(5) - 1)) / 2) % 1)
+export function phaseMsOf(plan: LargeScalePlan, shard: number): number {
+  return busyIntervalMsOf(plan) * (((shard * (Math.sqrt(5) - 1)) / 2) % 1)
 }
 
 /**
@@ -126,9 +151,31 @@ export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other:
   return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
 }
 
-/** The minimum one-way delay of any link. */
-export function delayMinMsOf({ delayMs }: LargeScalePlan): number {
-  return Math.floor(delayMs * (1 - DELAY_SPREAD))
+/** The one-way delay from one site to another. */
+export function delayBetween(
+  sites: Sites,
+  from: number | undefined,
+  to: number | undefined,
+): number {
+  return must(sites.delaysMs[from ?? -1]?.[to ?? -1], 'each pair of sites has a delay')
+}
+
+/** The delay between a validator and the clients, in either direction; 0 without sites. */
+export function clientDelayMsOf({ sites }: LargeScalePlan, { shard, validator }: Seat): number {
+  if (sites === null) return 0
+  return delayBetween(sites, sites.ofClients, sites.ofValidators[shard]?.[validator])
+}
+
+function validatorDelaysOf(sites: Sites): number[] {
+  const used = [...new Set(sites.ofValidators.flat())]
+  return used.flatMap((from) => used.map((to) => delayBetween(sites, from, to)))
+}
+
+/** The minimum one-way delay of any link between validators. */
+export function delayMinMsOf({ delayMs, sites }: LargeScalePlan): number {
+  return Math.floor(
+    sites === null ? delayMs * (1 - DELAY_SPREAD) : Math.min(...validatorDelaysOf(sites)),
+  )
 }
 
 /** The least time that a frame takes to another shard: shards run apart for so long. */

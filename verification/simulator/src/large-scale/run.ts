@@ -80,6 +80,8 @@ async function runWindows(
 ): Promise<{ readonly nowMs: number; readonly violations: readonly string[] }> {
   const windowMs = plan.shards === 1 ? ALONE_WINDOW_MS : windowMsOf(plan)
   const lastMs = plan.loadMs + plan.drainMs
+  // A transfer counts as sent only when it has reached its validator.
+  const sentMs = plan.loadMs + Math.max(0, ...(plan.sites?.delaysMs[plan.sites.ofClients] ?? []))
   let frames: readonly CrossFrame[] = []
   for (let window = 1; ; window++) {
     const endMs = Math.min(window * windowMs, lastMs)
@@ -92,7 +94,7 @@ async function runWindows(
     const violations = reports.flatMap((report) => report.violation ?? [])
     const open = reports.reduce((sum, report) => sum + report.open, 0)
     options.onProgress?.(endMs, open)
-    if (violations.length > 0 || endMs === lastMs || (endMs >= plan.loadMs && open === 0))
+    if (violations.length > 0 || endMs === lastMs || (endMs >= sentMs && open === 0))
       return { nowMs: endMs, violations }
   }
 }

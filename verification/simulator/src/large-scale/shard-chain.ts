@@ -31,7 +31,7 @@ interface Execution {
   readonly input: Input
   /** What it costs each member. */
   readonly costMs: number
-  /** When each member was done with it, so far. */
+  /** When the report of each member that is done with it reaches the clients. */
   readonly doneAtMs: number[]
 }
 
@@ -92,15 +92,18 @@ export class ShardChain {
   }
 
   /**
-   * All members are at the same time: reports the blocks that f + 1 have executed, and forgets
-   * those that all have. @throws InvariantViolation when the second ledger differs.
+   * All members are at `nowMs`: reports the blocks that the clients have heard of from f + 1, and
+   * forgets those that all have executed.
+   * @throws InvariantViolation when the second ledger differs.
    */
-  settle(): void {
+  settle(nowMs: number): void {
     const faultyMax = faultyMaxOf(this.#size)
     for (const execution of this.#executions.values()) {
       const { block, executed, doneAtMs } = execution
       if (doneAtMs.length > faultyMax && block.height > this.#reportedHeight) {
         const atMs = must(doneAtMs.toSorted((a, b) => a - b)[faultyMax], 'f + 1 have executed')
+        // A member that is closer to the clients may still overtake a report that is under way.
+        if (atMs > nowMs && doneAtMs.length < this.#size) return
         this.#reportedHeight = block.height
         this.#tally?.onReported(executed.event, atMs, WALL_MS + atMs - block.timeMs)
       }

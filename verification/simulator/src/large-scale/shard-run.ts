@@ -55,6 +55,7 @@ export class ShardRun implements ShardContext {
   readonly #members: readonly Member[]
   readonly #meter: Meter
   readonly #links: Links
+  readonly #windowMs: number
   readonly #lastOfSource = new Map<number, { bytes: Uint8Array; bundle: ImportBundle }>()
   readonly #standIns = new Map<number, StandIn>()
   #outgoing: CrossFrame[] = []
@@ -67,6 +68,7 @@ export class ShardRun implements ShardContext {
     this.shard = shard
     this.tally = new ShardTally(plan, tally, shard)
     this.chain = new ShardChain(genesis, shard, this.tally)
+    this.#windowMs = windowMsOf(plan)
     this.#links = new Links(plan, shard)
     const shared = sharedCores === null ? null : new Processor(cores * size)
     const isApart = shared === null && delayMinMsOf(plan) >= APART_MS_MIN
@@ -86,14 +88,15 @@ export class ShardRun implements ShardContext {
   }
 
   deliver(to: number, frame: MemberFrame, sentMs: number): void {
-    const arrivesAtMs = sentMs + this.#links.delayMsOf(frame.input.from, to)
+    const arrivesAtMs = sentMs + this.#links.delayMsOf(frame.input.from, this.shard, to)
     if (this.#queue === null) return this.#links.add(to, frame, arrivesAtMs)
     const member = must(this.#members[to], 'a receiver is a member')
     member.at(arrivesAtMs, () => member.receive(frame))
   }
 
   deliverAcross(from: number, to: Seat, bytes: Uint8Array, sentMs: number): void {
-    const delayMs = Math.max(windowMsOf(this.plan), this.#links.delayMsOf(from, to.validator))
+    const linkMs = this.#links.delayMsOf(from, to.shard, to.validator)
+    const delayMs = Math.max(this.#windowMs, linkMs)
     const partner = partnerOf(this.plan, this.shard, to.shard)
     const standIn = partner === to.shard ? null : this.#standInOf(to.shard)
     this.#outgoing.push({
@@ -120,10 +123,9 @@ export class ShardRun implements ShardContext {
   runUntil(endMs: number): CrossFrame[] {
     while (this.#nowMs < endMs) {
       const untilMs = Math.min(endMs, this.#meter.nextMs)
-      if (this.#queue === null)
-        this.#runApart(Math.min(untilMs, this.#nowMs + windowMsOf(this.plan)))
+      if (this.#queue === null) this.#runApart(Math.min(untilMs, this.#nowMs + this.#windowMs))
       else runQueue(this.#queue, (this.#nowMs = untilMs))
-      this.chain.settle()
+      this.chain.settle(this.#nowMs)
       if (this.#nowMs === this.#meter.nextMs) this.#meter.read()
     }
     if (endMs >= this.plan.loadMs) for (const { entry } of this.#members) entry?.receive()

@@ -17,7 +17,7 @@ import {
   writeOutboxMessage,
 } from '@shardnet/protocol/wire'
 import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
-import { partnerOf, phaseMsOf } from './plan.ts'
+import { busyIntervalMsOf, partnerOf, phaseMsOf } from './plan.ts'
 import type { ShardContext } from './shard-context.ts'
 import { laterTag } from './tally.ts'
 
@@ -43,7 +43,7 @@ export class StandIn {
   constructor(source: ShardContext, shard: number) {
     const { plan } = source
     const aheadMs = phaseMsOf(plan, shard) - phaseMsOf(plan, source.shard)
-    this.lagMs = aheadMs < 0 ? aheadMs + plan.timing.blockIntervalMs : aheadMs
+    this.lagMs = aheadMs < 0 ? aheadMs + busyIntervalMsOf(plan) : aheadMs
     this.#genesis = source.genesis
     this.#source = source.chain.ledger
     this.#shard = shard

@@ -79,7 +79,8 @@ export class ShardTally {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
-        if (code === resultCode.ok && tag < 0) continue
+        // A parcel that went to several proposers can be ordered twice; its copy ends as stale.
+        if (code === resultCode.stale || (code === resultCode.ok && tag < 0)) continue
         this.#count({
           status: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
           payerShard: this.#shard,
