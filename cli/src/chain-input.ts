@@ -20,7 +20,7 @@ const FLAG_OF_PATH: Readonly<Record<string, string>> = {
   funder: '--key-file',
 }
 const NUMBERS = new Set(['confirmations', 'quorum', 'gas', 'accounts'])
-const OF_SHARDNET = ['name', 'crossShard', 'deals', 'trace']
+const OF_SHARDNET = ['name', 'crossShard', 'deals', 'replay', 'rows']
 /** Longest invalid value that an error repeats. A longer one may be a misplaced private key. */
 const SHOWN_LENGTH_MAX = 50
 

@@ -13,7 +13,7 @@ import {
 } from '@shardnet/operator/api'
 import { changesNetwork } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from './input-error.ts'
-import { impossibleIn, loadInputOf, type LoadPlace, loadPlaceOfDocument } from './load-input.ts'
+import { loadPlaceOfDocument, problemsOfInput } from './load-input.ts'
 import { localPlace } from './place.ts'
 import type { PriceFlags } from './price-flags.ts'
 import { latencyLimitsOf } from './slo.ts'
@@ -34,7 +34,8 @@ export interface DocumentFlags {
   readonly deals?: string
   readonly seed?: string
   readonly profile?: string
-  readonly trace?: string
+  readonly replay?: readonly string[]
+  readonly rows?: string
   readonly slo?: string
   readonly failedMax?: string
   /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
@@ -56,7 +57,8 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.seed': '--seed',
   'spec.workload.profile': '--profile',
   'spec.criteria.failedMax': '--failed-max',
-  'spec.workload.file': '--trace',
+  'spec.workload.files': '--replay',
+  'spec.workload.rows': '--rows',
 }
 
 /**
@@ -73,7 +75,7 @@ export function readRun(
   const testnet = applyTestnetFlags(base.testnet, flags, problems)
   const loadTest = applyLoadFlags(base.loadTest, flags, problems)
   if (loadTest !== null)
-    problems.push(...impossible(loadTest, testnet && loadPlaceOfDocument(testnet)))
+    problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest?.spec.chain !== undefined)
     problems.push(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',
@@ -184,7 +186,10 @@ function protocolWith(protocol: Testnet['spec']['protocol'], every: string | und
 
 function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {
   const workload = workloadWith(base.spec.workload, flags)
-  const arrivals = arrivalsWith(base.spec.arrivals, flags, workload.profile === 'trace')
+  const arrivals = {
+    ...base.spec.arrivals,
+    schedule: scheduleOf(base.spec.arrivals.schedule, flags),
+  }
   const { p50MaxMs, p99MaxMs } = latencyLimitsOf(flags.slo, problems)
   if (p50MaxMs !== null && flags.search !== true)
     problems.push('--slo: p50: expected only with --search, since other runs check only p99')
@@ -199,50 +204,24 @@ function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]
 }
 
 type WorkloadSpec = LoadTest['spec']['workload']
-type ArrivalsSpec = LoadTest['spec']['arrivals']
 
 /** Applies the flags to a workload. A change of profile drops the fields of the former one. */
 function workloadWith(
   workload: WorkloadSpec,
-  { profile, trace, crossShard, deals, seed }: DocumentFlags,
+  { profile, replay, rows, crossShard, deals, seed }: DocumentFlags,
 ): { readonly profile: string; readonly [field: string]: unknown } {
   const { fee, validityHeights } = workload
-  const chosen = profile ?? (trace === undefined ? workload.profile : 'trace')
+  const chosen = profile ?? (replay === undefined ? workload.profile : 'replay')
   const base = chosen === workload.profile ? workload : { profile: chosen, fee, validityHeights }
   return {
     ...base,
     ...(crossShard === undefined ? {} : { crossShard }),
     ...(deals === undefined ? {} : { deals }),
-    ...(trace === undefined ? {} : { file: trace }),
+    ...(replay === undefined ? {} : { files: replay }),
+    ...(rows === undefined ? {} : { rows: numberOr(rows, 0) }),
     seed: numberOr(seed, workload.seed),
   }
 }
-
-/** A trace brings its own times; without it the document's schedule, or the default one, holds. */
-function arrivalsWith(arrivals: ArrivalsSpec, flags: DocumentFlags, isTrace: boolean): object {
-  const isTyped = flags.rate !== undefined || flags.duration !== undefined
-  if (isTrace) {
-    const schedule = isTyped ? scheduleOf(DEFAULT_SCHEDULE, flags) : []
-    return { mode: arrivals.mode, process: 'trace', schedule }
-  }
-  if (arrivals.process !== 'trace')
-    return { ...arrivals, schedule: scheduleOf(arrivals.schedule, flags) }
-  return { mode: arrivals.mode, schedule: scheduleOf(DEFAULT_SCHEDULE, flags) }
-}
-
-/** The problems of a load's trace and, if `place` is known, of running the load in that testnet. */
-function impossible(loadTest: LoadTest, place: LoadPlace | null): readonly string[] {
-  try {
-    const input = loadInputOf(loadTest)
-    return place === null ? [] : impossibleIn(input, place)
-  } catch (error) {
-    if (error instanceof InputError) return error.lines
-    throw error
-  }
-}
-
-/** The schedule of a LoadTest that specifies none. */
-const DEFAULT_SCHEDULE = defaultLoadTest('local').spec.arrivals.schedule
 
 interface Step {
   readonly rate: number

@@ -1,17 +1,14 @@
 import {
-  arrivalsOf,
-  hasTraceProblems,
-  parseTrace,
   type PlannedLoad,
+  plannedLoadOf,
+  problemsOfFiles,
   problemsOfLoad,
-  replayedLoad,
-  simpleProfileNames,
-  workloadOf,
+  WorkloadError,
 } from '@shardnet/load-generator/schema'
 import type { LoadTest, Testnet } from '@shardnet/operator/api'
 import { availableParallelism } from 'node:os'
-import { flagProblem, InputError } from './input-error.ts'
-import { readTyped } from './typed-file.ts'
+import { flagProblem, InputError, refuse } from './input-error.ts'
+import { typedChunks } from './typed-file.ts'
 
 /** The properties of a testnet that limit which workloads it can take. */
 export interface LoadPlace {
@@ -22,21 +19,40 @@ export interface LoadPlace {
   readonly balance?: number
 }
 
+/** A command asks for its load more than once, but a file may be long, or a pipe. */
+let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
+
 /**
- * Workload and arrivals of a LoadTest, with the rows of its trace where it has one.
- * @throws {InputError} with every problem of the trace, by line.
+ * Workload and arrivals of a LoadTest, with the content of the files that it names.
+ * @throws {InputError} with the problems of these files.
  */
 export function loadInputOf({ spec }: LoadTest): PlannedLoad {
-  const load = { workload: workloadOf(spec.workload), arrivals: arrivalsOf(spec.arrivals) }
-  const { file } = spec.workload
-  if (spec.workload.profile !== 'trace' || file === undefined) return load
-  const trace = parseTrace(readTyped(file, 'spec.workload.file'), simpleProfileNames)
-  if (hasTraceProblems(trace)) {
-    throw new InputError(
-      trace.map(({ line, expected, got }) => `${file}:${line}: expected ${expected}, got ${got}`),
-    )
+  const key = JSON.stringify([spec.workload, spec.arrivals])
+  try {
+    if (lastRead?.key !== key)
+      lastRead = { key, load: plannedLoadOf(spec, (file) => typedChunks(file, '--replay')) }
+    return lastRead.load
+  } catch (error) {
+    if (!(error instanceof WorkloadError)) throw error
+    throw new InputError(error.message.split('\n'))
   }
-  return replayedLoad(load, trace)
+}
+
+/** The problems of a load's files and, if `place` is known, of running the load in that testnet. */
+export function problemsOfInput(
+  loadTest: LoadTest,
+  { rate, search }: { readonly rate?: string; readonly search?: boolean },
+  place: LoadPlace | null,
+): readonly string[] {
+  try {
+    const input = loadInputOf(loadTest)
+    if (rate !== undefined && input.arrivals.process === 'recorded' && search !== true)
+      return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
+    return place === null ? [] : impossibleIn(input, place)
+  } catch (error) {
+    if (error instanceof InputError) return error.lines
+    throw error
+  }
 }
 
 /** Everything that makes a load impossible in a place, one line each. */
@@ -45,6 +61,17 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
   return problemsOfLoad(input.workload, input.arrivals, surroundings).map(
     ({ path, expected, got }) => flagProblem(path, expected, got),
   )
+}
+
+/**
+ * The workload of a search, which makes its own arrivals.
+ * @throws {InputError} when its files are invalid, or do not fit the testnet.
+ */
+export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
+  const { workload } = loadInputOf(loadTest)
+  const problems = problemsOfFiles(workload, place)
+  refuse(problems.map(({ path, expected, got }) => flagProblem(path, expected, got)))
+  return workload
 }
 
 /** The limits for workloads that a Testnet document implies. */

@@ -1,7 +1,16 @@
 /** Reads and writes a FILE argument, which is a path, or `-` for a standard stream. */
 
 import { constants } from 'node:buffer'
-import { existsSync, mkdirSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { flagProblem, InputError } from './input-error.ts'
@@ -13,6 +22,8 @@ const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_BUFFER_TOO_LARGE', 'ERR_FS_
 const BYTES_MAX = 2 ** 31 - 1
 const CHUNK_BYTES = 65_536
 const RETRY_MS = 10
+/** The first bytes of gzip and of zip. */
+const COMPRESSED = /^(?:1f8b|504b0304)/
 
 /** The bytes already read from each pipe, since some commands read their input twice. */
 const readOfPipe = new Map<string, Buffer>()
@@ -63,22 +74,54 @@ function readRaw(path: string): Buffer {
   return bytes
 }
 
-/** Reads all of standard input. Unlike `readFileSync(0)`, it retries a non-blocking pipe. */
+/**
+ * Yields the bytes of a FILE piece by piece, so that it may be of any length.
+ * @throws {InputError} when it cannot be read, or is compressed.
+ */
+export function* typedChunks(file: string, name: string): Generator<Uint8Array> {
+  const refuse = (expected: string) =>
+    new InputError([flagProblem(name, expected, JSON.stringify(file))])
+  let descriptor = 0
+  try {
+    if (file !== '-') descriptor = openSync(resolveTyped(file, name), 'r')
+    let isFirst = true
+    for (const chunk of chunksOf(descriptor)) {
+      if (isFirst && COMPRESSED.test(chunk.toString('hex', 0, 4)))
+        throw refuse('a file that is not compressed')
+      isFirst = false
+      yield chunk
+    }
+  } catch (error) {
+    throw UNREADABLE.has(systemErrorCode(error)) ? refuse('a readable file') : error
+  } finally {
+    if (descriptor !== 0) closeSync(descriptor)
+  }
+}
+
 function readStandardInput(): Buffer {
   const chunks: Buffer[] = []
+  let total = 0
+  for (const chunk of chunksOf(0)) {
+    chunks.push(chunk)
+    total += chunk.length
+    if (total > BYTES_MAX) break
+  }
+  return Buffer.concat(chunks)
+}
+
+/** Reads an open file to its end. Unlike `readFileSync`, it retries a non-blocking pipe. */
+function* chunksOf(descriptor: number): Generator<Buffer> {
   const chunk = Buffer.alloc(CHUNK_BYTES)
-  for (let total = 0; total <= BYTES_MAX;) {
+  for (;;) {
     try {
-      const count = readSync(0, chunk)
-      if (count === 0) break
-      chunks.push(Buffer.from(chunk.subarray(0, count)))
-      total += count
+      const count = readSync(descriptor, chunk)
+      if (count === 0) return
+      yield Buffer.from(chunk.subarray(0, count))
     } catch (error) {
       if (systemErrorCode(error) !== 'EAGAIN') throw error
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS)
     }
   }
-  return Buffer.concat(chunks)
 }
 
 function systemErrorCode(error: unknown): string {

@@ -35,7 +35,7 @@ const ONLY_RATE = /^2 shardnet: --rate: /
 const ONLY_SHARDS = /^2 shardnet: --shards: /
 const NO_POD = /^2 shardnet: No validator of testnet one has/
 const MISSPELT = /^2 .*spec.shrads/s
-const BAD_KIND = /^2 .*:3: expected kind one of/s
+const BAD_PAYEE = /^2 .*:3: column 2 \(to\): expected an address/s
 const SNAPSHOT = /^0 Snapshot of shard 0/
 const HAS_LOG = /^2 .*has a log/s
 const EXPORT = 'snapshot export 0/2 /dev/null'
@@ -158,10 +158,10 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'up FILE|TESTNET': ['up %', MISSPELT, 'bad.yaml'],
     'load FILE|TESTNET': ['load %', MISSPELT, 'bad.yaml'],
     'fault apply FILE': ['fault apply %', MISSPELT, 'bad.yaml'],
-    'start --trace': ['start --trace %', BAD_KIND, 'bad.csv'],
-    'matrix --trace': ['matrix --trace %', BAD_KIND, 'bad.csv'],
-    'config print --trace': ['config print --trace %', BAD_KIND, 'bad.csv'],
-    'load --trace': ['load --trace %', BAD_KIND, 'bad.csv'],
+    'start --replay': ['start --replay %', BAD_PAYEE, 'bad.csv'],
+    'matrix --replay': ['matrix --replay %', BAD_PAYEE, 'bad.csv'],
+    'config print --replay': ['config print --replay %', BAD_PAYEE, 'bad.csv'],
+    'load --replay': ['load --replay %', BAD_PAYEE, 'bad.csv'],
     'load --key-file': [`${EVM} --key-file %`, /^3 .*does not answer/, 'key'],
     'load --target-file': [`${EVM} --target-file %`, /^2 .*invalid URL at position 2/s, 'key'],
     'load --file': [`${EVM} --profile signed --file %`, /^2 .*invalid entry in line 1/, 'key'],

@@ -33,16 +33,14 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --json . --rate 0', [/--json: expected a file that can be written/, /--rate/]],
   ['load --json bad.yaml/x --target 127.0.0.1:1', [/--json: expected a file that can be written/]],
   ['start --out bad.yaml', [/--out: expected a folder that can be written, got "bad.yaml"/]],
-  ['start --trace nowhere.csv', [/spec.workload.file: expected a readable file/]],
+  ['start --replay nowhere.csv', [/--replay: expected a readable file/]],
+  ['start --replay empty.csv', [/empty.csv: expected a transfer .*got none in 0 rows/]],
   [
-    'start --trace empty.csv',
-    [/empty.csv:1: expected the header/, /empty.csv:2: expected at least/],
+    'start --replay bad.csv --shards 0',
+    [/bad.csv:3: column 3 \(to\): expected an address/, /bad.csv:4: column 1 /, /--shards/],
   ],
-  [
-    'start --trace bad.csv --shards 0',
-    [/bad.csv:3: expected kind one of payments/, /bad.csv:4: expected timeMs/, /--shards/],
-  ],
-  ['start --trace good.csv --rate 5', [/spec.arrivals.schedule: expected no schedule/]],
+  ['start --replay good.csv --rate 5', [/--rate: expected none with a replay that has/]],
+  ['start --rows 5', [/--rows: expected no rows with profile payments/]],
   ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
     'load search.yaml --rate 5 --slo p99=1s',
@@ -148,8 +146,8 @@ const SEARCH = [
 
 const files: Readonly<Record<string, string>> = {
   'empty.csv': '',
-  'good.csv': 'timeMs,kind\n0,payments\n',
-  'bad.csv': 'timeMs,kind\n5,payments\n6,swap\nsoon,blob\n',
+  'good.csv': 'timeMs,from,to\n0,a,b\n',
+  'bad.csv': 'timeMs,from,to\n5,a,b\n6,a,nobody\nsoon,b,a\n',
   'search.yaml': SEARCH.join('\n'),
   'searching.yaml': [
     'apiVersion: shardnet.dev/v1alpha1',

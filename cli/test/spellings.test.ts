@@ -14,7 +14,7 @@ const documentOf = (kind: string, spec: object) =>
 
 const FILES = {
   'bad.yaml': documentOf('Testnet', { shrads: 2 }),
-  'bad.csv': 'timeMs,kind\n5,payments\n6,swap\n',
+  'bad.csv': 'from,to\na,b\na,nobody\n',
   'fault.json': documentOf('Fault', { testnet: 'x', action: 'kill', selector: { all: true } }),
   key: randomBytes(32).toString('hex'),
   // The testnet that a command would take if it ignored what was typed.

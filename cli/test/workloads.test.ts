@@ -57,15 +57,16 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   const wire = (result: LoadResult) => result.counting.networkBytesPerTransaction ?? 0
   assert.ok(wire(blob) > 5 * wire(cells), `${wire(blob)} and ${wire(cells)} bytes on the wire`)
 
-  const trace = await load(testnet, 'trace', 4.5, (seconds) => {
+  const replay = await load(testnet, 'replay', 4.5, (seconds) => {
     const rows = Array.from(
       { length: 150 },
-      (_, i) => `${(i * seconds * 1_000) / 150},${i % 3 === 0 ? 'cells' : 'payments'}`,
+      (_, i) => `${(i * seconds * 1_000) / 150},a${i},b${i % 7}`,
     )
-    writeFileSync(join(testnet.home, 'times.csv'), `timeMs,kind\n${rows.join('\n')}\n`)
-    return '--trace times.csv'
+    writeFileSync(join(testnet.home, 'times.csv'), `timeMs,from,to\n0,a,None\n${rows.join('\n')}\n`)
+    return `--replay times.csv --duration ${Math.ceil(seconds)}s`
   })
-  assert.equal(trace.counts.committed + trace.counts.failed, 150)
+  assert.equal(replay.counts.committed, 150)
+  assert.equal(replay.configuration.workload.replay?.skipped.noPayee, 1)
 
   const status = await testnet.run(['status', '--json', '-'])
   const { validators } = Status.parse(JSON.parse(status.output))

@@ -222,9 +222,9 @@ test('a phase with another rate begins when it says', () => {
   assert.ok(Math.abs(times.length - first - 10_000) < 5 * Math.sqrt(10_000))
 })
 
-test('the times of a trace are given out as they are', () => {
+test('recorded times are given out as they are', () => {
   const arrivals: Arrivals = {
-    process: 'trace',
+    process: 'recorded',
     schedule: [],
     timesMs: Float64Array.of(0, 5, 5, 1_004, 1_005),
   }
@@ -260,7 +260,6 @@ test('an arrivals document with every kind of mistake names each of them', () =>
     }),
     ['mode', 'process', 'schedule.0.for', 'schedule.0.rate', 'schedule.1.for'],
   )
-  assert.deepEqual(problemPaths({ process: 'trace' }), [])
   const right = arrivalsOf(ArrivalsSpec.parse({ schedule: [{ rate: 2_000, for: '5m' }] }))
   assert.deepEqual(right, { process: 'poisson', schedule: [{ rate: 2_000, forMs: 300_000 }] })
 })

@@ -69,7 +69,7 @@ function grantingOnLocked(scenario: Scenario): Scenario {
 
 test('a market that grants on LOCKED is caught by the deals that time out', () => {
   const outcomeOf = (change: (scenario: Scenario) => Scenario) => {
-    const scenario = marketScenario({ dataBytes: 0, insolvent: 0 }, { seed: 1, space, trace: null })
+    const scenario = marketScenario({ dataBytes: 0, insolvent: 0 }, { seed: 1, space })
     const run = new ScenarioRun(change(scenario))
     runToEnd(run, ({ kind, salt }) =>
       kind === draftKind.deal && salt % 4 === 0 ? TIMED_OUT : null,
@@ -81,9 +81,7 @@ test('a market that grants on LOCKED is caught by the deals that time out', () =
 })
 
 test('a market whose ledger settles a deal without the money is caught', () => {
-  const run = new ScenarioRun(
-    marketScenario({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space, trace: null }),
-  )
+  const run = new ScenarioRun(marketScenario({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space }))
   runToEnd(run, ({ kind }) => (kind === draftKind.deal ? { kind: 'committed' } : null))
   assert.match(run.result().example ?? '', /its buyer cannot pay/)
 })

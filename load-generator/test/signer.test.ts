@@ -14,12 +14,13 @@ import {
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
 import { payloadBytesMaxOf, profileNames, type Workload } from '../src/workload/workload.ts'
+import { exampleReplay } from './example-replay.ts'
 import { FakeTestnet } from './fake-testnet.ts'
 import { layoutOf } from './layout.ts'
 
 const SHARDS = 2
 const SPKI_PREFIX = bytesOfHex('302a300506032b6570032100')
-const TRACE = { timesMs: Float64Array.of(0, 1, 2, 3), kinds: Uint8Array.of(0, 1, 2, 3) }
+const REPLAY = exampleReplay()
 
 for (const profile of profileNames) {
   test(`${profile}: what is signed has the planned length, the form of its kind and a signature that holds`, () => {
@@ -34,7 +35,7 @@ for (const profile of profileNames) {
       fee: 1,
       validityHeights: 100,
       seed: 3,
-      trace: TRACE,
+      replay: REPLAY,
       blobBytesMax: 900,
       cellsPerShard: 4,
     }

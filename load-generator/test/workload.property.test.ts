@@ -17,12 +17,13 @@ import {
   type ProfileName,
   type Workload,
 } from '../src/workload/workload.ts'
+import { exampleReplay } from './example-replay.ts'
 
 const BASE: Workload = { profile: 'payments', fee: 1, validityHeights: 1_200, seed: 1 }
-const TRACE = { timesMs: Float64Array.of(0, 1, 2, 3), kinds: Uint8Array.of(0, 1, 2, 3) }
+const REPLAY = exampleReplay()
 
 function workload(changes: Partial<Workload>): Workload {
-  return { ...BASE, trace: TRACE, ...changes }
+  return { ...BASE, replay: REPLAY, ...changes }
 }
 
 function draw(of: Workload, space = { shards: 4, accountsPerShard: 100 }, count = 50): Draft[] {
@@ -203,16 +204,27 @@ test('mix: weights hold within their phase and change with it, and the first pha
   near(share(at(1_500), isCell), 0.25, 8_000)
 })
 
-test('trace: the kinds come in the order of the file', () => {
-  const kinds = ['payments', 'cells', 'cells', 'blob', 'payments'].map((name) =>
-    simpleProfileNames.findIndex((each) => each === name),
-  )
-  const trace = { timesMs: new Float64Array(5), kinds: Uint8Array.from(kinds) }
-  const drafts = draw(workload({ profile: 'trace', trace, blobBytesMin: 1 }), undefined, 5)
-  assert.deepEqual(
-    drafts.map(({ kind, payloadBytes }) => (kind > 1 ? 'cell' : payloadBytes > 0 ? 'blob' : 'pay')),
-    ['pay', 'cell', 'cell', 'blob', 'pay'],
-  )
+test('synthetic-ethereum: the hot accounts and the busiest shard have the shares of mainnet blocks', () => {
+  const draws = 20_000
+  const topShare = (keys: readonly unknown[]) =>
+    Math.max(...[...Map.groupBy(keys, (key) => key).values()].map(({ length }) => length)) / draws
+  const afterMerge = { hottestPayer: 0.01, hottestPayee: 0.14 }
+  for (const [shards, across, busiest, given] of [
+    [4, 0.75, 1.4, null],
+    [16, 0.94, 2.7, null],
+    [4, 0.75, 1.05, afterMerge],
+    [16, 0.93, 1.25, afterMerge],
+  ] as const) {
+    const of = workload({ profile: 'synthetic-ethereum', ...given })
+    const drafts = draw(of, { shards, accountsPerShard: 10_000 }, draws)
+    const payers = drafts.map((each) => `${each.payerShard}/${each.payerIndex}`)
+    const payees = drafts.map((each) => `${each.payeeShard}/${each.payeeIndex}`)
+    near(topShare(payers), given?.hottestPayer ?? 0.12, draws)
+    near(topShare(payees), given?.hottestPayee ?? 0.11, draws)
+    assert.ok(Math.abs(share(drafts, crosses) - across) < 0.025)
+    const overMean = shards * topShare(drafts.map((each) => each.payerShard))
+    assert.ok(Math.abs(overMean / busiest - 1) < 0.12, `${overMean} with ${shards} shards`)
+  }
 })
 
 test('profiles that share the name of a field share the field: a document has one of each', () => {
@@ -236,7 +248,7 @@ test('a workload document has the fields of its profile with their fallbacks, an
     validityHeights: 4_800,
     seed: 1,
   })
-  const given: Readonly<Partial<Record<ProfileName, object>>> = { trace: { file: 'a.csv' } }
+  const given: Readonly<Partial<Record<ProfileName, object>>> = { replay: { files: ['a.csv'] } }
   for (const profile of profileNames) {
     const once = WorkloadSpec.parse({ profile, ...given[profile] })
     assert.deepEqual(WorkloadSpec.parse(once), once)

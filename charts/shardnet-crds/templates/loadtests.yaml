@@ -106,16 +106,6 @@ spec:
                   message: "no faults with search: its trials have no common start from which to time them"
                   fieldPath: .faults
                   reason: FieldValueForbidden
-                - rule: "!has(self.search) || self.workload.profile != 'trace'"
-                  message: none with profile trace, which has a rate of its own
-                  fieldPath: .search
-                  reason: FieldValueForbidden
-                - rule: self.workload.profile != 'trace' || self.arrivals.process == 'trace'
-                  message: '"trace", with profile trace'
-                  fieldPath: .arrivals.process
-                - rule: self.arrivals.process != 'trace' || self.workload.profile == 'trace'
-                  message: '"trace", with process trace'
-                  fieldPath: .workload.profile
                 - rule: has(self.testnet) || has(self.chain)
                   message: a name of a Testnet, unless chain describes another chain
                   fieldPath: .testnet
@@ -317,9 +307,9 @@ spec:
                     validityHeights: 4800
                     seed: 1
                   x-kubernetes-validations:
-                    - rule: self.profile != 'trace' || (has(self.file) && self.file != '')
-                      message: the name of a CSV file, with profile trace
-                      fieldPath: .file
+                    - rule: self.profile != 'replay' || (has(self.files) && size(self.files) > 0)
+                      message: the name of a CSV file, with profile replay
+                      fieldPath: .files
                       reason: FieldValueRequired
                   properties:
                     profile:
@@ -327,12 +317,13 @@ spec:
                       description: "What is sent. payments: random transfers between the accounts of the genesis; hot-account: a last-bidder
                         game: one account is paid by most transactions; cells: put, compareAndSet and get on cells of
                         the payer’s shard; blob: transfers with a payload of any size between two bounds; mix: other
-                        profiles by weights, phase after phase; trace: the times and kinds of a CSV file, replayed;
-                        market: a scenario: access to data is sold by a deal, granted in a cell, and revoked;
-                        collectibles: a scenario: buyers race for a collectible by compareAndSet, and the winner pays by
-                        a deal; jackpot: a scenario: every transaction is a compareAndSet on one cell, and each round
-                        has one winner; map: a scenario: places of a grid send data to their neighbours, and only
-                        borders cross shards. A field of another profile is refused."
+                        profiles by weights, phase after phase; replay: the recorded transfers of CSV files;
+                        synthetic-ethereum: random transfers with a hot payer and a hot payee, as on Ethereum; not
+                        recorded data; market: a scenario: access to data is sold by a deal, granted in a cell, and
+                        revoked; collectibles: a scenario: buyers race for a collectible by compareAndSet, and the
+                        winner pays by a deal; jackpot: a scenario: every transaction is a compareAndSet on one cell,
+                        and each round has one winner; map: a scenario: places of a grid send data to their neighbours,
+                        and only borders cross shards. A field of another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -340,7 +331,8 @@ spec:
                         - cells
                         - blob
                         - mix
-                        - trace
+                        - replay
+                        - synthetic-ethereum
                         - market
                         - collectibles
                         - jackpot
@@ -461,12 +453,35 @@ spec:
                                 minimum: 0
                                 maximum: 1000
                                 format: int32
-                    file:
+                    files:
+                      type: array
+                      description: CSV files of recorded transfers; relative to where the command is typed, in a cluster keys of
+                        `workloadConfigMap`.
+                      maxItems: 1000
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                    rows:
+                      type: integer
+                      description: Number of transfers to take from the files, or 0 for as many as the schedule sends. 0 if left out.
+                      minimum: 0
+                      maximum: 5000000
+                      format: int32
+                    hottestPayer:
                       type: string
-                      description: CSV file with the columns timeMs and kind; relative to where the command is typed, in a cluster a key of
-                        `traceConfigMap`.
-                      minLength: 1
-                      maxLength: 1024
+                      description: Share of the transfers that the hottest payer sends. 12% if left out.
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
+                          message: a percentage from 0% to 100%, such as 30%
+                    hottestPayee:
+                      type: string
+                      description: Share of the transfers that the hottest payee receives. 11% if left out.
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
+                          message: a percentage from 0% to 100%, such as 30%
                     dataBytes:
                       type: integer
                       description: Payload of each offer of a market, or of each message on a map. 256 if left out.
@@ -513,8 +528,8 @@ spec:
                     mode: open
                     process: poisson
                   x-kubernetes-validations:
-                    - rule: "!has(self.schedule) || (self.process == 'trace') == (size(self.schedule) == 0)"
-                      messageExpression: "self.process == 'trace' ? 'no schedule: the times come from the trace' : 'at least one phase'"
+                    - rule: "!has(self.schedule) || size(self.schedule) > 0"
+                      message: at least one phase
                       fieldPath: .schedule
                   properties:
                     mode:
@@ -525,16 +540,15 @@ spec:
                         - open
                     process:
                       type: string
-                      description: "Gaps between arrivals: exponentially distributed, all the same, or as the file of the profile `trace`
-                        specifies."
+                      description: "Gaps between arrivals: exponentially distributed, or all the same. The column timeMs of a replay overrides
+                        it."
                       default: poisson
                       enum:
                         - poisson
                         - constant
-                        - trace
                     schedule:
                       type: array
-                      description: Phases, one after the other; by default 500 a second for 30s. A trace has none.
+                      description: Phases, one after the other; by default 500 a second for 30s.
                       maxItems: 1000
                       items:
                         type: object
@@ -729,9 +743,9 @@ spec:
                   minimum: 1
                   maximum: 16
                   format: int32
-                traceConfigMap:
+                workloadConfigMap:
                   type: string
-                  description: ConfigMap with the key that `workload.file` names, for the profile `trace`. Kubernetes only.
+                  description: ConfigMap whose keys are the files that `workload` names. Kubernetes only.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
@@ -1896,7 +1910,7 @@ spec:
                   maxLength: 40
                 rate:
                   type: integer
-                  description: Peak rate of the schedule in transactions per second; a search or a trace has none.
+                  description: Peak rate of the schedule in transactions per second; a search or a replay has none.
                   minimum: 0
                   maximum: 1000000000
                   format: int32

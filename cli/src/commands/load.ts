@@ -61,7 +61,7 @@ const NOT_IN_CLUSTER = [
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
   ['budget', '--budget', 'a LoadTest has no budget'],
-  ['trace', '--trace', 'set spec.traceConfigMap in FILE'],
+  ['replay', '--replay', 'put the files into a ConfigMap, and set spec.workloadConfigMap in FILE'],
   ['search', '--search', 'set spec.search in FILE'],
 ] as const
 
@@ -104,8 +104,8 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
-  const { loadInputOf } = await import('../load-input.ts')
-  loadInputOf(loadTest) // Reports problems of a trace before any validator is contacted.
+  const { problemsOfInput } = await import('../load-input.ts')
+  refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
   const { factsOf } = await import('../run/facts.ts')
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
   const { loadTestnet } = await import('../run/load.ts')

@@ -51,15 +51,10 @@ function withShare(base: LoadTest, crossShard: string, problems: string[]): Load
 const KILL_AT = 0.3
 const SLOW_FROM = 0.55
 const SLOW_FOR = 0.2
-/** The duration assumed for a trace, which has no schedule, when faults are timed. */
-const TRACE_MS = 30_000
 
 function historicalFaults({ spec }: LoadTest): LoadTest['spec']['faults'] {
   const { schedule } = spec.arrivals
-  const totalMs =
-    schedule.length === 0
-      ? TRACE_MS
-      : schedule.reduce((total, phase) => total + durationMs(phase.for), 0)
+  const totalMs = schedule.reduce((total, phase) => total + durationMs(phase.for), 0)
   const at = (share: number): string => `${Math.max(1, Math.round(totalMs * share))}ms`
   const selector = { role: 'FaultyMinority' } as const
   return [

@@ -3,8 +3,8 @@ import type { RunPrices } from '@shardnet/load-generator/cost'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { loadInputOf } from '../load-input.ts'
-import type { TestnetAccess } from './testnet-access.ts'
+import { searchWorkloadOf } from '../load-input.ts'
+import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { changesSince } from './testnet-changes.ts'
 
 /** One search on one testnet that is up. */
@@ -37,7 +37,7 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     network: access.network,
     targets: access.targets,
     unplaced: access.unplaced,
-    workload: loadInputOf(loadTest).workload,
+    workload: searchWorkloadOf(loadTest, loadPlaceOf(access)),
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',
     facts,

@@ -10,6 +10,7 @@ import {
   reconfiguredText,
   SAFETY_NOTE,
   scenarioText,
+  workloadRows,
 } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { coloured } from './run-view.ts'
@@ -58,6 +59,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ],
     ['Transactions', transactionsText(result)],
     ...dealRows(counts),
+    ...workloadRows(result),
     ...plannedRows(result),
     ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
     [

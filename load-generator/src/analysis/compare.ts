@@ -102,7 +102,7 @@ export function compare(
 function offeredText(side: readonly NamedResult[]): string {
   const rates = side.map(({ result }) => {
     const { process, schedule } = result.configuration.arrivals
-    if (process === 'trace' || process === 'saturation') return process
+    if (process === 'recorded' || process === 'saturation') return process
     const arrivals = { process, schedule }
     return `${Number(((1_000 * expectedCount(arrivals)) / scheduleMs(arrivals)).toFixed(1))}/s`
   })

@@ -7,7 +7,7 @@ export {
   LOAD_PORT,
   LoadPod,
   loadExitCode,
-  TRACE_FOLDER,
+  WORKLOAD_FOLDER,
 } from './load-pod.ts'
 export { PodServer } from './pod-server.ts'
 export { resultLines, resultOfLog } from './result-lines.ts'

@@ -15,8 +15,8 @@ export const LOAD_PORT = 8_080
 export const LOAD_METRICS_PORT = 9_100
 /** The folder in a generator pod with the gzipped genesis, in parts `genesis-0`, `genesis-1`, … */
 export const GENESIS_FOLDER = '/etc/shardnet/genesis'
-/** The folder in a generator pod at which the ConfigMap with a load trace is mounted. */
-export const TRACE_FOLDER = '/etc/shardnet/trace'
+/** The folder in a generator pod at which the ConfigMap with the workload's files is mounted. */
+export const WORKLOAD_FOLDER = '/etc/shardnet/workload'
 /** The mount of the validators' address book; absent when the testnet has a single cluster. */
 export const BOOK_FOLDER = '/etc/shardnet/validators'
 

@@ -42,7 +42,7 @@ import {
 import { Member } from './member.ts'
 import { PodServer } from './pod-server.ts'
 import { resultLines } from './result-lines.ts'
-import { tracedLoad } from './traced-load.ts'
+import { mountedLoad } from './mounted-load.ts'
 
 /** How long a finished pod waits for a last scrape; Prometheus scrapes every 15 seconds. */
 const END_SHOWN_WITHIN_MS = 20_000
@@ -142,6 +142,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
   const genesis = parseGenesis(await mountedGenesis(GENESIS_FOLDER, pod.genesisParts))
   const { seed, shards, validatorsPerShard, accounts } = genesis
   const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
+  const accountsPerShard = Math.floor((accounts.shards * accounts.perShard) / shards)
   const kernel = SignatureKernel.load()
   const table = await ensureAccountTable(join(tmpdir(), 'accounts'), plan, (seeds) =>
     kernel.derivePublicKeys(seeds),
@@ -157,7 +158,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
       accountTable: await readFile(table.file),
     },
     targets: await targetsOf(pod, genesis),
-    ...(await tracedLoad(pod)),
+    ...mountedLoad(pod, { shards, accountsPerShard }),
     criteria: criteriaOf(pod.criteria),
     accounts: 'used',
     command: 'LoadTest',

@@ -221,5 +221,6 @@ function workloadFacts(workload: Workload): LoadResult['configuration']['workloa
   const { profile, fee, validityHeights, seed } = workload
   // Settings are numbers, texts and groups of them, as a document has them.
   const settings = structuredClone(settingsOf(workload)) as Record<string, z.core.util.JSONType>
-  return { profile, fee, validityHeights, seed, settings }
+  const replay = workload.replay === undefined ? {} : { replay: workload.replay.facts }
+  return { profile, fee, validityHeights, seed, settings, ...replay }
 }

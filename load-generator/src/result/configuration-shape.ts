@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { ReplayFacts } from './replay-shape.ts'
 import { count, Fact, ms } from './shapes.ts'
 
 const rate = z.number().min(0)
@@ -36,9 +37,10 @@ export const Configuration = z.strictObject({
     settings: z
       .record(z.string(), z.json())
       .describe('Fields of the profile, as `workload` of a LoadTest has them; shares from 0 to 1.'),
+    replay: ReplayFacts.optional().describe('What the profile `replay` took from its files.'),
   }),
   arrivals: z.strictObject({
-    process: z.enum(['poisson', 'constant', 'trace', 'saturation']),
+    process: z.enum(['poisson', 'constant', 'recorded', 'saturation']),
     schedule: z.array(Phase),
   }),
   criteria: z.strictObject({

@@ -8,7 +8,7 @@ const PLANNED_DRIFT_MAX = 0.05
 
 /**
  * Finds criteria that no run of the schedule can meet: a committed rate above its peak, or `steady:
- * true` with a schedule that is too short or changes its rate. Traces are not checked.
+ * true` with a schedule that is too short or changes its rate.
  */
 export function contradictionsOfCriteria(
   criteria: CriteriaSpec,

@@ -14,7 +14,6 @@ export { CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
 export { durationMs, durationText } from '../duration.ts'
-export { simpleProfileNames } from '../workload/profiles/table.ts'
 export { comparisonNotes, layoutText, pauseText } from '../result/resharding-text.ts'
 export { captureText, probabilityText, reconfiguredText } from '../result/reconfiguration-text.ts'
 export { SAFETY_NOTE } from '../result/decision.ts'
@@ -24,7 +23,8 @@ export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../network.ts'
 export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
-export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'
+export { workloadRows } from '../result/workload-text.ts'
+export { WorkloadError } from '../workload/workload-error.ts'
 export {
   P99_MAX,
   searchDefaultsOf,
@@ -34,7 +34,7 @@ export {
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
-export { type PlannedLoad, replayedLoad } from '../workload/replayed-load.ts'
+export { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
 export {
   profileNames,
   profileSummary,

@@ -36,16 +36,16 @@ export const ArrivalsSpec = z.strictObject({
     .default('open')
     .describe('Open loop: transactions are sent on schedule, whatever the testnet does.'),
   process: z
-    .enum(['poisson', 'constant', 'trace'])
+    .enum(['poisson', 'constant'])
     .default('poisson')
     .describe(
-      'Gaps between arrivals: exponentially distributed, all the same, or as the file of the profile `trace` specifies.',
+      'Gaps between arrivals: exponentially distributed, or all the same. The column timeMs of a replay overrides it.',
     ),
   schedule: z
     .array(PhaseSpec)
     .max(1_000)
     .default([])
-    .describe('Phases, one after the other; none with the process `trace`, at least one else.'),
+    .describe('Phases, one after the other; at least one.'),
 })
 export type ArrivalsSpec = z.infer<typeof ArrivalsSpec>
 
@@ -69,16 +69,16 @@ export interface Phase {
   readonly burst?: Burst | undefined
 }
 
-/** When the transactions of a load are sent: a process over a schedule, or the times of a trace. */
+/** When the transactions of a load are sent: a process over a schedule, or recorded times. */
 export interface Arrivals {
-  readonly process: 'poisson' | 'constant' | 'trace'
-  /** The phases, in order; empty when a trace is replayed. */
+  readonly process: 'poisson' | 'constant' | 'recorded'
+  /** The phases, in order; empty with recorded times. */
   readonly schedule: readonly Phase[]
-  /** Times of a trace, ascending, in milliseconds after the start. */
+  /** Recorded times, ascending, in milliseconds after the start. */
   readonly timesMs?: Float64Array
 }
 
-/** Converts validated `spec.arrivals` to `Arrivals`. For a trace, `replayedLoad` adds the times. */
+/** Converts validated `spec.arrivals` to `Arrivals`. */
 export function arrivalsOf(spec: ArrivalsSpec): Arrivals {
   return { process: spec.process, schedule: spec.schedule.map(phaseOf) }
 }
@@ -112,7 +112,7 @@ export function scheduleMs({ schedule, timesMs }: Arrivals): number {
   return schedule.reduce((total, phase) => total + phase.forMs, 0)
 }
 
-/** Highest rate of the schedule in transactions per second; of a trace, in its busiest second. */
+/** Highest rate in transactions per second; of recorded times, in their busiest second. */
 export function peakRate(arrivals: Arrivals): number {
   if (arrivals.timesMs !== undefined) return busiestSecond(arrivals.timesMs)
   return curveOf(arrivals.schedule).peak

@@ -6,20 +6,30 @@ import type {
   Field,
   Fields,
   Profile,
+  Replay,
   Settings,
   Written,
 } from './profiles/profile.ts'
+import { replay } from './profiles/replay.ts'
 import { settingsFor } from './profiles/simple-sources.ts'
+import { syntheticEthereum } from './profiles/synthetic-ethereum.ts'
 import { simpleProfiles } from './profiles/table.ts'
-import { trace } from './profiles/trace.ts'
 import { collectibles } from './scenarios/collectibles.ts'
 import { jackpot } from './scenarios/jackpot.ts'
 import { map } from './scenarios/map.ts'
 import { market } from './scenarios/market.ts'
-import type { Trace } from './trace.ts'
 
 /** Every profile by its name in a document. */
-const profiles = { ...simpleProfiles, mix, trace, market, collectibles, jackpot, map } as const
+const profiles = {
+  ...simpleProfiles,
+  mix,
+  replay,
+  'synthetic-ethereum': syntheticEthereum,
+  market,
+  collectibles,
+  jackpot,
+  map,
+} as const
 export type ProfileName = keyof typeof profiles
 
 /** The names of all workload profiles. */
@@ -34,15 +44,17 @@ export function profileSummary(name: ProfileName): string {
   return profiles[name].summary
 }
 
-// `mix` and `trace` have the fields of all simple profiles.
+// `mix` has the fields of all simple profiles.
 type AllFields = (typeof mix)['fields'] &
-  (typeof trace)['fields'] &
+  (typeof replay)['fields'] &
+  (typeof syntheticEthereum)['fields'] &
   (typeof market)['fields'] &
   (typeof collectibles)['fields'] &
   (typeof map)['fields']
 const allFields: AllFields = {
   ...mix.fields,
-  ...trace.fields,
+  ...replay.fields,
+  ...syntheticEthereum.fields,
   ...market.fields,
   ...collectibles.fields,
   ...map.fields,
@@ -140,11 +152,11 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly fee: number
   readonly validityHeights: number
   readonly seed: number
-  /** The parsed trace file; set only for the profile `trace`. */
-  readonly trace?: Trace
+  /** The transfers of the files; set only for the profile `replay`. */
+  readonly replay?: Replay
 }
 
-/** Converts validated `spec.workload`. For a trace, `replayedLoad` adds the rows. */
+/** Converts validated `spec.workload`. `plannedLoadOf` also reads its files. */
 export function workloadOf(spec: WorkloadSpec): Workload {
   const { profile, fee, validityHeights, seed, ...written } = spec
   const fields: Fields = allFields
@@ -164,7 +176,7 @@ export function settingsOf(workload: Workload): Readonly<Record<string, unknown>
 /** Creates the seeded sequence of a workload's unsigned transactions. */
 export function sourceOf(workload: Workload, space: AccountSpace): DraftSource {
   const profile: Profile = profiles[workload.profile]
-  const context = { seed: workload.seed, space, trace: workload.trace ?? null }
+  const context = { seed: workload.seed, space, replay: workload.replay }
   return profile.source(settingsOf(workload), context)
 }
 

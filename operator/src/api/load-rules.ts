@@ -80,22 +80,6 @@ const searchRules: readonly Rule[] = [
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { faults: [{ action: 'kill', selector: { all: true } }] }) },
   },
-  {
-    at: ['spec'],
-    cel: "!has(self.search) || self.workload.profile != 'trace'",
-    message: 'none with profile trace, which has a rate of its own',
-    field: '.search',
-    reason: 'FieldValueForbidden',
-    broken: {
-      spec: searching(
-        {},
-        {
-          workload: { profile: 'trace', file: 'day.csv' },
-          arrivals: { process: 'trace', schedule: [] },
-        },
-      ),
-    },
-  },
 ]
 
 const arrivalRules: readonly Rule[] = [
@@ -130,27 +114,19 @@ const arrivalRules: readonly Rule[] = [
   ),
   {
     at: ['spec', 'arrivals'],
-    cel: "!has(self.schedule) || (self.process == 'trace') == (size(self.schedule) == 0)",
-    message: {
-      cel: "self.process == 'trace' ? 'no schedule: the times come from the trace' : 'at least one phase'",
-    },
+    cel: '!has(self.schedule) || size(self.schedule) > 0',
+    message: 'at least one phase',
     field: '.schedule',
     broken: { spec: { testnet: 'demo', arrivals: { schedule: [] } } },
   },
   {
     at: ['spec', 'workload'],
     // Where a file was read, all fields of its profile are there: this one is empty then.
-    cel: "self.profile != 'trace' || (has(self.file) && self.file != '')",
-    message: 'the name of a CSV file, with profile trace',
-    field: '.file',
+    cel: "self.profile != 'replay' || (has(self.files) && size(self.files) > 0)",
+    message: 'the name of a CSV file, with profile replay',
+    field: '.files',
     reason: 'FieldValueRequired',
-    broken: {
-      spec: {
-        testnet: 'demo',
-        workload: { profile: 'trace' },
-        arrivals: { process: 'trace', schedule: [] },
-      },
-    },
+    broken: { spec: { testnet: 'demo', workload: { profile: 'replay' } } },
   },
 ]
 
@@ -158,29 +134,10 @@ function withPhase(phase: object): Spec {
   return { testnet: 'demo', arrivals: { schedule: [{ rate: 1, for: '10s', ...phase }] } }
 }
 
-/** The rules that require profile `trace` and arrival process `trace` to be set together. */
-const traceRules: readonly Rule[] = [
-  {
-    at: ['spec'],
-    cel: "self.workload.profile != 'trace' || self.arrivals.process == 'trace'",
-    message: '"trace", with profile trace',
-    field: '.arrivals.process',
-    broken: { spec: { testnet: 'demo', workload: { profile: 'trace', file: 'day.csv' } } },
-  },
-  {
-    at: ['spec'],
-    cel: "self.arrivals.process != 'trace' || self.workload.profile == 'trace'",
-    message: '"trace", with process trace',
-    field: '.workload.profile',
-    broken: { spec: { testnet: 'demo', arrivals: { process: 'trace', schedule: [] } } },
-  },
-]
-
 /** The CEL rules for a LoadTest's workload, arrivals, search, criteria and chain. */
 export const loadRules: readonly Rule[] = [
   ...searchRules,
   ...arrivalRules,
-  ...traceRules,
   ...chainRules,
   duration(['spec', 'arrivals', 'schedule', '[]', 'for'], withPhase({ for: '0s' })),
   duration(['spec', 'workload', 'phases', '[]', 'for'], {

@@ -12,18 +12,14 @@ import { chainNameOf, LoadChain, TARGET_EXPECTED } from './load-chain.ts'
 import { Metadata } from './metadata.ts'
 import { PodFields } from './pod.ts'
 
-/**
- * The schema of `spec.arrivals`. It fills in the default schedule, which depends on the process and
- * so cannot be a default of the CRD.
- */
+/** The schema of `spec.arrivals`, with the default schedule. */
 export const Arrivals = ArrivalsSpec.extend({
   schedule: ArrivalsSpec.shape.schedule
     .unwrap()
     .optional()
-    .describe('Phases, one after the other; by default 500 a second for 30s. A trace has none.'),
+    .describe('Phases, one after the other; by default 500 a second for 30s.'),
 }).transform(({ schedule, ...rest }): ArrivalsSpec => {
-  const byDefault = rest.process === 'trace' ? [] : [{ rate: 500, for: '30s' }]
-  return { ...rest, schedule: schedule ?? byDefault }
+  return { ...rest, schedule: schedule ?? [{ rate: 500, for: '30s' }] }
 })
 
 const Fields = z.strictObject({
@@ -54,11 +50,9 @@ const Fields = z.strictObject({
     .describe(
       'Number of load generator pods. They divide the accounts and the schedule. Kubernetes only.',
     ),
-  traceConfigMap: resourceName()
+  workloadConfigMap: resourceName()
     .optional()
-    .describe(
-      'ConfigMap with the key that `workload.file` names, for the profile `trace`. Kubernetes only.',
-    ),
+    .describe('ConfigMap whose keys are the files that `workload` names. Kubernetes only.'),
   faults: z
     .array(FaultPlan)
     .max(100, { error: 'at most 100 faults' })

@@ -235,7 +235,7 @@ export const LoadTestStatus = z.strictObject({
   rate: wholeNumber(0, RATE_MAX)
     .optional()
     .describe(
-      'Peak rate of the schedule in transactions per second; a search or a trace has none.',
+      'Peak rate of the schedule in transactions per second; a search or a replay has none.',
     ),
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()

@@ -22,7 +22,7 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
   const spec = desired?.kind === 'Testnet' ? desired.spec : null
   if (loadTest.spec.chain === undefined && (serving === null || spec === null)) return POLL_MS
   const image = imageInCluster(loaded?.image ?? host.defaultImage, host.defaultImage)
-  const { generators, search, arrivals } = loadTest.spec
+  const { generators, search, arrivals, workload } = loadTest.spec
   // Whoever names a private image has named the Secrets for its registry.
   const imagePullSecrets = spec?.imagePullSecrets
   const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
@@ -31,7 +31,8 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
     const written = await host.writer.apply(each, isJob ? null : undefined)
     if (isJob) host.jobs.note(written)
   }
-  const isScheduled = search === undefined && arrivals.process !== 'trace'
+  // The files of a replay, which only its pods read, may have times of their own.
+  const isScheduled = search === undefined && workload.profile !== 'replay'
   const rate = isScheduled ? { rate: Math.round(peakRate(arrivalsOf(arrivals))) } : {}
   const started = { ...test.status, generators, ...rate }
   await reportProgress(host, test, STARTING, started)

@@ -21,7 +21,7 @@ import {
   LOAD_METRICS_PORT,
   LOAD_PORT,
   type LoadPod,
-  TRACE_FOLDER,
+  WORKLOAD_FOLDER,
 } from '@shardnet/load-generator/pod'
 import type { LoadTest } from '../api/load-test.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
@@ -41,8 +41,6 @@ import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** Added to the Job's deadline for startup, signing, draining and slow nodes. */
 const BESIDE_SCHEDULE_SECONDS = 900
-/** The duration assumed for a trace in the Job's deadline, since only its pods read the trace. */
-const TRACE_SECONDS_MAX = 86_400
 /** How long pods and their logs stay after the end; the result stays longer. */
 export const KEPT_SECONDS = 3_600
 /** The grace period in which a stopped generator refunds what its senders have left. */
@@ -129,7 +127,7 @@ function generatorPodSpec(
   image: string,
   context: BuildContext,
 ): Wire<V1PodSpec> {
-  const { generators, traceConfigMap } = loadTest.spec
+  const { generators, workloadConfigMap } = loadTest.spec
   const volumes: Wire<V1Volume>[] = [
     // Optional, because the pods outlive it in a resharding.
     ...(loaded ? [genesisVolume(loaded.network, { optional: true })] : []),
@@ -138,8 +136,8 @@ function generatorPodSpec(
   if (loaded && isRemote(loaded))
     volumes.push(addressBookVolume(loaded.network, loadBookNames(loadTest)))
   // Optional, so that without the ConfigMap the pod starts and reports what is missing.
-  if (traceConfigMap !== undefined)
-    volumes.push({ name: 'trace', configMap: { name: traceConfigMap, optional: true } })
+  if (workloadConfigMap !== undefined)
+    volumes.push({ name: 'workload', configMap: { name: workloadConfigMap, optional: true } })
   return withoutUndefined<Wire<V1PodSpec>>({
     restartPolicy: 'Never',
     terminationGracePeriodSeconds: loadTest.spec.chain?.funder && REFUND_SECONDS,
@@ -156,7 +154,6 @@ function generatorPodSpec(
 function longestSeconds({ spec: { arrivals, search } }: LoadTest): number {
   if (search !== undefined)
     return Math.ceil(searchMsMax(searchPlanOf(searchRequestOf(search))) / 1_000)
-  if (arrivals.process === 'trace') return TRACE_SECONDS_MAX
   return Math.ceil(scheduleMs(arrivalsOf(arrivals)) / 1_000)
 }
 
@@ -260,9 +257,9 @@ function container(
       ...(loaded && isRemote(loaded)
         ? [{ name: 'peers', mountPath: BOOK_FOLDER, readOnly: true }]
         : []),
-      ...(loadTest.spec.traceConfigMap === undefined
+      ...(loadTest.spec.workloadConfigMap === undefined
         ? []
-        : [{ name: 'trace', mountPath: TRACE_FOLDER, readOnly: true }]),
+        : [{ name: 'workload', mountPath: WORKLOAD_FOLDER, readOnly: true }]),
     ],
   }
 }

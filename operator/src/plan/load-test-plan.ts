@@ -160,9 +160,8 @@ export function loadTestState(
   if (reason === CHECKING.reason) return 'Checking safety'
   if (reason === 'Waiting' || reason === 'Starting') return reason
   if (reason !== 'Running') return `Waiting: ${reason}`
-  // Nobody here knows how long a search or a trace takes.
-  const isPlanned = spec.search === undefined && spec.arrivals.process !== 'trace'
-  if (!isPlanned) return 'Running'
+  // Nobody here knows how long a search takes.
+  if (spec.search !== undefined) return 'Running'
   const tenths = Math.floor((runsForMs / scheduleMs(arrivalsOf(spec.arrivals))) * 10)
   return `Running ${Math.min(10, tenths) * 10}%`
 }

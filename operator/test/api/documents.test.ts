@@ -146,17 +146,9 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
     5,
   ],
   [
-    loadTest(
-      '{testnet: demo, workload: {profile: trace}, arrivals: {process: trace, schedule: []}}',
-    ),
-    'spec.workload.file',
+    loadTest('{testnet: demo, workload: {profile: replay}}'),
+    'spec.workload.files',
     /the name of a CSV file/,
-    5,
-  ],
-  [
-    loadTest('{testnet: demo, workload: {profile: trace, file: day.csv}}'),
-    'spec.arrivals.process',
-    /"trace", with profile trace/,
     5,
   ],
   [

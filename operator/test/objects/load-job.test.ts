@@ -1,4 +1,4 @@
-import { BOOK_FOLDER, LoadPod, TRACE_FOLDER } from '@shardnet/load-generator/pod'
+import { BOOK_FOLDER, LoadPod, WORKLOAD_FOLDER } from '@shardnet/load-generator/pod'
 import { addressesIn, ClusterAddressBook } from '@shardnet/node/cluster-book'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -110,19 +110,20 @@ test('one generator needs only a Job, and no Service', () => {
   assert.equal(others.length, 0)
 })
 
-test('a trace is a key of a ConfigMap, and may last', () => {
+test('the files of a replay are keys of a ConfigMap', () => {
   const [job] = objectsOf({
-    workload: { profile: 'trace', file: 'day.csv' },
-    arrivals: { process: 'trace', schedule: [] },
-    traceConfigMap: 'recorded',
+    workload: { profile: 'replay', files: ['day.csv'] },
+    workloadConfigMap: 'recorded',
   })
   assert.ok(job !== undefined)
-  const { activeDeadlineSeconds, template } = job['spec'] as JobSpec
-  assert.ok(activeDeadlineSeconds > 86_400)
+  const { template } = job['spec'] as JobSpec
   assert.partialDeepStrictEqual(template.spec.volumes.at(-1), { configMap: { name: 'recorded' } })
   const [{ volumeMounts, env }] = template.spec.containers
-  assert.partialDeepStrictEqual(volumeMounts.at(-1), { name: 'trace', mountPath: TRACE_FOLDER })
-  assert.equal(LoadPod.parse(JSON.parse(env[0].value)).workload.file, 'day.csv')
+  assert.partialDeepStrictEqual(volumeMounts.at(-1), {
+    name: 'workload',
+    mountPath: WORKLOAD_FOLDER,
+  })
+  assert.deepEqual(LoadPod.parse(JSON.parse(env[0].value)).workload.files, ['day.csv'])
 })
 
 test('the scheduling fields and labels of a LoadTest reach its pods, beside the operator’s labels', () => {

@@ -164,11 +164,6 @@ test('a load test says in words how far it is', () => {
   assert.equal(stateOf('Running', planned, 47_000), 'Running 40%')
   assert.equal(stateOf('Running', planned, 130_000), 'Running 100%', 'it waits for what it sent')
   assert.equal(stateOf('Running', { search: { rateMax: 400 } }, 47_000), 'Running')
-  const trace = {
-    ...{ workload: { profile: 'trace', file: 'a.csv' }, traceConfigMap: 'a' },
-    arrivals: { process: 'trace', schedule: [] },
-  }
-  assert.equal(stateOf('Running', trace, 47_000), 'Running')
 })
 
 test('load tests of one testnet take turns: who has begun goes on, then the oldest', () => {

@@ -70,14 +70,12 @@ export class Drafting {
     return ms
   }
 
-  /** The workload with other random numbers, and a trace from the row that is next. */
+  /** The workload with other random numbers, and a replay from the transfer that is next. */
   #continued(): Workload {
     const workload = { ...this.#workload, seed: this.#workload.seed + this.#planners }
-    const { trace } = workload
-    if (trace === undefined) return workload
-    const at = (this.sent * (this.#share?.of ?? 1)) % trace.kinds.length
-    const kinds = Buffer.concat([trace.kinds.subarray(at), trace.kinds.subarray(0, at)])
-    return { ...workload, trace: { ...trace, kinds } }
+    const { replay } = workload
+    if (replay === undefined) return workload
+    return { ...workload, replay: { ...replay, first: this.sent * (this.#share?.of ?? 1) } }
   }
 
   /** A generator keeps its times and its accounts, so the generators need not agree on anything. */

@@ -2,6 +2,7 @@ import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
 import type { LoadProblem } from '../../network.ts'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
+import { problemsOfFiles } from '../../workload/planned-load.ts'
 import {
   SIGNATURES_PER_WORKER,
   SIGNED_BYTES_MAX,
@@ -54,6 +55,7 @@ export function problemsOfLoad(
       got: String(environment.accountsPerShard),
     })
   }
+  problems.push(...problemsOfFiles(workload, environment))
   const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
   return [...problems, ...more(workload, arrivals, environment)]
 }

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { transactionKind } from '@shardnet/protocol/wire'
-import type { Trace } from '../trace.ts'
+import type { ReplayFacts } from '../../result/replay-shape.ts'
 
 /** The accounts that a workload may draw from. */
 export interface AccountSpace {
@@ -39,6 +39,27 @@ export interface Draft {
   readonly step?: number
 }
 
+/** A transfer of amount 1 without payload between two accounts, each as shard and index. */
+export function unitTransfer(
+  [payerShard, payerIndex]: readonly [number, number],
+  [payeeShard, payeeIndex]: readonly [number, number],
+  salt: number,
+): Draft {
+  return {
+    kind: draftKind.transfer,
+    payerShard,
+    payerIndex,
+    payeeShard,
+    payeeIndex,
+    amount: 1,
+    cell: 0,
+    value: 0,
+    expected: 0,
+    payloadBytes: 0,
+    salt,
+  }
+}
+
 /**
  * Gives out transactions one after the other: a function of its settings, seed, and how many came
  * before.
@@ -64,12 +85,27 @@ export type Settings<F extends Fields> = {
   readonly [Name in keyof F]: ReturnType<F[Name]['resolve']>
 }
 
+/** Recorded transfers between accounts that are numbered by their first appearance. */
+export interface Replay {
+  /** The payer and the payee of each transfer, one after the other. */
+  readonly pairs: Uint32Array
+  /** For each account, a number whose remainder by the number of shards is its shard. */
+  readonly homes: Uint32Array
+  /** Milliseconds after the first transfer; null if the files have no times. */
+  readonly timesMs: Float64Array | null
+  /** The highest shard that the files name, and where; null if they name none. */
+  readonly shardMax: { readonly shard: number; readonly path: string } | null
+  readonly facts: ReplayFacts
+  /** The transfer to begin with, from 0. */
+  readonly first?: number
+}
+
 /** What a source is made from, beside the settings of its profile. */
 export interface SourceContext {
   readonly seed: number
   readonly space: AccountSpace
-  /** The parsed trace file; null unless the profile is `trace`. */
-  readonly trace: Trace | null
+  /** Set for the profile `replay`. */
+  readonly replay?: Replay | undefined
 }
 
 /** One kind of load, as data and one pure generator. */

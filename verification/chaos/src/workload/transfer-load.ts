@@ -52,7 +52,7 @@ export class TransferLoad {
     )
     this.#source = new PaymentSource(
       { crossShard, accounts: 'uniform', payloadBytes: 0 },
-      { seed, space: { shards, accountsPerShard: TRANSFER_PAYERS }, trace: null },
+      { seed, space: { shards, accountsPerShard: TRANSFER_PAYERS } },
     )
     this.#nonces = new NonceTracker(this.#payers.length)
   }

@@ -16,9 +16,8 @@ const HEADING = 'A testnet, from creation to deletion'
 const POLL_EVERY_MS = 500
 const RECORDED = {
   testnet: 'demo',
-  workload: { profile: 'trace', file: 'recorded.csv' },
-  arrivals: { process: 'trace', schedule: [] },
-  traceConfigMap: 'recorded',
+  workload: { profile: 'replay', files: ['recorded.csv'] },
+  workloadConfigMap: 'recorded',
 }
 
 /** A test that `--short` leaves out. No other test may depend on what it leaves behind. */
@@ -131,9 +130,9 @@ describe('a testnet of real pods', () => {
   longTest('replays a recorded load, and says when there is none', async () => {
     await fixture.until('jsonpath={.status.verdict}=Error', 'loadtest/unrecorded')
     const { message } = await fixture.read('loadtest', 'unrecorded')
-    assert.match(String(message), /traceConfigMap/)
-    const rows = Array.from({ length: 60 }, (_, row) => `${row * 50},payments`)
-    const text = ['timeMs,kind', ...rows].join('\n')
+    assert.match(String(message), /workloadConfigMap/)
+    const rows = Array.from({ length: 60 }, (_, row) => `${row * 50},a${row},b${row}`)
+    const text = ['timeMs,from,to', ...rows].join('\n')
     await fixture.kubectl('create', 'configmap', 'recorded', `--from-literal=recorded.csv=${text}`)
     await fixture.apply('LoadTest', 'replayed', RECORDED)
     await fixture.until('jsonpath={.status.verdict}', 'loadtest/replayed')

@@ -1,0 +1,36 @@
+import { ConfigError } from '@shardnet/node/config'
+import { readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
+import type { AccountSpace } from '../workload/profiles/profile.ts'
+import { WorkloadError } from '../workload/workload-error.ts'
+import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
+
+/**
+ * What a pod sends and when, with the files of its workload from the mounted ConfigMap.
+ * @throws {ConfigError} when a file is missing or invalid, or does not fit the testnet.
+ */
+export function mountedLoad(
+  pod: Pick<LoadPod, 'workload' | 'arrivals'>,
+  space: AccountSpace,
+  folder = WORKLOAD_FOLDER,
+): PlannedLoad {
+  try {
+    const load = plannedLoadOf(pod, (file) => [readKey(folder, file)])
+    const problems = problemsOfFiles(load.workload, space)
+    if (problems.length > 0) throw new WorkloadError(problems)
+    return load
+  } catch (error) {
+    throw error instanceof WorkloadError ? new ConfigError('workload', error.problems) : error
+  }
+}
+
+function readKey(folder: string, file: string): Uint8Array {
+  try {
+    // A key has no folders.
+    return readFileSync(join(folder, basename(file)))
+  } catch {
+    const expected = 'a key of the ConfigMap that spec.workloadConfigMap names'
+    throw new WorkloadError([{ path: 'spec.workload', expected, got: file }])
+  }
+}

@@ -1,0 +1,44 @@
+import type { LoadResult } from './result.ts'
+
+type Row = readonly [title: string, text: string]
+
+const countText = (count: number): string => count.toLocaleString('en-US')
+
+/** The rows of a summary that say how a load differs from the workload that was asked for. */
+export function workloadRows({ configuration, counts, generator }: LoadResult): readonly Row[] {
+  const { substitutions } = generator
+  const substituted: Row = [
+    'Substituted',
+    `${countText(substitutions)} payers (${((100 * substitutions) / Math.max(1, substitutions, counts.scheduled)).toFixed(1)} %) had no free nonce, so another account of the same shard paid`,
+  ]
+  return [
+    ...replayRows(configuration, counts.scheduled),
+    ...(substitutions > 0 ? [substituted] : []),
+  ]
+}
+
+/** The rows that say what a replay took from its files and skipped; none for other loads. */
+export function replayRows(
+  { workload: { replay }, arrivals }: LoadResult['configuration'],
+  scheduled: number,
+): readonly Row[] {
+  if (replay === undefined) return []
+  const { transfers, accounts, rowsRead, skipped, hasMore, placement } = replay
+  const taken = [
+    `${hasMore ? 'the first' : 'all'} ${countText(transfers)} transfers between ${countText(accounts)} accounts`,
+    `placed by ${placement === 'hash' ? 'a hash' : 'the file'}`,
+    'each of amount 1',
+    ...(arrivals.process === 'recorded' ? ['at their recorded times'] : []),
+    ...(scheduled > transfers ? [`repeated to send ${countText(scheduled)}`] : []),
+  ]
+  const reasons = Object.entries({
+    'without payee': skipped.noPayee,
+    'contract calls': skipped.contractCall,
+    'without value': skipped.noValue,
+    'to the payer itself': skipped.toItself,
+  }).flatMap(([reason, count]) => (count > 0 ? [`${countText(count)} ${reason}`] : []))
+  return [
+    ['Replayed', taken.join(', ')],
+    ['Skipped', `${reasons.join(', ') || 'none'} of ${countText(rowsRead)} rows read`],
+  ]
+}

@@ -1,0 +1,41 @@
+import type { LoadProblem } from '../network.ts'
+import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
+import type { AccountSpace } from './profiles/profile.ts'
+import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
+import { readReplay } from './replay/read-replay.ts'
+import type { OpenFile } from './replay/transfer-reader.ts'
+import { type Workload, workloadOf, type WorkloadSpec } from './workload.ts'
+
+/** A workload with its arrivals: which transactions are sent, and when. */
+export interface PlannedLoad {
+  readonly workload: Workload
+  readonly arrivals: Arrivals
+}
+
+/**
+ * Converts the workload and arrivals of a LoadTest, and reads the files that the workload names.
+ * Recorded times replace the rates of the schedule, and end with it at the latest.
+ * @throws {WorkloadError} when the content of a file is invalid, and whatever `open` throws.
+ */
+export function plannedLoadOf(
+  spec: { readonly workload: WorkloadSpec; readonly arrivals: ArrivalsSpec },
+  open: OpenFile,
+): PlannedLoad {
+  const workload = workloadOf(spec.workload)
+  const arrivals = arrivalsOf(spec.arrivals)
+  if (workload.profile !== 'replay') return { workload, arrivals }
+  const { files = [], rows = 0, seed } = workload
+  const transfersMax = rows > 0 ? rows : Math.min(REPLAY_ROWS_MAX, countMaxOf(arrivals))
+  const timed = { transfersMax: rows > 0 ? rows : REPLAY_ROWS_MAX, forMs: scheduleMs(arrivals) }
+  const replay = readReplay({ files, seed, transfersMax, timed }, open)
+  const { timesMs } = replay
+  return {
+    workload: { ...workload, replay },
+    arrivals: timesMs === null ? arrivals : { process: 'recorded', schedule: [], timesMs },
+  }
+}
+
+/** Checks what the files of a workload hold against the shards and accounts of a testnet. */
+export function problemsOfFiles({ replay }: Workload, space: AccountSpace): readonly LoadProblem[] {
+  return replay === undefined ? [] : problemsOfReplay(replay, space)
+}

@@ -1,0 +1,52 @@
+import { CsvError, parse } from 'csv-parse/sync'
+import { quoted, WorkloadError } from '../workload-error.ts'
+
+/** The cells of one line of a CSV file. */
+export interface CsvRow {
+  /** Counted from 1. */
+  readonly line: number
+  readonly cells: readonly string[]
+}
+
+/** The call data of a transaction can fill a cell with a few megabytes. */
+const LINE_BYTES_MAX = 16 * 2 ** 20
+const NEWLINE = 0x0a
+
+/**
+ * Yields the rows of a CSV file while its chunks arrive, without the empty lines.
+ * @throws {WorkloadError} for an endless line, or a quote that is not closed in its line.
+ */
+export function* csvRows(file: string, chunks: Iterable<Uint8Array>): Generator<CsvRow> {
+  let line = 0
+  for (const text of linesOf(file, chunks)) {
+    line += 1
+    if (text !== '') yield { line, cells: cellsOf(text, `${file}:${line}`) }
+  }
+}
+
+function* linesOf(file: string, chunks: Iterable<Uint8Array>): Generator<string> {
+  let rest = Buffer.alloc(0)
+  for (const chunk of chunks) {
+    const bytes = Buffer.concat([rest, chunk])
+    let start = 0
+    // `trim` also removes a byte order mark and a carriage return.
+    for (let end; (end = bytes.indexOf(NEWLINE, start)) >= 0; start = end + 1)
+      yield bytes.toString('utf8', start, end).trim()
+    rest = bytes.subarray(start)
+    if (rest.length > LINE_BYTES_MAX)
+      throw new WorkloadError([{ path: file, expected: 'lines of 16 MiB at most', got: 'more' }])
+  }
+  yield rest.toString().trim()
+}
+
+function cellsOf(text: string, path: string): readonly string[] {
+  // Exports have few quotes, and splitting is much faster than the parser.
+  if (!text.includes('"')) return text.split(',')
+  try {
+    return parse(text, { trim: true })[0] ?? []
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    const expected = 'quotes around whole cells, closed in the same line'
+    throw new WorkloadError([{ path, expected, got: quoted(text) }])
+  }
+}

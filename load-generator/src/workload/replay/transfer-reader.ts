@@ -1,0 +1,170 @@
+import type { LoadProblem } from '../../network.ts'
+import { quoted, WorkloadError } from '../workload-error.ts'
+import { ADDRESS, type Column, type Columns, columnsOf } from './columns.ts'
+import { type CsvRow, csvRows } from './csv-rows.ts'
+
+/** Opens a file of a workload by the name that the document gives it, and yields its bytes. */
+export type OpenFile = (file: string) => Iterable<Uint8Array>
+
+/** One row that is a plain transfer. What its file has no column for is null. */
+export interface RecordedTransfer {
+  /** Hexadecimal digits in lower case. */
+  readonly from: string
+  readonly to: string
+  readonly fromShard: number | null
+  readonly toShard: number | null
+  readonly timeMs: number | null
+  /** Ascends with the block, and with the index in the block. */
+  readonly order: number | null
+}
+
+const NOTHING = new Set(['', '0x', 'None', 'null', 'NULL'])
+const NUMBER = /^(?:\d+(?:\.\d*)?(?:e[-+]?\d+)?|0x[\da-f]+)$/i
+const WHOLE = /^(?:\d{1,10}|0x[\da-f]{1,8})$/i
+const SHARD = /^\d{1,4}$/
+const BLOCK_TRANSACTIONS_MAX = 2 ** 20
+const PROBLEMS_MAX = 10
+
+/** Reads the plain transfers of CSV files one by one, and counts the rows that it skips. */
+export class TransferReader {
+  rows = 0
+  readonly skipped = { noPayee: 0, contractCall: 0, noValue: 0, toItself: 0 }
+  /** The highest shard that a row names, and the first cell that names it. */
+  shardMax: { readonly shard: number; readonly path: string } | null = null
+  readonly #problems: LoadProblem[] = []
+  #file = ''
+  #columns: Columns = {}
+  #row: CsvRow = { line: 0, cells: [] }
+  #lastMs = 0;
+
+  /** @throws {WorkloadError} for a file without the columns, and at the tenth invalid cell. */
+  *read(files: readonly string[], open: OpenFile): Generator<RecordedTransfer> {
+    for (const file of files) {
+      let isFirst = true
+      for (const row of csvRows(file, open(file))) {
+        const isHeader = isFirst && this.#begin(file, row)
+        isFirst = false
+        const transfer = isHeader ? null : this.#transferOf(row)
+        if (this.#problems.length >= PROBLEMS_MAX) this.refuseProblems()
+        if (transfer !== null) yield transfer
+      }
+    }
+  }
+
+  /** @throws {WorkloadError} with the invalid cells of the rows read so far, if there are any. */
+  refuseProblems(): void {
+    if (this.#problems.length > 0) throw new WorkloadError(this.#problems)
+  }
+
+  /** Takes the columns of the next file, and returns whether its first row is a header. */
+  #begin(file: string, row: CsvRow): boolean {
+    const { columns, isHeader } = columnsOf(file, row)
+    if (this.#file !== '' && optionsOf(columns) !== optionsOf(this.#columns)) {
+      const expected = `the optional columns of ${this.#file} (${optionsOf(this.#columns)})`
+      throw new WorkloadError([{ path: `${file}:${row.line}`, expected, got: optionsOf(columns) }])
+    }
+    this.#file = file
+    this.#columns = columns
+    return isHeader
+  }
+
+  #transferOf(row: CsvRow): RecordedTransfer | null {
+    this.#row = row
+    this.rows += 1
+    if (this.#isEmpty('to')) return this.#skip('noPayee')
+    const from = this.#address('from')
+    const to = this.#address('to')
+    if (this.#isCall()) return this.#skip('contractCall')
+    if (this.#isEmpty('value') || this.#number('value', NUMBER, 'an amount') === 0)
+      return this.#skip('noValue')
+    if (from === to) return this.#skip('toItself')
+    const [fromShard, toShard] = [this.#shard('fromShard'), this.#shard('toShard')]
+    return { from, to, fromShard, toShard, timeMs: this.#timeMs(), order: this.#order() }
+  }
+
+  #skip(reason: keyof TransferReader['skipped']): null {
+    this.skipped[reason] += 1
+    return null
+  }
+
+  #isCall(): boolean {
+    const input = this.#cell('input') ?? ''
+    const hasInput = !NOTHING.has(input) && input !== '0'
+    return hasInput || this.#cell('toIsContract') === '1' || this.#cell('fromIsContract') === '1'
+  }
+
+  #address(column: Column): string {
+    const text = this.#checked(column, ADDRESS, 'an address in hexadecimal digits') ?? ''
+    return text.toLowerCase().replace('0x', '')
+  }
+
+  #shard(column: Column): number | null {
+    const shard = this.#number(column, SHARD, 'the number of a shard, from 0')
+    if (shard !== null && shard > (this.shardMax?.shard ?? -1))
+      this.shardMax = { shard, path: this.#pathOf(column) }
+    return shard
+  }
+
+  #timeMs(): number | null {
+    const timeMs = this.#number('timeMs', NUMBER, 'a number of milliseconds')
+    if (timeMs === null) return null
+    if (timeMs < this.#lastMs) this.#refuse('timeMs', `${this.#lastMs} or later, as times ascend`)
+    this.#lastMs = timeMs
+    return timeMs
+  }
+
+  #order(): number | null {
+    if (!isSortable(this.#columns)) return null
+    const block = this.#number('block', WHOLE, 'a whole number') ?? 0
+    return block * BLOCK_TRANSACTIONS_MAX + (this.#number('index', WHOLE, 'a whole number') ?? 0)
+  }
+
+  #number(column: Column, form: RegExp, expected: string): number | null {
+    const text = this.#checked(column, form, expected)
+    return text === null ? null : Number(text)
+  }
+
+  /** The text of a cell; null if the file has no such column, or after noting a problem. */
+  #checked(column: Column, form: RegExp, expected: string): string | null {
+    if (this.#columns[column] === undefined) return null
+    const text = this.#cell(column) ?? ''
+    if (form.test(text)) return text
+    this.#refuse(column, expected)
+    return null
+  }
+
+  #refuse(column: Column, expected: string): void {
+    const text = this.#cell(column)
+    const got = text === undefined ? 'a line that ends before it' : quoted(text)
+    this.#problems.push({ path: this.#pathOf(column), expected, got })
+  }
+
+  #isEmpty(column: Column): boolean {
+    const text = this.#cell(column)
+    return text !== undefined && NOTHING.has(text)
+  }
+
+  #cell(column: Column): string | undefined {
+    const position = this.#columns[column]
+    return position === undefined ? undefined : this.#row.cells[position]?.trim()
+  }
+
+  #pathOf(column: Column): string {
+    return `${this.#file}:${this.#row.line}: column ${(this.#columns[column] ?? 0) + 1} (${column})`
+  }
+}
+
+/** Recorded times give the order themselves. */
+function isSortable({ block, index, timeMs }: Columns): boolean {
+  return block !== undefined && index !== undefined && timeMs === undefined
+}
+
+/** Names the optional columns that change how the rows of all files are replayed. */
+function optionsOf(columns: Columns): string {
+  const names = [
+    ...(columns.timeMs === undefined ? [] : ['timeMs']),
+    ...(columns.fromShard === undefined ? [] : ['fromShard, toShard']),
+    ...(isSortable(columns) ? ['block_number, transaction_index'] : []),
+  ]
+  return names.join(', ') || 'none'
+}

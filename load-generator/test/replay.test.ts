@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { workloadRows } from '../src/result/workload-text.ts'
+import { ArrivalsSpec } from '../src/workload/arrivals.ts'
+import { plannedLoadOf, problemsOfFiles } from '../src/workload/planned-load.ts'
+import { sourceOf, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
+import { exampleResult } from './example-result.ts'
+
+const [A, B, C] = ['a', 'b', 'c'].map((digit) => `0x${digit.repeat(40)}`)
+
+/** Plans a schedule of ten transfers in a second, from files that arrive in small chunks. */
+function planned(texts: readonly string[], fields: object = {}) {
+  const files = texts.map((_, index) => `${index}.csv`)
+  const workload = WorkloadSpec.parse({ profile: 'replay', files, ...fields })
+  const arrivals = ArrivalsSpec.parse({ process: 'constant', schedule: [{ rate: 10, for: '1s' }] })
+  return plannedLoadOf({ workload, arrivals }, function* (file) {
+    const bytes = Buffer.from(texts[files.indexOf(file)] ?? '')
+    for (let at = 0; at < bytes.length; at += 50) yield bytes.subarray(at, at + 50)
+  })
+}
+
+const replayOf = (...given: Parameters<typeof planned>) =>
+  planned(...given).workload.replay ?? assert.fail()
+
+function drawn(workload: Workload, shards: number, count: number): string[] {
+  const source = sourceOf(workload, { shards, accountsPerShard: 100 })
+  return Array.from({ length: count }, () => {
+    const { payerShard, payerIndex, payeeShard, payeeIndex } = source.next(0)
+    return `${payerShard}/${payerIndex} ${payeeShard}/${payeeIndex}`
+  })
+}
+
+const XBLOCK = `7,1600000000,0x01,${A},${B},None,0,0,20000000000000000000,21000,1,21000,0x,None
+7,1600000000,0x02,${A},None,${C},0,0,0,90000,1,90000,0x6060,None
+7,1600000000,0x03,${A},${C},None,0,1,5,90000,1,90000,0xa9059cbb,None
+8,1600000013,0x04,${A},${C},None,0,0,0,21000,1,21000,0x,None
+8,1600000013,0x05,${A},${A},None,0,0,5,21000,1,21000,0x,None
+8,1600000013,0x06,${C},${A?.toUpperCase()},None,0,0,1e+18,21000,1,21000,0x,None
+`
+const FORMATS = {
+  XBlock: `blockNumber,timestamp,transactionHash,from,to,toCreate,fromIsContract,toIsContract,value,gasLimit,gasPrice,gasUsed,callingFunction,isError\n${XBLOCK}`,
+  'BlockEmulator without a header': XBLOCK,
+  'BlockEmulator with a blank header': `,,,,,,,,,,,,,\n${XBLOCK}`,
+  'ethereum-etl': `hash,nonce,block_hash,block_number,transaction_index,from_address,to_address,value,gas,gas_price,input,blob_versioned_hashes\r
+0x06,0,0x08,8,0,${C},${A},1,21000,1,0x,\r
+0x02,1,0x07,7,1,${A},,0,90000,1,0x6060,\r
+0x03,2,0x07,7,2,${A},${C},5,90000,1,0x${'ab'.repeat(2_000)},"0x01,0x02"\r
+0x04,3,0x08,8,1,${A},${C},0,21000,1,0x,\r
+0x05,4,0x08,8,2,${A},${A},5,21000,1,0x,\r
+0x01,0,0x07,7,300,${A},${B},20000000000000000000,21000,1,0x,\r
+`,
+  BigQuery: `\u{feff}"value","block_timestamp","to_address","from_address","input"
+2.5,2020-09-13 12:26:40 UTC,"${B}","${A}",0x
+0,2020-09-13 12:26:40 UTC,,${A},0x6060
+5,2020-09-13 12:26:40 UTC,${C},${A},0xa9059cbb
+
+0,2020-09-13 12:26:53 UTC,${C},${A},0x
+5,2020-09-13 12:26:53 UTC,${A},${A},0x
+1,2020-09-13 12:26:53 UTC,${A},${C},0x`,
+  cryo: `block_number,transaction_index,from_address,to_address,value_binary,value_string,value_f64,n_input_bytes
+7,0,${A},${B},0x02,2,2.0,0
+7,1,${A},,0x00,0,0.0,2
+7,2,${A},${C},0x05,5,5.0,4
+8,0,${A},${C},0x00,0,0.0,0
+8,1,${A},${A},0x05,5,5.0,0
+8,2,${C},${A},0x01,1,1.0,0
+`,
+}
+
+for (const [format, text] of Object.entries(FORMATS)) {
+  test(`${format}: plain transfers are taken in order, and other rows are counted`, () => {
+    const { pairs, facts } = replayOf([text])
+    assert.deepEqual([...pairs], [0, 1, 2, 0])
+    const skipped = { noPayee: 1, contractCall: 1, noValue: 1, toItself: 1 }
+    const counts = { rowsRead: 6, transfers: 2, accounts: 3 }
+    assert.deepEqual(facts, { ...counts, skipped, hasMore: false, placement: 'hash' })
+  })
+}
+
+test('files without an order are read no further than the schedule or `rows` needs', () => {
+  const text = `from,to\n${'a,b\n'.repeat(500)}`
+  assert.partialDeepStrictEqual(replayOf([text]).facts, { transfers: 10, rowsRead: 11 })
+  assert.partialDeepStrictEqual(replayOf([text], { rows: 3 }).facts, {
+    transfers: 3,
+    hasMore: true,
+  })
+})
+
+test('the earliest transfers of all files are taken, however they are shuffled', () => {
+  const rows = Array.from({ length: 101 }, (_, i) => (i * 37 + 11) % 101).map(
+    (block) => `${block},0,a,b,${block},0\n`,
+  )
+  const header = 'block_number,transaction_index,from,to,fromShard,toShard\n'
+  const texts = [rows.slice(0, 50), rows.slice(50)].map((part) => header + part.join(''))
+  const payers = drawn(planned(texts, { rows: 4 }).workload, 101, 5).map((pair) => pair[0])
+  assert.deepEqual(payers, ['0', '1', '2', '3', '0'])
+})
+
+test('each address has one account of its own, in a shard that the seed chooses', () => {
+  const text = `from,to\n${Array.from({ length: 80 }, (_, i) => `a${i},b\n`).join('')}`
+  const pairsOf = (seed: number) => drawn(planned([text], { rows: 80, seed }).workload, 4, 80)
+  const accounts = new Set(pairsOf(1).flatMap((pair) => pair.split(' ')))
+  assert.equal(accounts.size, 81)
+  assert.equal(new Set([...accounts].map((account) => account[0])).size, 4)
+  assert.notDeepEqual(pairsOf(1), pairsOf(2))
+})
+
+test('the placement of a file is kept, and must fit the shards and accounts of the testnet', () => {
+  const { workload } = planned(['from,to,fromShard,toShard\na,b,1,0\nc,a,1,1\na,b,2,0\n'])
+  assert.deepEqual(drawn(workload, 3, 3), ['1/0 0/0', '1/1 1/0', '2/0 0/0'])
+  const problemsIn = (shards: number, accountsPerShard: number) =>
+    problemsOfFiles(workload, { shards, accountsPerShard }).map((p) => `${p.path}: ${p.expected}`)
+  assert.deepEqual(problemsIn(3, 2), [])
+  assert.match(problemsIn(2, 2).join(), /^0.csv:4: column 3 \(fromShard\): .* from 0 to 1$/)
+  assert.match(problemsIn(3, 1).join(), /^spec.genesis.accountsPerShard: at least 2 /)
+})
+
+test('recorded times count from the first transfer, replace the rate, and end with the schedule', () => {
+  const rows = Array.from({ length: 30 }, (_, i) => `${1.7e12 + i * 50},a,b\n`)
+  const { arrivals, workload } = planned([`timeMs,from,to\n${rows.join('')}`])
+  const timesMs = Float64Array.from({ length: 21 }, (_, i) => i * 50)
+  assert.deepEqual(arrivals, { process: 'recorded', schedule: [], timesMs })
+  assert.equal(workload.replay?.facts.hasMore, true)
+})
+
+test('errors name the file, the line and the column', () => {
+  for (const [texts, message] of [
+    [['payer,payee\na,b\n'], /^0.csv:1: expected a CSV header with the columns from and to/],
+    [['from,to,toShard\n'], /^0.csv:1: expected both of the columns/],
+    [['from,to,value\n\na,b,-1\nx,b,1\n'], /^0.csv:3: column 3 \(value\).*\n0.csv:4: column 1 /],
+    [['from,to\na,b\n', 'from,to\na\n'], /^1.csv:2: column 2 \(to\).* a line that ends before it$/],
+    [['from,to,timeMs\na,b,5\na,b,4\n'], /^0.csv:3: column 3 \(timeMs\): expected 5 or later/],
+    [['from,to\na,b\n', 'from,to,timeMs\n'], /^1.csv:1: expected the optional columns of 0.csv/],
+    [['from,to\n"a,b\n'], /^0.csv:2: expected quotes around whole cells/],
+    [['from,to\na,None\n'], /^0.csv: expected a transfer .* none in 1 rows$/],
+    [[`from,to\n${'x,b\n'.repeat(50)}`], /^(?:.*\n){9}0.csv:11: .*$/],
+  ] as const)
+    assert.throws(() => planned(texts), { name: 'WorkloadError', message })
+})
+
+test('a summary says what was skipped, repeated and substituted', () => {
+  const result = exampleResult()
+  assert.deepEqual(workloadRows(result), [])
+  result.configuration.workload.replay = replayOf([XBLOCK]).facts
+  result.counts.scheduled = 200
+  result.generator.substitutions = 30
+  const text = workloadRows(result).join('\n')
+  assert.match(text, /Replayed,all 2 transfers between 3 accounts, .* repeated to send 200\n/)
+  assert.match(text, /Skipped,1 without payee, 1 contract calls, .* of 6 rows read\n/)
+  assert.match(text, /Substituted,30 payers \(15.0 %\)/)
+})
