@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { workloadRows } from '../src/result/workload-text.ts'
+import { AccountLayout } from '../src/workload/account-layout.ts'
 import { ArrivalsSpec } from '../src/workload/arrivals.ts'
 import { plannedLoadOf, problemsOfFiles } from '../src/workload/planned-load.ts'
 import { sourceOf, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
@@ -136,6 +138,15 @@ test('errors name the file, the line and the column', () => {
     [[`from,to\n${'x,b\n'.repeat(50)}`], /^(?:.*\n){9}0.csv:11: .*$/],
   ] as const)
     assert.throws(() => planned(texts), { name: 'WorkloadError', message })
+})
+
+test('a hot payer is substituted beyond its 64 nonces, which counts only within the schedule', () => {
+  const layout = new AccountLayout({ shards: 1, accounts: { shards: 1, perShard: 10 } })
+  let ms = 0
+  const options = { nextMs: () => ms++, endMs: 70 }
+  const planner = new Planner(planned(['from,to\na,b\n']).workload, layout, options)
+  planner.plan(100, [0])
+  assert.equal(planner.substitutions, 6)
 })
 
 test('a summary says what was skipped, repeated and substituted', () => {

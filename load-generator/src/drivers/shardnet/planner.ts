@@ -30,6 +30,8 @@ export interface PlannerOptions {
   readonly part?: Pick<SchedulePart, 'share' | 'next'>
   /** Returns the scheduled time up to which transactions are planned; no bound by default. */
   readonly horizonMs?: () => number
+  /** The end of the schedule. Drafts from then on only fill the supply, and are not counted. */
+  readonly endMs?: number
 }
 
 /**
@@ -47,6 +49,7 @@ export class Planner {
   /** Null where a draft cannot be replaced: in a part of a schedule, and in a scenario. */
   readonly #substitutes: DraftSource | null
   readonly #horizonMs: (() => number) | null
+  readonly #endMs: number
   readonly #share: Share | null
   /** Drawn and not planned yet. */
   #held: ScheduledDraft | null = null
@@ -60,6 +63,7 @@ export class Planner {
     this.#next = source === null ? () => part?.next() ?? null : drawing(source, layout, nextMs)
     this.#substitutes = this.scenario === null ? source : null
     this.#horizonMs = options.horizonMs ?? null
+    this.#endMs = options.endMs ?? Number.POSITIVE_INFINITY
     this.#share = part?.share ?? null
     this.#layout = layout
     this.#validityHeights = workload.validityHeights
@@ -128,7 +132,8 @@ export class Planner {
       this.nonces.giveBack(this.#layout.accountOf(payerShard, first.index), first.nonce)
       return null
     }
-    if (first.index !== payerIndex) this.substitutions += 1
+    const isSent = (this.#held?.scheduledMs ?? 0) < this.#endMs
+    if (first.index !== payerIndex && isSent) this.substitutions += 1
     return second === false ? first : { ...first, second }
   }
 

@@ -22,7 +22,7 @@ export interface SupplyPlan {
   readonly limits: SupplyLimits
   readonly workers: number
   readonly drafting: Drafting
-  readonly horizon: Pick<PlannerOptions, 'horizonMs'>
+  readonly horizon: Pick<PlannerOptions, 'horizonMs' | 'endMs'>
 }
 
 /** @throws {LoadError} when the testnet has too few accounts for the demand. */
@@ -80,7 +80,7 @@ function scheduledSupply(
     limits: { aheadCount, aheadBytes, totalCount },
     workers,
     drafting: new Drafting(workload, schedule),
-    horizon: horizonOf(workload, clock),
+    horizon: { ...horizonOf(workload, clock), endMs: scheduleMs(arrivals) },
   }
 }
 
