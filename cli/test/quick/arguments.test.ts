@@ -36,7 +36,9 @@ test('only the typed-* modules parse file, hash, account and validator arguments
     sources
       .filter(({ code }) => pattern.test(code))
       .map(({ path }) => path.slice('cli/src/'.length))
-  assert.deepEqual(having(/readFile\w*\(resolveTyped|readSync\(|process\.stdin/), ['typed-file.ts'])
+  assert.deepEqual(having(/readFile\w*\(resolveTyped|(?:readSync|chunksOf)\(0|process\.stdin/), [
+    'typed-file.ts',
+  ])
   assert.deepEqual(having(/\{64\}/), ['typed-hash.ts'])
   assert.deepEqual(having(/[+}]\)?\\\/\(?(?:\\d|\[0-9\])/), [
     'typed-account.ts',
