@@ -28,7 +28,9 @@ function exampleTally(): Tally {
       i % 977 === 0
         ? ({ kind: 'failed', code: 'INSUFFICIENT' } as const)
         : ({ kind: 'committed' } as const)
-    tally.onFinalStatus({ status, payerShard: shard, crossShard: i % 3 === 0, scheduledMs, nowMs })
+    const legEnds = { proposedMs: scheduledMs + 30, executedMs: nowMs - 120, relayedMs: nowMs - 50 }
+    const crossShard = i % 3 === 0
+    tally.onFinalStatus({ status, payerShard: shard, crossShard, scheduledMs, nowMs, legEnds })
     if (i % 50 === 0)
       tally.series.gauge(scheduledMs, 60 + stallMs / 2, [
         Math.floor(scheduledMs / 90),

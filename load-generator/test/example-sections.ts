@@ -24,12 +24,8 @@ export const steadySection: Section<'steadyState'> = {
     areIndependent: true,
     fromMs: Array.from({ length: 10 }, (_, i) => 5_000 + 2_500 * i),
     committedPerSecond: [498.4, 503.2, 497.6, 501.2, 499.6, 496.8, 502.4, 500.8, 498, 499.2],
-    p50Ms: [138, 141, 139, 140, 144, 142, 138, 139, 141, 140],
-    p99Ms: [301, 322, 310, 305, 318, 309, 303, 315, 300, 307],
   },
   committedPerSecond: { value: 499.7, low: 498.3, high: 501.2, confidence: 0.95 },
-  p50Ms: { value: 140.2, low: 138.8, high: 141.6, confidence: 0.95 },
-  p99Ms: { value: 309, low: 303.6, high: 314.4, confidence: 0.95 },
 }
 
 /** A run that was offered more than it could do. */

@@ -240,6 +240,15 @@ test('a cross-shard transfer is committed when the last credit arrived, debit or
   assert.deepEqual(fixture.statusesInWords(), ['a committed', 'b committed'])
 })
 
+test('a transfer keeps the times of its two blocks, and of the confirmation of the first', () => {
+  const fixture = new Fixture()
+  fixture.send('a', { credits: 1 })
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }), 100, 60)
+  fixture.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.stale } }), 200, 60)
+  fixture.counter.onEvent(eventOf({ shard: 1, credits: ['a'] }), 300, 70)
+  assert.deepEqual(fixture.flight.legEndsOf(0), { proposedMs: 40, executedMs: 100, relayedMs: 230 })
+})
+
 test('a debit whose credit never arrives is lost, not committed', () => {
   const fixture = new Fixture()
   fixture.send('a', { credits: 1 })

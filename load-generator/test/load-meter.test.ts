@@ -16,8 +16,10 @@ const progress: LoadProgress = {
   inFlight: 17,
   acknowledgedInFlight: 5,
   receiptsInFlight: 4,
-  p50Ms: 250,
-  p99Ms: 1_500,
+  latencies: [
+    { kind: 'inside', p50Ms: 250, p99Ms: 500 },
+    { kind: 'across', p50Ms: 750, p99Ms: 1_500 },
+  ],
   latenessP99Ms: 120,
   isPaused: false,
   isLimited: true,
@@ -35,7 +37,8 @@ test('a scrape shows the last progress, and after the end that it no longer runs
       assert.ok(during.includes(`# TYPE ${name} `))
     assert.match(during, /^shardnet_load_scheduled_transactions_total 110$/m)
     assert.match(during, /^shardnet_load_committed_transactions_total 80$/m)
-    assert.match(during, /^shardnet_load_latency_seconds\{quantile="0.99"\} 1.5$/m)
+    assert.match(during, /^shardnet_load_latency_seconds\{kind="across",quantile="0.99"\} 1.5$/m)
+    assert.match(during, /^shardnet_load_latency_seconds\{kind="inside",quantile="0.5"\} 0.25$/m)
     assert.match(during, /^shardnet_load_lateness_p99_seconds 0.12$/m)
     assert.match(during, /^shardnet_load_failed_deals_total\{decision="REFUSED"\} 2$/m)
     assert.match(during, /^shardnet_load_failed_deals_total\{decision="TIMED_OUT"\} 1$/m)

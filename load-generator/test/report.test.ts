@@ -68,6 +68,7 @@ test('the verdict comes first, then the figures, and every final status has a nu
       'Throughput',
       'Latency over time',
       'Latency distribution',
+      'Latency by leg',
       'Backlog',
       'What happened',
       'Steady state',
@@ -176,8 +177,8 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
   assert.ok((calls.get('lineTo') ?? 0) > 100)
   assert.ok((calls.get('rect') ?? 0) > 10, 'bars of the distribution')
   assert.ok(
-    texts.some((text) => text.startsWith('99 % ')),
-    'percentiles are named',
+    new Set(texts.filter((text) => text.startsWith('median '))).size === 2,
+    'the median of each kind is named',
   )
   assert.ok(
     texts.includes('Fault') && texts.includes('Knee 6,250/s'),
@@ -195,7 +196,7 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
 test('a run in which nothing committed still has a report', () => {
   const honest = exampleResult()
   const nothing = exampleResult({
-    latency: { summary: null, bins: [], encoded: '' },
+    latency: { byKind: [], summary: null, bins: [], encoded: '' },
     series: {
       ...honest.series,
       timeMs: [],

@@ -48,6 +48,14 @@ test('a run against four honest validators a shard commits every transaction onc
   assert.ok(share > 0.3 && share < 0.5, `${share}`)
   assert.equal(result.verdict.kind, 'passed')
   assert.ok((result.latency.summary?.p50Ms ?? 0) >= 5)
+  assert.deepEqual(
+    result.latency.byKind.map(({ kind, legs }) => [kind, legs?.means.length, legs?.clampedShare]),
+    [
+      ['inside', 2, 1],
+      ['across', 4, 1],
+    ],
+    'the blocks of this testnet are dated 1970, so all their times are clamped',
+  )
   assert.ok(heights.length > 1, 'progress is told more than once')
 })
 

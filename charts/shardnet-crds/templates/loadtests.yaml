@@ -33,12 +33,12 @@ spec:
         - name: Committed/s
           type: integer
           jsonPath: .status.committedPerSecond
-        - name: P50
+        - name: P50-Inside
           type: string
-          jsonPath: .status.p50
-        - name: P99
+          jsonPath: .status.latency.inside.p50
+        - name: P50-Across
           type: string
-          jsonPath: .status.p99
+          jsonPath: .status.latency.across.p50
         - name: Status
           type: string
           jsonPath: .status.state
@@ -48,6 +48,22 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: P50-Deal
+          type: string
+          jsonPath: .status.latency.deal.p50
+          priority: 1
+        - name: P99-Inside
+          type: string
+          jsonPath: .status.latency.inside.p99
+          priority: 1
+        - name: P99-Across
+          type: string
+          jsonPath: .status.latency.across.p99
+          priority: 1
+        - name: P99-Deal
+          type: string
+          jsonPath: .status.latency.deal.p99
+          priority: 1
         - name: Knee/s
           type: integer
           jsonPath: .status.knee
@@ -1926,14 +1942,55 @@ spec:
                   minimum: 0
                   maximum: 1000000000
                   format: int32
-                p50:
-                  type: string
-                  description: Median latency of committed transactions.
-                  maxLength: 16
-                p99:
-                  type: string
-                  description: 99th percentile latency of committed transactions.
-                  maxLength: 16
+                latency:
+                  type: object
+                  description: Latency of committed transactions, for each kind of which any committed.
+                  properties:
+                    inside:
+                      type: object
+                      description: Transactions inside one shard, and all those of another chain.
+                      required:
+                        - p50
+                        - p99
+                      properties:
+                        p50:
+                          type: string
+                          description: Median latency.
+                          maxLength: 16
+                        p99:
+                          type: string
+                          description: 99th percentile of the latency.
+                          maxLength: 16
+                    across:
+                      type: object
+                      description: Transfers across shards.
+                      required:
+                        - p50
+                        - p99
+                      properties:
+                        p50:
+                          type: string
+                          description: Median latency.
+                          maxLength: 16
+                        p99:
+                          type: string
+                          description: 99th percentile of the latency.
+                          maxLength: 16
+                    deal:
+                      type: object
+                      description: Deals.
+                      required:
+                        - p50
+                        - p99
+                      properties:
+                        p50:
+                          type: string
+                          description: Median latency.
+                          maxLength: 16
+                        p99:
+                          type: string
+                          description: 99th percentile of the latency.
+                          maxLength: 16
                 verdict:
                   type: string
                   description: Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.

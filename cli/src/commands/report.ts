@@ -117,16 +117,24 @@ async function list(json: string | undefined): Promise<ExitCode> {
     process.stdout.write(`No reports in ${reportsHome()}. Try: ${commandText(['start'])}\n`)
     return exitCode.passed
   }
+  const { areKindsNamed, latencyKinds } = await import('@shardnet/load-generator/schema')
+  const all = reports.flatMap(({ result }) => result?.latency.byKind ?? [])
+  const kinds = latencyKinds.filter(
+    (kind) => kind === 'inside' || all.some((each) => each.kind === kind),
+  )
+  const p99Heads = kinds.map((kind) => (areKindsNamed(all) ? `P99 ${kind.toUpperCase()}` : 'P99'))
   const rows = reports.map(({ name, bytes, result }) => [
     name,
     result?.name ?? '–',
     result?.verdict.kind ?? 'unreadable',
     result === null ? '–' : `${result.committedPerSecond.toFixed(1)}/s`,
-    latencyText(result?.latency.summary?.p99Ms ?? null),
+    ...kinds.map((kind) =>
+      latencyText(result?.latency.byKind.find((each) => each.kind === kind)?.summary.p99Ms ?? null),
+    ),
     bytesText(bytes),
   ])
   process.stdout.write(
-    `${tableText([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', 'P99', 'SIZE'], ...rows])}\n`,
+    `${tableText([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE'], ...rows])}\n`,
   )
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
   process.stdout.write(

@@ -1,4 +1,5 @@
 import { compare, type Comparison } from '@shardnet/load-generator'
+import { withKindWords } from '@shardnet/load-generator/schema'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { refuse } from '../input-error.ts'
 import { textStream, writeJson } from '../output.ts'
@@ -50,15 +51,16 @@ const OUTCOME_WORDS = {
 } as const
 const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], string>> = {
   committedPerSecond: 'Committed/s',
-  p50Ms: 'p50 in ms',
-  p99Ms: 'p99 in ms',
+  p50Ms: 'p50 (ms)',
+  p99Ms: 'p99 (ms)',
   kneePerSecond: 'Knee/s',
   perCoreSecondUsed: 'Committed per CPU second',
 }
 
 function comparisonText(comparison: Comparison): string {
-  const rows = comparison.metrics.map(({ name, before, after, text, outcome }) => [
-    METRIC_WORDS[name],
+  const kinds = comparison.metrics.flatMap(({ kind }) => (kind === undefined ? [] : { kind }))
+  const rows = comparison.metrics.map(({ name, kind, before, after, text, outcome }) => [
+    kind === undefined ? METRIC_WORDS[name] : withKindWords(METRIC_WORDS[name], kind, kinds),
     before.value.toFixed(1),
     after.value.toFixed(1),
     text,

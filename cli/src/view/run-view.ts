@@ -1,5 +1,6 @@
 import type { LoadProgress } from '@shardnet/load-generator'
 import { styleText } from 'node:util'
+import { areKindsNamed } from '@shardnet/load-generator/schema'
 import { barText, clockText, countText, latencyText, shardsText, tableText } from './format.ts'
 
 /** Shows a run to people: redrawn in place on a terminal, a line now and then elsewhere. */
@@ -81,9 +82,18 @@ export function elapsedText(elapsedMs: number, totalMs: number): string {
     : `${done}, waiting ${clockText(waitedMs)} for the last transactions`
 }
 
+/** The percentiles of each kind of transaction, of which there are at most three. */
+function latencyTexts({ latencies }: LoadProgress): readonly string[] {
+  if (latencies.length === 0) return ['p50 –  p99 –']
+  return latencies.map(({ kind, p50Ms, p99Ms }) => {
+    const name = areKindsNamed(latencies) ? `${kind} ` : ''
+    return `${name}p50 ${latencyText(p50Ms)}  p99 ${latencyText(p99Ms)}`
+  })
+}
+
 /** All figures in one line. */
 function progressText(progress: LoadProgress, totalMs: number, hasShards: boolean): string {
-  const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms } = progress
+  const { elapsedMs, heights, committedPerSecond, committed, inFlight } = progress
   const parts = [
     elapsedText(elapsedMs, totalMs),
     ...(hasShards ? [shardsText(heights.length)] : []),
@@ -91,8 +101,7 @@ function progressText(progress: LoadProgress, totalMs: number, hasShards: boolea
     `${countText(committedPerSecond)} committed/s`,
     `${countText(committed)} committed`,
     `${countText(inFlight)} in flight`,
-    `p50 ${latencyText(p50Ms)}`,
-    `p99 ${latencyText(p99Ms)}`,
+    ...latencyTexts(progress),
     ...(progress.isPaused ? [PAUSED] : []),
   ]
   return parts.join('  ')
@@ -104,8 +113,8 @@ function pictureOf(
   totalMs: number,
   hasShards: boolean,
 ): string {
-  const { elapsedMs, heights, committedPerSecond, committed, inFlight, p50Ms, p99Ms, failed } =
-    progress
+  const { elapsedMs, heights, committedPerSecond, committed, inFlight, failed } = progress
+  const latencies = latencyTexts(progress)
   const leftMs = totalMs - elapsedMs
   const left = leftMs > 0 ? `${clockText(leftMs)} left` : 'waiting for the last transactions'
   const bar = coloured(stream, 'cyan', barText(elapsedMs / totalMs))
@@ -114,11 +123,10 @@ function pictureOf(
       ...(hasShards ? ['Shards', String(heights.length)] : ['Sent', countText(progress.sent)]),
       'Committed/s',
       countText(committedPerSecond),
-      'p50',
-      latencyText(p50Ms),
+      latencies[0] ?? '',
     ],
-    ['Height', heights.join(' '), 'Committed', countText(committed), 'p99', latencyText(p99Ms)],
-    ['In flight', countText(inFlight), 'Failed', countText(failed), '', ''],
+    ['Height', heights.join(' '), 'Committed', countText(committed), latencies[1] ?? ''],
+    ['In flight', countText(inFlight), 'Failed', countText(failed), latencies[2] ?? ''],
   ]
   return `\n${tableText(rows)}\n${bar} ${progress.isPaused ? `${left}, ${PAUSED}` : left}\n`
 }

@@ -11,6 +11,7 @@ import {
   SAFETY_NOTE,
   scenarioText,
   workloadRows,
+  withKindWords,
 } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { coloured } from './run-view.ts'
@@ -20,14 +21,7 @@ import { searchText } from './search-text.ts'
 const FINDINGS_SHOWN_MAX = 5
 
 /** Figures of one network. A run on several has them for each of its stages instead. */
-const ROWS_OF_ONE_STAGE = new Set([
-  'Offered',
-  'Committed',
-  'Latency',
-  'Heights',
-  'Steady',
-  'Bottleneck',
-])
+const ROWS_OF_ONE_STAGE = new Set(['Offered', 'Committed', 'Heights', 'Steady', 'Bottleneck'])
 
 const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   passed: 'PASSED',
@@ -53,10 +47,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
       `${result.offeredPerSecond.toFixed(1)}/s for ${clockText(result.window.toMs - result.window.fromMs)}`,
     ],
     ['Committed', committedText(result)],
-    [
-      'Latency',
-      `p50 ${latencyText(latency.summary?.p50Ms ?? null)}  p99 ${latencyText(latency.summary?.p99Ms ?? null)}`,
-    ],
+    ...(isStaged ? [] : latencyRows(latency.byKind)),
     ['Transactions', transactionsText(result)],
     ...dealRows(counts),
     ...workloadRows(result),
@@ -91,6 +82,31 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   return [table, ...findings, ...search].join('\n')
 }
 
+type ByKind = LoadResult['latency']['byKind']
+
+/** One line for each kind, such as "p50 48 ms  p99 90 ms inside a shard". */
+function percentileTexts(kinds: readonly Pick<ByKind[number], 'kind' | 'summary'>[]): string[] {
+  return kinds.map(({ kind, summary: { p50Ms, p99Ms } }) =>
+    withKindWords(`p50 ${latencyText(p50Ms)}  p99 ${latencyText(p99Ms)}`, kind, kinds),
+  )
+}
+
+function latencyRows(kinds: ByKind): readonly (readonly string[])[] {
+  const legTexts = kinds.flatMap(({ kind, legs }) => {
+    if (legs === null) return []
+    const means = legs.means.map(({ leg, meanMs }) => `${leg} ${latencyText(meanMs)}`).join(' + ')
+    const share = legs.clampedShare
+    const clamped = share < 0.0005 ? '' : ` (${(100 * share).toFixed(1)} % clamped)`
+    return `${withKindWords(means, kind, kinds)}${clamped}`
+  })
+  const titled = (title: string, texts: readonly string[]) =>
+    texts.map((text, index) => [index === 0 ? title : '', text])
+  return [
+    ...titled('Latency', kinds.length === 0 ? ['–'] : percentileTexts(kinds)),
+    ...titled('Mean by leg', legTexts),
+  ]
+}
+
 function transactionsText({ counts, chain, admission }: LoadResult): string {
   const { sent, committed, committedCrossShard, unobserved } = counts
   const share = committed === 0 ? 0 : (100 * committedCrossShard) / committed
@@ -120,18 +136,17 @@ function stageRows({ resharding, verdict }: LoadResult): readonly (readonly stri
       .filter((pause) => pause.stage === index)
       .map((pause) => ['Pause', pauseText(pause, resharding)])
     if (resharding.stages.length === 1) return pauses
-    const { window, offeredPerSecond, committedPerSecond, latency, steadyState, bottleneck } = stage
+    const { window, offeredPerSecond, committedPerSecond, steadyState, bottleneck } = stage
     const title = `Stage ${index + 1}`
     if (window.toMs <= window.fromMs)
       return [[title, `${layoutText(stage)}: too short to measure`], ...pauses]
     const figures = [
       `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`,
       `${committedPerSecond.toFixed(1)}/s committed`,
-      `p50 ${latencyText(latency?.p50Ms ?? null)}`,
-      `p99 ${latencyText(latency?.p99Ms ?? null)}`,
     ]
     return [
       [title, `${layoutText(stage)}: ${figures.join(', ')}`],
+      ...percentileTexts(stage.latencyByKind).map((text) => ['', `latency: ${text}`]),
       ['', `steady: ${steadyText(steadyState, verdict)}`],
       ...(bottleneck.kind === 'unknown' ? [] : [['', `bottleneck: ${bottleneck.text}`]]),
       ...pauses,

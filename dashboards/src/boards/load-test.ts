@@ -82,7 +82,7 @@ export const loadTest: Board = {
         stat(
           {
             title: 'Latency, p99',
-            description: load.latency.help,
+            description: `${load.latency.help} The tile shows the slowest kind.`,
             unit: 's',
           },
           {
@@ -109,7 +109,7 @@ export const loadTest: Board = {
         ),
         plot(
           { title: 'Latency', description: load.latency.help, unit: 's' },
-          { expression: `${raw(load.latency)} > 0`, legend: '{{testnet}} {{quantile}}' },
+          { expression: `${raw(load.latency)} > 0`, legend: '{{testnet}} {{kind}} {{quantile}}' },
         ),
         plot(
           {

@@ -2,12 +2,13 @@ import { z } from 'zod'
 import { CONFIDENCE, studentQuantile95 } from './distributions.ts'
 import { meanOf, varianceOf } from './moments.ts'
 import { estimateOf } from './batch-means.ts'
+import { KindSummary, latencyKinds, type LatencyKind } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Estimate } from '../result/shapes.ts'
 import { expectedCount, scheduleMs } from '../workload/arrivals.ts'
 
 /** Version of what `report diff --json` writes. */
-const COMPARISON_FORMAT = 1
+const COMPARISON_FORMAT = 2
 
 const side = z.strictObject({
   value: z.number(),
@@ -21,6 +22,7 @@ const side = z.strictObject({
 
 const Metric = z.strictObject({
   name: z.enum(['committedPerSecond', 'p50Ms', 'p99Ms', 'kneePerSecond', 'perCoreSecondUsed']),
+  kind: KindSummary.shape.kind.optional().describe('The kind of transaction, for a latency.'),
   before: side,
   after: side,
   effect: z
@@ -136,6 +138,7 @@ function lossOutcome(
 
 interface MetricDefinition {
   readonly name: ComparedMetric['name']
+  readonly kind?: LatencyKind
   readonly isMoreBetter: boolean
   /** Reads the metric from a result; null if the result does not have it. */
   readonly of: (result: LoadResult) => Estimate | number | null
@@ -152,16 +155,7 @@ const METRICS: readonly MetricDefinition[] = [
       return estimate ?? result.committedPerSecond
     },
   },
-  {
-    name: 'p50Ms',
-    isMoreBetter: false,
-    of: (result) => result.steadyState.p50Ms ?? result.latency.summary?.p50Ms ?? null,
-  },
-  {
-    name: 'p99Ms',
-    isMoreBetter: false,
-    of: (result) => result.steadyState.p99Ms ?? result.latency.summary?.p99Ms ?? null,
-  },
+  ...latencyKinds.flatMap((kind) => [latencyMetric('p50Ms', kind), latencyMetric('p99Ms', kind)]),
   { name: 'kneePerSecond', isMoreBetter: true, of: (result) => result.search?.knee ?? null },
   {
     name: 'perCoreSecondUsed',
@@ -169,6 +163,14 @@ const METRICS: readonly MetricDefinition[] = [
     of: (result) => result.counting.perCoreSecondUsed,
   },
 ]
+
+function latencyMetric(name: 'p50Ms' | 'p99Ms', kind: LatencyKind): MetricDefinition {
+  const of: MetricDefinition['of'] = (result) => {
+    const latency = result.latency.byKind.find((each) => each.kind === kind)
+    return latency?.[name] ?? latency?.summary[name] ?? null
+  }
+  return { name, kind, isMoreBetter: false, of }
+}
 
 /** A sample of one metric: its value, its uncertainty, and the number of observations behind it. */
 interface Side {
@@ -195,7 +197,7 @@ function comparedMetric(
     confidence: CONFIDENCE,
   }
   // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
-  const isLatency = metric.name === 'p50Ms' || metric.name === 'p99Ms'
+  const isLatency = metric.kind !== undefined
   const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
   const outcome = isBound ? 'cannotTell' : outcomeOf(effect, metric.isMoreBetter, tolerance)
   const range = Number.isFinite(interval)
@@ -204,6 +206,7 @@ function comparedMetric(
   return [
     {
       name: metric.name,
+      ...(metric.kind && { kind: metric.kind }),
       before: { value: a.value, runs: a.runs, uncertainty: uncertaintyOf(a) },
       after: { value: b.value, runs: b.runs, uncertainty: uncertaintyOf(b) },
       // JSON has no infinity: an unbounded change is reported as the largest number.

@@ -1,6 +1,5 @@
 import type { SteadyState, Trend } from '../result/steady-state-shape.ts'
 import { durationText } from '../duration.ts'
-import { LatencyHistogram } from '../counting/latency-histogram.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
 import { areBlocksSlow } from './block-average.ts'
 import { normalQuantile } from './distributions.ts'
@@ -138,7 +137,6 @@ function settledState(
     ? [fewBlocks(blockMs)]
     : tooShortFindingsOf(settled, committedPerSecond)
   const all = findings.length > 0 ? findings : doubts
-  const latency = mergedLatency(columns, settled.firstSlice).summary()
   return {
     kind: findings.length > 0 ? 'notSteady' : doubts.length > 0 ? 'unknown' : 'steady',
     causes: all.map(({ cause }) => cause),
@@ -154,8 +152,6 @@ function settledState(
     backlogTrend,
     batches,
     committedPerSecond,
-    p50Ms: latency === null ? null : quantileEstimate(batches?.p50Ms ?? [], latency.p50Ms),
-    p99Ms: latency === null ? null : quantileEstimate(batches?.p99Ms ?? [], latency.p99Ms),
   }
 }
 
@@ -270,42 +266,17 @@ function batchesOf(
   batching: Batching,
 ): NonNullable<SteadyState['batches']> {
   const { size, count } = batching
-  const latencies = Array.from({ length: count }, (_, i) => {
-    const first = settled.firstSlice + i * size
-    return mergedLatency(columns, first, first + size)
-  })
   return {
     count,
     lengthMs: size * columns.sliceMs,
     lag1Autocorrelation: batching.lag1Autocorrelation,
     areIndependent: batching.areIndependent,
-    fromMs: latencies.map((_, i) => (settled.firstSlice + i * size) * columns.sliceMs),
+    fromMs: Array.from(
+      { length: count },
+      (_, i) => (settled.firstSlice + i * size) * columns.sliceMs,
+    ),
     committedPerSecond: groupMeans(settled.rates, size),
-    p50Ms: latencies.map((latency) => latency.percentileMs(50)),
-    p99Ms: latencies.map((latency) => latency.percentileMs(99)),
   }
-}
-
-/** Latencies of what was scheduled in a range of slices. */
-export function mergedLatency(
-  { latency }: SliceColumns,
-  firstSlice: number,
-  endSlice = latency.length,
-): LatencyHistogram {
-  const merged = new LatencyHistogram()
-  for (const each of latency.slice(firstSlice, endSlice)) merged.add(each)
-  return merged
-}
-
-/**
- * A quantile over the window, as sure as its batches agree. The centre is the quantile of all,
- * because the mean of the batches' quantiles leans towards the middle (A. F. Seila, "A batching
- * approach to quantile estimation", 1982).
- */
-function quantileEstimate(batches: readonly (number | null)[], value: number) {
-  const known = batches.filter((each) => each !== null)
-  const estimate = estimateOf(known, value)
-  return estimate === null ? null : { ...estimate, low: Math.max(0, estimate.low) }
 }
 
 function roundedText(value: number): string {

@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
-import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
+import type { LatencyKind } from '../result/latency-shape.ts'
+import { KindLatencies, type KindLatenciesRecord, type LegEnds } from './kind-latencies.ts'
 
 /** The observations in each slice: five, as MSER-5 requires. */
 export const STEPS_PER_SLICE = 5
@@ -25,7 +26,7 @@ interface Slice {
   readonly committed: Float64Array
   readonly ended: Float64Array
   /** The latencies of the transactions that were *scheduled* in this slice. */
-  readonly latency: LatencyHistogram
+  readonly latency: KindLatencies
   readonly blocks: BlockSums[]
 }
 
@@ -36,7 +37,7 @@ export interface SlicesRecord {
     readonly offered: readonly number[]
     readonly committed: readonly number[]
     readonly ended: readonly number[]
-    readonly latency: HistogramRecord
+    readonly latency: KindLatenciesRecord
   }[]
 }
 
@@ -48,8 +49,8 @@ export interface SliceColumns {
   readonly committed: readonly number[]
   /** Scheduled and without a final status, at the end of each step. */
   readonly backlog: readonly number[]
-  /** The latency histogram of each slice. */
-  readonly latency: readonly LatencyHistogram[]
+  /** The latencies of each slice. */
+  readonly latency: readonly KindLatencies[]
   /** The sums over blocks, by slice and then by shard. */
   readonly blocks: readonly (readonly BlockSums[])[]
 }
@@ -81,14 +82,15 @@ export class Slices {
     bump(slice.offered, this.#stepOf(timeMs))
   }
 
-  committed(scheduledMs: number, nowMs: number): void {
+  /** Counts a committed transaction. `ends` are on this stage's clock, like the other times. */
+  committed(kind: LatencyKind, scheduledMs: number, nowMs: number, ends?: LegEnds): void {
     if (nowMs < this.#endMs) {
       const slice = this.#at(nowMs)
       bump(slice.committed, this.#stepOf(nowMs))
       bump(slice.ended, this.#stepOf(nowMs))
     }
     if (scheduledMs >= 0 && scheduledMs < this.#endMs)
-      this.#at(scheduledMs).latency.recordMs(nowMs - scheduledMs)
+      this.#at(scheduledMs).latency.onCommitted(kind, scheduledMs, nowMs, ends)
   }
 
   /** Counts a transaction that ended without committing. */
@@ -184,7 +186,7 @@ function emptySlice(shards: number): Slice {
     offered: new Float64Array(STEPS_PER_SLICE),
     committed: new Float64Array(STEPS_PER_SLICE),
     ended: new Float64Array(STEPS_PER_SLICE),
-    latency: new LatencyHistogram(),
+    latency: new KindLatencies(),
     blocks: Array.from({ length: shards }, () => ({ rates: 0, blocks: 0, busyMs: 0 })),
   }
 }

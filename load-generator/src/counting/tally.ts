@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from './final-status.ts'
+import { KindLatencies, type KindLatenciesRecord, type LegEnds } from './kind-latencies.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 import { type OverdueGroup, OverdueLog } from './overdue-log.ts'
 import { PauseLog, type PauseRecord } from './pause-log.ts'
@@ -14,6 +15,8 @@ export interface Completion {
   readonly isDeal?: boolean
   readonly scheduledMs: number
   readonly nowMs: number
+  /** Absent where the times of blocks are not known. */
+  readonly legEnds?: LegEnds
 }
 
 /** The part of a run that figures are taken from, in milliseconds after its start. */
@@ -50,7 +53,7 @@ export interface TallyRecord {
   readonly window: MeasuredWindow
   readonly counts: Readonly<Record<Counter, number>>
   readonly byCode: Readonly<Record<(typeof codeCounters)[number], Readonly<Record<string, number>>>>
-  readonly latency: HistogramRecord
+  readonly latency: KindLatenciesRecord
   readonly lateness: HistogramRecord
   readonly series: SeriesRecord
   readonly stages: readonly StageRecord[]
@@ -68,7 +71,7 @@ export class Tally {
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
   readonly overdue: OverdueLog
-  readonly latency = new LatencyHistogram()
+  readonly latency = new KindLatencies()
   readonly lateness = new LatencyHistogram()
   scheduled = 0
   scheduledInWindow = 0
@@ -226,15 +229,16 @@ export class Tally {
    * Counts a committed transaction. It counts towards the rate by its commit time and towards
    * latency by its scheduled time, so that neither figure favours fast transactions.
    */
-  #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Completion): void {
+  #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs, legEnds }: Completion): void {
+    const kind = isDeal === true ? 'deal' : crossShard ? 'across' : 'inside'
     this.committed += 1
     const { committedByShard, slices, fromMs } = this.stage
     committedByShard[payerShard] = (committedByShard[payerShard] ?? 0) + 1
     if (crossShard) this.committedCrossShard += 1
     if (isDeal === true) this.committedDeals += 1
     if (this.#holds(nowMs)) this.committedInWindow += 1
-    if (this.#holds(scheduledMs)) this.latency.recordMs(nowMs - scheduledMs)
-    slices.committed(scheduledMs - fromMs, nowMs - fromMs)
+    if (this.#holds(scheduledMs)) this.latency.onCommitted(kind, scheduledMs, nowMs, legEnds)
+    slices.committed(kind, scheduledMs - fromMs, nowMs - fromMs, legEnds && since(fromMs, legEnds))
     this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)
     this.series.latency(scheduledMs, nowMs - scheduledMs)
@@ -250,6 +254,14 @@ export function totalOf(counts: ReadonlyMap<string, number>): number {
   let total = 0
   for (const count of counts.values()) total += count
   return total
+}
+
+function since(fromMs: number, { proposedMs, executedMs, relayedMs }: LegEnds): LegEnds {
+  return {
+    proposedMs: proposedMs - fromMs,
+    executedMs: executedMs - fromMs,
+    relayedMs: relayedMs - fromMs,
+  }
 }
 
 function increment(counts: Map<string, number>, key: string, by = 1): void {

@@ -8,6 +8,7 @@ import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
 import type { Unseen } from '../result/unseen-shape.ts'
 import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
+import type { LatencyKind } from '../result/latency-shape.ts'
 
 /**
  * The longest tick, and so the lateness that is accepted for sending in frames; latency includes
@@ -43,8 +44,12 @@ export interface LoadProgress {
   readonly acknowledgedInFlight: number
   /** Transactions that are debited in the payer's shard and not yet credited in another. */
   readonly receiptsInFlight: number
-  readonly p50Ms: number | null
-  readonly p99Ms: number | null
+  /** The latency of each kind of transaction that has committed in the window so far. */
+  readonly latencies: readonly {
+    readonly kind: LatencyKind
+    readonly p50Ms: number | null
+    readonly p99Ms: number | null
+  }[]
   /** The 99th percentile of the delay between scheduled and actual sending. */
   readonly latenessP99Ms: number | null
   /** Whether the generator, rather than the testnet, has limited the run so far. */
@@ -222,8 +227,11 @@ export class SendLoop {
       inFlight: inFlight.count,
       acknowledgedInFlight: inFlight.acknowledged,
       receiptsInFlight: inFlight.receipts,
-      p50Ms: latency.percentileMs(50),
-      p99Ms: latency.percentileMs(99),
+      latencies: latency.each.map(({ kind, histogram }) => ({
+        kind,
+        p50Ms: histogram.percentileMs(50),
+        p99Ms: histogram.percentileMs(99),
+      })),
       latenessP99Ms: tally.lateness.percentileMs(99),
       isLimited: generatorReasons(tally).length > 0,
       isPaused: pace.isPaused,

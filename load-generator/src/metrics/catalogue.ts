@@ -1,4 +1,5 @@
 import type { MetricCatalogue } from '@shardnet/node/metrics'
+import { latencyKinds } from '../result/latency-shape.ts'
 
 /** The name, kind and help text of every Prometheus metric that a load generator exports. */
 export const loadCatalogue = {
@@ -46,8 +47,8 @@ export const loadCatalogue = {
   latency: {
     kind: 'gauge',
     name: 'shardnet_load_latency_seconds',
-    help: 'Latency from the scheduled send time to the commit in the last shard touched, over the whole run so far.',
-    labels: { quantile: ['0.5', '0.99'] },
+    help: 'Latency from the scheduled send time to the commit in the last shard touched, over the whole run so far: inside a shard, across shards, and of deals.',
+    labels: { kind: latencyKinds, quantile: ['0.5', '0.99'] },
   },
   lateness: {
     kind: 'gauge',

@@ -2,6 +2,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createMetrics, type Metrics } from '@shardnet/node/metric-registry'
 import type { LoadProgress } from '../engine/send-loop.ts'
+import { latencyKinds } from '../result/latency-shape.ts'
 import { loadCatalogue } from './catalogue.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -60,8 +61,12 @@ export class LoadMeter {
     handles.failedDeals.total(progress.dealsTimedOut, { decision: 'TIMED_OUT' })
     handles.inFlight.set(progress.inFlight)
     handles.receiptsInFlight.set(progress.receiptsInFlight)
-    handles.latency.set((progress.p50Ms ?? 0) / 1_000, { quantile: '0.5' })
-    handles.latency.set((progress.p99Ms ?? 0) / 1_000, { quantile: '0.99' })
+    for (const kind of latencyKinds) {
+      // A kind that is absent is reset, because each trial of a search starts anew.
+      const latency = progress.latencies.find((each) => each.kind === kind)
+      handles.latency.set((latency?.p50Ms ?? 0) / 1_000, { kind, quantile: '0.5' })
+      handles.latency.set((latency?.p99Ms ?? 0) / 1_000, { kind, quantile: '0.99' })
+    }
     handles.lateness.set((progress.latenessP99Ms ?? 0) / 1_000)
     handles.paused.set(progress.isPaused ? 1 : 0)
     handles.limited.set(progress.isLimited ? 1 : 0)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { STEPS_PER_SLICE } from '../counting/slices.ts'
 import { shardCounters } from '../counting/stage-tally.ts'
 import { codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
+import { latencyKinds, legNames } from '../result/latency-shape.ts'
 import { Overdue } from '../result/result.ts'
 
 const SHARDS_MAX = 4_096
@@ -19,6 +20,19 @@ const Histogram = z.strictObject({
   bins: z.array(count).max(BINS_MAX),
   maxMicroseconds: count,
 })
+const Kinds = z
+  .array(
+    z.strictObject({
+      kind: z.enum(latencyKinds),
+      histogram: Histogram,
+      legs: z.strictObject({
+        count,
+        clamped: count,
+        sumsMs: z.array(count).length(legNames.length),
+      }),
+    }),
+  )
+  .max(latencyKinds.length)
 const steps = z.array(count).length(STEPS_PER_SLICE)
 
 const Stage = z.strictObject({
@@ -36,7 +50,7 @@ const Stage = z.strictObject({
   slices: z.strictObject({
     sliceMs: z.number().min(1),
     slices: z
-      .array(z.strictObject({ offered: steps, committed: steps, ended: steps, latency: Histogram }))
+      .array(z.strictObject({ offered: steps, committed: steps, ended: steps, latency: Kinds }))
       .max(SLICES_MAX),
   }),
 })
@@ -64,7 +78,7 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
       .record(z.string().max(64), count)
       .refine((codes) => Object.keys(codes).length <= CODES_MAX, `at most ${CODES_MAX} codes`),
   ),
-  latency: Histogram,
+  latency: Kinds,
   lateness: Histogram,
   series: z.strictObject({
     intervalMs: z.number().min(1),

@@ -1,6 +1,8 @@
+import { withKindWords } from '../result/latency-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, rateText, timeText } from './figures.ts'
+import { legsSection } from './legs-section.ts'
 import { markup, type Markup } from './markup.ts'
 import { mainStageText } from './resharding-section.ts'
 import { figureTable, section } from './tables.ts'
@@ -19,14 +21,9 @@ interface Plot {
 
 /** The plots of the run: drawn by the script of the page, readable without it. */
 export function plotsSection(result: LoadResult): Markup {
-  const plots = [
-    throughputPlot(result),
-    latencyPlot(result),
-    distributionPlot(result),
-    backlogPlot(result),
-    heightsPlot(result),
-  ]
-  return markup`${plots.map(plotSection)}`
+  const before = [throughputPlot(result), latencyPlot(result), distributionPlot(result)]
+  const after = [backlogPlot(result), heightsPlot(result)]
+  return markup`${before.map(plotSection)}${legsSection(result)}${after.map(plotSection)}`
 }
 
 type PlottedStage = Pick<Stage, 'window' | 'shards' | 'offeredPerSecond' | 'committedPerSecond'>
@@ -107,17 +104,14 @@ const NOTHING_COMMITTED = 'Nothing was committed in the measured window.'
 
 function latencyPlot(result: LoadResult): Plot {
   const { series } = result
-  const { summary } = result.latency
+  const { summary, byKind } = result.latency
   return {
     id: 'latency',
     title: 'Latency over time',
     sentence:
       summary === null
         ? NOTHING_COMMITTED
-        : ofMainStage(
-            result,
-            `Half of the transactions took up to ${timeText(summary.p50Ms)}, 99 % up to ${timeText(summary.p99Ms)}. The plot groups them by scheduled send time.`,
-          ),
+        : `Transactions${byKind.length > 1 ? ' of all kinds together' : ''}, grouped by their scheduled send time.`,
     heads: ['Time', 'Median', '99th percentile'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
@@ -127,24 +121,33 @@ function latencyPlot(result: LoadResult): Plot {
   }
 }
 
+/** The distribution's columns: the bins of all kinds together, and each kind's count in them. */
+export function distributionOf({ latency: { bins, byKind } }: LoadResult) {
+  const kinds = byKind.map(({ kind, summary, bins: own }) => ({
+    kind,
+    label: withKindWords('Transactions', kind, byKind),
+    p50Ms: summary.p50Ms,
+    counts: bins.map(({ fromMs }) => own.find((bin) => bin.fromMs === fromMs)?.count ?? 0),
+  }))
+  return { bins, kinds }
+}
+
 function distributionPlot(result: LoadResult): Plot {
-  const { latency } = result
-  const { summary } = latency
+  const { byKind } = result.latency
+  const { bins, kinds } = distributionOf(result)
+  const sentences = byKind.map(
+    ({ kind, summary }) =>
+      `${withKindWords(`${countText(summary.count)} transactions`, kind, byKind)}: mean ${timeText(summary.meanMs)}, 99.9th percentile ${timeText(summary.p999Ms)}, longest ${timeText(summary.maxMs)}.`,
+  )
   return {
     id: 'distribution',
     title: 'Latency distribution',
-    sentence:
-      summary === null
-        ? NOTHING_COMMITTED
-        : ofMainStage(
-            result,
-            `${countText(summary.count)} transactions; mean ${timeText(summary.meanMs)}, 99.9th percentile ${timeText(summary.p999Ms)}, longest ${timeText(summary.maxMs)}.`,
-          ),
-    heads: ['From', 'To', 'Transactions'],
-    rows: latency.bins.map((bin) => [
+    sentence: byKind.length === 0 ? NOTHING_COMMITTED : ofMainStage(result, sentences.join(' ')),
+    heads: ['From', 'To', ...kinds.map(({ label }) => label)],
+    rows: bins.map((bin, i) => [
       timeText(bin.fromMs),
       timeText(bin.toMs),
-      countText(bin.count),
+      ...kinds.map(({ counts }) => countText(counts[i] ?? 0)),
     ]),
   }
 }

@@ -2,7 +2,7 @@
 // Runs in the page of a report, after uPlot. Reads the numbers that the page carries; asks nobody for anything.
 ;(() => {
   const data = JSON.parse(document.getElementById('result').textContent)
-  const { series, windows, marks, shards, bins, summary, knee, trials } = data
+  const { series, windows, marks, shards, bins, kinds, knee, trials } = data
   const HEIGHT = 280
   const seconds = series.timeMs.map((ms) => ms / 1000)
   const perSecond = (counts) => counts.map((count) => (count * 1000) / series.intervalMs)
@@ -180,29 +180,25 @@
     knee: () => (trials.length === 0 ? null : kneePlot()),
   }
 
+  const KIND_COLORS = { inside: 'blue', across: 'orange', deal: 'good' }
+
   function distribution() {
     const middle = bins.map((bin) => Math.sqrt(Math.max(bin.fromMs, 0.001) * bin.toMs))
-    const percentiles =
-      summary === null
-        ? []
-        : [
-            ['50 %', summary.p50Ms],
-            ['99 %', summary.p99Ms],
-          ]
-    const drawPercentiles = (plot) => {
+    const drawMedians = (plot) => {
       const { ctx, bbox } = plot
       ctx.save()
-      ctx.strokeStyle = color('quiet')
-      ctx.fillStyle = color('quiet')
       ctx.font = `${12 * window.devicePixelRatio}px system-ui, sans-serif`
-      ctx.textAlign = 'right'
-      for (const [name, ms] of percentiles) {
+      for (const [i, { kind, p50Ms: ms }] of kinds.entries()) {
+        ctx.strokeStyle = ctx.fillStyle = color(KIND_COLORS[kind])
         const x = Math.round(plot.valToPos(ms, 'x', true))
         ctx.beginPath()
         ctx.moveTo(x, bbox.top)
         ctx.lineTo(x, bbox.top + bbox.height)
         ctx.stroke()
-        ctx.fillText(`${name} ${time(ms)}`, x - 6, bbox.top + 14 * window.devicePixelRatio)
+        const isLeft = x < bbox.left + bbox.width / 2
+        const y = bbox.top + 14 * (i + 1) * window.devicePixelRatio
+        ctx.textAlign = isLeft ? 'left' : 'right'
+        ctx.fillText(`median ${time(ms)}`, x + (isLeft ? 6 : -6), y)
       }
       ctx.restore()
     }
@@ -213,7 +209,7 @@
       options: {
         scales: {
           x: { time: false, distr: 3, range: () => [Math.max(first, 0.001) / 1.1, last * 1.1] },
-          y: { range: (_, low, high) => [0, high * 1.15] },
+          y: { range: (_, low, high) => [0, high * 1.25] },
         },
         axes: [
           {
@@ -225,15 +221,18 @@
         ],
         series: [
           { label: 'Latency', value: (_, raw) => time(raw) },
-          line('Transactions', color('blue'), rate, {
-            width: 0,
-            fill: color('blue'),
-            paths: uPlot.paths.bars({ size: [0.9, 100] }),
-          }),
+          ...kinds.map(({ kind, label }) =>
+            line(label, color(KIND_COLORS[kind]), rate, {
+              width: 0,
+              // Translucent, because the kinds overlap.
+              fill: `${color(KIND_COLORS[kind])}a0`,
+              paths: uPlot.paths.bars({ size: [0.9, 100] }),
+            }),
+          ),
         ],
-        hooks: { draw: [drawPercentiles] },
+        hooks: { draw: [drawMedians] },
       },
-      values: [middle, bins.map((bin) => bin.count)],
+      values: [middle, ...kinds.map(({ counts }) => counts)],
     }
   }
 

@@ -15,7 +15,7 @@ import {
 } from './detail-sections.ts'
 import { jsonForScript, markup, trusted, type Markup } from './markup.ts'
 import { assetOf, pageOf } from './page.ts'
-import { plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
+import { distributionOf, plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
 import { reconfigurationSection } from './reconfiguration-section.ts'
 import { mainStageText, reshardingSection } from './resharding-section.ts'
 import { searchSection } from './search-section.ts'
@@ -84,7 +84,7 @@ function contents(sections: readonly Markup[]): Markup {
 }
 
 function plottedPartOf(result: LoadResult): unknown {
-  const { series, latency, marks, search } = result
+  const { series, marks, search } = result
   const trials = (search?.trials ?? []).toSorted((a, b) => a.rate - b.rate)
   return {
     series,
@@ -92,8 +92,7 @@ function plottedPartOf(result: LoadResult): unknown {
     marks: marks.toSorted((a, b) => a.atMs - b.atMs),
     shards: shardNumbersOf(result),
     isChain: result.chain !== undefined,
-    bins: latency.bins,
-    summary: latency.summary,
+    ...distributionOf(result),
     knee: search?.knee ?? null,
     trials: trials.map(({ rate, p50Ms, p99Ms, outcome }) => ({ rate, p50Ms, p99Ms, outcome })),
   }

@@ -3,6 +3,7 @@ import type { LoadResult } from '../result/result.ts'
 import { countText, intervalText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, pairTable, section, type Row } from './tables.ts'
+import { withKindWords } from '../result/latency-shape.ts'
 
 type SteadyState = LoadResult['steadyState']
 
@@ -17,7 +18,7 @@ export const STEADY_WORDS: Readonly<Record<SteadyState['kind'], string>> = {
  * Whether the figures depend on the moment of the measurement: the tests, their answers, and the
  * intervals that follow.
  */
-export function steadySection({ steadyState }: LoadResult): Markup {
+export function steadySection({ steadyState, latency }: LoadResult): Markup {
   const reasons = steadyState.reasons.map((reason) => markup`<li>${reason}</li>`)
   const list = reasons.length === 0 ? markup`` : markup`<ul class="reasons">${reasons}</ul>`
   return section(
@@ -27,7 +28,7 @@ export function steadySection({ steadyState }: LoadResult): Markup {
       ${list}
       <div class="columns">
         ${pairTable('Tests of the steady state', testRows(steadyState))}
-        ${pairTable('Figures with their intervals', intervalRows(steadyState))}
+        ${pairTable('Figures with their intervals', intervalRows(steadyState, latency))}
       </div>`,
     batchTable(steadyState),
   )
@@ -66,16 +67,21 @@ function signedRateText(value: number): string {
   return `${value < 0 ? '−' : '+'}${rateText(Math.abs(value))}`
 }
 
-function intervalRows({ committedPerSecond, p50Ms, p99Ms }: SteadyState): readonly Row[] {
+function intervalRows(
+  { committedPerSecond }: SteadyState,
+  { byKind }: LoadResult['latency'],
+): readonly Row[] {
   const row = (
     name: string,
-    estimate: SteadyState['p50Ms'],
+    estimate: SteadyState['committedPerSecond'],
     text: (value: number) => string,
   ): Row => [name, estimate === null ? 'no interval' : intervalText(estimate, text)]
   return [
     row('Committed per second, mean of batches', committedPerSecond, rateText),
-    row('Median latency, mean of batches', p50Ms, timeText),
-    row('99th percentile, mean of batches', p99Ms, timeText),
+    ...byKind.flatMap(({ kind, p50Ms, p99Ms }) => [
+      row(withKindWords('Median latency', kind, byKind), p50Ms, timeText),
+      row(withKindWords('99th percentile', kind, byKind), p99Ms, timeText),
+    ]),
   ]
 }
 
@@ -89,13 +95,11 @@ function batchTable({ batches }: SteadyState): Markup {
   const rows = batches.fromMs.map((fromMs, i) => [
     timeText(fromMs),
     rateText(batches.committedPerSecond[i] ?? 0),
-    timeText(batches.p50Ms[i] ?? null),
-    timeText(batches.p99Ms[i] ?? null),
   ])
   return markup`<details>
     <summary>
       ${countText(count)} batches of ${timeText(lengthMs)}, ${independence}${correlation}
     </summary>
-    ${figureTable('Batch means', ['From', 'Committed/s', 'Median', '99th percentile'], rows)}
+    ${figureTable('Batch means', ['From', 'Committed/s'], rows)}
   </details>`
 }

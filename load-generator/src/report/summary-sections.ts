@@ -1,4 +1,5 @@
 import type { Resharding } from '../result/resharding-shape.ts'
+import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
 import { modeSentences } from '../result/mode.ts'
 import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -100,7 +101,7 @@ export function figuresSection(result: LoadResult): Markup {
 }
 
 function windowFigures(result: LoadResult): readonly Markup[] {
-  const { latency, steadyState } = result
+  const { steadyState } = result
   const { committedPerSecond: interval } = steadyState
   const within = interval === null ? '' : `, ${intervalText(interval, rateText)}`
   return [
@@ -109,6 +110,21 @@ function windowFigures(result: LoadResult): readonly Markup[] {
       rateText(result.committedPerSecond),
       `of ${rateText(result.offeredPerSecond)} offered${within}`,
     ),
+    ...latencyFigures(result.latency),
+  ]
+}
+
+function latencyFigures(latency: LoadResult['latency']): readonly Markup[] {
+  const { byKind } = latency
+  if (areKindsNamed(byKind))
+    return byKind.map(({ kind, summary }) =>
+      keyFigure(
+        withKindWords('Median latency', kind, byKind),
+        timeText(summary.p50Ms),
+        `99 % within ${timeText(summary.p99Ms)}`,
+      ),
+    )
+  return [
     keyFigure(
       'Latency, median',
       timeText(latency.summary?.p50Ms ?? null),
@@ -126,11 +142,13 @@ function windowFigures(result: LoadResult): readonly Markup[] {
 function stageFigures({ stages, pauses }: Resharding): readonly Markup[] {
   const lengthsMs = pauses.map(({ fromMs, untilMs }) => untilMs - fromMs)
   return [
-    ...stages.map(({ shards, window, committedPerSecond, latency }, index) =>
+    ...stages.map(({ shards, window, committedPerSecond, latencyByKind: kinds }, index) =>
       keyFigure(
         `Stage ${index + 1}: ${shards.length} ${shards.length === 1 ? 'shard' : 'shards'}`,
         window.toMs > window.fromMs ? `${rateText(committedPerSecond)}/s` : '–',
-        latency === null ? 'not measured' : `median ${timeText(latency.p50Ms)}`,
+        kinds.length === 0
+          ? 'not measured'
+          : `median ${kinds.map(({ kind, summary }) => withKindWords(timeText(summary.p50Ms), kind, kinds)).join(', ')}`,
       ),
     ),
     keyFigure(

@@ -99,7 +99,7 @@ export function assembleResult(
     committedPerSecond,
     counts: countsOf(tally),
     unseen: [...(end.unseen ?? [])],
-    latency: { summary: stage.latency, bins: latency.bins(), encoded: latency.encoded() },
+    latency,
     steadyState: stage.steadyState,
     counting: countingOf({
       committedPerSecond,

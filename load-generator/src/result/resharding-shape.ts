@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { KindSummary } from './latency-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { count, ms, ShardResult, Summary, Window } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
@@ -14,6 +15,7 @@ const Stage = z
     offeredPerSecond: z.number().min(0),
     committedPerSecond: z.number().min(0),
     latency: Summary.nullable().describe('Latency of the transactions scheduled in the window.'),
+    latencyByKind: z.array(KindSummary),
     steadyState: SteadyState,
     resources: Resources.nullable(),
     bottleneck: Bottleneck,

@@ -4,6 +4,7 @@ import { ChainResult } from './chain-shape.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
+import { Latency } from './latency-shape.ts'
 import { Reconfigurations } from './reconfiguration-shape.ts'
 import { Resharding } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
@@ -16,7 +17,7 @@ import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 5
+export const RESULT_FORMAT = 6
 
 const Safety = z.strictObject({
   advice: z.string().optional().describe('How to check safety, if the run had no check.'),
@@ -116,16 +117,6 @@ const Generator = z
       .describe('Times at which the machine’s wall clock jumped against its monotonic clock.'),
   })
   .describe('The load generator itself.')
-
-const Latency = z
-  .strictObject({
-    summary: Summary.nullable(),
-    bins: z.array(z.strictObject({ fromMs: ms, toMs: ms, count })),
-    encoded: z.string().describe('HdrHistogram V2, compressed, base64; values in microseconds.'),
-  })
-  .describe(
-    'Latency from the scheduled send time to the commit in the last shard touched, for transactions scheduled in the window.',
-  )
 
 /** Schema of `result.json`: the configuration, figures and verdict of one run. */
 export const LoadResult = z.strictObject({

@@ -7,9 +7,10 @@ import {
   type ScheduleAdherence,
   UNSENT_SHARE_MAX,
 } from '../analysis/generator-limit.ts'
+import { latencyByKindOf, mergedLatency } from '../analysis/kind-latency.ts'
 import { resourcesOf } from '../analysis/resource-use.ts'
-import { mergedLatency, steadyStateOf } from '../analysis/steady-state.ts'
-import type { LatencyHistogram } from '../counting/latency-histogram.ts'
+import { steadyStateOf } from '../analysis/steady-state.ts'
+import type { KindLatencies } from '../counting/kind-latencies.ts'
 import type { PauseRecord } from '../counting/pause-log.ts'
 import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import type { StageTally } from '../counting/stage-tally.ts'
@@ -19,6 +20,7 @@ import type { NetworkFacts } from '../network.ts'
 import { readingsOfStage, type Reading } from '../resources/reading.ts'
 import { modeOf } from './mode.ts'
 import type { Pause, Stage } from './resharding-shape.ts'
+import type { LoadResult } from './result.ts'
 import { type ResultMark, type SeriesColumns } from './series-shape.ts'
 import type { SteadyState } from './steady-state-shape.ts'
 
@@ -40,7 +42,7 @@ export interface AnalysedStage {
   readonly stage: Stage
   readonly columns: SliceColumns
   readonly firstSlice: number
-  readonly latency: LatencyHistogram
+  readonly latency: LoadResult['latency']
 }
 
 /** The part of a stage that figures are taken from, with the figures. */
@@ -48,7 +50,7 @@ interface Measured {
   readonly window: Stage['window']
   readonly committed: number
   readonly scheduled: number
-  readonly latency: LatencyHistogram
+  readonly latency: KindLatencies
   readonly firstSlice: number
 }
 
@@ -79,7 +81,10 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     warmUpMs === null || last !== undefined || isSlow
       ? slicedWindow(columns, steadyState, fromMs)
       : askedWindow(tally, columns)
-  const { window, latency, firstSlice } = measured
+  const { window, firstSlice } = measured
+  const byKind = latencyByKindOf(measured.latency, columns, steadyState)
+  const all = measured.latency.together()
+  const latency = { byKind, summary: all.summary(), bins: all.bins(), encoded: all.encoded() }
   const seconds = (window.toMs - window.fromMs) / 1_000
   const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
   const resources = resourcesOf(readingsOfStage(run.readings, index), window, run.cores)
@@ -93,7 +98,8 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     window,
     offeredPerSecond: perSecond(measured.scheduled),
     committedPerSecond: perSecond(measured.committed),
-    latency: latency.summary(),
+    latency: latency.summary,
+    latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
     steadyState: shifted(steadyState, fromMs),
     resources,
     bottleneck: bottleneckOf({

@@ -69,16 +69,10 @@ export const SteadyState = z
           ),
         fromMs: z.array(ms).describe('Start of each batch.'),
         committedPerSecond: z.array(z.number().min(0)),
-        p50Ms: z
-          .array(ms.nullable())
-          .describe('Median latency of each batch; null where no scheduled transaction committed.'),
-        p99Ms: z.array(ms.nullable()),
       })
       .nullable()
       .describe('Means over batches of the window: what intervals and comparisons are made from.'),
     committedPerSecond: Estimate.nullable(),
-    p50Ms: Estimate.nullable(),
-    p99Ms: Estimate.nullable(),
   })
-  .describe('The steady state of the run: the test, its answer, and intervals of the figures.')
+  .describe('The steady state of the run: the test, its answer, and the interval of the rate.')
 export type SteadyState = z.infer<typeof SteadyState>

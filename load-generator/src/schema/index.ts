@@ -18,6 +18,7 @@ export { comparisonNotes, layoutText, pauseText } from '../result/resharding-tex
 export { captureText, probabilityText, reconfiguredText } from '../result/reconfiguration-text.ts'
 export { SAFETY_NOTE } from '../result/decision.ts'
 export { failuresOf, failureText } from '../result/failures.ts'
+export { areKindsNamed, latencyKinds, withKindWords } from '../result/latency-shape.ts'
 export { modeSentences } from '../result/mode.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'

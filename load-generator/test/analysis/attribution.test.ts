@@ -173,7 +173,7 @@ test('the wait after the last send does not widen the slices, and its latencies 
   const slices = new Slices(1, 10_000)
   for (let timeMs = 0; timeMs < 10_000; timeMs += 50) {
     slices.offered(timeMs)
-    slices.committed(timeMs, timeMs < 9_000 ? timeMs + 100 : 300_000)
+    slices.committed('inside', timeMs, timeMs < 9_000 ? timeMs + 100 : 300_000)
   }
   slices.ended(200_000)
   const columns = slices.columns(10_000)
@@ -184,7 +184,7 @@ test('the wait after the last send does not widen the slices, and its latencies 
   )
   assert.equal(columns.backlog.at(-1), 20)
   assert.equal(
-    columns.latency.reduce((sum, latency) => sum + latency.count, 0),
+    columns.latency.reduce((sum, latency) => sum + latency.together().count, 0),
     200,
   )
 })

@@ -31,8 +31,14 @@ function run(seed: number, rate: number, p99Ms: number, noise: number): NamedRes
         ...steadySection,
         batches: { ...steadySection.batches, count: 20, committedPerSecond: rates },
         committedPerSecond: around(mean(rates)),
-        p50Ms: around(mean(p99s) / 3),
-        p99Ms: around(mean(p99s)),
+      },
+      latency: {
+        ...BASE.latency,
+        byKind: BASE.latency.byKind.map((each) => ({
+          ...each,
+          p50Ms: around(mean(p99s) / 3),
+          p99Ms: around(mean(p99s)),
+        })),
       },
     },
   }
@@ -62,14 +68,29 @@ test('twice as fast is better, half as fast is worse, the same is the same', () 
   assert.equal(compare(base, base).outcome, 'same')
 })
 
+test('each kind of transaction is compared by itself, if both sides have it', () => {
+  const [a, slow] = [run(1, 1_000, 300, 0.005), run(1, 1_000, 600, 0.005)]
+  const outcomes = (byKind: NamedResult['result']['latency']['byKind']) => {
+    const result = { ...a.result, latency: { ...a.result.latency, byKind } }
+    const { metrics } = compare([a], [{ name: 'b', result }])
+    return metrics.filter(({ name }) => name === 'p50Ms').map((each) => [each.kind, each.outcome])
+  }
+  const inside = a.result.latency.byKind.slice(0, 1)
+  assert.deepEqual(outcomes([...inside, ...slow.result.latency.byKind.slice(1)]), [
+    ['inside', 'same'],
+    ['across', 'worse'],
+  ])
+  assert.deepEqual(outcomes(inside), [['inside', 'same']])
+})
+
 test('a side that committed nothing is worse than one that committed', () => {
   const silent = (name: string): NamedResult => ({
     name,
     result: {
       ...BASE,
       committedPerSecond: 0,
-      latency: { ...BASE.latency, summary: null },
-      steadyState: { ...BASE.steadyState, batches: null, p50Ms: null, p99Ms: null },
+      latency: { ...BASE.latency, byKind: [], summary: null },
+      steadyState: { ...BASE.steadyState, batches: null },
     },
   })
   assert.equal(compare(runs(1, 1, 1_000), [silent('b')]).outcome, 'worse')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { mergedLatency, steadyStateOf } from '../../src/analysis/steady-state.ts'
+import { mergedLatency } from '../../src/analysis/kind-latency.ts'
+import { steadyStateOf } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
 import { uniformPrior, learned, quantileRate } from '../../src/search/knee-posterior.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
@@ -33,7 +34,7 @@ function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures
   const seconds = ((columns.latency.length - first) * columns.sliceMs) / 1_000
   const after = (counts: readonly number[]): number =>
     counts.slice(first * 5).reduce((sum, count) => sum + count, 0) / seconds
-  const latency = mergedLatency(columns, first)
+  const latency = mergedLatency(columns, first).together()
   return {
     offeredPerSecond: after(columns.offered),
     committedPerSecond: after(columns.committed),

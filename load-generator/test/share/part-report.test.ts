@@ -19,6 +19,7 @@ const sent: fc.Arbitrary<Sent> = fc
     generator: fc.nat({ max: GENERATORS - 1 }),
     payerShard: fc.nat({ max: SHARDS - 1 }),
     crossShard: fc.boolean(),
+    isDeal: fc.boolean(),
     scheduledMs: fc.double({ min: 0, max: RUN_MS, noNaN: true }),
     lateMs: fc.double({ min: 0, max: 50, noNaN: true }),
     takesMs: fc.double({ min: 1, max: 5_000, noNaN: true }),
@@ -35,6 +36,10 @@ const sent: fc.Arbitrary<Sent> = fc
     const sentMs = rest.scheduledMs + lateMs
     return { ...rest, sentMs, nowMs: sentMs + takesMs }
   })
+
+function figuresOf({ each }: Tally['latency']) {
+  return each.map(({ kind, histogram }) => [kind, histogram.summary(), histogram.bins()])
+}
 
 function tallyOf(some: readonly Sent[]): Tally {
   const tally = new Tally(SHARDS, { fromMs: 0, toMs: RUN_MS })
@@ -61,12 +66,11 @@ test('what several generators counted adds up to what one would have counted, th
       assert.deepEqual(sum.record().counts, one.record().counts)
       assert.deepEqual(sum.failedByCode, one.failedByCode)
       assert.deepEqual(sum.stage.sentByShard, one.stage.sentByShard)
-      assert.deepEqual(sum.latency.summary(), one.latency.summary())
-      assert.deepEqual(sum.latency.bins(), one.latency.bins())
+      assert.deepEqual(figuresOf(sum.latency), figuresOf(one.latency))
       assert.deepEqual(sum.lateness.summary(), one.lateness.summary())
       const slices = (tally: Tally) => {
         const { latency, blocks: _blocks, ...columns } = tally.stage.slices.columns(RUN_MS)
-        return { ...columns, latency: latency.map((each) => each.summary()) }
+        return { ...columns, latency: latency.map(figuresOf) }
       }
       assert.deepEqual(slices(sum), slices(one))
       const series = (tally: Tally) => {

@@ -245,8 +245,14 @@ export const LoadTestStatus = z.strictObject({
   knee: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Highest sustainable rate that a search found, in transactions per second.'),
-  p50: z.string().max(16).optional().describe('Median latency of committed transactions.'),
-  p99: z.string().max(16).optional().describe('99th percentile latency of committed transactions.'),
+  latency: z
+    .strictObject({
+      inside: percentiles('Transactions inside one shard, and all those of another chain.'),
+      across: percentiles('Transfers across shards.'),
+      deal: percentiles('Deals.'),
+    })
+    .optional()
+    .describe('Latency of committed transactions, for each kind of which any committed.'),
   verdict: z
     .string()
     .max(32)
@@ -268,3 +274,13 @@ export const LoadTestStatus = z.strictObject({
   conditions: conditions(),
 })
 export type LoadTestStatus = z.infer<typeof LoadTestStatus>
+
+function percentiles(description: string) {
+  return z
+    .strictObject({
+      p50: z.string().max(16).describe('Median latency.'),
+      p99: z.string().max(16).describe('99th percentile of the latency.'),
+    })
+    .optional()
+    .describe(description)
+}

@@ -196,7 +196,14 @@ const Readable = z.looseObject({
   committedPerSecond: z.number().nullable(),
   search: z.looseObject({ knee: z.looseObject({ value: z.number() }).nullable() }).nullish(),
   latency: z.looseObject({
-    summary: z.looseObject({ p50Ms: z.number(), p99Ms: z.number() }).nullable(),
+    byKind: z
+      .array(
+        z.looseObject({
+          kind: z.enum(['inside', 'across', 'deal']),
+          summary: z.looseObject({ p50Ms: z.number(), p99Ms: z.number() }),
+        }),
+      )
+      .default([]),
   }),
 })
 
@@ -208,7 +215,10 @@ export function figuresOfResult(
   if (!parsed.success) return null
   const { verdict, committedPerSecond, latency, search } = parsed.data
   const kind = verdict.kind.replace(/^./, (first) => first.toUpperCase())
-  const { summary } = latency
+  const percentiles = latency.byKind.map(
+    ({ kind: name, summary: { p50Ms, p99Ms } }) =>
+      [name, { p50: `${Math.round(p50Ms)}ms`, p99: `${Math.round(p99Ms)}ms` }] as const,
+  )
   // A search is one generator's.
   const mayShare = kind === 'GeneratorLimited' && !search
   const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
@@ -218,9 +228,7 @@ export function figuresOfResult(
     message: verdictMessage({ ...verdict, reasons }).slice(0, MESSAGE_CHARACTERS_MAX),
     committedPerSecond: Math.round(committedPerSecond ?? 0),
     ...(knee ? { knee: Math.round(knee.value) } : {}),
-    ...(summary === null
-      ? {}
-      : { p50: `${Math.round(summary.p50Ms)}ms`, p99: `${Math.round(summary.p99Ms)}ms` }),
+    ...(percentiles.length === 0 ? {} : { latency: Object.fromEntries(percentiles) }),
   }
 }
 

@@ -91,7 +91,10 @@ test('each kind has its printer columns and short name, and the scale subresourc
     'Shards Validators Ready Status TPS P99 Height Cost/h Observed Age',
   )
   assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Phase Height TPS Lag Observed Age')
-  assert.equal(shown('LoadTest'), 'Testnet Target/s Committed/s P50 P99 Status Verdict Age')
+  assert.equal(
+    shown('LoadTest'),
+    'Testnet Target/s Committed/s P50-Inside P50-Across Status Verdict Age',
+  )
   const shortNames = kinds.flatMap((kind) => namesOfKind[kind].shortNames)
   assert.deepEqual(shortNames, ['tn', 'lt', 'tnc'])
   assert.deepEqual(versionOf('Testnet').subresources.scale, {

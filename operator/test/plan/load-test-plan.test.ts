@@ -229,14 +229,18 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
     figuresOfResult({
       verdict: { reasons: ['because'], ...verdict },
       committedPerSecond: 499.6,
-      latency: { summary: { p50Ms: 100.4, p99Ms: 250.5 } },
+      latency: {
+        byKind: [
+          { kind: 'inside', summary: { p50Ms: 100.4, p99Ms: 250.5 } },
+          { kind: 'deal', summary: { p50Ms: 700, p99Ms: 900 } },
+        ],
+      },
       ...more,
     })
   assert.partialDeepStrictEqual(result({ kind: 'passed' }), {
     verdict: 'Passed',
     committedPerSecond: 500,
-    p50: '100ms',
-    p99: '251ms',
+    latency: { inside: { p50: '100ms', p99: '251ms' }, deal: { p50: '700ms', p99: '900ms' } },
     message: 'Every criterion that was checked is met. because.',
   })
   assert.equal(result({ kind: 'failed' })?.verdict, 'Failed')

@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { isFull } from '../../analysis/chain-limit.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
-import { LatencyHistogram } from '../../counting/latency-histogram.ts'
+import { KindLatencies } from '../../counting/kind-latencies.ts'
 import {
   type BlockGas,
   type Driver,
@@ -58,7 +58,7 @@ interface Included {
  * that is not final once no reorganisation can reach it, with the time at which it was seen.
  */
 export class ChainDriver implements Driver {
-  readonly provisional = { committed: 0, latency: new LatencyHistogram() }
+  readonly provisional = { committed: 0, latency: new KindLatencies() }
   gas: BlockGas | undefined
   readonly #options: ChainDriverOptions
   readonly #context: DriverContext
@@ -213,7 +213,7 @@ export class ChainDriver implements Driver {
       flight.mayBeHeld = true
       if (failure !== null) continue
       this.provisional.committed += 1
-      this.provisional.latency.recordMs(Math.max(0, seenMs - flight.scheduledMs))
+      this.provisional.latency.onCommitted('inside', flight.scheduledMs, seenMs)
     }
     this.#included.push({ height, seenMs, entries })
     this.#countUpTo(this.#options.network.isFinal ? height : height - DEPTH_MAX)

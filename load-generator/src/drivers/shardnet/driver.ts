@@ -336,7 +336,7 @@ class ShardnetDriver implements Driver {
     if (this.#phase === 'drained') return
     // First, because the block that stops a shard also times out its deals.
     if (event.drain !== undefined) this.#pauseIfStopped()
-    this.#statuses.onEvent(event)
+    this.#statuses.onEvent(event, clock.nowMs(), Date.now() - event.timeMs)
     if (clock.isStarted) this.#logs.at(-1)?.onEvent(event, clock.nowMs())
     const entries =
       event.batches.reduce((sum, batch) => sum + batch.count, 0) +
@@ -365,6 +365,7 @@ class ShardnetDriver implements Driver {
       crossShard: flight.crossShard[row] === 1,
       scheduledMs: flight.scheduledMs[row] ?? 0,
       nowMs: this.#context.clock.nowMs(),
+      legEnds: flight.legEndsOf(row),
     })
   }
 }

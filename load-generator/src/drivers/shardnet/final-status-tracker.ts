@@ -42,6 +42,9 @@ export class FinalStatusTracker {
   readonly #unpaid = new Map<number, FinalStatus>()
   /** The rows of deals whose first lock ended as BUSY. */
   readonly #withoutRoom = new Set<number>()
+  /** The time of the present event's block and of its confirmation, on the clock of the run. */
+  #blockMs = 0
+  #confirmedMs = 0
 
   constructor(flight: FlightTable, listener: FinalStatusListener) {
     this.#flight = flight
@@ -50,8 +53,11 @@ export class FinalStatusTracker {
 
   /**
    * A confirmed block. Tags that are not in flight (a duplicate, somebody else's) are passed over.
+   * `nowMs` is the clock of the run, and `ageMs` how long ago the block's time was.
    */
-  onEvent(event: CommitEvent): void {
+  onEvent(event: CommitEvent, nowMs = 0, ageMs = 0): void {
+    this.#blockMs = nowMs - ageMs
+    this.#confirmedMs = nowMs
     for (const batch of event.batches) {
       const tags = viewOf(batch.tags)
       for (const { position, value } of readsIn(batch.reads)) {
@@ -144,6 +150,8 @@ export class FinalStatusTracker {
     }
     switch (code) {
       case resultCode.ok:
+        this.#flight.proposedMs[row] = this.#blockMs
+        this.#flight.executedMs[row] = this.#confirmedMs
         this.#flight.state[row] = flightState.debited
         this.#listener.onNonce(row, true)
         if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)
@@ -188,6 +196,7 @@ export class FinalStatusTracker {
     const left = this.#flight.creditsLeft[row] ?? 0
     if (this.#flight.payerShard[row] !== source || source === event.shard || left === 0) return
     this.#flight.creditsLeft[row] = left - 1
+    this.#flight.relayedMs[row] = this.#blockMs
     if (left === 1 && this.#flight.state[row] === flightState.debited) this.#end(row, COMMITTED)
   }
 

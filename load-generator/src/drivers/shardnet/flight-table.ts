@@ -1,5 +1,6 @@
 import { mustHold } from '@shardnet/protocol/primitives'
 import { SIGNATURE_BYTES } from '@shardnet/protocol/wire'
+import type { LegEnds } from '../../counting/kind-latencies.ts'
 import { ByteSlab } from './byte-slab.ts'
 
 /** What a transaction in flight waits for: a block, its credits, or the decision of its deal. */
@@ -67,6 +68,10 @@ export class FlightTable {
   readonly crossShard: Uint8Array
   readonly step: Float64Array
   readonly scheduledMs: Float64Array
+  /** The columns of `LegEnds`, each written when its block is confirmed. */
+  readonly proposedMs: Float64Array
+  readonly executedMs: Float64Array
+  readonly relayedMs: Float64Array
   /** When the transaction was first sent. */
   readonly sentMs: Float64Array
   /**
@@ -111,6 +116,9 @@ export class FlightTable {
     this.crossShard = new Uint8Array(capacity)
     this.step = new Float64Array(capacity)
     this.scheduledMs = new Float64Array(capacity)
+    this.proposedMs = new Float64Array(capacity)
+    this.executedMs = new Float64Array(capacity)
+    this.relayedMs = new Float64Array(capacity)
     this.sentMs = new Float64Array(capacity)
     this.retryMs = new Float64Array(capacity)
     this.validator = new Uint8Array(capacity)
@@ -217,6 +225,15 @@ export class FlightTable {
       if (entry === 0) return NO_ROW
       const row = entry - 1
       if (this.#tagLow[row] === tagLow && this.#tagHigh[row] === tagHigh) return row
+    }
+  }
+
+  /** When the legs of a committed transaction ended; without meaning for any other, or a deal. */
+  legEndsOf(row: number): LegEnds {
+    return {
+      proposedMs: this.proposedMs[row] ?? 0,
+      executedMs: this.executedMs[row] ?? 0,
+      relayedMs: this.relayedMs[row] ?? 0,
     }
   }
 

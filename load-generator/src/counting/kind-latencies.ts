@@ -1,0 +1,129 @@
+import { latencyKinds, legNames, type LatencyKind, type Legs } from '../result/latency-shape.ts'
+import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
+
+/** The moments between a transaction's scheduled time and its commit, on the clock of the run. */
+export interface LegEnds {
+  /** The time of the payer's block, by its proposer's clock. */
+  readonly proposedMs: number
+  /** When that block was confirmed. Like `relayedMs`, it is read only across shards. */
+  readonly executedMs: number
+  /** The time of the crediting block, by its proposer's clock. */
+  readonly relayedMs: number
+}
+
+/** Sums over the transactions whose legs are known. */
+interface LegSums {
+  count: number
+  clamped: number
+  /** In the order of `legNames`. */
+  readonly sumsMs: number[]
+}
+
+/** `KindLatencies` as JSON data. */
+export type KindLatenciesRecord = readonly {
+  readonly kind: LatencyKind
+  readonly histogram: HistogramRecord
+  readonly legs: LegSums
+}[]
+
+interface Counted {
+  readonly kind: LatencyKind
+  readonly histogram: LatencyHistogram
+  readonly legs: LegSums
+}
+
+/** A latency histogram and the sums of the legs for each kind of transaction that has occurred. */
+export class KindLatencies {
+  readonly #counted = new Map<LatencyKind, Counted>()
+
+  /** The kinds that have occurred, in the order of `latencyKinds`. */
+  get each(): readonly Counted[] {
+    return latencyKinds.flatMap((kind) => this.#counted.get(kind) ?? [])
+  }
+
+  /** Records a committed transaction. The way of a deal is not divided into legs. */
+  onCommitted(kind: LatencyKind, scheduledMs: number, nowMs: number, ends?: LegEnds): void {
+    const { histogram, legs } = this.#of(kind)
+    histogram.recordMs(nowMs - scheduledMs)
+    if (ends === undefined || kind === 'deal') return
+    // A proposer's clock may be wrong, so its times are clamped between the generator's own.
+    const isAcross = kind === 'across'
+    const executedMs = isAcross ? clamp(ends.executedMs, scheduledMs, nowMs) : nowMs
+    const proposedMs = clamp(ends.proposedMs, scheduledMs, executedMs)
+    const relayedMs = isAcross ? clamp(ends.relayedMs, executedMs, nowMs) : nowMs
+    const isClamped = proposedMs !== ends.proposedMs || (isAcross && relayedMs !== ends.relayedMs)
+    const sumsMs = [
+      Math.max(0, proposedMs - scheduledMs),
+      executedMs - proposedMs,
+      relayedMs - executedMs,
+      nowMs - relayedMs,
+    ]
+    addLegs(legs, { count: 1, clamped: Number(isClamped), sumsMs })
+  }
+
+  /** Returns a new histogram of all kinds together. */
+  together(): LatencyHistogram {
+    const all = new LatencyHistogram()
+    for (const { histogram } of this.each) all.add(histogram)
+    return all
+  }
+
+  /** The given percentile (0 to 100) of one kind in milliseconds; null if it has not occurred. */
+  percentileMs(kind: LatencyKind, percentile: number): number | null {
+    return this.#counted.get(kind)?.histogram.percentileMs(percentile) ?? null
+  }
+
+  /** The mean of each leg of one kind; null if no transaction of it came with block times. */
+  legsOf(kind: LatencyKind): Legs | null {
+    const legs = this.#counted.get(kind)?.legs
+    if (legs === undefined || legs.count === 0) return null
+    const names = kind === 'across' ? legNames : legNames.slice(0, 2)
+    return {
+      means: names.map((leg, i) => ({ leg, meanMs: (legs.sumsMs[i] ?? 0) / legs.count })),
+      clampedShare: legs.clamped / legs.count,
+    }
+  }
+
+  add(other: KindLatencies): void {
+    for (const { kind, histogram, legs } of other.each) {
+      this.#of(kind).histogram.add(histogram)
+      addLegs(this.#of(kind).legs, legs)
+    }
+  }
+
+  record(): KindLatenciesRecord {
+    return this.each.map(({ kind, histogram, legs }) => ({
+      kind,
+      histogram: histogram.record(),
+      legs: structuredClone(legs),
+    }))
+  }
+
+  /** Merges what another process serialised into this. */
+  addRecord(record: KindLatenciesRecord): void {
+    for (const { kind, histogram, legs } of record) {
+      this.#of(kind).histogram.addRecord(histogram)
+      addLegs(this.#of(kind).legs, legs)
+    }
+  }
+
+  #of(kind: LatencyKind): Counted {
+    const known = this.#counted.get(kind)
+    if (known !== undefined) return known
+    const legs = { count: 0, clamped: 0, sumsMs: legNames.map(() => 0) }
+    const counted = { kind, histogram: new LatencyHistogram(), legs }
+    this.#counted.set(kind, counted)
+    return counted
+  }
+}
+
+function addLegs(legs: LegSums, other: LegSums): void {
+  legs.count += other.count
+  legs.clamped += other.clamped
+  for (let i = 0; i < legNames.length; i++)
+    legs.sumsMs[i] = (legs.sumsMs[i] ?? 0) + (other.sumsMs[i] ?? 0)
+}
+
+function clamp(value: number, low: number, high: number): number {
+  return Math.min(high, Math.max(low, value))
+}

@@ -1,0 +1,80 @@
+import { z } from 'zod'
+import { count, Estimate, ms, Summary } from './shapes.ts'
+
+/** The kinds of transaction whose latencies are kept apart, in the order shown. */
+export const latencyKinds = ['inside', 'across', 'deal'] as const
+/** A transaction inside one shard, a transfer across shards, or a deal. */
+export type LatencyKind = (typeof latencyKinds)[number]
+
+/** The legs of a transaction's way, in order. One inside a shard has only the first two. */
+export const legNames = ['proposed', 'executed', 'relayed', 'credited'] as const
+
+const Legs = z
+  .strictObject({
+    means: z
+      .array(z.strictObject({ leg: z.enum(legNames), meanMs: ms }))
+      .describe(
+        'A leg ends at the time of the payer’s block (proposed), at its confirmation (executed), ' +
+          'at the time of the crediting block (relayed), or at its confirmation (credited).',
+      ),
+    clampedShare: z
+      .number()
+      .min(0)
+      .max(1)
+      .describe('Share of transactions with a block time that was moved between its neighbours.'),
+  })
+  .describe('The mean latency divided into legs, which add up to it.')
+/** The mean latency of one kind, divided into legs. */
+export type Legs = z.infer<typeof Legs>
+
+const bins = z.array(z.strictObject({ fromMs: ms, toMs: ms, count }))
+const encoded = z.string().describe('HdrHistogram V2, compressed, base64; values in microseconds.')
+
+/** The percentiles of one kind of transaction. */
+export const KindSummary = z.strictObject({
+  kind: z
+    .enum(latencyKinds)
+    .describe('Inside one shard (every transaction of another chain), across shards, or a deal.'),
+  summary: Summary,
+})
+export type KindSummary = z.infer<typeof KindSummary>
+
+const KindLatency = KindSummary.extend({
+  p50Ms: Estimate.nullable().describe('The median with its interval; null with too few batches.'),
+  p99Ms: Estimate.nullable(),
+  legs: Legs.nullable().describe('Null for deals, and where the times of blocks are not known.'),
+  bins,
+  encoded,
+})
+/** Everything that a result says about the latency of one kind of transaction. */
+export type KindLatency = z.infer<typeof KindLatency>
+
+/** The latency of a run. */
+export const Latency = z
+  .strictObject({
+    byKind: z.array(KindLatency).describe('One entry for each kind of which any committed.'),
+    summary: Summary.nullable().describe(
+      'All kinds together, as criteria and searches judge them. It depends on their shares.',
+    ),
+    bins,
+    encoded,
+  })
+  .describe(
+    'Latency from the scheduled send time to the commit in the last shard touched, for transactions scheduled in the window.',
+  )
+
+const KIND_WORDS = { inside: 'inside a shard', across: 'across shards', deal: 'in a deal' } as const
+
+/** Whether figures need the name of their kind: not if all are inside a shard. */
+export function areKindsNamed(all: readonly { readonly kind: LatencyKind }[]): boolean {
+  return all.some(({ kind }) => kind !== 'inside')
+}
+
+/** Appends the words for a kind to `text`, such as "p50 across shards", if `all` need naming. */
+export function withKindWords(
+  text: string,
+  kind: LatencyKind,
+  all: readonly { readonly kind: LatencyKind }[],
+): string {
+  return areKindsNamed(all) ? `${text} ${KIND_WORDS[kind]}` : text
+}
