@@ -422,15 +422,6 @@ spec:
                             minimum: 1
                             maximum: 100
                             format: int32
-                network:
-                  type: object
-                  description: "Deprecated: without effect."
-                  properties:
-                    links:
-                      type: string
-                      description: "Deprecated: without effect."
-                      enum:
-                        - none
                 reshard:
                   type: string
                   description: What a change of shards, validatorsPerShard, protocol or placement does. Live hands the ledger to a new

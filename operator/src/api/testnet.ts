@@ -111,11 +111,6 @@ export const ValidatorPod = z.object({
 })
 export type ValidatorPod = z.infer<typeof ValidatorPod>
 
-/** Accepted and ignored, because kubectl would refuse documents that still have the field. */
-const Network = z.strictObject({
-  links: oneOf(['none']).optional().describe('Deprecated: without effect.'),
-})
-
 const Reconfiguration = z.strictObject({
   every: duration().describe(
     'Time between two reconfigurations, from 1s to 24h; they also happen without load.',
@@ -154,7 +149,6 @@ const TestnetSpec = z.strictObject({
   ),
   genesis: TestnetGenesis.prefault({}).describe('State at height 0; it cannot change later.'),
   placement: Placement.prefault({}).describe('Where the validators run.'),
-  network: Network.optional().meta({ deprecated: true }).describe('Deprecated: without effect.'),
   reshard: oneOf(['Live', 'Recreate', 'Never'])
     .default('Live')
     .describe(

@@ -13,7 +13,6 @@ import {
   parseRunDocuments,
   jsonSchemaOf,
 } from '../../src/api/index.ts'
-import { schemaOf } from '../../src/crd/custom-resource.ts'
 
 const testnet = (spec: string) => `
 apiVersion: shardnet.dev/v1alpha1
@@ -88,7 +87,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
     /each cluster once/,
     5,
   ],
-  [testnet('{network: {links: mars}}'), 'spec.network.links', /"none"/, 5],
+  [testnet('{network: {links: mars}}'), 'spec.network', /no such field/, 5],
   [testnet('{reshard: Always}'), 'spec.reshard', /"Recreate"/, 5],
   [testnet('{storage: {size: big}}'), 'spec.storage.size', /a quantity/, 5],
   [
@@ -333,21 +332,6 @@ test('the examples are valid, and without a file everything has its default', ()
   assert.deepEqual(load.arrivals.schedule, [{ rate: 500, for: '30s' }])
   assert.equal(load.workload.crossShard, '30%')
   assert.deepEqual(load.criteria, { lostMax: 0 })
-})
-
-test('a document with `network.links`, which has no effect, is read here and by a strict API server', () => {
-  const [read] = parseDocuments(testnet('{network: {links: none}}'), 'file.yaml')
-  assert.deepEqual(
-    { ...read?.document.spec, network: undefined },
-    { ...defaultTestnet().spec, network: undefined },
-  )
-  const { network } = schemaOf('Testnet').properties?.['spec']?.properties ?? {}
-  assert.deepEqual(network?.properties?.['links']?.enum, ['none'])
-  assert.ok(
-    !JSON.stringify([defaultTestnet(), schemaOf('Testnet').properties?.['spec']?.default]).includes(
-      'links',
-    ),
-  )
 })
 
 test('a document that was read is the same when it is read again', () => {

@@ -147,7 +147,6 @@ test('an edit is refused exactly where it would begin another network', () => {
     protocol: { batchAgeMs: 77 },
     genesis: { seed: 'other' },
     placement: { clusters: [{ name: 'west' }] },
-    network: { links: 'none' },
     reshard: 'Recreate',
     paused: true,
     ttl: '1h',

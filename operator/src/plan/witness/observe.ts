@@ -32,7 +32,6 @@ export const EDITS: Readonly<Record<keyof Testnet['spec'], 'Deviation' | 'Change
   protocol: 'Change',
   placement: 'Change',
   genesis: 'Change',
-  network: 'Change',
   reshard: 'Change',
   paused: 'Change',
   ttl: 'Change',
