@@ -27,6 +27,14 @@ export function withTestnetFlags(command: Command): Command {
     .option('--shards <N>', 'number of shards')
     .option('--validators <N>', 'number of validators per shard')
     .option(
+      '--regions <NAMES>',
+      'spread each shard over emulated regions, such as aws-us-east-1,aws-eu-west-1 (default: off)',
+    )
+    .option(
+      '--round-trips <FILE>',
+      'CSV with the header a,b,roundTripMs for --regions (default: a table of 15 cloud regions)',
+    )
+    .option(
       '--reconfigure-every <TIME>',
       'experimental: move a few validators between shards at this interval, such as 20s (default: off)',
     )

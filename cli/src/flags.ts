@@ -26,6 +26,8 @@ export interface DocumentFlags {
   readonly shards?: string
   readonly validators?: string
   readonly reshard?: string
+  readonly regions?: string
+  readonly roundTrips?: string
   readonly reconfigureEvery?: string
   readonly keys?: string
   readonly duration?: string
@@ -48,6 +50,8 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.shards': '--shards',
   'spec.validatorsPerShard': '--validators',
   'spec.reshard': '--reshard',
+  'spec.placement.regions': '--regions',
+  'spec.placement.roundTrips': '--round-trips',
   'spec.protocol.reconfiguration.every': '--reconfigure-every',
   'spec.genesis.keys': '--keys',
   'spec.arrivals.schedule[0].for': '--duration',
@@ -157,12 +161,34 @@ function applyTestnetFlags(
         validatorsPerShard: numberOr(flags.validators, base.spec.validatorsPerShard),
         reshard: flags.reshard ?? base.spec.reshard,
         protocol: protocolWith(base.spec.protocol, flags.reconfigureEvery),
+        placement: placementWith(base.spec.placement, flags, problems),
         genesis: genesisWith(base.spec.genesis, flags, problems),
       },
     },
     problems,
   )
   return checked?.kind === 'Testnet' ? checked : null
+}
+
+function placementWith(
+  placement: Testnet['spec']['placement'],
+  { regions, roundTrips }: DocumentFlags,
+  problems: string[],
+): object {
+  const { clusters, spread } = placement
+  const names = regions?.split(',').map((name) => name.trim())
+  const placed =
+    regions === 'off'
+      ? { spread: clusters.length > 0 ? spread : 'Shards', clusters }
+      : { ...placement, ...(names && { spread: 'Validators', regions: names }) }
+  if (roundTrips === undefined) return placed
+  try {
+    return { ...placed, roundTrips: readTyped(roundTrips, '--round-trips') }
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error
+    problems.push(...error.lines)
+    return placement
+  }
 }
 
 function genesisWith(
@@ -242,7 +268,7 @@ function checkedWith(value: unknown, problems: string[]) {
   const found = checkDocument(value)
   if (!hasProblems(found)) return found
   for (const { path, expected, got } of found) {
-    problems.push(flagProblem(flagOfPath[path] ?? path, expected, got))
+    problems.push(flagProblem(flagOfPath[path.replace(/\[\d+\]$/, '')] ?? path, expected, got))
   }
   return null
 }

@@ -36,6 +36,7 @@ const ONLY_SHARDS = /^2 shardnet: --shards: /
 const NO_POD = /^2 shardnet: No validator of testnet one has/
 const MISSPELT = /^2 .*spec.shrads/s
 const BAD_PAYEE = /^2 .*:3: column 2 \(to\): expected an address/s
+const NO_TABLE = /^2 .*--round-trips: expected the header/s
 const SNAPSHOT = /^0 Snapshot of shard 0/
 const HAS_LOG = /^2 .*has a log/s
 const EXPORT = 'snapshot export 0/2 /dev/null'
@@ -162,6 +163,10 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'matrix --replay': ['matrix --replay %', BAD_PAYEE, 'bad.csv'],
     'config print --replay': ['config print --replay %', BAD_PAYEE, 'bad.csv'],
     'load --replay': ['load --replay %', BAD_PAYEE, 'bad.csv'],
+    'start --round-trips': ['start --regions a --round-trips %', NO_TABLE, 'bad.csv'],
+    'matrix --round-trips': ['matrix --regions a --round-trips %', NO_TABLE, 'bad.csv'],
+    'config print --round-trips': ['config print --regions a --round-trips %', NO_TABLE, 'bad.csv'],
+    'up --round-trips': ['up --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'load --key-file': [`${EVM} --key-file %`, /^3 .*does not answer/, 'key'],
     'load --target-file': [`${EVM} --target-file %`, /^2 .*invalid URL at position 2/s, 'key'],
     'load --file': [`${EVM} --profile signed --file %`, /^2 .*invalid entry in line 1/, 'key'],

@@ -383,7 +383,8 @@ spec:
                       properties:
                         spread:
                           type: string
-                          description: Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.
+                          description: Shards keeps each shard in one cluster or region. Validators places at most f validators of a shard in each
+                            cluster, or its validators in the regions in turn.
                           default: Shards
                           enum:
                             - Shards
@@ -413,6 +414,20 @@ spec:
                                 minimum: 1
                                 maximum: 100
                                 format: int32
+                        regions:
+                          type: array
+                          description: "Regions to emulate, such as aws-us-east-1: each frame is delayed by half of the round trip between two of
+                            them. Only for a local testnet, and not with clusters."
+                          maxItems: 32
+                          items:
+                            type: string
+                            maxLength: 64
+                            pattern: ^[A-Za-z0-9][-_.A-Za-z0-9]*$
+                        roundTrips:
+                          type: string
+                          description: Round trips between the regions, as CSV with the header a,b,roundTripMs; by default the bundled table of
+                            cloud regions.
+                          maxLength: 65536
                     proposers:
                       type: array
                       description: The proposers at that time, as shard/validator, if the selector asks for them; @ adds the shard to which

@@ -101,14 +101,12 @@ spec:
                 shards: 2
                 validatorsPerShard: 4
                 protocol:
-                  viewTimeoutMs: 2000
                   idleBlockIntervalMs: 1000
                   blockIntervalMs: 10
                   batchBytesMax: 524288
                   batchAgeMs: 50
                   payloadBytesMax: 65536
                   outboxWindow: 16384
-                  networkDelayMs: 100
                   epochBlocks: 10800
                 genesis:
                   seed: shardnet
@@ -210,14 +208,12 @@ spec:
                   type: object
                   description: Parameters of the protocol; part of the genesis.
                   default:
-                    viewTimeoutMs: 2000
                     idleBlockIntervalMs: 1000
                     blockIntervalMs: 10
                     batchBytesMax: 524288
                     batchAgeMs: 50
                     payloadBytesMax: 65536
                     outboxWindow: 16384
-                    networkDelayMs: 100
                     epochBlocks: 10800
                   x-kubernetes-validations:
                     - rule: "!has(self.reconfiguration) || self.epochBlocks > 0"
@@ -226,7 +222,8 @@ spec:
                     - rule: "!has(self.reconfiguration) || !has(self.routing) || self.routing == 'direct'"
                       message: "direct with reconfiguration: routing tables do not follow validators that move"
                       fieldPath: .routing
-                    - rule: self.viewTimeoutMs > self.idleBlockIntervalMs + 6 * self.networkDelayMs
+                    - rule: "(has(self.viewTimeoutMs) ? self.viewTimeoutMs : 600000) > self.idleBlockIntervalMs + 6 *
+                        (has(self.networkDelayMs) ? self.networkDelayMs : 100)"
                       message: above idleBlockIntervalMs + 6 x networkDelayMs
                       fieldPath: .viewTimeoutMs
                     - rule: self.batchBytesMax >= self.payloadBytesMax + 768
@@ -235,8 +232,8 @@ spec:
                   properties:
                     viewTimeoutMs:
                       type: integer
-                      description: A view that made no progress for this long is skipped.
-                      default: 2000
+                      description: A view that made no progress for this long is skipped. By default idleBlockIntervalMs + 10 x
+                        networkDelayMs, and at least 2000.
                       minimum: 100
                       maximum: 600000
                       format: int32
@@ -285,8 +282,8 @@ spec:
                       format: int32
                     networkDelayMs:
                       type: integer
-                      description: Assumed longest delay of a message while the network is healthy.
-                      default: 100
+                      description: Assumed longest delay of a message while the network is healthy. By default the longest round trip of
+                        placement.regions, and at least 100.
                       minimum: 1
                       maximum: 60000
                       format: int32
@@ -387,10 +384,16 @@ spec:
                   default:
                     spread: Shards
                     clusters: []
+                  x-kubernetes-validations:
+                    - rule: "!has(self.regions) && !has(self.roundTrips)"
+                      message: "no regions or roundTrips in a cluster: only a local testnet emulates them; use placement.clusters for real
+                        regions"
+                      fieldPath: .regions
                   properties:
                     spread:
                       type: string
-                      description: Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.
+                      description: Shards keeps each shard in one cluster or region. Validators places at most f validators of a shard in each
+                        cluster, or its validators in the regions in turn.
                       default: Shards
                       enum:
                         - Shards
@@ -422,6 +425,22 @@ spec:
                             minimum: 1
                             maximum: 100
                             format: int32
+                    regions:
+                      type: array
+                      description: "Regions to emulate, such as aws-us-east-1: each frame is delayed by half of the round trip between two of
+                        them. Only for a local testnet, and not with clusters."
+                      maxItems: 32
+                      items:
+                        type: string
+                        maxLength: 64
+                        x-kubernetes-validations:
+                          - rule: self.matches("^[A-Za-z0-9][-_.A-Za-z0-9]*$")
+                            message: a short name of a region, such as "aws-us-east-1"
+                    roundTrips:
+                      type: string
+                      description: Round trips between the regions, as CSV with the header a,b,roundTripMs; by default the bundled table of
+                        cloud regions.
+                      maxLength: 65536
                 reshard:
                   type: string
                   description: What a change of shards, validatorsPerShard, protocol or placement does. Live hands the ledger to a new

@@ -54,6 +54,18 @@ export const NodeConfig = z
     corsOrigins: CorsOrigins.default([]).describe(
       'Origins whose web pages may call its JSON-RPC; "*" for all.',
     ),
+    linkDelays: z
+      .strictObject({
+        by: z
+          .enum(['shard', 'validator'])
+          .describe("The part of a peer's id that picks its delay."),
+        oneWayMs: z
+          .array(z.number().min(0).max(60_000))
+          .min(1)
+          .describe('Delays; that part of the id, modulo their number, is the index.'),
+      })
+      .optional()
+      .describe('Emulates regions: delays every frame to a peer, in addition to any fault.'),
     admin: z
       .strictObject({
         listen: Address.describe('Where faults are put in; never the port of RPC.'),

@@ -7,8 +7,8 @@ import type { Rule } from './rule.ts'
 type Keys = readonly PropertyKey[]
 
 /**
- * The problems of a document under the CEL rules, except transition rules. A rule that reads a
- * field with a known problem is skipped.
+ * The problems of a document under the CEL rules, except transition rules and those for clusters
+ * only. A rule that reads a field with a known problem is skipped.
  * @param document with its defaults, which an API server also fills in before it evaluates a rule.
  */
 export function brokenRules(
@@ -18,7 +18,7 @@ export function brokenRules(
 ): readonly FieldProblem[] {
   const value = celValueOf(document)
   return rules
-    .filter(({ broken }) => broken.before === undefined)
+    .filter(({ broken, isClusterOnly }) => broken.before === undefined && !isClusterOnly)
     .flatMap((rule) =>
       valuesAtPath(value, rule.at).flatMap(({ keys, self }) => {
         if (

@@ -12,6 +12,7 @@ import { Fault } from './fault.ts'
 import { API_VERSION } from './field.ts'
 import { Arrivals, LoadTest } from './load-test.ts'
 import { type FieldProblem, problemAt, problemsOfZodError } from './problem.ts'
+import { problemsOfRegions } from './regions.ts'
 import { rulesOfKind } from './rules.ts'
 import { Shard } from './shard.ts'
 import { Testnet } from './testnet.ts'
@@ -79,7 +80,9 @@ export function checkDocument(
     ...(isServed ? [] : brokenRules(rulesOfKind[kind], whole, wrong)),
     ...(kind === 'LoadTest' ? hopelessCriteria(whole as LoadTest, wrong) : []),
   ]
-  return success && problems.length === 0 ? data : problems
+  if (!success || problems.length > 0) return problems
+  const ofRegions = data.kind === 'Testnet' && !isServed ? problemsOfRegions(data.spec) : []
+  return ofRegions.length === 0 ? data : ofRegions
 }
 
 const served = new Map<Document['kind'], StructuralSchema>()

@@ -45,6 +45,17 @@ export function resourceName() {
   )
 }
 
+/** The form of a region's name, with the text for a value that fails it. */
+export const REGION_NAME = {
+  pattern: /^[A-Za-z0-9][-_.A-Za-z0-9]*$/,
+  expected: 'a short name of a region, such as "aws-us-east-1"',
+}
+
+/** The name of an emulated region. */
+export function regionName() {
+  return textLike(REGION_NAME.pattern, 64, REGION_NAME.expected)
+}
+
 /** A quantity in Kubernetes' notation, in which a whole number needs no quotes. */
 export function quantity() {
   const error = 'a quantity such as "500m", "512Mi" or "10Gi"'

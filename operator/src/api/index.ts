@@ -14,6 +14,7 @@ export {
   type Sourced,
 } from './parse-documents.ts'
 export { quantityBytes } from './quantity.ts'
+export { oneWayMs, regionOf, type Regions, regionsOf, timeoutsOf } from './regions.ts'
 export {
   DEFAULT_NAME,
   defaultLoadTest,

@@ -18,6 +18,8 @@ export interface Rule {
   readonly bound?: readonly ['at most' | 'more than', string]
   /** The field below `at` that is to blame, such as `.viewTimeoutMs`. */
   readonly field?: string
+  /** Only an API server checks it, because what it refuses works in a local testnet. */
+  readonly isClusterOnly?: true
   readonly reason?: 'FieldValueInvalid' | 'FieldValueForbidden' | 'FieldValueRequired'
   /**
    * A specification that breaks this rule and no other; with `before` where the rule is about a

@@ -1,11 +1,12 @@
-import { CEREMONY_VALIDATORS_MAX, transferBytesMax } from '@shardnet/node/config'
+import { CEREMONY_VALIDATORS_MAX, DEFAULT_PROTOCOL, transferBytesMax } from '@shardnet/node/config'
 import { podRules } from './pod-rules.ts'
 import { positive, type Rule } from './rule.ts'
-import { type Testnet, VALIDATORS_MAX } from './testnet.ts'
+import { type Testnet, VALIDATORS_MAX, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 
 /** Supply travels as a JavaScript number in hot loops, so all of it has to stay exact. */
 const SUPPLY_MAX = Number.MAX_SAFE_INTEGER
 const BALANCE_MAX = `${SUPPLY_MAX} / (self.shards * self.genesis.accountsPerShard)`
+const VIEW_TIMEOUT_BOUND = `self.idleBlockIntervalMs + 6 * (has(self.networkDelayMs) ? self.networkDelayMs : ${DEFAULT_PROTOCOL.networkDelayMs})`
 
 type FixedRule = Rule & { readonly message: string }
 
@@ -157,6 +158,15 @@ export const testnetRules: readonly Rule[] = [
   ...reconfigurationRules,
   ...distributedKeysRules,
   {
+    at: ['spec', 'placement'],
+    cel: '!has(self.regions) && !has(self.roundTrips)',
+    message:
+      'no regions or roundTrips in a cluster: only a local testnet emulates them; use placement.clusters for real regions',
+    field: '.regions',
+    isClusterOnly: true,
+    broken: { spec: { placement: { regions: ['aws-us-east-1'] } } },
+  },
+  {
     at: ['spec', 'storage', 'size'],
     cel: 'quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0',
     message: 'at least the current size: disks can grow, but not shrink',
@@ -173,9 +183,9 @@ export const testnetRules: readonly Rule[] = [
   },
   {
     at: ['spec', 'protocol'],
-    cel: 'self.viewTimeoutMs > self.idleBlockIntervalMs + 6 * self.networkDelayMs',
+    cel: `(has(self.viewTimeoutMs) ? self.viewTimeoutMs : ${VIEW_TIMEOUT_MS_MAX}) > ${VIEW_TIMEOUT_BOUND}`,
     message: 'above idleBlockIntervalMs + 6 x networkDelayMs',
-    bound: ['more than', 'self.idleBlockIntervalMs + 6 * self.networkDelayMs'],
+    bound: ['more than', VIEW_TIMEOUT_BOUND],
     field: '.viewTimeoutMs',
     broken: { spec: { protocol: { viewTimeoutMs: 1_600 } } },
   },

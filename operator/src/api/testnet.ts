@@ -10,6 +10,7 @@ import {
   duration,
   oneOf,
   quantity,
+  regionName,
   resourceName,
   textLike,
   wholeNumber,
@@ -19,6 +20,9 @@ import { objectName, PodFields } from './pod.ts'
 
 /** Upper limit of validators in one testnet. */
 export const VALIDATORS_MAX = 65_536
+
+/** Upper limit of `protocol.viewTimeoutMs`, as in a genesis. */
+export const VIEW_TIMEOUT_MS_MAX = 600_000
 
 /** State at height 0. */
 const TestnetGenesis = z.strictObject({
@@ -59,7 +63,7 @@ export const Placement = z.strictObject({
   spread: oneOf(['Shards', 'Validators'])
     .default('Shards')
     .describe(
-      'Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.',
+      'Shards keeps each shard in one cluster or region. Validators places at most f validators of a shard in each cluster, or its validators in the regions in turn.',
     ),
   clusters: z
     .array(PlacementCluster)
@@ -69,6 +73,20 @@ export const Placement = z.strictObject({
     // To an API server, the same.
     .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] })
     .describe('Member clusters; none means the cluster (or machine) that runs the operator.'),
+  regions: z
+    .array(regionName())
+    .max(32, { error: 'at most 32 regions' })
+    .optional()
+    .describe(
+      'Regions to emulate, such as aws-us-east-1: each frame is delayed by half of the round trip between two of them. Only for a local testnet, and not with clusters.',
+    ),
+  roundTrips: z
+    .string()
+    .max(65_536, { error: 'a table of at most 65536 characters' })
+    .optional()
+    .describe(
+      'Round trips between the regions, as CSV with the header a,b,roundTripMs; by default the bundled table of cloud regions.',
+    ),
 })
 
 /** Disk of a validator. */
@@ -120,12 +138,24 @@ const Reconfiguration = z.strictObject({
 const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap().shape
 
 /**
- * As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts, and that
- * `reconfiguration` stands for `reconfigureEveryMs`.
+ * As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts and two timeouts to
+ * regions.ts, and that `reconfiguration` stands for `reconfigureEveryMs`.
  */
 const TestnetProtocol = z
   .strictObject({
     ...protocolFields,
+    viewTimeoutMs: protocolFields.viewTimeoutMs
+      .unwrap()
+      .optional()
+      .describe(
+        'A view that made no progress for this long is skipped. By default idleBlockIntervalMs + 10 x networkDelayMs, and at least 2000.',
+      ),
+    networkDelayMs: protocolFields.networkDelayMs
+      .unwrap()
+      .optional()
+      .describe(
+        'Assumed longest delay of a message while the network is healthy. By default the longest round trip of placement.regions, and at least 100.',
+      ),
     epochBytes: protocolFields.epochBytes
       .unwrap()
       .optional()

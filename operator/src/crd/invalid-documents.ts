@@ -26,6 +26,8 @@ export interface InvalidDocument {
    * The `message` or `messageExpression` of the broken CEL rule. If set, `says` is the full text.
    */
   readonly rule?: string
+  /** Whether the document is valid in a file, for a local testnet. */
+  readonly isClusterOnly?: boolean
 }
 
 /** The map key that generated invalid documents use, as in the path `labels.some-key`. */
@@ -61,7 +63,7 @@ function documentWith(kind: Document['kind'], spec: unknown): UncheckedDocument 
 }
 
 function ruleBreakingDocuments(kind: Document['kind']): readonly InvalidDocument[] {
-  return rulesOfKind[kind].map(({ at, field = '', message, broken, cel }) => {
+  return rulesOfKind[kind].map(({ at, field = '', message, broken, cel, isClusterOnly }) => {
     const path = `${pathText(at.map((part) => (part === '[]' ? 0 : part)))}${field}`
     const object = documentWith(kind, broken.spec)
     return {
@@ -71,6 +73,7 @@ function ruleBreakingDocuments(kind: Document['kind']): readonly InvalidDocument
       field: path,
       says: typeof message === 'string' ? message : expectationAt(path, object),
       rule: typeof message === 'string' ? message : message.cel,
+      isClusterOnly: isClusterOnly === true,
     }
   })
 }

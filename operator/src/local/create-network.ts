@@ -12,8 +12,10 @@ import {
   validatorKeysOf,
   writeFileDurably,
 } from '@shardnet/node/config'
+import type { Seat } from '@shardnet/protocol/wire'
 import { existsSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
+import { oneWayMs, regionOf, type Regions } from '../api/regions.ts'
 import { loadGenesisInputs } from '../genesis-inputs.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
@@ -74,7 +76,11 @@ export async function createNetwork(
 /** Writes the configuration of every validator of a set. */
 export async function writeConfigurations(
   folder: TestnetFolder,
-  { accountsFile, origin }: { readonly accountsFile: string; readonly origin?: Origin | undefined },
+  {
+    accountsFile,
+    origin,
+    regions,
+  }: Pick<GenerationState, 'accountsFile' | 'regions'> & { readonly origin?: Origin | undefined },
   plan: ShardPlan,
   set: Pick<SetState, 'validators'>,
 ): Promise<void> {
@@ -111,12 +117,18 @@ export async function writeConfigurations(
                 tokenHashes: tokenHashesOf(secrets, { ...seat, generation, shard: plan.shard }),
               },
             }),
+        linkDelays: regions && linkDelaysOf(regions, { ...seat, shard: plan.shard }),
         corsOrigins: plan.corsOrigins,
         diskBytesMax: diskBytesMaxOf(plan.storage.size, 'local'),
       }
       await writeText(files.configFile, `${JSON.stringify(config, null, 2)}\n`)
     }),
   )
+}
+
+function linkDelaysOf(regions: Regions, id: Seat): NodeConfigInput['linkDelays'] {
+  const own = regionOf(regions, id)
+  return { by: regions.by, oneWayMs: regions.names.map((_, to) => oneWayMs(regions, own, to)) }
 }
 
 /**

@@ -65,12 +65,13 @@ export class Generation {
    * ready when its status says so, and else as soon as it takes clients.
    */
   observe(testnet: string, isInResharding: boolean): ObservedGeneration {
-    const { network, networkId, ownerKey, isEnding, attempt, ceremony } = this.state
+    const { network, networkId, ownerKey, isEnding, attempt, ceremony, regions } = this.state
     const { secretFile } = this.#context.folder
     return {
       network: { testnet, ...network },
       networkId,
       ceremony,
+      regions,
       shards: this.sets.map((set) => this.#observeSet(set, isInResharding)),
       isEnding,
       attempt,

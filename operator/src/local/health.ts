@@ -2,6 +2,7 @@ import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
 import { commitStateOf, reachedByAThird, stallsAtMs } from '../plan/commit-state.ts'
+import { networkPlanOf } from '../plan/network-plan.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
@@ -110,7 +111,7 @@ export function isStalled({ state, reason }: Pick<Health, 'state' | 'reason'>): 
 
 /** Milliseconds without a block after which a shard of this testnet counts as stalled. */
 export function stallMsOf({ network, document }: TestnetStatus): number {
-  const { protocol, validatorsPerShard } = network ?? document.spec
+  const { protocol, validatorsPerShard } = network ?? networkPlanOf(document, 1, 'local')
   return stallAfterMsOf(protocol, validatorsPerShard)
 }
 

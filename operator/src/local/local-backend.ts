@@ -2,6 +2,7 @@ import { initialise } from '@shardnet/node/activation'
 import { rename } from 'node:fs/promises'
 import { must } from '@shardnet/protocol/primitives'
 import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
+import { regionsOf } from '../api/regions.ts'
 import { errorMessage } from '../error-message.ts'
 import type { Action } from '../plan/action.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
@@ -175,6 +176,7 @@ export class LocalBackend {
 
   async #createNetwork(network: NetworkPlan): Promise<void> {
     const { folder, cacheFolder } = this.#options
+    const regions = regionsOf(this.#state.document.spec.placement)
     const root = generationFolder(folder, network)
     // A generation that was kept or half-made, and that nobody remembers: never mixed with a new
     // one.
@@ -185,7 +187,13 @@ export class LocalBackend {
     if (predecessor !== undefined)
       await writePredecessorAddressBook(folder, network, predecessor.state.sets)
     const { testnet: _, ...shared } = network
-    this.#state.generations.push({ network: shared, ...created, sets: [], isEnding: false })
+    this.#state.generations.push({
+      network: shared,
+      ...(regions && { regions }),
+      ...created,
+      sets: [],
+      isEnding: false,
+    })
     this.#state.lastGeneration = network.generation
     this.#save()
   }
@@ -198,7 +206,7 @@ export class LocalBackend {
     const set = { object, validators }
     const all = [...generation.sets.filter((each) => each !== known), set]
     // The files come first: a set that is remembered is started, and not applied again.
-    const first = { accountsFile: generation.accountsFile, origin: this.#originOf(shard.network) }
+    const first = { ...generation, origin: this.#originOf(shard.network) }
     await writeConfigurations(this.#options.folder, first, shard, set)
     const successor = this.#state.generations.findLast(
       ({ network }) => network.predecessor?.generation === shard.network.generation,

@@ -49,9 +49,9 @@ export function refuseSmallDisks(
   known: readonly GenerationState[],
   origin?: Origin,
 ): void {
-  const generations = known.map(({ network, networkId, isEnding, attempt, ceremony }) => {
-    const testnet = document.metadata.name
-    return { network: { testnet, ...network }, networkId, shards: [], isEnding, attempt, ceremony }
+  const generations = known.map(({ networkId, isEnding, attempt, ceremony, regions, ...state }) => {
+    const network = { testnet: document.metadata.name, ...state.network }
+    return { network, networkId, shards: [], isEnding, attempt, ceremony, regions }
   })
   const { disk } = planTestnet(document, { ...NOTHING_OBSERVED, generations, origin }, 'local')
   const problem = diskProblem(disk, document.spec.storage.size, 'local')

@@ -1,6 +1,7 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
+import { timeoutsOf } from '../api/regions.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
 
@@ -112,6 +113,7 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
     validatorsPerShard,
     protocol: {
       ...protocol,
+      ...timeoutsOf(testnet.spec),
       epochBytes: protocol.epochBytes ?? chosenEpochBytes,
       reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
     },

@@ -1,4 +1,5 @@
 import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
+import type { Regions } from '../api/regions.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
@@ -40,6 +41,8 @@ export interface ObservedGeneration {
   readonly shards: readonly ObservedShard[]
   /** The placement that it was created with. Left out, its sets are those that were observed. */
   readonly placement?: Testnet['spec']['placement'] | undefined
+  /** The regions that it emulates. Only a local testnet has any. */
+  readonly regions?: Regions | undefined
   /** A successor's latest attempt to take over the ledger, as `recordAttempt` stored it. */
   readonly attempt?: AttemptRecord | undefined
   /**

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
+import { regionsOf } from '../api/regions.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Backend } from './disk-budget.ts'
 import { describesNetwork, type NetworkPlan, networkPlanOf } from './network-plan.ts'
@@ -26,10 +28,13 @@ export function deriveWanted(
 ): Wanted {
   const parts = placementOf(desired)
   const places = new Set(parts.map(placementKey))
+  const regions = regionsOf(desired.spec.placement)
   const outdated = new Map<number, readonly Part[]>()
   for (const found of observed.generations) {
     const placed = placedParts(desired, found)
-    const isInPlace = placed.every((part) => places.has(placementKey(part)))
+    const isInPlace =
+      placed.every((part) => places.has(placementKey(part))) &&
+      isDeepStrictEqual(found.regions, regions)
     if (!isInPlace || !describesNetwork(desired, found.network))
       outdated.set(found.network.generation, placed)
   }

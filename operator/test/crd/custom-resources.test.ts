@@ -114,8 +114,8 @@ test('the least document of each kind is valid here too', () => {
 test('what the API server has to refuse is refused by the file reader as well, at the same field and in the words of its rule', () => {
   let count = 0
   for (const kind of kinds) {
-    for (const { title, object, before, field, rule, says } of invalidOfKind[kind]) {
-      if (before !== undefined) continue
+    for (const { title, object, before, field, rule, says, isClusterOnly } of invalidOfKind[kind]) {
+      if (before !== undefined || isClusterOnly === true) continue
       const found = checkDocument(object)
       assert.ok(hasProblems(found), `accepted here: ${title}`)
       const there = found.filter(

@@ -1,4 +1,5 @@
 import { factsOf } from '@shardnet/cli'
+import { timeoutsOf } from '@shardnet/operator/api'
 import { BENCH_FORMAT, type BenchResult, summarise } from './bench-result.ts'
 import { benchDocument } from './bench-testnet.ts'
 import { type BenchName, benches, withNeeds } from './benches.ts'
@@ -25,8 +26,9 @@ export async function runBenches(request: BenchRequest): Promise<BenchResult> {
   const { repeat, options, baseline, signal, log } = request
   const startedAt = new Date().toISOString()
   const names = withNeeds(request.names)
+  const { spec } = benchDocument()
   const facts = new Map(
-    factsOf(benchDocument().spec.protocol).map(({ name, value }) => [name, value]),
+    factsOf({ ...spec.protocol, ...timeoutsOf(spec) }).map(({ name, value }) => [name, value]),
   )
   const problems: string[] = []
   const tables = emptyTables()

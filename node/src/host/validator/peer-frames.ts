@@ -15,6 +15,7 @@ import { FinderHost } from '../network/finder-host.ts'
 import type { LinkShaper } from '../network/link-shaper.ts'
 import { parseHostPort } from '../network/peer-address.ts'
 import type { Purpose } from '../network/purpose.ts'
+import { RegionShaper } from '../network/region-shaper.ts'
 import type { Transport } from '../network/transport.ts'
 import type { ProcessResources } from './process-resources.ts'
 import { routingOptionsOf } from './routing-options.ts'
@@ -61,7 +62,7 @@ export function createNetwork(
     committees: registryOf(genesis),
     listen: parseHostPort(config.listen.p2p),
     addressBook: peers,
-    shaper,
+    shaper: config.linkDelays ? new RegionShaper(shaper, config.linkDelays) : shaper,
   })
   const finder = new FinderHost(network, routingOptionsOf(setup), genesis.protocol.networkDelayMs)
   return { network, finder }

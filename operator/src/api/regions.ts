@@ -1,0 +1,111 @@
+/** Emulated regions: their round trips, who is in which, and the timeouts that follow. Pure. */
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { must } from '@shardnet/protocol/primitives'
+import type { Seat } from '@shardnet/protocol/wire'
+import { CLOUD_ROUND_TRIPS_MS, CLOUD_ROUND_TRIPS_SOURCE } from './cloud-round-trips.ts'
+import { type FieldProblem, problemAt } from './problem.ts'
+import { nearestNames, parseRoundTrips, type RoundTripTable } from './round-trip-table.ts'
+import { type Testnet, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
+
+type Spec = Pick<Testnet['spec'], 'placement' | 'protocol'>
+
+/** The regions of a testnet. Other functions name a region by its index in `names`. */
+export interface Regions {
+  readonly names: readonly string[]
+  /** The part of a validator's id by which validators take turns in the regions. */
+  readonly by: 'shard' | 'validator'
+  /** The symmetric matrix of round trips between the regions. */
+  readonly roundTripsMs: readonly (readonly number[])[]
+  /** Where the round trips come from, in words. */
+  readonly source: string
+}
+
+/** The round trip inside a region for which a table has no figure. */
+const INSIDE_MS = 2
+
+const CLOUDS: RoundTripTable = {
+  names: Object.keys(CLOUD_ROUND_TRIPS_MS),
+  between(a, b) {
+    const rowOf = (name: string, other: string) =>
+      CLOUD_ROUND_TRIPS_MS[name]?.[CLOUDS.names.indexOf(other)]
+    return rowOf(a, b) ?? rowOf(b, a)
+  },
+}
+
+/** The regions of a placement that `checkDocument` has accepted; undefined if it names none. */
+export function regionsOf(placement: Spec['placement']): Regions | undefined {
+  const { regions: names = [], roundTrips, spread } = placement
+  if (names.length === 0) return undefined
+  const table = roundTrips === undefined ? CLOUDS : parseRoundTrips(roundTrips)
+  const between = (a: string, b: string): number => {
+    const found = 'names' in table ? table.between(a, b) : undefined
+    return must(found ?? (a === b ? INSIDE_MS : undefined), 'a checked table has every pair')
+  }
+  return {
+    names,
+    by: spread === 'Shards' ? 'shard' : 'validator',
+    roundTripsMs: names.map((a) => names.map((b) => between(a, b))),
+    source: roundTrips === undefined ? CLOUD_ROUND_TRIPS_SOURCE : 'placement.roundTrips',
+  }
+}
+
+/** The index of the region of the validator with this id. */
+export function regionOf({ names, by }: Regions, id: Seat): number {
+  return id[by] % names.length
+}
+
+/** The delay of a frame from one region to another: half of their round trip. */
+export function oneWayMs({ roundTripsMs }: Regions, from: number, to: number): number {
+  return must(roundTripsMs[from]?.[to], 'both regions exist') / 2
+}
+
+/**
+ * The two timeouts of a Testnet. Unless they are set, Δ is the longest round trip and the view
+ * timeout is the idle interval + 10 Δ, but neither is below the default of a genesis.
+ */
+export function timeoutsOf({ placement, protocol }: Spec): {
+  readonly networkDelayMs: number
+  readonly viewTimeoutMs: number
+} {
+  const roundTripsMs = regionsOf(placement)?.roundTripsMs.flat() ?? []
+  const { networkDelayMs = Math.ceil(Math.max(DEFAULT_PROTOCOL.networkDelayMs, ...roundTripsMs)) } =
+    protocol
+  const neededMs = Math.min(VIEW_TIMEOUT_MS_MAX, protocol.idleBlockIntervalMs + 10 * networkDelayMs)
+  const { viewTimeoutMs = Math.max(DEFAULT_PROTOCOL.viewTimeoutMs, neededMs) } = protocol
+  return { networkDelayMs, viewTimeoutMs }
+}
+
+/** The problems of a Testnet's regions, their table, and a view timeout too short for them. */
+export function problemsOfRegions(spec: Spec): readonly FieldProblem[] {
+  const problems = problemsOfPlacement(spec.placement)
+  if (problems.length > 0) return problems
+  const { networkDelayMs, viewTimeoutMs } = timeoutsOf(spec)
+  const boundMs = spec.protocol.idleBlockIntervalMs + 6 * networkDelayMs
+  if (viewTimeoutMs > boundMs) return []
+  const expected = `more than ${boundMs}: above idleBlockIntervalMs + 6 x the longest round trip`
+  return [problemAt(['spec', 'protocol', 'viewTimeoutMs'], expected, String(viewTimeoutMs))]
+}
+
+function problemsOfPlacement(placement: Spec['placement']): readonly FieldProblem[] {
+  const { regions = [], roundTrips, clusters } = placement
+  const at = (field: string, expected: string, got: string) =>
+    problemAt(['spec', 'placement', field], expected, got)
+  if (regions.length === 0)
+    return roundTrips === undefined ? [] : [at('regions', 'regions with a table', 'none')]
+  if (clusters.length > 0) return [at('regions', 'either regions or clusters', 'both')]
+  const table = roundTrips === undefined ? CLOUDS : parseRoundTrips(roundTrips)
+  if (!('names' in table)) return [at('roundTrips', table.expected, table.got)]
+  const wrongNames = regions.flatMap((name, index) => {
+    if (regions.indexOf(name) < index) return at('regions', 'each region once', `"${name}" again`)
+    if (table.names.includes(name)) return []
+    const nearest = nearestNames(name, table.names).join(', ')
+    return at('regions', `a region of the table (the nearest are ${nearest})`, `"${name}"`)
+  })
+  if (wrongNames.length > 0) return wrongNames
+  return regions.flatMap((a, index) =>
+    regions
+      .slice(index + 1)
+      .filter((b) => table.between(a, b) === undefined)
+      .map((b) => at('roundTrips', `a row for ${a},${b}`, 'none')),
+  )
+}
