@@ -13,7 +13,7 @@ import {
 } from '@shardnet/operator/api'
 import { changesNetwork } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from './input-error.ts'
-import { loadPlaceOfDocument, problemsOfInput } from './load-input.ts'
+import { loadPlaceOfDocument, problemsOfInput, regionProblems } from './load-input.ts'
 import { localPlace } from './place.ts'
 import type { PriceFlags } from './price-flags.ts'
 import { latencyLimitsOf } from './slo.ts'
@@ -80,6 +80,8 @@ export function readRun(
   const loadTest = applyLoadFlags(base.loadTest, flags, problems)
   if (loadTest !== null)
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
+  if (loadTest !== null && testnet !== null)
+    problems.push(...regionProblems(loadTest, testnet.spec.placement.regions))
   if (loadTest?.spec.chain !== undefined)
     problems.push(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',

@@ -74,6 +74,19 @@ export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedL
   return workload
 }
 
+/** The problem of a LoadTest whose `region` is none of the regions that its target emulates. */
+export function regionProblems(
+  { spec }: LoadTest,
+  names: readonly string[] = [],
+): readonly string[] {
+  if (spec.region === undefined || names.includes(spec.region)) return []
+  const expected =
+    names.length === 0
+      ? 'none without a local testnet that has regions'
+      : `one of ${names.join(', ')}`
+  return [flagProblem('spec.region', expected, JSON.stringify(spec.region))]
+}
+
 /** The limits for workloads that a Testnet document implies. */
 export function loadPlaceOfDocument({ spec }: Testnet): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = spec.protocol

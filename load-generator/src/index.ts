@@ -20,6 +20,7 @@ export {
 } from './drivers/shardnet/discover-network.ts'
 export { compare, Comparison, type NamedResult } from './analysis/compare.ts'
 export { Duration, durationText } from './duration.ts'
+export { delayedStreams } from './drivers/shardnet/delayed-stream.ts'
 export { NO_ROW } from './drivers/shardnet/flight-table.ts'
 export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'

@@ -108,6 +108,9 @@ spec:
               type: object
               description: The load and its pass criteria.
               x-kubernetes-validations:
+                - rule: "!has(self.region)"
+                  message: "no region in a cluster: only a local testnet emulates regions"
+                  fieldPath: .region
                 - rule: "!has(self.search) || self.generators == 1"
                   message: "1 generator with search: one generator evaluates each trial before it begins the next one"
                   fieldPath: .generators
@@ -766,6 +769,14 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
+                region:
+                  type: string
+                  description: "Emulated region of the load generator: one of the Testnet’s placement.regions, by default the first. Only
+                    for a local testnet."
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - rule: self.matches("^[A-Za-z0-9][-_.A-Za-z0-9]*$")
+                      message: a short name of a region, such as "aws-us-east-1"
                 faults:
                   type: array
                   description: Faults to inject during the load; their times count from its start.

@@ -90,6 +90,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const read =
     file !== undefined || isChain ? await baseOf(file, isChain ? { name: 'chain' } : flags) : null
   if (read !== null && (isChain || read.spec.chain !== undefined)) {
+    refuse((await import('../load-input.ts')).regionProblems(read))
     const { loadChain } = await import('../run/chain-load.ts')
     return loadChain(read, flags)
   }

@@ -8,6 +8,7 @@ import { refuse } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { impossibleIn, loadInputOf } from '../load-input.ts'
 import { successorFinder } from './load-network.ts'
+import { prepareRegions } from './load-regions.ts'
 import { changesSince } from './testnet-changes.ts'
 import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { announceLoad, isMonitored } from './monitor-files.ts'
@@ -44,6 +45,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
   refuse(impossibleIn(input, loadPlaceOf(access)))
   const { workload, arrivals } = input
   const totalMs = scheduleMs(arrivals)
+  const regions = await prepareRegions(status, loadTest)
   const faults = status === null ? null : new FaultRun(status, loadTest.spec.faults)
   const meter = status !== null && isMonitored(status) ? new LoadMeter() : null
   const withdraw =
@@ -54,6 +56,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
       network: access.network,
       targets: access.targets,
       unplaced: access.unplaced,
+      ...regions.options,
       workload,
       arrivals,
       criteria: criteriaOf(loadTest.spec.criteria),
@@ -76,7 +79,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
     const result = withDeviations((await faults?.addTo(marked)) ?? marked, changes)
     meter?.onEnd()
     await meter?.shown(END_SHOWN_WITHIN_MS)
-    return result
+    return { ...result, ...regions.result }
   } finally {
     restarts?.close()
     await withdraw?.()

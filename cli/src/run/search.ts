@@ -4,6 +4,7 @@ import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { searchWorkloadOf } from '../load-input.ts'
+import { prepareRegions } from './load-regions.ts'
 import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { changesSince } from './testnet-changes.ts'
 
@@ -33,10 +34,13 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     await import('@shardnet/load-generator')
   const { access, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
   let { trialMs } = search
+  const { status } = request
+  const regions = await prepareRegions(status, loadTest)
   const result = await runSearch({
     network: access.network,
     targets: access.targets,
     unplaced: access.unplaced,
+    ...regions.options,
     workload: searchWorkloadOf(loadTest, loadPlaceOf(access)),
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',
@@ -52,6 +56,6 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     onTrial,
     onPhase,
   })
-  const { status } = request
-  return withDeviations(result, status === null ? [] : await changesSince(status, result))
+  const changes = status === null ? [] : await changesSince(status, result)
+  return { ...withDeviations(result, changes), ...regions.result }
 }

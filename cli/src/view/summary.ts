@@ -8,6 +8,7 @@ import {
   modeSentences,
   pauseText,
   reconfiguredText,
+  regionsText,
   SAFETY_NOTE,
   scenarioText,
   workloadRows,
@@ -41,6 +42,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const reconfigured = reconfiguredText(result)
   const all = [
     ...modeSentences(result.configuration).map((text, index) => [index === 0 ? 'Mode' : '', text]),
+    ...(result.regions ? [['Regions', regionsText(result.regions)]] : []),
     ...stageRows(result),
     [
       'Offered',

@@ -17,6 +17,7 @@ import { jsonForScript, markup, trusted, type Markup } from './markup.ts'
 import { assetOf, pageOf } from './page.ts'
 import { distributionOf, plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
 import { reconfigurationSection } from './reconfiguration-section.ts'
+import { regionsSection } from './regions-section.ts'
 import { mainStageText, reshardingSection } from './resharding-section.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
@@ -48,6 +49,7 @@ function sectionsOf(result: LoadResult): readonly Markup[] {
     scenarioSection(result),
     searchSection(result),
     plotsSection(result),
+    regionsSection(result),
     reconfigurationSection(result),
     marksSection(result),
     ofStage(steadySection(result)),

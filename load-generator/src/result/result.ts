@@ -6,6 +6,7 @@ import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
 import { Latency } from './latency-shape.ts'
 import { Reconfigurations } from './reconfiguration-shape.ts'
+import { ResultRegions } from './regions-shape.ts'
 import { Resharding } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
@@ -144,6 +145,7 @@ export const LoadResult = z.strictObject({
     'Null if the testnet was not resharded during the run.',
   ),
   reconfigurations: Reconfigurations,
+  regions: ResultRegions.optional(),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Transactions scheduled per second in the window.'),
   committedPerSecond: z

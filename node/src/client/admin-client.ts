@@ -1,6 +1,13 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import { z } from 'zod'
 import { refusalText } from '../config/problems.ts'
-import { HoldAnswer, LinkRules, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
+import {
+  HoldAnswer,
+  LinkRules,
+  type LinkRule,
+  type LinkRuleOrder,
+  PingAnswer,
+} from './link-rule.ts'
 
 const ANSWER_MS = 5_000
 
@@ -55,6 +62,14 @@ export class AdminClient {
   /** Freezes the validator for `forMs`, at most a minute. It resumes by itself. */
   async pause(forMs: number): Promise<void> {
     await this.#ask('POST', '/v1/pause', { forMs })
+  }
+
+  /** Has the validator ping these peers. Returns milliseconds, or null where no answer came. */
+  async ping(peers: readonly Seat[]): Promise<readonly (number | null)[]> {
+    const ids = peers.map(({ shard, validator }) => ({ shard, validator }))
+    const answer = PingAnswer.safeParse(await this.#ask('POST', '/v1/pings', { peers: ids }))
+    if (answer.success) return answer.data.roundTripsMs
+    throw new AdminCallError(200, 'an answer that is not about pings')
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The clients that only the platform needs: the admin API for faults, and the stream for load. */
-export { AdminClient } from './admin-client.ts'
+export { AdminCallError, AdminClient } from './admin-client.ts'
 export { type LinkRuleOrder } from './link-rule.ts'
 export { CeremonyReport, fetchCeremonyReport, REGISTRY_REFUSALS } from './ceremony-report.ts'
 export { fetchKeyClaim } from './key-claim.ts'

@@ -117,3 +117,11 @@ export const HoldOrder = z.strictObject({ forMs: z.int().min(1).max(LINK_RULE_MS
 export const HoldAnswer = z.strictObject({
   isRunning: z.boolean().describe('False in a process that a hold keeps from starting.'),
 })
+
+/** The body of `POST /v1/pings`: the ids of the peers to ping, all at once. */
+export const PingOrder = z.strictObject({
+  peers: z.array(z.strictObject({ shard: z.int().min(0), validator: z.int().min(0) })).max(64),
+})
+
+/** The answer to a {@link PingOrder}, in its order; null for a peer that did not answer. */
+export const PingAnswer = z.looseObject({ roundTripsMs: z.array(z.number().nullable()) })

@@ -6,7 +6,7 @@ import {
   WorkloadSpec,
 } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
-import { API_VERSION, resourceName, wholeNumber } from './field.ts'
+import { API_VERSION, regionName, resourceName, wholeNumber } from './field.ts'
 import { FaultPlan } from './fault.ts'
 import { chainNameOf, LoadChain, TARGET_EXPECTED } from './load-chain.ts'
 import { Metadata } from './metadata.ts'
@@ -53,6 +53,11 @@ const Fields = z.strictObject({
   workloadConfigMap: resourceName()
     .optional()
     .describe('ConfigMap whose keys are the files that `workload` names. Kubernetes only.'),
+  region: regionName()
+    .optional()
+    .describe(
+      'Emulated region of the load generator: one of the Testnet’s placement.regions, by default the first. Only for a local testnet.',
+    ),
   faults: z
     .array(FaultPlan)
     .max(100, { error: 'at most 100 faults' })

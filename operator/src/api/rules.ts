@@ -160,6 +160,14 @@ function unchanged(kind: string, before: object, spec: object): Rule {
 }
 
 const loadTestRules: readonly Rule[] = [
+  {
+    at: ['spec'],
+    cel: '!has(self.region)',
+    message: 'no region in a cluster: only a local testnet emulates regions',
+    field: '.region',
+    isClusterOnly: true,
+    broken: { spec: { testnet: 'demo', region: 'aws-us-east-1' } },
+  },
   ...loadRules,
   ...podRules((spec) => ({ testnet: 'demo', ...spec })),
   unchanged('LoadTest', { testnet: 'demo' }, { testnet: 'other' }),

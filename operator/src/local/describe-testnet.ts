@@ -42,6 +42,7 @@ export function describeTestnet(testnet: PlannedTestnet) {
     document: state.document,
     network: serving?.state.network ?? null,
     networkId: hasGenesis ? serving.state.networkId : null,
+    ...(serving?.state.regions && { regions: serving.state.regions }),
     ...(ceremony === undefined ? {} : { ceremony }),
     genesisFile: hasGenesis ? generationFiles(folder, plan.serving).genesisFile : null,
     accountsFile: serving?.state.accountsFile ?? null,

@@ -14,6 +14,7 @@ export {
   observeTestnet,
 } from './observe.ts'
 export { createScratchFolder, type OwnFiles, removeOwn } from './own-files.ts'
+export { pingRegions } from './ping-regions.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
 export { replaceValidators } from './replace-validator.ts'
 export {

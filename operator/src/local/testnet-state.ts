@@ -55,7 +55,8 @@ export const Handover = z.strictObject({
 /** The pause, accounts and supply of a resharding's handover. Unobserved figures are null. */
 export type Handover = z.infer<typeof Handover>
 
-const Regions = z.strictObject({
+/** The stored form of a generation's regions. */
+export const StoredRegions = z.strictObject({
   names: z.array(z.string()).readonly(),
   by: z.enum(['shard', 'validator']),
   roundTripsMs: z.array(z.array(z.number()).readonly()).readonly(),
@@ -65,7 +66,7 @@ const Regions = z.strictObject({
 const GenerationState = z.strictObject({
   network: NetworkOfShard,
   /** The regions that it was created with, which the document may no longer describe. */
-  regions: Regions.optional(),
+  regions: StoredRegions.optional(),
   networkId: z.string(),
   /** What its ceremony waits for. Until that is over, `networkId` is the id of the ceremony. */
   ceremony: z.string().optional(),

@@ -4,7 +4,7 @@ import { NetworkOfShard } from '../api/shard.ts'
 import { FaultStatus } from './fault-status.ts'
 import { Mode } from './mode.ts'
 import { ProcessIdentity } from './process-identity.ts'
-import { Handover } from './testnet-state.ts'
+import { Handover, StoredRegions } from './testnet-state.ts'
 
 const ValidatorStatus = z.strictObject({
   /** The validator's name, such as `demo-g1-shard-0-2`. */
@@ -92,6 +92,8 @@ export const TestnetStatus = z.strictObject({
    */
   network: NetworkOfShard.nullable(),
   networkId: z.string().nullable(),
+  /** The regions that the serving generation emulates; absent without any. */
+  regions: StoredRegions.optional(),
   /** What its genesis ceremony waits for; meanwhile it has no network id and no genesis file. */
   ceremony: z.string().optional(),
   genesisFile: z.string().nullable(),

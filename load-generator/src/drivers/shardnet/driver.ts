@@ -54,7 +54,7 @@ export interface ShardnetOptions {
   /** Lets a load go on across a resharding. Without it, a resharding aborts the run. */
   readonly findSuccessor?: FindSuccessor | undefined
   readonly pauses?: RetryPauses
-  /** Replaces the WebSocket connections, for tests. */
+  /** Replaces the WebSocket connections, for emulated regions and for tests. */
   readonly openStream?: OpenStream
 }
 

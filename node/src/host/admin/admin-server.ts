@@ -1,11 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Logger } from 'pino'
-import { HoldOrder, LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts'
+import { HoldOrder, LINK_RULES_MAX, PauseOrder, PingOrder } from '../../client/link-rule.ts'
 import type { HostPort } from '../../config/address.ts'
 import { problemsOf } from '../../config/problems.ts'
 import { hasToken } from '../../config/tokens.ts'
 import { limitConnections } from '../common/connection-limit.ts'
+import type { PeerPings } from '../network/peer-pings.ts'
 import { AdminError } from './admin-error.ts'
 import type { HoldStore } from './hold-store.ts'
 import type { LinkRuleStore } from './link-rule-store.ts'
@@ -20,6 +21,8 @@ export interface AdminServerOptions {
   /** False in a process that waits for its holds to end. */
   readonly isRunning: boolean
   readonly logger: Logger
+  /** Returns what carries out `POST /v1/pings`, if the validator can. */
+  readonly pings?: () => PeerPings | undefined
   /** Carries out `POST /v1/pause`; `blockThread` by default. */
   readonly pause?: ((forMs: number) => void) | undefined
 }
@@ -42,6 +45,7 @@ export const ADMIN_ROUTES = [
   'DELETE /v1/links',
   'DELETE /v1/links/ID',
   'POST /v1/pause',
+  'POST /v1/pings',
   'PUT /v1/holds/ID',
   'DELETE /v1/holds/ID',
 ] as const
@@ -127,6 +131,8 @@ export class AdminServer {
         return this.#rules()
       case 'POST /v1/pause':
         return this.#pause(request)
+      case 'POST /v1/pings':
+        return this.#ping(request)
       case 'PUT /v1/holds/ID':
       case 'DELETE /v1/holds/ID':
         return this.#hold(id, request)
@@ -161,6 +167,18 @@ export class AdminServer {
     if (!(await holds.set(id, forMs))) return { status: 400, body: { message: 'too many holds' } }
     logger.warn({ id, forMs }, forMs === 0 ? 'hold released' : 'hold put')
     return { status: 200, body: { isRunning } }
+  }
+
+  async #ping(request: IncomingMessage): Promise<Reply> {
+    const body = await readJson(request)
+    if (body.kind === 'bad') return body.reply
+    const order = PingOrder.safeParse(body.value)
+    if (!order.success) return badRequest(problemsOf(order.error, body.value))
+    const pings = this.#options.pings?.()
+    if (pings === undefined)
+      return { status: 400, body: { message: 'expected a running validator with linkDelays' } }
+    const roundTripsMs = await Promise.all(order.data.peers.map((peer) => pings.measure(peer)))
+    return { status: 200, body: { roundTripsMs } }
   }
 
   /** Freezes the validator, as on a machine that hangs. */

@@ -4,6 +4,7 @@ import type { NodeSetup } from '../../config/node-setup.ts'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { dataFoldersOf } from '../storage/data-folders.ts'
 import { parseHostPort } from '../network/peer-address.ts'
+import type { PeerPings } from '../network/peer-pings.ts'
 import { RuleLinkShaper } from '../network/rule-link-shaper.ts'
 import { AdminServer, type AdminServerOptions } from './admin-server.ts'
 import { HoldStore } from './hold-store.ts'
@@ -23,6 +24,8 @@ function holdsOf({ config }: Setup): Promise<HoldStore> {
  */
 export class FaultApi {
   readonly shaper: RuleLinkShaper
+  /** Set once the validator has a network, if it emulates regions. */
+  pings: PeerPings | undefined
   /** Null while the admin server is closed. */
   readonly #server: AdminServer | null
 
@@ -73,7 +76,16 @@ export class FaultApi {
     const { linkRules } = dataFoldersOf(config.dataDirectory)
     const links = await LinkRuleStore.open(linkRules, shaper, logger)
     const listen = parseHostPort(config.admin.listen)
-    return new FaultApi(shaper, new AdminServer({ listen, tokenHash, links, logger, ...held }))
+    const server = new AdminServer({
+      listen,
+      tokenHash,
+      links,
+      logger,
+      ...held,
+      pings: () => api.pings,
+    })
+    const api: FaultApi = new FaultApi(shaper, server)
+    return api
   }
 
   /** Where it listens, `host:port`; only while started and open. */

@@ -14,6 +14,7 @@ import type { Membership } from '../membership/membership.ts'
 import { FinderHost } from '../network/finder-host.ts'
 import type { LinkShaper } from '../network/link-shaper.ts'
 import { parseHostPort } from '../network/peer-address.ts'
+import { PeerPings } from '../network/peer-pings.ts'
 import type { Purpose } from '../network/purpose.ts'
 import { RegionShaper } from '../network/region-shaper.ts'
 import type { Transport } from '../network/transport.ts'
@@ -46,6 +47,8 @@ export interface FramePorts {
 export interface Peers {
   readonly network: Transport
   readonly finder: FinderHost
+  /** Only a validator that emulates regions sends and answers pings. */
+  readonly pings?: PeerPings | undefined
 }
 
 /** Creates both without starting them; call {@link routeFrames} before the network starts. */
@@ -65,7 +68,7 @@ export function createNetwork(
     shaper: config.linkDelays ? new RegionShaper(shaper, config.linkDelays) : shaper,
   })
   const finder = new FinderHost(network, routingOptionsOf(setup), genesis.protocol.networkDelayMs)
-  return { network, finder }
+  return { network, finder, pings: config.linkDelays && new PeerPings(network) }
 }
 
 /**
@@ -73,7 +76,12 @@ export function createNetwork(
  * replaces the ports, and gives the new ones what was held.
  */
 export function routeFrames(
-  { network, finder, membership = null }: Peers & { readonly membership?: Membership | null },
+  {
+    network,
+    finder,
+    pings,
+    membership = null,
+  }: Peers & { readonly membership?: Membership | null },
   { config, genesis }: Pick<NodeSetup, 'config' | 'genesis'>,
   ports: FramePorts,
 ): (next: FramePorts) => void {
@@ -102,6 +110,7 @@ export function routeFrames(
       onMessage(routed.from, purpose, routed.frame)
   }
   network.onFrame((id, purpose, frame) => {
+    if (pings?.onFrame(id, frame) === true) return
     if (purpose !== 'crossshard' || !(isFinderFrame(frame) || isForwardFrame(frame)))
       return route(id, purpose, frame)
     const from = membership?.seatOf(id) ?? id

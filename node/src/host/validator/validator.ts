@@ -85,6 +85,7 @@ export class Validator {
     const { resources } = context
     const faults = await FaultApi.open(setup, context.logger, resources.pause)
     const peers = createNetwork(setup, faults.shaper, resources.createTransport)
+    faults.pings = peers.pings
     const membership = await Membership.load(setup, { ...peers, onFatal: context.onFatal })
     const metrics = new ValidatorMetrics(setup, resources.use)
     const services: ProcessServices = {

@@ -1,0 +1,32 @@
+import { z } from 'zod'
+import { count, ms } from './shapes.ts'
+
+/** The emulated regions of a run. */
+export const ResultRegions = z
+  .strictObject({
+    source: z.string().describe('Where the table of round trips comes from.'),
+    generator: z.string().describe('The region of the load generator.'),
+    members: z.array(z.strictObject({ name: z.string(), validators: count })),
+    pairs: z.array(
+      z.strictObject({
+        a: z.string(),
+        b: z.string(),
+        roundTripMs: ms.describe('The figure of the table.'),
+        measuredMs: ms
+          .nullable()
+          .describe(
+            'The shortest of three pings between two validators before the load; null if no two answered.',
+          ),
+      }),
+    ),
+  })
+  .describe('The regions that the testnet emulated when the load began; absent without any.')
+export type ResultRegions = z.infer<typeof ResultRegions>
+
+/** Who was in which region, such as `2 validators in lab, 2 in office; the load in lab`. */
+export function regionsText({ members, generator }: ResultRegions): string {
+  const shares = members.map(
+    ({ name, validators }, index) => `${validators}${index === 0 ? ' validators' : ''} in ${name}`,
+  )
+  return `${shares.join(', ')}; the load in ${generator}`
+}

@@ -1,0 +1,67 @@
+import { loadNodeConfig, tokenOf } from '@shardnet/node/config'
+import { oneWayMs, regionOf, type Regions } from '../api/regions.ts'
+import { loadTokenSecrets } from './admin-secret.ts'
+import type { LocalPlace } from './local-place.ts'
+import { type TestnetFolder, testnetFolder, validatorFiles } from './testnet-folder.ts'
+import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+
+/** The first ping may wait for a connection, and any of them for a busy processor. */
+const PINGS = 3
+
+/** The round trip between two regions, by the table and as validators measured it. */
+export interface PingedPair {
+  readonly a: string
+  readonly b: string
+  readonly roundTripMs: number
+  /** The shortest of three pings; null if the pair has no two validators that answer. */
+  readonly measuredMs: number | null
+}
+
+/** Has one validator of each region ping one of each other region, and another of its own. */
+export async function pingRegions(
+  place: LocalPlace,
+  { name, validators }: TestnetStatus,
+  regions: Regions,
+): Promise<readonly PingedPair[]> {
+  const running = validators.filter(({ state }) => state === 'running')
+  const members = Map.groupBy(running, (each) => regionOf(regions, each))
+  const rows = regions.names.map(async (a, from) => {
+    const [sender, neighbour] = members.get(from) ?? []
+    const pairs = regions.names.slice(from).map((b, offset) => ({
+      b,
+      roundTripMs: 2 * oneWayMs(regions, from, from + offset),
+      peer: offset === 0 ? neighbour : members.get(from + offset)?.[0],
+    }))
+    const peers = pairs.flatMap(({ peer }) => peer ?? [])
+    const shortest = sender && (await shortestPings(testnetFolder(place.home, name), sender, peers))
+    return pairs.map(({ peer, ...pair }) => {
+      return { a, ...pair, measuredMs: (peer && shortest?.get(peer)) ?? null }
+    })
+  })
+  return (await Promise.all(rows)).flat()
+}
+
+async function shortestPings(
+  folder: TestnetFolder,
+  sender: ValidatorStatus,
+  peers: readonly ValidatorStatus[],
+): Promise<ReadonlyMap<ValidatorStatus, number>> {
+  const { AdminCallError, AdminClient } = await import('@shardnet/node/client')
+  const { configFile } = validatorFiles(folder, sender.generation, sender.shard, sender.validator)
+  const { admin } = await loadNodeConfig(configFile)
+  const shortest = new Map<ValidatorStatus, number>()
+  if (admin === undefined) return shortest
+  const client = new AdminClient(admin.listen, tokenOf(loadTokenSecrets(folder).admin, sender))
+  try {
+    for (let round = 0; round < PINGS; round++) {
+      const timesMs = await client.ping(peers)
+      for (const [index, peer] of peers.entries()) {
+        const ms = timesMs[index] ?? Infinity
+        if (ms < (shortest.get(peer) ?? Infinity)) shortest.set(peer, ms)
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof AdminCallError)) throw error
+  }
+  return shortest
+}
