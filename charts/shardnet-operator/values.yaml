@@ -29,6 +29,10 @@ gateways: false
 # its namespace, and send requests to any address that pods reach.
 otherChains: false
 
+# Lets LoadTests have the profile module. Whoever may create one and a ConfigMap can then run code in
+# the pods of the load generator.
+ownProfiles: false
+
 # In a member: creates the service account "shardnet-hub" and a token for the hub of another cluster. `npx shardnet join` copies it to the hub.
 hubAccess: false
 

@@ -77,7 +77,10 @@ export function withLoadFlags(command: Command): Command {
     )
     .option('--cross-shard <SHARE>', 'share of transactions that touch two shards, such as 30%')
     .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
-    .option('--profile <NAME>', `type of workload: ${profileNames.join(', ')}`)
+    .option(
+      '--profile <NAME>',
+      `type of workload: ${profileNames.join(', ')}, or a .js file of your own`,
+    )
     .option('--replay <FILE...>', 'CSV files of recorded Ethereum transfers to send')
     .option('--rows <N>', 'number of transfers to take from them (default: as many as are sent)')
     .option('--seed <N>', 'seed of the workload; the same seed draws the same transactions')

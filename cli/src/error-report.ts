@@ -55,6 +55,7 @@ const INPUT_NAMES = new Set([
   'OperatorConfigError',
   'SnapshotError',
   'SnapshotFolderError',
+  'WorkloadError',
 ])
 
 /**

@@ -62,6 +62,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.profile': '--profile',
   'spec.criteria.failedMax': '--failed-max',
   'spec.workload.files': '--replay',
+  'spec.workload.file': '--profile',
   'spec.workload.rows': '--rows',
 }
 
@@ -233,18 +234,26 @@ function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]
 
 type WorkloadSpec = LoadTest['spec']['workload']
 
+/** Whether the value of `--profile` names a JavaScript file, and not a built-in profile. */
+export function isProfileFile(profile: string | undefined): boolean {
+  return /\.m?js$/.test(profile ?? '')
+}
+
 /** Applies the flags to a workload. A change of profile drops the fields of the former one. */
 function workloadWith(
   workload: WorkloadSpec,
   { profile, replay, rows, crossShard, deals, seed }: DocumentFlags,
 ): { readonly profile: string; readonly [field: string]: unknown } {
   const { fee, validityHeights } = workload
-  const chosen = profile ?? (replay === undefined ? workload.profile : 'replay')
+  const isFile = isProfileFile(profile)
+  const chosen =
+    (isFile ? 'module' : profile) ?? (replay === undefined ? workload.profile : 'replay')
   const base = chosen === workload.profile ? workload : { profile: chosen, fee, validityHeights }
   return {
     ...base,
     ...(crossShard === undefined ? {} : { crossShard }),
     ...(deals === undefined ? {} : { deals }),
+    ...(isFile ? { file: profile } : {}),
     ...(replay === undefined ? {} : { files: replay }),
     ...(rows === undefined ? {} : { rows: numberOr(rows, 0) }),
     seed: numberOr(seed, workload.seed),

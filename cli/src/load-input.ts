@@ -28,9 +28,10 @@ let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
  */
 export function loadInputOf({ spec }: LoadTest): PlannedLoad {
   const key = JSON.stringify([spec.workload, spec.arrivals])
+  const flag = spec.workload.profile === 'module' ? '--profile' : '--replay'
   try {
     if (lastRead?.key !== key)
-      lastRead = { key, load: plannedLoadOf(spec, (file) => typedChunks(file, '--replay')) }
+      lastRead = { key, load: plannedLoadOf(spec, (file) => typedChunks(file, flag)) }
     return lastRead.load
   } catch (error) {
     if (!(error instanceof WorkloadError)) throw error

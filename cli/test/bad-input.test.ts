@@ -40,6 +40,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     [/bad.csv:3: column 3 \(to\): expected an address/, /bad.csv:4: column 1 /, /--shards/],
   ],
   ['start --replay good.csv --rate 5', [/--rate: expected none with a replay that has/]],
+  ['start --profile nowhere.js', [/--profile: expected a readable file/]],
+  ['start --profile clock.js', [/clock.js:1: draw 1 at .*Date is not deterministic/]],
   ['start --rows 5', [/--rows: expected no rows with profile payments/]],
   ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
@@ -145,6 +147,7 @@ const SEARCH = [
 ]
 
 const files: Readonly<Record<string, string>> = {
+  'clock.js': 'export default () => () => Date.now()',
   'empty.csv': '',
   'good.csv': 'timeMs,from,to\n0,a,b\n',
   'bad.csv': 'timeMs,from,to\n5,a,b\n6,a,nobody\nsoon,b,a\n',

@@ -14,7 +14,7 @@ import {
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
 import { payloadBytesMaxOf, profileNames, type Workload } from '../src/workload/workload.ts'
-import { exampleReplay } from './example-replay.ts'
+import { EXAMPLE_MODULE, exampleReplay } from './example-files.ts'
 import { FakeTestnet } from './fake-testnet.ts'
 import { layoutOf } from './layout.ts'
 
@@ -36,6 +36,7 @@ for (const profile of profileNames) {
       validityHeights: 100,
       seed: 3,
       replay: REPLAY,
+      module: EXAMPLE_MODULE,
       blobBytesMax: 900,
       cellsPerShard: 4,
     }

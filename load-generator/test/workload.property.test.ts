@@ -17,13 +17,13 @@ import {
   type ProfileName,
   type Workload,
 } from '../src/workload/workload.ts'
-import { exampleReplay } from './example-replay.ts'
+import { EXAMPLE_MODULE, exampleReplay } from './example-files.ts'
 
 const BASE: Workload = { profile: 'payments', fee: 1, validityHeights: 1_200, seed: 1 }
 const REPLAY = exampleReplay()
 
 function workload(changes: Partial<Workload>): Workload {
-  return { ...BASE, replay: REPLAY, ...changes }
+  return { ...BASE, replay: REPLAY, module: EXAMPLE_MODULE, ...changes }
 }
 
 function draw(of: Workload, space = { shards: 4, accountsPerShard: 100 }, count = 50): Draft[] {

@@ -59,6 +59,7 @@ export const OperatorConfig = z.strictObject({
     })
     .describe('NodePorts of the member clusters: where validators may reach those of others.'),
   otherChains: toggle.describe('Whether LoadTests may have spec.chain.'),
+  ownProfiles: toggle.describe('Whether LoadTests may have the profile module.'),
   cacheFolder: z
     .string()
     .min(1)

@@ -53,6 +53,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     ...copiedPaths().map((path) => [path, read(path)] as const),
     ['cli/launch.cjs', read('cli/installed.cjs')],
     ['cli/help.json', help],
+    ['profile.d.ts', read('load-generator/src/workload/own-profile.ts')],
     ['README.md', read('cli/package-readme.md')],
     [NOTICES_FILE, `${notices}\n${read('native/NOTICES.txt').toString()}`],
   ])
@@ -65,7 +66,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     name: options.name ?? 'shardnet',
     ...common,
     bin: { shardnet: 'cli/launch.cjs', 'kubectl-shardnet': 'cli/kubectl-shardnet.cjs' },
-    exports: { './package.json': './package.json' },
+    exports: { './package.json': './package.json', './profile': { types: './profile.d.ts' } },
     dependencies: Object.fromEntries(versions),
     bundleDependencies: LOADED_AS_FILES,
     gitHead,

@@ -330,6 +330,10 @@ spec:
                       message: the name of a CSV file, with profile replay
                       fieldPath: .files
                       reason: FieldValueRequired
+                    - rule: self.profile != 'module' || (has(self.file) && self.file != '')
+                      message: the name of a JavaScript file, with profile module
+                      fieldPath: .file
+                      reason: FieldValueRequired
                   properties:
                     profile:
                       type: string
@@ -338,11 +342,12 @@ spec:
                         the payer’s shard; blob: transfers with a payload of any size between two bounds; mix: other
                         profiles by weights, phase after phase; replay: the recorded transfers of CSV files;
                         synthetic-ethereum: random transfers with a hot payer and a hot payee, as on Ethereum; not
-                        recorded data; market: a scenario: access to data is sold by a deal, granted in a cell, and
-                        revoked; collectibles: a scenario: buyers race for a collectible by compareAndSet, and the
-                        winner pays by a deal; jackpot: a scenario: every transaction is a compareAndSet on one cell,
-                        and each round has one winner; map: a scenario: places of a grid send data to their neighbours,
-                        and only borders cross shards. A field of another profile is refused."
+                        recorded data; module: what a JavaScript file of your own draws; market: a scenario: access to
+                        data is sold by a deal, granted in a cell, and revoked; collectibles: a scenario: buyers race
+                        for a collectible by compareAndSet, and the winner pays by a deal; jackpot: a scenario: every
+                        transaction is a compareAndSet on one cell, and each round has one winner; map: a scenario:
+                        places of a grid send data to their neighbours, and only borders cross shards. A field of
+                        another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -352,6 +357,7 @@ spec:
                         - mix
                         - replay
                         - synthetic-ethereum
+                        - module
                         - market
                         - collectibles
                         - jackpot
@@ -501,6 +507,17 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
+                    file:
+                      type: string
+                      description: JavaScript file of the profile; relative to where the command is typed, in a cluster a key of
+                        `workloadConfigMap`.
+                      maxLength: 1024
+                    options:
+                      type: object
+                      description: Texts that the file of the profile gets as `options`.
+                      additionalProperties:
+                        type: string
+                        maxLength: 1024
                     dataBytes:
                       type: integer
                       description: Payload of each offer of a market, or of each message on a map. 256 if left out.

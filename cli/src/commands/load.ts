@@ -7,7 +7,7 @@ import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags
 import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { withLoadFlags, withOutputFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
-import { type DocumentFlags, readLoad } from '../flags.ts'
+import { type DocumentFlags, isProfileFile, readLoad } from '../flags.ts'
 import { flagProblem, refuse } from '../input-error.ts'
 import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import type { TestnetAccess } from '../run/testnet-access.ts'
@@ -56,12 +56,15 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   )
 }
 
+const FROM_CONFIG_MAP =
+  'pods read a ConfigMap: set spec.workloadConfigMap and spec.workload in FILE'
+
 /** The flags that `--cluster` rejects, each with advice on what to use instead. */
 const NOT_IN_CLUSTER = [
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
   ['budget', '--budget', 'a LoadTest has no budget'],
-  ['replay', '--replay', 'put the files into a ConfigMap, and set spec.workloadConfigMap in FILE'],
+  ['replay', '--replay', FROM_CONFIG_MAP],
   ['search', '--search', 'set spec.search in FILE'],
 ] as const
 
@@ -71,6 +74,8 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   )
   for (const flag of typedChainFlags(flags))
     problems.push(`${flag}: not allowed with --cluster: set spec.chain in FILE`)
+  if (isProfileFile(flags.profile))
+    problems.push(`--profile: no file with --cluster: ${FROM_CONFIG_MAP}`)
   if (flags.overload === false)
     problems.push('--no-overload: not allowed with --cluster: set spec.search in FILE')
   if (file === undefined && flags.name === undefined)

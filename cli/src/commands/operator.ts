@@ -14,6 +14,7 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   ],
   ['--image <REF>', 'validator image for Testnets that specify none'],
   ['--other-chains', 'run LoadTests with spec.chain, which may use Secrets and reach any address'],
+  ['--own-profiles', 'run LoadTests with the profile module, which is code of their authors'],
 ]
 
 /** `shardnet operator`: runs the operator on this machine, against the cluster of a kubeconfig. */

@@ -42,6 +42,7 @@ import {
 import { Member } from './member.ts'
 import { PodServer } from './pod-server.ts'
 import { resultLines } from './result-lines.ts'
+import { WorkloadError } from '../workload/workload-error.ts'
 import { mountedLoad } from './mounted-load.ts'
 
 /** How long a finished pod waits for a last scrape; Prometheus scrapes every 15 seconds. */
@@ -194,7 +195,7 @@ function exitCodeAndMessageOf(error: unknown): readonly [code: number, text: str
   if (!(error instanceof Error)) return [exitCode.failed, String(error)]
   if (error instanceof RunAborted) return [exitCode.aborted, error.message]
   if (error.name === 'AbortError') return [exitCode.aborted, 'stopped before the start']
-  if (error instanceof ConfigError || error instanceof ChainInputError)
+  if ([ConfigError, ChainInputError, WorkloadError].some((kind) => error instanceof kind))
     return [exitCode.badInput, error.message]
   if (error instanceof LoadError) return [exitCode.platform, error.message]
   return [exitCode.failed, error.stack ?? error.message]

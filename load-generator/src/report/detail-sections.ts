@@ -2,7 +2,7 @@ import { durationText } from '../duration.ts'
 import { failuresOf, failureText } from '../result/failures.ts'
 import { modeSentences } from '../result/mode.ts'
 import type { LoadResult } from '../result/result.ts'
-import { replayRows } from '../result/workload-text.ts'
+import { fileRows } from '../result/workload-text.ts'
 import { countText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
@@ -168,7 +168,7 @@ export function configurationSection(result: LoadResult): Markup {
     ['Accounts per shard', countText(configuration.accountsPerShard)],
     ['Workload', workload.profile],
     ...Object.entries(workload.settings).map(([name, value]): Row => [name, settingText(value)]),
-    ...replayRows(configuration, result.counts.scheduled),
+    ...fileRows(configuration, result.counts.scheduled),
     ['Fee', countText(workload.fee)],
     ['Valid for', `${countText(workload.validityHeights)} heights`],
     ['Seed', String(workload.seed)],

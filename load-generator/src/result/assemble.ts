@@ -222,5 +222,6 @@ function workloadFacts(workload: Workload): LoadResult['configuration']['workloa
   // Settings are numbers, texts and groups of them, as a document has them.
   const settings = structuredClone(settingsOf(workload)) as Record<string, z.core.util.JSONType>
   const replay = workload.replay === undefined ? {} : { replay: workload.replay.facts }
-  return { profile, fee, validityHeights, seed, settings, ...replay }
+  const code = workload.module === undefined ? {} : { sha256: workload.module.sha256 }
+  return { profile, fee, validityHeights, seed, settings, ...replay, ...code }
 }

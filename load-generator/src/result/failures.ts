@@ -51,7 +51,7 @@ const OTHER_CAUSES = {
 }
 
 /** Profiles whose writers race for cells on purpose. */
-const RACING = new Set(['cells', 'mix', 'collectibles', 'jackpot'])
+const RACING = new Set(['cells', 'mix', 'module', 'collectibles', 'jackpot'])
 
 /** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
 export function failuresOf(result: LoadResult): readonly Failure[] {

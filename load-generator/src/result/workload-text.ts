@@ -11,17 +11,15 @@ export function workloadRows({ configuration, counts, generator }: LoadResult): 
     'Substituted',
     `${countText(substitutions)} payers (${((100 * substitutions) / Math.max(1, substitutions, counts.scheduled)).toFixed(1)} %) had no free nonce, so another account of the same shard paid`,
   ]
-  return [
-    ...replayRows(configuration, counts.scheduled),
-    ...(substitutions > 0 ? [substituted] : []),
-  ]
+  return [...fileRows(configuration, counts.scheduled), ...(substitutions > 0 ? [substituted] : [])]
 }
 
-/** The rows that say what a replay took from its files and skipped; none for other loads. */
-export function replayRows(
-  { workload: { replay }, arrivals }: LoadResult['configuration'],
+/** The rows about a workload's files: what a replay took and skipped, or a profile's hash. */
+export function fileRows(
+  { workload: { replay, sha256 }, arrivals }: LoadResult['configuration'],
   scheduled: number,
 ): readonly Row[] {
+  if (sha256 !== undefined) return [['Profile', `SHA-256 ${sha256}`]]
   if (replay === undefined) return []
   const { transfers, accounts, rowsRead, skipped, hasMore, placement } = replay
   const taken = [

@@ -1,5 +1,7 @@
+import { hash } from 'node:crypto'
 import type { LoadProblem } from '../network.ts'
 import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
+import { problemsOfModule } from './profiles/module.ts'
 import type { AccountSpace } from './profiles/profile.ts'
 import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { readReplay } from './replay/read-replay.ts'
@@ -23,6 +25,12 @@ export function plannedLoadOf(
 ): PlannedLoad {
   const workload = workloadOf(spec.workload)
   const arrivals = arrivalsOf(spec.arrivals)
+  if (workload.profile === 'module') {
+    const { file = '' } = workload
+    const bytes = Buffer.concat([...open(file)])
+    const module = { file, text: bytes.toString(), sha256: hash('sha256', bytes), arrivals }
+    return { workload: { ...workload, module }, arrivals }
+  }
   if (workload.profile !== 'replay') return { workload, arrivals }
   const { files = [], rows = 0, seed } = workload
   const transfersMax = rows > 0 ? rows : Math.min(REPLAY_ROWS_MAX, countMaxOf(arrivals))
@@ -36,6 +44,8 @@ export function plannedLoadOf(
 }
 
 /** Checks what the files of a workload hold against the shards and accounts of a testnet. */
-export function problemsOfFiles({ replay }: Workload, space: AccountSpace): readonly LoadProblem[] {
+export function problemsOfFiles(workload: Workload, space: AccountSpace): readonly LoadProblem[] {
+  const { replay, module, options = {} } = workload
+  if (module !== undefined) return problemsOfModule(options, { ...workload, space })
   return replay === undefined ? [] : problemsOfReplay(replay, space)
 }

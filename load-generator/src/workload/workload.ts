@@ -1,11 +1,13 @@
 import { z } from 'zod'
 import { mix } from './profiles/mix.ts'
+import { moduleProfile } from './profiles/module.ts'
 import type {
   AccountSpace,
   DraftSource,
   Field,
   Fields,
   Profile,
+  ProfileModule,
   Replay,
   Settings,
   Written,
@@ -25,6 +27,7 @@ const profiles = {
   mix,
   replay,
   'synthetic-ethereum': syntheticEthereum,
+  module: moduleProfile,
   market,
   collectibles,
   jackpot,
@@ -48,6 +51,7 @@ export function profileSummary(name: ProfileName): string {
 type AllFields = (typeof mix)['fields'] &
   (typeof replay)['fields'] &
   (typeof syntheticEthereum)['fields'] &
+  (typeof moduleProfile)['fields'] &
   (typeof market)['fields'] &
   (typeof collectibles)['fields'] &
   (typeof map)['fields']
@@ -55,6 +59,7 @@ const allFields: AllFields = {
   ...mix.fields,
   ...replay.fields,
   ...syntheticEthereum.fields,
+  ...moduleProfile.fields,
   ...market.fields,
   ...collectibles.fields,
   ...map.fields,
@@ -154,6 +159,8 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly seed: number
   /** The transfers of the files; set only for the profile `replay`. */
   readonly replay?: Replay
+  /** The content of the file; set only for the profile `module`. */
+  readonly module?: ProfileModule
 }
 
 /** Converts validated `spec.workload`. `plannedLoadOf` also reads its files. */
@@ -176,7 +183,7 @@ export function settingsOf(workload: Workload): Readonly<Record<string, unknown>
 /** Creates the seeded sequence of a workload's unsigned transactions. */
 export function sourceOf(workload: Workload, space: AccountSpace): DraftSource {
   const profile: Profile = profiles[workload.profile]
-  const context = { seed: workload.seed, space, replay: workload.replay }
+  const context = { ...workload, space }
   return profile.source(settingsOf(workload), context)
 }
 
@@ -188,6 +195,8 @@ export function payloadBytesMaxOf(workload: Workload): number {
 
 /** Part of a workload's transactions that are deals, at most; from 0 to 1. */
 export function dealShareOf(workload: Workload): number {
+  // Any draw of a user's profile may be a deal.
+  if (workload.profile === 'module') return 1
   return profiles[workload.profile].scenario?.dealShare ?? workload.deals ?? 0
 }
 

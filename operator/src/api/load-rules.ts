@@ -128,6 +128,14 @@ const arrivalRules: readonly Rule[] = [
     reason: 'FieldValueRequired',
     broken: { spec: { testnet: 'demo', workload: { profile: 'replay' } } },
   },
+  {
+    at: ['spec', 'workload'],
+    cel: "self.profile != 'module' || (has(self.file) && self.file != '')",
+    message: 'the name of a JavaScript file, with profile module',
+    field: '.file',
+    reason: 'FieldValueRequired',
+    broken: { spec: { testnet: 'demo', workload: { profile: 'module' } } },
+  },
 ]
 
 function withPhase(phase: object): Spec {

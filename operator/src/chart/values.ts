@@ -32,6 +32,9 @@ const OperatorValues = z.strictObject({
     .describe(
       'Lets the operator read nodes, for testnets over several clusters and machine types in results.',
     ),
+  ownProfiles: z
+    .boolean()
+    .describe('Lets LoadTests have the profile module, which runs code of their authors in pods.'),
   otherChains: z
     .boolean()
     .describe(

@@ -22,6 +22,7 @@ export interface HubRoleOptions extends RoleOptions, Pick<TestnetControllerOptio
   readonly cacheFolder: string
   readonly nodePorts: NodePorts
   readonly otherChains?: boolean
+  readonly ownProfiles?: boolean
   /** How sessions with other clusters are made. */
   readonly sessions: Omit<SessionOptions, 'access' | 'namespaces'>
 }

@@ -7,6 +7,7 @@ import {
   firstInLine,
   type LoadTestStep,
   observedChain,
+  OWN_PROFILES_OFF,
   type ObservedJob,
   type OpenLoadTest,
   planLoadTest,
@@ -51,9 +52,13 @@ export class LoadTestController {
     const isSeen = testnet !== undefined && status.verdict === undefined
     const loaded = isSeen ? loadedTestnetOf(testnet, this.#host) : null
     const job = jobs.get(`${namespace}/${loadJobName(name)}`)
+    const isRefused = loadTest.spec.workload.profile === 'module' && this.#host.ownProfiles !== true
+    const observed = chain
+      ? observedChain(this.#host.otherChains === true)
+      : (loaded?.observed ?? null)
     const step = planLoadTest({
       status,
-      testnet: chain ? observedChain(this.#host.otherChains === true) : (loaded?.observed ?? null),
+      testnet: isRefused && observed ? { ...observed, obstacle: OWN_PROFILES_OFF } : observed,
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#aheadOf(object, loadTest),
     })

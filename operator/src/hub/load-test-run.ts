@@ -28,6 +28,8 @@ export interface LoadTestHost {
   readonly defaultImage: string
   /** Whether a LoadTest may have `spec.chain`. */
   readonly otherChains?: boolean
+  /** Whether a LoadTest may have the profile `module`. */
+  readonly ownProfiles?: boolean
 }
 
 /** When a LoadTest is reconciled again if nothing changes. */

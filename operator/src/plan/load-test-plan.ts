@@ -35,6 +35,13 @@ export function observedChain(isAllowed: boolean): LoadTestSnapshot['testnet'] {
   return { obstacle, generation: 0, isInherited: false, isResharding: false, outOfReach: [] }
 }
 
+/** Why a LoadTest with the profile `module` waits, unless the operator allows it. */
+export const OWN_PROFILES_OFF: Cause = {
+  reason: 'OwnProfilesOff',
+  message:
+    'The profile module is turned off, because it runs code of the author of a LoadTest in pods that reach the validators. The chart value ownProfiles=true of the operator turns it on.',
+}
+
 /** A load test of one testnet that has no verdict yet. */
 export interface OpenLoadTest {
   readonly name: string

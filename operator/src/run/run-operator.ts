@@ -140,6 +140,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
     workers: config.workers,
     defaultImage: config.image,
     otherChains: config.otherChains,
+    ownProfiles: config.ownProfiles,
   }
   const { cacheFolder, nodePorts, role } = config
   const sessions = context.sessionOptions

@@ -36,6 +36,7 @@ interface HubSettings {
   readonly onlyShards?: readonly number[]
   readonly addressOf?: (pod: string) => string
   readonly otherChains?: boolean
+  readonly ownProfiles?: boolean
   readonly metrics?: OperatorMetrics
   /** What is done before the hub begins. */
   readonly prepare?: (servers: HubServers) => void
@@ -64,6 +65,7 @@ export async function startHub(context: TestContext, settings: HubSettings = {})
       ...{ sessions, nodePorts: { port: 30_000, endPort: 32_767 } },
       addressOf: settings.addressOf,
       otherChains: settings.otherChains ?? false,
+      ownProfiles: settings.ownProfiles ?? false,
     },
     shards,
   )

@@ -11,13 +11,13 @@ const chain = { kind: 'evm', chainId: '1', endpoints: ['http://node'], spendMax:
 
 async function hubWith(context: TestContext, environment: Record<string, string>) {
   const metrics = new OperatorMetrics()
-  const { otherChains } = operatorConfig(environment, {})
-  const { hub } = await startHub(context, { metrics, otherChains })
+  const { otherChains, ownProfiles } = operatorConfig(environment, {})
+  const { hub } = await startHub(context, { metrics, otherChains, ownProfiles })
   /** Creates a LoadTest, and waits until its status has these words. */
-  const create = (name: string, words: string) => {
+  const create = (name: string, words: string, spec: object = { chain }) => {
     const path = `${OWN}/loadtests/${name}`
     hub.put(path, {
-      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { chain } },
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec },
       metadata: { name, namespace: 'default', uid: name, generation: 1 },
     })
     return until(words, () => JSON.stringify(hub.get(path)).includes(words))
@@ -35,6 +35,16 @@ test('by default a LoadTest on another chain gets no pod, and names the chart va
   const { hub, create } = await hubWith(context, {})
   await create('first', 'otherChains=true')
   assert.equal(hub.get(JOB), undefined)
+})
+
+test('a LoadTest with the profile module gets a pod only if the chart value allows it', async (context) => {
+  const spec = { chain, workload: { profile: 'module', file: 'mine.js' } }
+  const environment = { SHARDNET_OTHER_CHAINS: 'true' }
+  const refusing = await hubWith(context, environment)
+  await refusing.create('first', 'ownProfiles=true', spec)
+  assert.equal(refusing.hub.get(JOB), undefined)
+  const allowing = await hubWith(context, { ...environment, SHARDNET_OWN_PROFILES: 'true' })
+  await allowing.create('first', 'Starting', spec)
 })
 
 test('where they are allowed, those of one chain run in turn, and its verdict is exported', async (context) => {

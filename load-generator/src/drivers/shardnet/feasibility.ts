@@ -76,7 +76,7 @@ function inTimeProblems(
   if (peakRate(arrivals) > rateMax) {
     problems.push({
       path: 'spec.arrivals.schedule',
-      expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals and scenarios cannot be signed in advance`,
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals, scenarios and modules cannot be signed in advance`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }

@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import { transactionKind } from '@shardnet/protocol/wire'
 import type { ReplayFacts } from '../../result/replay-shape.ts'
+import type { Arrivals } from '../arrivals.ts'
 
 /** The accounts that a workload may draw from. */
 export interface AccountSpace {
@@ -100,12 +101,24 @@ export interface Replay {
   readonly first?: number
 }
 
+/** The JavaScript file of a user's profile. */
+export interface ProfileModule {
+  readonly file: string
+  readonly text: string
+  /** Of the file's bytes, in hexadecimal digits. */
+  readonly sha256: string
+  /** The times at which it is tried before a run. */
+  readonly arrivals: Arrivals
+}
+
 /** What a source is made from, beside the settings of its profile. */
 export interface SourceContext {
   readonly seed: number
   readonly space: AccountSpace
   /** Set for the profile `replay`. */
   readonly replay?: Replay | undefined
+  /** Set for the profile `module`. */
+  readonly module?: ProfileModule | undefined
 }
 
 /** One kind of load, as data and one pure generator. */

@@ -23,12 +23,14 @@ describe('the command, installed globally on Node 20', () => {
   })
   after(() => user?.remove('shardnet'))
 
-  test('has licences, no TypeScript, and no path of the clone that made it', () => {
+  test('has licences, no TypeScript but the types of a profile, and no path of the clone that made it', () => {
     for (const name of ['LICENSE', 'README.md']) assert.ok(existsSync(join(installed, name)), name)
     const notices = readFileSync(join(installed, 'THIRD-PARTY-NOTICES.txt'), 'utf8')
     for (const name of ['libp2p', 'zod', 'uplot', 'curve25519-dalek'])
       assert.ok(notices.includes(`\n== ${name} `), name)
-    assert.deepEqual(globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }), [])
+    assert.deepEqual(globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }), [
+      'profile.d.ts',
+    ])
     assert.ok(!gunzipSync(readFileSync(user.files.command)).includes(join(ROOT, 'node_modules')))
   })
 

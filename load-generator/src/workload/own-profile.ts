@@ -1,0 +1,40 @@
+// The npm package ships this file as the types of `shardnet/profile`, so it has only types.
+
+/** An account of the genesis: its shard, and its index in that shard. Both count from 0. */
+export type Account = readonly [shard: number, index: number]
+
+/** What a profile sends. All numbers are whole, and amounts and values are at least 1. */
+export type Transaction =
+  | { kind: 'transfer'; from: Account; to: Account; amount: number }
+  /** An atomic swap: `from` pays `amount`, and `to` pays `amountBack`. */
+  | { kind: 'deal'; from: Account; to: Account; amount: number; amountBack: number }
+  /** A cell is a numbered entry in the shard of `from`. */
+  | { kind: 'get'; from: Account; cell: number }
+  | { kind: 'put'; from: Account; cell: number; value: number }
+  /** `expected` is 0 for a cell that does not exist yet. */
+  | { kind: 'compareAndSet'; from: Account; cell: number; expected: number; value: number }
+
+/** Random numbers that follow from the seed of the workload. */
+export interface SeededRandom {
+  /** A number from 0 up to, but not including, 1. */
+  float(): number
+  /** A whole number from 0 to `end - 1`. */
+  below(end: number): number
+  /** True with a probability from 0 to 1. */
+  chance(probability: number): boolean
+}
+
+/** What a profile is told about its load. */
+export interface ProfileContext {
+  readonly shards: number
+  readonly accountsPerShard: number
+  readonly random: SeededRandom
+  /** `spec.workload.options` of the LoadTest. */
+  readonly options: Readonly<Record<string, string>>
+}
+
+/**
+ * The default export of a profile. It returns the function that draws each transaction, given its
+ * send time in milliseconds after the start of the load.
+ */
+export type Profile = (context: ProfileContext) => (timeMs: number) => Transaction

@@ -1,0 +1,179 @@
+import { CELLS_MAX } from '@shardnet/protocol/ledger'
+import { must, Random } from '@shardnet/protocol/primitives'
+import { inspect } from 'node:util'
+import { constants, createContext, runInContext, runInNewContext } from 'node:vm'
+import { z } from 'zod'
+import type { LoadProblem } from '../../network.ts'
+import { ArrivalClock } from '../arrival-clock.ts'
+import type { Profile as OwnProfile, ProfileContext, Transaction } from '../own-profile.ts'
+import { WorkloadError } from '../workload-error.ts'
+import {
+  type AccountSpace,
+  type Draft,
+  draftKind,
+  type DraftSource,
+  type Field,
+  type ProfileModule,
+  profileOf,
+  type SourceContext,
+  unitTransfer,
+} from './profile.ts'
+
+type Options = ProfileContext['options']
+
+const file: Field<string, string> = {
+  schema: z
+    .string()
+    .max(1_024)
+    .describe(
+      'JavaScript file of the profile; relative to where the command is typed, in a cluster a key of `workloadConfigMap`.',
+    ),
+  fallback: '',
+  resolve: (name) => name,
+}
+
+const options: Field<Options, Options> = {
+  schema: z
+    .record(z.string().max(63), z.string().max(1_024))
+    .describe('Texts that the file of the profile gets as `options`.'),
+  fallback: {},
+  resolve: (given) => given,
+}
+
+/** Sends what a user's JavaScript file draws. */
+export const moduleProfile = profileOf({
+  summary: 'what a JavaScript file of your own draws',
+  fields: { file, options },
+  source: (settings, context) => moduleSource(settings.options, context),
+  payloadBytesMax: () => 0,
+})
+
+const CHECKED_DRAWS = 10_000
+const CHECK_MS_MAX = 20_000
+
+/** Tries the first draws of a load, and returns the first problem of its profile, if any. */
+export function problemsOfModule(given: Options, context: SourceContext): readonly LoadProblem[] {
+  const { file: path, arrivals } = must(context.module, 'the file of a profile was read')
+  const check = (): void => {
+    const source = moduleSource(given, context)
+    const clock = new ArrivalClock(arrivals, context.seed)
+    for (let draw = 0; draw < CHECKED_DRAWS && Number.isFinite(clock.nextMs); draw++)
+      source.next(clock.take())
+  }
+  try {
+    runInNewContext('check()', { check }, { timeout: CHECK_MS_MAX })
+    return []
+  } catch (error) {
+    if (error instanceof WorkloadError) return error.problems
+    if (!String(error).includes('timed out')) throw error
+    const expected = `${CHECKED_DRAWS} draws within ${CHECK_MS_MAX / 1_000}s`
+    return [{ path, expected, got: 'a profile that takes longer' }]
+  }
+}
+
+function moduleSource(given: Options, { seed, space, module }: SourceContext): DraftSource {
+  const loaded = must(module, 'the file of a profile was read')
+  const { shards, accountsPerShard } = space
+  const random = new Random(seed, 'module')
+  const salts = new Random(seed, 'module salts')
+  const schema = transactionSchemaOf(space)
+  const draw = guarded(loaded, 'at its start', () => {
+    const made = evaluate(loaded)({ shards, accountsPerShard, random, options: { ...given } })
+    if (typeof made !== 'function') throw new TypeError('the default export returns no function')
+    return made
+  })
+  let draws = 0
+  const next = (timeMs: number): Draft => {
+    const when = `draw ${++draws} at ${Math.round(timeMs)} ms`
+    const { data, error } = guarded(loaded, when, () =>
+      schema.safeParse(draw(timeMs), { reportInput: true }),
+    )
+    if (data !== undefined) return draftOf(data, salts.uint32())
+    throw new WorkloadError(
+      error.issues.map((issue) => problemOf(`${loaded.file}: ${when}`, issue)),
+    )
+  }
+  return { next }
+}
+
+/** Every generator draws the whole schedule, so they must all draw the same. */
+const DETERMINISM = `
+  const refuse = (name) => () => {
+    throw new Error(name + ' is not deterministic: use random and timeMs')
+  }
+  Math.random = refuse('Math.random')
+  for (const name of ['Date', 'Intl', 'Temporal', 'WeakRef'])
+    Object.defineProperty(globalThis, name, { get: refuse(name) })`
+
+/** Runs the file in a context of its own, so that no two sources share the file's variables. */
+function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
+  const body = text.replace(/^[ \t]*export +default\b/m, ';exported =')
+  if (body === text) throw new SyntaxError('no line begins with "export default"')
+  // All that precedes the body is in its first line, so that errors have the lines of the file.
+  const script = `'use strict';(() => {let exported;${body}\n;return exported})()`
+  const context = createContext(constants.DONT_CONTEXTIFY)
+  runInContext(`{${DETERMINISM}}`, context)
+  const exported: unknown = runInContext(script, context, { filename })
+  if (typeof exported !== 'function') throw new TypeError('the default export is no function')
+  // What it returns is checked at each draw.
+  return exported as OwnProfile
+}
+
+/** Runs code of the user, and turns what it throws into a problem with its line in the file. */
+function guarded<T>({ file: name }: ProfileModule, when: string, run: () => T): T {
+  try {
+    return run()
+  } catch (error) {
+    // An error of another context is no instance of this one's `Error`.
+    const stack = String(Reflect.get(Object(error), 'stack'))
+    const line = /^\d+/.exec(stack.split(`${name}:`)[1] ?? '')
+    const path = `${name}${line === null ? '' : `:${line[0]}`}: ${when}`
+    const expected = 'a profile without imports that does not throw'
+    throw new WorkloadError([{ path, expected, got: String(error) }])
+  }
+}
+
+function transactionSchemaOf({ shards, accountsPerShard }: AccountSpace): z.ZodType<Transaction> {
+  const whole = (min: number, max = Number.MAX_SAFE_INTEGER) => {
+    const error = `a whole number from ${min} to ${max}`
+    return z.int({ error, abort: true }).min(min, { error }).max(max, { error })
+  }
+  const from = z.tuple([whole(0, shards - 1), whole(0, accountsPerShard - 1)], '[shard, index]')
+  const payment = { from, to: from, amount: whole(1) }
+  const onCell = { from, cell: whole(0, CELLS_MAX - 1) }
+  const write = { ...onCell, value: whole(1) }
+  const kinds = [
+    z.strictObject({ kind: z.literal('transfer'), ...payment }),
+    z.strictObject({ kind: z.literal('deal'), ...payment, amountBack: whole(1) }),
+    z.strictObject({ kind: z.literal('get'), ...onCell }),
+    z.strictObject({ kind: z.literal('put'), ...write }),
+    z.strictObject({ kind: z.literal('compareAndSet'), ...write, expected: whole(0) }),
+  ] as const
+  return z
+    .discriminatedUnion(
+      'kind',
+      kinds,
+      'an object of kind transfer, deal, get, put or compareAndSet',
+    )
+    .refine(
+      (each) => !('to' in each) || each.from.join() !== each.to.join(),
+      'from and to that differ',
+    )
+}
+
+function problemOf(place: string, issue: z.core.$ZodIssue): LoadProblem {
+  const path = issue.path.length === 0 ? place : `${place}: ${z.core.toDotPath(issue.path)}`
+  if (issue.code === 'unrecognized_keys')
+    return { path, expected: 'only the fields of its kind', got: issue.keys.join(', ') }
+  return { path, expected: issue.message, got: inspect(issue.input, { breakLength: Infinity }) }
+}
+
+function draftOf(drawn: Transaction, salt: number): Draft {
+  const kind = draftKind[drawn.kind]
+  if ('to' in drawn) {
+    const value = drawn.kind === 'deal' ? drawn.amountBack : 0
+    return { ...unitTransfer(drawn.from, drawn.to, salt), kind, amount: drawn.amount, value }
+  }
+  const { from, cell, value, expected } = { value: 0, expected: 0, ...drawn }
+  return { ...unitTransfer(from, from, salt), kind, amount: 0, cell, value, expected }
+}

@@ -1,9 +1,0 @@
-import type { Replay } from '../src/workload/profiles/profile.ts'
-import { readReplay } from '../src/workload/replay/read-replay.ts'
-
-/** Two transfers between two accounts, which fit every testnet. */
-export function exampleReplay(): Replay {
-  const timed = { transfersMax: 2, forMs: 0 }
-  const request = { files: ['two.csv'], seed: 1, transfersMax: 2, timed }
-  return readReplay(request, () => [Buffer.from('from,to\na,b\nb,a\n')])
-}
