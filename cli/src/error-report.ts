@@ -50,6 +50,7 @@ const CODE_OF_CLIENT: Readonly<Record<string, ExitCode>> = {
 const INPUT_NAMES = new Set([
   'AccessError',
   'ClusterError',
+  'InputError',
   'JoinError',
   'OperatorError',
   'OperatorConfigError',

@@ -17,6 +17,7 @@ export const PROGRAMS = [
   VALIDATOR,
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
+  'large-scale/src/worker.ts',
 ] as const
 
 /** A map of a file in which nothing has a place. */

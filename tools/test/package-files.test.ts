@@ -9,9 +9,12 @@ import { copiedPaths } from '../release/pack-command.ts'
 import { projectRoot } from '../run.ts'
 
 const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
-const sources = globSync('{protocol,client,node,audit,load-generator,operator,cli}/src/**/*', {
-  cwd: projectRoot,
-})
+const sources = globSync(
+  '{protocol,client,node,audit,load-generator,operator,large-scale,cli}/src/**/*',
+  {
+    cwd: projectRoot,
+  },
+)
 const code = sources
   .filter((path) => path.endsWith('.ts'))
   .map((path) => ({ path, text: read(path).replaceAll(/^\s*\/\*[^]*?\*\/|^\s*\/\/.*$/gm, '') }))

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { withLoadFlags, withModeFlag, withOutputFlags, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
+import { flagProblem } from '../input-error.ts'
 import { bytesText, shardsText } from '../view/format.ts'
 import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import { commandText } from '../command-text.ts'
@@ -12,6 +13,7 @@ import { parseMode } from '../typed-mode.ts'
 
 interface StartFlags extends DocumentFlags, PriceFlags {
   readonly mode?: string
+  readonly simulate?: true
   readonly out?: string
   readonly json?: string
 }
@@ -22,6 +24,7 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .command('start')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
+    .option('--simulate', 'simulate the run, with a modelled machine for each validator')
   withOutputFlags(withLoadFlags(withModeFlag(withTestnetFlags(command)))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )
@@ -31,7 +34,18 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const stream = textStream(flags.json)
   const problems: string[] = []
   const mode = parseMode(flags.mode, problems)
+  if (flags.simulate)
+    for (const [flag, got] of [
+      ['--mode', flags.mode],
+      ['--price-per-hour', flags.pricePerHour],
+      ['--budget', flags.budget],
+    ] as const)
+      if (got !== undefined) problems.push(flagProblem(flag, 'none with --simulate', got))
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
+  if (flags.simulate) {
+    const { startSimulated } = await import('../run/simulated-run.ts')
+    return startSimulated(documents, flags)
+  }
   const { testnet, loadTest } = documents
   const prices = parsePrices(flags)
   const { shards, validatorsPerShard } = testnet.spec

@@ -10,10 +10,11 @@ export {
   problemsOfChain,
 } from '../chain/spec.ts'
 export { chainRows, moneyText } from '../result/chain-text.ts'
-export { CriteriaSpec } from '../result/criteria.ts'
+export { criteriaOf, CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
 export { durationMs, durationText } from '../duration.ts'
+export { shareOf } from '../workload/profiles/fields.ts'
 export { comparisonNotes, layoutText, pauseText } from '../result/resharding-text.ts'
 export { captureText, probabilityText, reconfiguredText } from '../result/reconfiguration-text.ts'
 export { regionsText } from '../result/regions-shape.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { planLargeScale } from '@shardnet/large-scale/parts'
 import { calibrate } from '../src/large-scale/calibration/calibrate.ts'
-import { planLargeScale } from '../src/large-scale/plan.ts'
 
 const skip = process.platform !== 'linux'
 const choices = { shards: 2, size: 17, wholeShards: 1, rate: 100, blockIntervalMs: 925 }

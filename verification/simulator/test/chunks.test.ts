@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import {
+  createLargeScaleGenesis,
+  createTally,
+  planLargeScale,
+  ShardRun,
+} from '@shardnet/large-scale/parts'
 import { createWorld } from '../src/adversary/byzantine-world.ts'
-import { ShardRun } from '../src/large-scale/shard-run.ts'
-import { createLargeScaleGenesis } from '../src/large-scale/genesis.ts'
-import { planLargeScale } from '../src/large-scale/plan.ts'
-import { createTally } from '../src/large-scale/tally.ts'
 import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 
 /**

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { planLargeScale } from '../src/large-scale/plan.ts'
+import { planLargeScale } from '@shardnet/large-scale/parts'
 import { loadMachines, priceOf } from '../src/large-scale/cloud-cost.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
 

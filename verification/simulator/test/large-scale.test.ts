@@ -1,19 +1,26 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import {
+  COSTS,
+  createLargeScaleGenesis,
+  createTally,
+  type CrossFrame,
+  FACTORS,
+  InputError,
+  type LargeScaleChoices,
+  type LargeScaleResult,
+  planLargeScale,
+  resultOf,
+  runLargeScale,
+  ShardChain,
+  ShardGroup,
+  ShardRun,
+  ShardTally,
+  windowMsOf,
+} from '@shardnet/large-scale/parts'
 import { LoadResult, renderReport } from '@shardnet/load-generator'
-import { InputError } from '../src/run/input-error.ts'
 import { parseOptions } from '../src/run/options.ts'
-import { COSTS, FACTORS } from '../src/large-scale/costs.ts'
-import { runLargeScale } from '../src/large-scale/run.ts'
-import { ShardChain } from '../src/large-scale/shard-chain.ts'
-import type { CrossFrame } from '../src/large-scale/shard-context.ts'
-import { ShardGroup } from '../src/large-scale/shard-group.ts'
-import { ShardRun } from '../src/large-scale/shard-run.ts'
-import { createLargeScaleGenesis } from '../src/large-scale/genesis.ts'
-import { planLargeScale, type LargeScaleChoices, windowMsOf } from '../src/large-scale/plan.ts'
-import { resultOf, type LargeScaleResult } from '../src/large-scale/result.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
-import { createTally, ShardTally } from '../src/large-scale/tally.ts'
 
 const END = {
   startedAt: new Date(0),
@@ -102,7 +109,7 @@ test('a block is reported when the member after the f fastest has executed it', 
   const logged = hash && run.chain.log.answer({ kind: 'proposal', hash })
   assert.ok(hash && logged?.kind === 'proposal')
   const tally = new ShardTally(plan, createTally(plan), 0)
-  const chain = new ShardChain(genesis, 0, tally)
+  const chain = new ShardChain(genesis, 0, tally, plan.outboxWindow)
   const proposal = { ...logged.proposal, body: { batches: [], imports: [] } }
   const effect = { kind: 'commit', hash, proposal, certificate: null } as const
   for (const times of [[12, 11], [19, 13], [25]]) {
@@ -153,7 +160,7 @@ test('a size beyond memory is refused with the estimate', async () => {
   })
   await assert.rejects(run, (error) => {
     assert.ok(error instanceof InputError)
-    assert.match(error.message, /--size: 112x370 .* about \d{4} MB of memory, and 1000 MB are free/)
+    assert.match(error.message, /112x370 .* about \d{4} MB of memory, and 1000 MB are free/)
     return true
   })
 })

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import {
+  partnerOf,
+  planLargeScale,
+  runLargeScale,
+  searchRate,
+  whyMissed,
+} from '@shardnet/large-scale/parts'
 import { renderReport } from '@shardnet/load-generator'
 import { compareSample } from '../src/large-scale/compare.ts'
-import { partnerOf, planLargeScale } from '../src/large-scale/plan.ts'
-import { runLargeScale } from '../src/large-scale/run.ts'
-import { searchRate, whyMissed } from '../src/large-scale/search.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
 import { parseOptions } from '../src/run/options.ts'
 

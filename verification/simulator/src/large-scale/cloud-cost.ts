@@ -1,11 +1,9 @@
 import { readFileSync } from 'node:fs'
+import { InputError, type LargeScalePlan, MACHINE_TYPES } from '@shardnet/large-scale/parts'
 import { billOfLayout, costSectionOf, Layout, priced } from '@shardnet/load-generator/cost'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import { parse as parseYaml } from 'yaml'
-import { InputError } from '../run/input-error.ts'
 import { resolveTyped } from '../run/typed-file.ts'
-import { MACHINE_TYPES } from './costs.ts'
-import type { LargeScalePlan } from './plan.ts'
 
 /** The machines that a run is priced on. They change no simulated figure. */
 export type Machines = Pick<Layout, 'name' | 'places' | 'spread'>

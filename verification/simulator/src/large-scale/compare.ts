@@ -1,6 +1,4 @@
-import type { Fact } from './describe.ts'
-import { scaleOf } from './plan.ts'
-import type { LargeScaleResult } from './result.ts'
+import { type Fact, type LargeScaleResult, scaleOf } from '@shardnet/large-scale/parts'
 
 /** One figure of a sample, and of the same run with all shards whole. */
 export interface Difference {

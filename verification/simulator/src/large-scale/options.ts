@@ -1,19 +1,19 @@
 import {
+  InputError,
+  type LargeScaleChoices,
+  MACHINE_TYPES,
+  planLargeScale,
+  RATE_MAX,
+  SAMPLE_SHARDS,
+  WHOLE_VALIDATORS_MAX,
+} from '@shardnet/large-scale/parts'
+import {
   SHARDS_MAX,
   VALIDATORS_PER_SHARD_MAX,
   VALIDATORS_PER_SHARD_MIN,
 } from '@shardnet/node/config'
 import { InvalidArgumentError, Option } from 'commander'
-import { InputError } from '../run/input-error.ts'
 import { integerIn, numberIn, parseText } from '../run/option-values.ts'
-import { MACHINE_TYPES } from './costs.ts'
-import {
-  type LargeScaleChoices,
-  planLargeScale,
-  RATE_MAX,
-  SAMPLE_SHARDS,
-  WHOLE_VALIDATORS_MAX,
-} from './plan.ts'
 import type { LargeScaleTask } from './task.ts'
 
 type Shape = Pick<LargeScaleChoices, 'shards' | 'size'>

@@ -1,19 +1,18 @@
-import { must } from '@shardnet/protocol/primitives'
-import { readCheckout } from '../run/checkout.ts'
 import {
   describePlan,
   describeResult,
-  detailsOf,
   type Fact,
+  isViolated,
+  type LargeScalePlan,
+  type LargeScaleResult,
   lineOf,
-  provenanceOf,
-  settingsOf,
-} from './describe.ts'
-import { runLargeScale } from './run.ts'
-import { type LargeScalePlan, scaleOf } from './plan.ts'
+  runLargeScale,
+  scaleOf,
+  searchLargeScale,
+  withFacts,
+} from '@shardnet/large-scale/parts'
+import { readCheckout } from '../run/checkout.ts'
 import { compareSample, describeDifference } from './compare.ts'
-import type { LargeScaleResult } from './result.ts'
-import { searchRate, whyMissed } from './search.ts'
 import { loadMachines, priceOf } from './cloud-cost.ts'
 
 const PROGRESS_MS = 10_000
@@ -38,18 +37,22 @@ type Log = (line: string) => void
 /**
  * Runs the simulation, prints its summary through `log` and its progress to standard error. The
  * result of a search is that of its highest rate, and that of a comparison is the sample's.
- * @throws InputError as `runLargeScale`, `loadMachines` and `whyMissed` do.
+ * @throws InputError as `runLargeScale`, `loadMachines` and `searchLargeScale` do.
  */
 export async function performLargeScale(task: LargeScaleTask, log: Log): Promise<LargeScaleResult> {
   const machines = loadMachines(task.plan, task.layout)
   for (const line of describePlan(task.plan)) log(line)
-  const provenance = provenanceOf(readCheckout())
+  const { commit, isDirty } = readCheckout()
+  const value = commit === null ? 'unknown' : commit.slice(0, 8) + (isDirty ? '-dirty' : '')
   const { result, findings } = await MODES[task.mode](task, log)
   const { plan } = result
   const cost = machines && priceOf(plan, machines, scaleOf(plan) * result.load.committedPerSecond)
-  const facts = [...provenance, ...settingsOf(plan), ...detailsOf(result), ...findings]
-  const configuration = { ...result.load.configuration, facts, command: task.command }
-  const priced = { ...result, load: { ...result.load, cost, configuration } }
+  const { load } = withFacts(result, findings, task.command)
+  const facts = [{ name: 'commit', value }, ...load.configuration.facts]
+  const priced = {
+    ...result,
+    load: { ...load, cost, configuration: { ...load.configuration, facts } },
+  }
   for (const line of describeResult(priced, machines?.name ?? null)) log(line)
   for (const finding of findings) log(lineOf(finding))
   return priced
@@ -63,7 +66,12 @@ interface Performed {
 
 const MODES = {
   run: async (task) => ({ result: await run(task, {}), findings: [] }),
-  search,
+  search: (task, log) =>
+    searchLargeScale(
+      task.plan.rate,
+      (changes) => run(task, changes),
+      (trial) => log(lineOf(trial)),
+    ),
   compare,
 } satisfies Record<LargeScaleTask['mode'], (task: LargeScaleTask, log: Log) => Promise<Performed>>
 
@@ -75,31 +83,6 @@ function run({ plan, workers, signal }: LargeScaleTask, changes: Partial<LargeSc
   }
   const options = workers === null ? { onProgress } : { onProgress, workers }
   return runLargeScale({ ...plan, ...changes }, options)
-}
-
-const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
-
-/** Trials do not drain, which takes longest in overload; the rate that is found runs again. */
-async function search(task: LargeScaleTask, log: Log): Promise<Performed> {
-  const trials: LargeScaleResult[] = []
-  const { carried, missed } = await searchRate(task.plan.rate, async (rate) => {
-    const trial = await run(task, { rate, drainMs: 0 })
-    trials.push(trial)
-    if (isViolated(trial)) return null
-    const why = whyMissed(trial.load, rate / scaleOf(trial.plan))
-    const value = why === null ? 'carried' : `missed: ${why}. ${trial.load.bottleneck.text}`
-    log(lineOf({ name: 'trial', value: `${rate.toLocaleString('en')}/s ${value}` }))
-    return why === null
-  })
-  const last = must(trials.at(-1), 'a search has a trial')
-  if (isViolated(last)) return { result: last, findings: [] }
-  const limit = trials.find(({ plan }) => plan.rate === missed)?.load.bottleneck.text
-  const value = [
-    carried === null ? 'no rate is carried' : `${carried.toLocaleString('en')}/s are carried`,
-    missed === null ? 'no higher one was tried' : `${missed.toLocaleString('en')}/s not. ${limit}`,
-  ].join(', ')
-  const result = carried === null ? last : await run(task, { rate: carried })
-  return { result, findings: [{ name: 'search', value }] }
 }
 
 async function compare(task: LargeScaleTask): Promise<Performed> {

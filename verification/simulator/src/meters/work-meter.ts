@@ -1,7 +1,7 @@
+import { AGGREGATE_CHECKS } from '@shardnet/large-scale/parts'
 import type { Effect, Replica } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, importDigestOf, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
-import { AGGREGATE_CHECKS } from '../world/charged-crypto.ts'
 import { Bucket } from './bucket.ts'
 import type { Peaks } from './peaks.ts'
 import type { Step } from './step.ts'

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
+import { InputError } from '@shardnet/large-scale/parts'
 import { MUTANTS } from './bank.ts'
-import { InputError } from '../run/input-error.ts'
 import type { SearchMessage, Mutant, MutantResult } from './mutant.ts'
 
 const NAME_COLUMN = 58

@@ -1,11 +1,11 @@
 import { Command, CommanderError, Option } from 'commander'
+import { InputError } from '@shardnet/large-scale/parts'
 import {
   type LargeScaleOptions,
   largeScaleOptions,
   largeScaleTaskOf,
 } from '../large-scale/options.ts'
 import type { LargeScaleTask } from '../large-scale/task.ts'
-import { InputError } from './input-error.ts'
 import { integerIn, parseText, SEED_MAX } from './option-values.ts'
 import type { ReplayOptions } from './run-one.ts'
 import { reconfigureSeedAt, reshardSeedAt } from './seed-rule.ts'

@@ -1,6 +1,6 @@
+import { InputError } from '@shardnet/large-scale/parts'
 import { runGenerations } from '../reshard/generations.ts'
 import type { RunResult } from '../world/run-result.ts'
-import { InputError } from './input-error.ts'
 import { number } from './report.ts'
 import { runFork, type ForkRun } from './run-fork.ts'
 import { runSeedJob, type Failure } from './seed-job.ts'

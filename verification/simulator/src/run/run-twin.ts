@@ -1,6 +1,6 @@
+import { InputError } from '@shardnet/large-scale/parts'
 import type { TwinsPlan } from '../twins/twins-plan.ts'
 import { TwinsWorld, type TwinsResult } from '../twins/twins-world.ts'
-import { InputError } from './input-error.ts'
 import { number } from './report.ts'
 import type { ReplayOptions } from './run-one.ts'
 import { shrink, wordsOf } from './shrink.ts'

@@ -1,8 +1,8 @@
+import { ChargedCrypto } from '@shardnet/large-scale/parts'
 import type { Effect, Input, ReplicaOptions } from '@shardnet/protocol/consensus'
 import { type EventQueue, MemoryReplica } from '@shardnet/protocol/memory'
 import type { Random } from '@shardnet/protocol/primitives'
 import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
-import { ChargedCrypto } from '../world/charged-crypto.ts'
 import { MainThread } from '../world/main-thread.ts'
 import type { TwinsCheck, WatchedNode } from './twins-check.ts'
 

@@ -1,3 +1,4 @@
+import type { Trace } from '@shardnet/large-scale/parts'
 import type { ExecutedRoots, ServeRequest } from '@shardnet/protocol/consensus'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
@@ -19,7 +20,6 @@ import type { Frame } from './frame.ts'
 import type { SimulatedGenesis, SimulatedKeys } from './genesis.ts'
 import type { MachineLogOptions } from './machine-log.ts'
 import type { StateFolder } from './state-folder.ts'
-import type { Trace } from './trace.ts'
 import type { WorldPlan } from './world-plan.ts'
 
 /** Why a process ended by itself. */

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { ChargedCrypto, createChargedCoder } from '@shardnet/large-scale/parts'
 import { assignmentOf, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/node/parts'
 import { ChainIndex } from '@shardnet/node/runtime'
 import { Recovery, trustOf, type ReplicaOptions } from '@shardnet/protocol/consensus'
@@ -19,8 +20,6 @@ import {
   type EpochStart,
   type LogRecord,
 } from '@shardnet/protocol/wire'
-import { createChargedCoder } from './charged-coder.ts'
-import { ChargedCrypto } from './charged-crypto.ts'
 import { NEW_SEGMENT, type Disk } from './disk.ts'
 import { MachineLog } from './machine-log.ts'
 import type { MachineHost } from './machine-watch.ts'

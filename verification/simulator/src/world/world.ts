@@ -1,3 +1,4 @@
+import { Trace } from '@shardnet/large-scale/parts'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { BlockGaps } from '../checkers/block-gaps.ts'
@@ -29,7 +30,6 @@ import { Random } from '@shardnet/protocol/primitives'
 import { describeMessage } from './describe-message.ts'
 import type { Frame } from './frame.ts'
 import type { RunResult } from './run-result.ts'
-import { Trace } from './trace.ts'
 import type { WorldPlan } from './world-plan.ts'
 
 /** Replaces the honest validator of a seat with an actor that has its keys. */

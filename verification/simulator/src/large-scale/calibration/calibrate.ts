@@ -1,10 +1,14 @@
+import {
+  COSTS,
+  describePlan,
+  FACTORS,
+  InputError,
+  type LargeScalePlan,
+  lineOf,
+  upkeepMsOf,
+} from '@shardnet/large-scale/parts'
 import { SIGNATURE_THREAD } from '@shardnet/node/bench'
-import { InputError } from '../../run/input-error.ts'
 import { percentOf } from '../compare.ts'
-import { COSTS, FACTORS } from '../costs.ts'
-import { describePlan, lineOf } from '../describe.ts'
-import type { LargeScalePlan } from '../plan.ts'
-import { upkeepMsOf } from '../upkeep.ts'
 import { createRealNetwork } from './real-keys.ts'
 import { record, type Recording } from './record.ts'
 import { replay, type Replayed, runningMsOf } from './replay.ts'

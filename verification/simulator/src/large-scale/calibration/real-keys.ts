@@ -1,6 +1,13 @@
 import { type KeyObject, sign } from 'node:crypto'
 import blst from '@chainsafe/blst'
 import {
+  ACCOUNTS_PER_SHARD,
+  BALANCE,
+  type LargeScaleGenesis,
+  type LargeScalePlan,
+  type Signer,
+} from '@shardnet/large-scale/parts'
+import {
   accountSeed,
   accountsOfShard,
   accountTableHashOf,
@@ -16,9 +23,6 @@ import { createCrypto } from '@shardnet/node/parts'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import { bytesOfHash, type CryptoPort, hexOf, joinBytes, must } from '@shardnet/protocol/primitives'
 import { type Seat, seatName, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
-import { ACCOUNTS_PER_SHARD, BALANCE, type LargeScaleGenesis } from '../genesis.ts'
-import type { LargeScalePlan } from '../plan.ts'
-import type { Signer } from '../signer.ts'
 
 /** The order of the groups of BLS12-381. */
 const ORDER = 0x73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000001n

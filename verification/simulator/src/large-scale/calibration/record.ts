@@ -1,13 +1,16 @@
+import {
+  createTally,
+  InputError,
+  type LargeScalePlan,
+  type Member,
+  type MemberTap,
+  ShardRun,
+  windowMsOf,
+} from '@shardnet/large-scale/parts'
 import type { Purpose } from '@shardnet/node/peers'
 import { MemoryLog } from '@shardnet/protocol/memory'
 import { must } from '@shardnet/protocol/primitives'
 import { encodePeerMessage, type Seat, seatName } from '@shardnet/protocol/wire'
-import { InputError } from '../../run/input-error.ts'
-import type { Member } from '../member.ts'
-import { type LargeScalePlan, windowMsOf } from '../plan.ts'
-import type { MemberTap } from '../shard-context.ts'
-import { ShardRun } from '../shard-run.ts'
-import { createTally } from '../tally.ts'
 import { type RealNetwork, RealSigner, simulatedGenesisOf } from './real-keys.ts'
 
 /** A frame that reached the recorded member. */

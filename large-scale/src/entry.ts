@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import {
   type Effect,
   type Input,
@@ -27,7 +26,6 @@ import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
 import { writeTag } from './tally.ts'
 
 const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
-const TRANSFERS_PER_BATCH_MAX = Math.floor(DEFAULT_PROTOCOL.batchBytesMax / TRANSFER_BYTES)
 
 /** The validator that clients send to. */
 interface EntryHost {
@@ -52,6 +50,7 @@ export class Entry {
   readonly #arrivals: Random
   readonly #payees: Random
   readonly #pauseMs: number
+  readonly #batchCountMax: number
   /** Times at which the transfers were sent that are in no batch yet, from `#taken` on. */
   #waiting: number[] = []
   #taken = 0
@@ -76,6 +75,7 @@ export class Entry {
     this.#context = context
     this.#host = host
     this.#index = index
+    this.#batchCountMax = Math.floor(context.plan.batchBytesMax / TRANSFER_BYTES)
     this.#arrivals = new Random(seed, `arrivals ${context.shard} ${index}`)
     this.#payees = new Random(seed, `payees ${context.shard} ${index}`)
     this.#pauseMs = (1_000 * shards * entries) / rate
@@ -128,7 +128,7 @@ export class Entry {
         (this.#waiting[this.#taken] ?? Infinity) + clientDelayMs,
         this.#returned[0]?.sinceMs ?? Infinity,
       )
-      const missing = TRANSFERS_PER_BATCH_MAX - count
+      const missing = this.#batchCountMax - count
       const dueMs = blockDueAtMs(this.#host.replica)
       const leavesMs = Math.max(
         firstMs + plan.batchAgeMs * AGE_GROWTH ** this.#underWay,
@@ -171,7 +171,7 @@ export class Entry {
 
   #packBatch(): void {
     const bodies: Uint8Array[] = []
-    let free = TRANSFERS_PER_BATCH_MAX
+    let free = this.#batchCountMax
     for (const { body } of this.#returned) {
       if (body.length > free * TRANSFER_BYTES) break
       bodies.push(body)

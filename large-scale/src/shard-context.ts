@@ -1,6 +1,6 @@
 import type { Purpose } from '@shardnet/protocol/consensus'
 import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
-import type { Trace } from '../world/trace.ts'
+import type { Trace } from './trace.ts'
 import type { ShardChain } from './shard-chain.ts'
 import type { LargeScaleGenesis } from './genesis.ts'
 import type { LargeScalePlan } from './plan.ts'

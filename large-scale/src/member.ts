@@ -19,8 +19,8 @@ import {
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { type ImportBundle, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
-import { createChargedCoder } from '../world/charged-coder.ts'
-import { ChargedCrypto } from '../world/charged-crypto.ts'
+import { createChargedCoder } from './charged-coder.ts'
+import { ChargedCrypto } from './charged-crypto.ts'
 import { COSTS, FACTORS } from './costs.ts'
 import { Entry } from './entry.ts'
 import { bytesOf, bytesOfRecord } from './lengths.ts'
@@ -109,7 +109,7 @@ export class Member {
       committees,
       self,
       genesisRoots: chain.ledger.roots,
-      batchBytesMax: DEFAULT_PROTOCOL.batchBytesMax,
+      batchBytesMax: plan.batchBytesMax,
       timing: plan.timing,
       epochLimits: { epochBlocks: 0, epochBytes: DEFAULT_PROTOCOL.epochBytes },
       crypto: this.#crypto,

@@ -145,6 +145,7 @@ function tallyOf(
 function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
   const { wholeShards: shards, size, seed, loadMs, warmUpMs, crossShare } = plan
   const rate = plan.rate / scaleOf(plan)
+  const rateMin = plan.criteria.committedPerSecondMin
   const sample = shards < plan.shards ? `sample of ${shards} shards of ` : ''
   return {
     network: {
@@ -163,11 +164,8 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
     },
     arrivals: { process: 'poisson', schedule: [{ rate, forMs: loadMs }] },
     criteria: {
-      committedPerSecondMin: null,
-      p99MaxMs: null,
-      lostMax: 0,
-      failedShareMax: 0,
-      steady: true,
+      ...plan.criteria,
+      committedPerSecondMin: rateMin === null ? null : rateMin / scaleOf(plan),
     },
     mode: 'open',
     warmUpMs,

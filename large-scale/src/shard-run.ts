@@ -2,7 +2,7 @@ import type { HistogramRecord, Tally } from '@shardnet/load-generator/counting'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import { type ImportBundle, readPeerMessage, type Seat } from '@shardnet/protocol/wire'
-import { Trace } from '../world/trace.ts'
+import { Trace } from './trace.ts'
 import { Links } from './links.ts'
 import { Member } from './member.ts'
 import { Meter, type Usage } from './meter.ts'
@@ -67,7 +67,7 @@ export class ShardRun implements ShardContext {
     this.genesis = genesis
     this.shard = shard
     this.tally = new ShardTally(plan, tally, shard)
-    this.chain = new ShardChain(genesis, shard, this.tally)
+    this.chain = new ShardChain(genesis, shard, this.tally, plan.outboxWindow)
     this.#windowMs = windowMsOf(plan)
     this.#links = new Links(plan, shard)
     const shared = sharedCores === null ? null : new Processor(cores * size)

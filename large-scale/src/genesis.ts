@@ -1,4 +1,3 @@
-import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
 import { standInKeysOf } from '@shardnet/protocol/memory'
 import {
@@ -17,6 +16,7 @@ import { createStandInSigner, type Signer } from './signer.ts'
 export const ACCOUNTS_PER_SHARD = 512
 /** A row has an account's key, then its address. */
 export const ROW_BYTES = 64
+/** The balance of each account at height 0. */
 export const BALANCE = 1_000_000_000
 
 /**
@@ -31,6 +31,7 @@ export interface LargeScaleGenesis {
   readonly signer: Signer
 }
 
+/** Draws the keys and accounts from the plan's seed. */
 export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan): LargeScaleGenesis {
   const random = new Random(seed, 'genesis')
   const networkId = domainHash('shardnet/simulated-network/v1', random.bytes(32))
@@ -52,9 +53,12 @@ export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan):
 }
 
 /** A shard's ledger at height 0; `secret` decides only where its tables keep what. */
-export function createLedger(genesis: LargeScaleGenesis, shard: number, secret: number): Ledger {
+export function createLedger(
+  genesis: LargeScaleGenesis,
+  { shard, outboxWindow }: { readonly shard: number; readonly outboxWindow: number },
+  secret: number,
+): Ledger {
   const { networkId, accounts } = genesis
-  const { outboxWindow } = DEFAULT_PROTOCOL
   return Ledger.genesis(
     { networkId, shard, shards: accounts.length, outboxWindow, accountsMax: ACCOUNTS_MAX },
     must(accounts[shard], 'a shard has accounts'),

@@ -1,10 +1,10 @@
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import type { LoadResult } from '@shardnet/load-generator/counting'
-import type { Checkout } from '../run/checkout.ts'
 import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
 import { type LargeScalePlan, scaleOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 
+/** A named line of text about a run. */
 export type Fact = LoadResult['configuration']['facts'][number]
 
 const whole = (value: number) => Math.round(value).toLocaleString('en')
@@ -12,6 +12,7 @@ const short = (value: number) => Number(value.toPrecision(3)).toLocaleString('en
 const percent = (share: number) => `${Math.round(100 * share)} %`
 const seconds = (ms: number) => `${short(ms / 1_000)} s`
 const fact = (name: string, value: string): Fact => ({ name, value })
+/** A fact as a line of the summary. */
 export const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
 
 /** The settings of a run, for people. */
@@ -75,10 +76,20 @@ function latencyText(summary: LoadResult['latency']['summary']): string {
     : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`
 }
 
-/** The commit and the machine that ran the simulation, under the names that real runs use. */
-export function provenanceOf({ commit, isDirty }: Checkout): Fact[] {
+/** Adds this machine, the settings, the details, `findings` and the command to a result. */
+export function withFacts(
+  result: LargeScaleResult,
+  findings: readonly Fact[],
+  command: string,
+): LargeScaleResult {
+  const { plan, load } = result
+  const facts = [...describeMachine(), ...settingsOf(plan), ...detailsOf(result), ...findings]
+  return { ...result, load: { ...load, configuration: { ...load.configuration, facts, command } } }
+}
+
+/** The machine that ran the simulation, under the names that real runs use. */
+function describeMachine(): Fact[] {
   return [
-    fact('commit', commit === null ? 'unknown' : commit.slice(0, 8) + (isDirty ? '-dirty' : '')),
     fact('Node.js', process.versions.node),
     fact('system', `${type()} ${release()} ${process.arch}`),
     fact('processor', `${availableParallelism()} x ${cpus()[0]?.model.trim() ?? 'unknown'}`),
@@ -87,9 +98,9 @@ export function provenanceOf({ commit, isDirty }: Checkout): Fact[] {
 }
 
 /** The settings of the model, for which the result of a real load has no fields. */
-export function settingsOf(plan: LargeScalePlan): Fact[] {
+function settingsOf(plan: LargeScalePlan): Fact[] {
   const { timing, sharedCores, shards, wholeShards } = plan
-  const sample = `${wholeShards} of ${shards} shards ${wholeShards === 1 ? 'is' : 'are'} simulated whole, and stand-ins replace the others. Counts and rates are of the ${wholeOf(plan)} unless scaled; the price is of all`
+  const sample = `${wholeShards} of ${shards} shards ${wholeShards === 1 ? 'is' : 'are'} simulated whole, and stand-ins replace the others. Counts and rates are of the ${wholeOf(plan)} unless scaled; a price is of all`
   const cores =
     sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
   return [
@@ -110,7 +121,7 @@ export function settingsOf(plan: LargeScalePlan): Fact[] {
 }
 
 /** What only a simulation can observe inside the validators. */
-export function detailsOf(result: LargeScaleResult): Fact[] {
+function detailsOf(result: LargeScaleResult): Fact[] {
   const { busy, effort, frames, refusals } = result
   const listOf = (counts: Record<string, number>) =>
     Object.entries(counts)

@@ -52,10 +52,13 @@ export class ShardChain {
   readonly #verdicts = new WeakMap<Uint8Array, { digest: Hash; verdict: BatchVerdict }>()
   readonly #executions = new Map<number, Execution>()
 
-  constructor(genesis: LargeScaleGenesis, shard: number, tally: ShardTally) {
+  constructor(genesis: LargeScaleGenesis, shard: number, tally: ShardTally, outboxWindow: number) {
     const { first, end } = slotRangeOf(shard, genesis.committees.length)
-    this.ledger = createLedger(genesis, shard, 1)
-    this.#second = shard % SHARDS_PER_SECOND_LEDGER === 0 ? createLedger(genesis, shard, 2) : null
+    this.ledger = createLedger(genesis, { shard, outboxWindow }, 1)
+    this.#second =
+      shard % SHARDS_PER_SECOND_LEDGER === 0
+        ? createLedger(genesis, { shard, outboxWindow }, 2)
+        : null
     this.#size = must(genesis.committeeSizes[shard], 'a shard has a size')
     this.#tally = genesis.signer.signTransfer === undefined ? tally : null
     this.#rules = {

@@ -1,3 +1,4 @@
+import type { RunRequest } from '@shardnet/load-generator/counting'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
@@ -60,18 +61,30 @@ export interface LargeScalePlan extends Chosen {
   readonly sharedCores: number | null
   readonly sites: Sites | null
   readonly timing: Timing
+  readonly batchBytesMax: number
+  readonly outboxWindow: number
+  /** What the run must show to pass; a rate is that of all shards. */
+  readonly criteria: RunRequest['criteria']
 }
 
 /** Transfers a second. */
 export const RATE_MAX = 10_000_000
 /** Above so many validators only a sample of the shards is simulated, unless more are asked for. */
 export const WHOLE_VALIDATORS_MAX = 2_000
+/** The number of whole shards in such a sample. */
 export const SAMPLE_SHARDS = 2
 /** Up to this size a committee has the default block interval, and clients at all seats. */
 const SMALL_SIZE_MAX = 16
 const ENTRIES_OF_LARGE = 4
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
 const DELAY_MS = 50
+const CRITERIA = {
+  committedPerSecondMin: null,
+  p99MaxMs: null,
+  lostMax: 0,
+  failedShareMax: 0,
+  steady: true,
+}
 /** Links differ from the mean delay by up to this share. */
 export const DELAY_SPREAD = 0.2
 /** Running apart pays from this delay on; frames between shards take at least so long. */
@@ -109,6 +122,9 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     uplinkMbit: choices.uplinkMbit ?? machine.uplinkMbit,
     sharedCores,
     timing: timingOf(intervalMs, delayMs),
+    batchBytesMax: DEFAULT_PROTOCOL.batchBytesMax,
+    outboxWindow: DEFAULT_PROTOCOL.outboxWindow,
+    criteria: CRITERIA,
   }
 }
 

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { InputError } from '../run/input-error.ts'
+import { InputError } from './input-error.ts'
 import type { CrossFrame } from './shard-context.ts'
 import type { GroupOutcome, GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
 import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'
@@ -16,6 +16,7 @@ const HALF_SPACE_MB = 64
 /** The heap may grow to so many times the estimate: garbage is collected less often. */
 const HEAP_SLACK = 1.2
 
+/** What a run may take of this machine, and who hears of its progress. */
 export interface RunOptions {
   /** Threads; by default one for each core. Nothing of the result depends on it but `effort`. */
   readonly workers?: number
@@ -35,7 +36,7 @@ export async function runLargeScale(
   const megabytes = memoryMegabytesOf(plan, count)
   if (megabytes > megabytesMax)
     throw new InputError([
-      `--size: ${plan.shards}x${plan.size} at this rate needs about ${megabytes} MB of memory, and ${megabytesMax} MB are free`,
+      `A simulation of ${plan.shards}x${plan.size} at this rate needs about ${megabytes} MB of memory, and ${megabytesMax} MB are free`,
     ])
   const resourceLimits = {
     maxYoungGenerationSizeMb: 3 * HALF_SPACE_MB,

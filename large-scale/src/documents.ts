@@ -1,0 +1,127 @@
+import { isDeepStrictEqual } from 'node:util'
+import { arrivalsOf, criteriaOf, shareOf } from '@shardnet/load-generator/schema'
+import { refusalText } from '@shardnet/node/config'
+import {
+  defaultLoadTest,
+  defaultTestnet,
+  oneWayMs,
+  regionOf,
+  regionsOf,
+  type RunDocuments,
+  timeoutsOf,
+} from '@shardnet/operator/api'
+import { InputError } from './input-error.ts'
+import { type LargeScalePlan, planLargeScale, type Sites } from './plan.ts'
+
+/**
+ * The fields of each spec that the model follows. All others must have their defaults, so a field
+ * that is added to a document is refused until it is listed here.
+ */
+const MODELLED = {
+  Testnet: [
+    'shards',
+    'validatorsPerShard',
+    'protocol.viewTimeoutMs',
+    'protocol.idleBlockIntervalMs',
+    'protocol.blockIntervalMs',
+    'protocol.networkDelayMs',
+    'protocol.batchBytesMax',
+    'protocol.batchAgeMs',
+    'protocol.outboxWindow',
+    'protocol.routing',
+    'placement.spread',
+    'placement.regions',
+    'placement.roundTrips',
+  ],
+  LoadTest: [
+    'testnet',
+    'region',
+    'workload.crossShard',
+    'workload.seed',
+    'arrivals.schedule',
+    'criteria',
+  ],
+}
+
+/**
+ * The plan of the run that the documents describe, with a t3.micro for each validator.
+ * @throws InputError with a line for each field that the model would ignore.
+ */
+export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScalePlan {
+  const { shards, validatorsPerShard: size, protocol, placement } = testnet.spec
+  const { workload, arrivals, criteria } = loadTest.spec
+  const [phase, ...later] = arrivalsOf(arrivals).schedule
+  const { rate = 0, forMs: loadMs = 0, ...shape } = phase ?? {}
+  const problems = [
+    ...findIgnored('Testnet', testnet.spec, defaultTestnet().spec),
+    ...findIgnored('LoadTest', loadTest.spec, defaultLoadTest(testnet.metadata.name).spec),
+  ]
+  if (later.length > 0 || Object.keys(shape).length > 0 || rate === 0 || loadMs % 1_000 !== 0) {
+    const expected = 'one phase of whole seconds at a constant rate above 0 in a simulation'
+    const got = JSON.stringify(arrivals.schedule)
+    problems.push(`LoadTest spec.arrivals.schedule: ${refusalText({ expected, got })}`)
+  }
+  if (problems.length > 0) throw new InputError(problems)
+  const { blockIntervalMs, idleBlockIntervalMs } = protocol
+  const { batchAgeMs, batchBytesMax, outboxWindow, routing } = protocol
+  const crossShare = shards === 1 ? 0 : shareOf(workload.crossShard ?? '0%')
+  const load = { seed: workload.seed, rate, loadMs, crossShare }
+  const sites = sitesOf({ testnet, loadTest })
+  const plan = planLargeScale({ shards, size, batchAgeMs, routing, delayMs: 0, sites, ...load })
+  if (sites !== undefined && placement.spread === 'Shards' && plan.wholeShards < shards) {
+    const expected =
+      'Validators in a simulation so large that it samples shards, which must be alike'
+    throw new InputError([
+      `Testnet spec.placement.spread: ${refusalText({ expected, got: 'Shards' })}`,
+    ])
+  }
+  return {
+    ...plan,
+    timing: { blockIntervalMs, idleBlockIntervalMs, ...timeoutsOf(testnet.spec) },
+    batchBytesMax,
+    outboxWindow,
+    criteria: criteriaOf(criteria),
+  }
+}
+
+/** The Testnet's regions as sites; undefined if it has none. */
+function sitesOf({ testnet: { spec }, loadTest }: RunDocuments): Sites | undefined {
+  const regions = regionsOf(spec.placement)
+  if (regions === undefined) return undefined
+  const { names } = regions
+  const { region } = loadTest.spec
+  return {
+    delaysMs: names.map((_from, from) => names.map((_to, to) => oneWayMs(regions, from, to))),
+    ofValidators: Array.from({ length: spec.shards }, (_shard, shard) =>
+      Array.from({ length: spec.validatorsPerShard }, (_, validator) =>
+        regionOf(regions, { shard, validator }),
+      ),
+    ),
+    ofClients: region === undefined ? 0 : names.indexOf(region),
+  }
+}
+
+/** A line for each field below `path` that is not modelled and differs from its default. */
+function findIgnored(
+  kind: keyof typeof MODELLED,
+  given: unknown,
+  byDefault: unknown,
+  path = '',
+): string[] {
+  if (MODELLED[kind].includes(path) || isDeepStrictEqual(given, byDefault)) return []
+  if (isGroup(given) && isGroup(byDefault)) {
+    // The other fields of a workload belong to its profile.
+    const names = given['profile'] === byDefault['profile'] ? Object.keys(given) : ['profile']
+    return names.flatMap((name) =>
+      findIgnored(kind, given[name], byDefault[name], path === '' ? name : `${path}.${name}`),
+    )
+  }
+  const isNone = byDefault === undefined || Array.isArray(byDefault)
+  const expected = `${isNone ? 'none' : JSON.stringify(byDefault)} in a simulation, which models nothing else`
+  const got = Array.isArray(given) ? String(given.length) : JSON.stringify(given)
+  return [`${kind} spec.${path}: ${refusalText({ expected, got })}`]
+}
+
+function isGroup(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
+import { planOfDocuments, simulate } from '../src/index.ts'
+import { InputError } from '../src/input-error.ts'
+
+function documentsOf(testnet: object, loadTest: object) {
+  return {
+    testnet: Testnet.parse({ ...defaultTestnet(), spec: testnet }),
+    loadTest: LoadTest.parse({ ...defaultLoadTest('a'), spec: { testnet: 'a', ...loadTest } }),
+  }
+}
+
+test('the plan has the size, the protocol values and the load of the documents', () => {
+  const timing = {
+    blockIntervalMs: 70,
+    idleBlockIntervalMs: 900,
+    networkDelayMs: 150,
+    viewTimeoutMs: 5_000,
+  }
+  const limits = { batchAgeMs: 20, batchBytesMax: 200_000, outboxWindow: 999, routing: 'xor' }
+  const plan = planOfDocuments(
+    documentsOf(
+      { shards: 3, validatorsPerShard: 7, protocol: { ...timing, ...limits } },
+      {
+        workload: { crossShard: '80%', seed: 9 },
+        arrivals: { schedule: [{ rate: 40, for: '1m' }] },
+      },
+    ),
+  )
+  const load = { crossShare: 0.8, seed: 9, rate: 40, loadMs: 60_000 }
+  assert.deepEqual(plan, { ...plan, shards: 3, size: 7, timing, ...limits, ...load })
+})
+
+test('regions give the links their delays, and the timeouts follow from them', () => {
+  const roundTrips = 'a,b,roundTripMs\nnear,far,300\n'
+  const placement = { spread: 'Validators', regions: ['near', 'far'], roundTrips }
+  const { sites, timing } = planOfDocuments(
+    documentsOf({ shards: 1, placement }, { region: 'far' }),
+  )
+  const delaysMs = [
+    [1, 150],
+    [150, 1],
+  ]
+  assert.deepEqual(sites, { delaysMs, ofValidators: [[0, 1, 0, 1]], ofClients: 1 })
+  assert.deepEqual([timing.networkDelayMs, timing.viewTimeoutMs], [300, 4_000])
+})
+
+test('whatever the model would ignore is refused by name', () => {
+  const cases: readonly (readonly [string, object, object])[] = [
+    ['protocol.reconfiguration', { protocol: { reconfiguration: { every: '20s' } } }, {}],
+    ['protocol.epochBlocks', { protocol: { epochBlocks: 50 } }, {}],
+    ['genesis.keys', { genesis: { keys: 'Distributed' } }, {}],
+    ['placement.clusters', { placement: { clusters: [{ name: 'a' }] } }, {}],
+    [
+      'placement.spread',
+      { shards: 30, validatorsPerShard: 100, placement: { regions: ['aws-us-east-1'] } },
+      {},
+    ],
+    ['workload.deals', {}, { workload: { deals: '20%' } }],
+    ['workload.profile', {}, { workload: { profile: 'market' } }],
+    ['arrivals.process', {}, { arrivals: { process: 'constant' } }],
+    ['arrivals.schedule', {}, { arrivals: { schedule: [{ rate: 1, to: 9, for: '9s' }] } }],
+    ['arrivals.schedule', {}, { arrivals: { schedule: [{ rate: 1, for: '1500ms' }] } }],
+  ]
+  for (const [field, testnet, loadTest] of cases)
+    assert.throws(
+      () => planOfDocuments(documentsOf(testnet, loadTest)),
+      (error) =>
+        error instanceof InputError &&
+        error.lines.length === 1 &&
+        error.message.includes(`spec.${field}: expected`),
+      field,
+    )
+})
+
+test('a search whose trials are too short to show a trend says so', async () => {
+  const documents = documentsOf({ shards: 1 }, { arrivals: { schedule: [{ rate: 5, for: '1s' }] } })
+  await assert.rejects(simulate(documents, { command: '', search: true }), /longer load/)
+})
