@@ -233,7 +233,13 @@ test('the JSON Schema describes every field of the result', () => {
   assert.deepEqual(schema.required.toSorted(), Object.keys(exampleResult()).toSorted())
   assert.deepEqual(
     Object.keys(schema.properties).toSorted(),
-    [...Object.keys(exampleResult()), 'simulated', 'chain', 'reconfigurations'].toSorted(),
+    [
+      ...Object.keys(exampleResult()),
+      'simulated',
+      'chain',
+      'reconfigurations',
+      'regions',
+    ].toSorted(),
   )
 })
 
