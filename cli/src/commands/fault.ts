@@ -171,7 +171,7 @@ async function printFaults(
     state,
     faultText(fault),
     state === 'scheduled' && startsAtMs <= nowMs
-      ? 'none affected yet; retrying'
+      ? 'no validator affected yet; retrying'
       : targets.join(' '),
     state === 'active'
       ? `${clockText(endsAtMs - nowMs)} left`
