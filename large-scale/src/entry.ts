@@ -61,7 +61,7 @@ export class Entry {
   #underWay = 0
   /** The digests of those that are logged. Batches that we made of parcels are not among them. */
   readonly #logged = new Set<Hash>()
-  /** The bodies of our parcels that are neither ordered nor returned, by id. */
+  /** Transactions sent to a proposer on the direct path that await an outcome, by parcel id. */
   readonly #parcels = new Map<number, Uint8Array>()
   #parcelsMade = 0
   /** Checked transfers that the direct path did not take; they begin our next batch. */

@@ -5,7 +5,7 @@ import { projectRoot } from '../run.ts'
 import type { ChosenStep, Step } from './step.ts'
 import { E2E_FOLDER, suites } from './table.ts'
 
-/** The options that choose the form of a step. */
+/** The command-line options that select a step's short, exhaustive or Kubernetes variant. */
 export interface Form {
   readonly short?: boolean
   readonly exhaustive?: boolean

@@ -51,7 +51,7 @@ export interface ChosenStep {
   readonly name: string
   /** The command line options that choose this form again. */
   readonly options: readonly string[]
-  /** The form's fields are applied, and `files` lists single files. */
+  /** The step in its chosen variant, with its folders and patterns expanded to single files. */
   readonly step: Step
   readonly isExhaustive: boolean
   /** The version of Kubernetes, or undefined for the default. */

@@ -6,7 +6,7 @@ import type { Transport } from './transport.ts'
 const FRAME_BYTES = 6
 const PING = 0
 const PONG = 1
-/** Maximum wait for an answer; the admin API's client waits five seconds. */
+/** Maximum wait for a peer's answer to a ping. It is below the admin client's timeout of 5 s. */
 const TIMEOUT_MS = 4_000
 
 /** Measures round trips to peers with frames that pass the same shapers and queues as others. */
