@@ -70,7 +70,7 @@ export function withLoadFlags(command: Command): Command {
       '--budget <USD>',
       'stop the load when its cost reaches this amount; needs --price-per-hour',
     )
-    .option('--slo <LIMITS>', 'latency objective of the run, such as p99=2s')
+    .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
     .option(
       '--failed-max <SHARE>',
       'largest share of transactions that may fail unexpectedly (default: 0%)',

@@ -37,10 +37,12 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
       'committed',
       `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`,
     ),
-    fact('latency', latencyText(latency.summary)),
-    ...(inside && across
-      ? [fact('', `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`)]
-      : []),
+    fact(
+      'latency',
+      inside && across
+        ? `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`
+        : latencyText(latency.summary),
+    ),
     fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
     fact('limit', result.load.bottleneck.text),
     fact(

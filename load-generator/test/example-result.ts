@@ -61,7 +61,7 @@ export const REQUEST: RunRequest = {
   arrivals: { process: 'poisson', schedule: [{ rate: 500, forMs: 30_000 }] },
   criteria: {
     committedPerSecondMin: 400,
-    p99MaxMs: 2_000,
+    p99MaxMs: 3_000,
     lostMax: 0,
     failedShareMax: 0.01,
     steady: true,

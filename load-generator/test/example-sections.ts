@@ -171,6 +171,11 @@ export const costSection: Section<'cost'> = {
   notes: ['Control planes, load balancers and taxes are not in these figures.'],
 }
 
+const trialLatency = (rate: number, p99Ms: number) => [
+  { kind: 'inside' as const, p50Ms: 120 + rate / 50, p99Ms },
+  { kind: 'across' as const, p50Ms: 360 + rate / 25, p99Ms: 2 * p99Ms },
+]
+
 const trial = (
   number: number,
   rate: number,
@@ -183,8 +188,7 @@ const trial = (
   forMs: 15_000,
   offeredPerSecond: rate * 1.002,
   committedPerSecond: rate,
-  p50Ms: 120 + rate / 50,
-  p99Ms: 260 + rate / 10,
+  latencyByKind: trialLatency(rate, 260 + rate / 10),
   backlogPerSecond: 0.3,
   outcome: 'met',
   reason: 'steady, p99 within 2s',
@@ -200,7 +204,7 @@ export const searchSection: Section<'search'> = {
     trial(3, 4_000),
     trial(4, 8_000, {
       committedPerSecond: 6_310,
-      p99Ms: 9_400,
+      latencyByKind: trialLatency(8_000, 9_400),
       backlogPerSecond: 1_650,
       outcome: 'missed',
       reason: 'the backlog grows by 1,650/s',
@@ -209,7 +213,7 @@ export const searchSection: Section<'search'> = {
     trial(6, 7_000, {
       purpose: 'narrow',
       committedPerSecond: 6_420,
-      p99Ms: 4_100,
+      latencyByKind: trialLatency(7_000, 4_100),
       backlogPerSecond: 540,
       outcome: 'missed',
       reason: 'the backlog grows by 540/s',

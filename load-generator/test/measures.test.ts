@@ -61,7 +61,8 @@ test('a run longer than the series holds is kept in wider intervals, with every 
   const series = new Series()
   for (let second = 0; second < 9_000; second++) {
     series.count('committed', second * 1_000, 2)
-    series.latency(second * 1_000, second < 4_500 ? 10 : 20)
+    series.latency('inside', second * 1_000, second * 1_000 + (second < 4_500 ? 10 : 20))
+    if (second >= 4_500) series.latency('across', second * 1_000, second * 1_000 + 60)
     series.gauge(second * 1_000, second, [second])
   }
   const columns = series.columns()
@@ -74,8 +75,11 @@ test('a run longer than the series holds is kept in wider intervals, with every 
   assert.equal(columns.inFlight[0], 3)
   assert.deepEqual(columns.heights.at(-1), [8_999])
   assert.deepEqual(
-    [columns.p50Ms[0], columns.p50Ms[2_000]].map((value) => Math.round(value ?? 0)),
-    [10, 20],
+    columns.latencyByKind.map(({ kind, p50Ms }) => [kind, p50Ms[0], p50Ms[2_000]]),
+    [
+      ['inside', 10, 20],
+      ['across', null, 60],
+    ],
   )
 })
 

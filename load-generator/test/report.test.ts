@@ -193,6 +193,12 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
   assert.equal(prevented, 4)
 })
 
+test('latency over time and the trials of a search show the kinds apart', () => {
+  const page = renderReport(exampleResult({ search: searchSection }))
+  assert.match(page, /Median inside a shard\s*<\/th>[^]*99th percentile across shards\s*<\/th>/)
+  assert.match(page, /<div>140 ms inside<\/div><div>400 ms across<\/div>/)
+})
+
 test('a run in which nothing committed still has a report', () => {
   const honest = exampleResult()
   const nothing = exampleResult({
@@ -206,8 +212,7 @@ test('a run in which nothing committed still has a report', () => {
       failed: [],
       inFlight: [],
       backlog: [],
-      p50Ms: [],
-      p99Ms: [],
+      latencyByKind: [],
       heights: [],
     },
   })

@@ -70,9 +70,9 @@ test('each stage has figures of its own, without the pause, and the result has t
   const result = LoadResult.parse(reshardedResult())
   const { stages, pauses, mainStage } = must(result.resharding, 'stages')
   assert.deepEqual(
-    stages.map(({ committedPerSecond, latency, steadyState, resources }) => [
+    stages.map(({ committedPerSecond, latencyByKind, steadyState, resources }) => [
       committedPerSecond,
-      Math.round(latency?.p99Ms ?? 0),
+      Math.round(latencyByKind[0]?.summary.p99Ms ?? 0),
       steadyState.kind,
       resources?.cpuSeconds,
     ]),

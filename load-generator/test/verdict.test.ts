@@ -22,6 +22,8 @@ const UNSAFE: SafetyCheck = {
   facts: [],
 }
 
+const p99Of = (ms: number) => ({ ms, kindWords: '' })
+
 const GOOD: Evidence = {
   terms: TESTNET_TERMS,
   criteria: {
@@ -34,7 +36,7 @@ const GOOD: Evidence = {
   safety: SAFE,
   committedPerSecond: 500,
   committedShare: 1,
-  p99Ms: 900,
+  p99: p99Of(900),
   scenario: null,
   sent: 100,
   failures: [],
@@ -86,9 +88,9 @@ const stuck = [{ outcome: 'missed', text: 'Shard 0 made no block' }] as const
 
 const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] = [
   ['all criteria met', {}, 'passed'],
-  ['exactly at the limits', { committedPerSecond: 400, p99Ms: 2_000 }, 'passed'],
+  ['exactly at the limits', { committedPerSecond: 400, p99: p99Of(2_000) }, 'passed'],
   ['too little committed', { committedPerSecond: 399.9 }, 'failed'],
-  ['too slow', { p99Ms: 2_000.1 }, 'failed'],
+  ['too slow', { p99: p99Of(2_000.1) }, 'failed'],
   ['one lost', { lost: 1 }, 'failed'],
   ['as many lost as allowed', { lost: 1, criteria: { ...noRate, lostMax: 1 } }, 'passed'],
   ['a safety finding', { safety: UNSAFE }, 'failed'],
@@ -101,7 +103,11 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ],
   ['a deviation', { deviations: ['A fault hit nobody'] }, 'invalid'],
   ['a deviation, and one is lost', { deviations: ['A fault hit nobody'], lost: 1 }, 'failed'],
-  ['too slow while a shard was not observed', { isWindowUnseen: true, p99Ms: 9_000 }, 'undecided'],
+  [
+    'too slow while a shard was not observed',
+    { isWindowUnseen: true, p99: p99Of(9_000) },
+    'undecided',
+  ],
   [
     'a search that no rate satisfies',
     { search: { ...found, limit: 'floor', knee: null } },
@@ -134,7 +140,7 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['interrupted, and the rate is missed', { interrupted: true, committedPerSecond: 1 }, 'aborted'],
   ['out of budget', { budgetEndedTheRun: true, interrupted: true }, 'aborted'],
   ['not steady', { steadyState: drifting }, 'notSteady'],
-  ['not steady and too slow', { steadyState: drifting, p99Ms: 9_000 }, 'notSteady'],
+  ['not steady and too slow', { steadyState: drifting, p99: p99Of(9_000) }, 'notSteady'],
   ['not steady, nothing depends on rate', { steadyState: drifting, criteria: noRate }, 'passed'],
   ['not steady, and one is lost', { steadyState: drifting, lost: 1 }, 'failed'],
   [
@@ -143,9 +149,9 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
     'generatorLimited',
   ],
   ['disturbed by a fault, criteria met', { steadyState: disturbed }, 'passed'],
-  ['disturbed by a fault, too slow', { steadyState: disturbed, p99Ms: 9_000 }, 'failed'],
+  ['disturbed by a fault, too slow', { steadyState: disturbed, p99: p99Of(9_000) }, 'failed'],
   ['too short to tell', { steadyState: short }, 'undecided'],
-  ['too short to tell, but too slow', { steadyState: short, p99Ms: 9_000 }, 'failed'],
+  ['too short to tell, but too slow', { steadyState: short, p99: p99Of(9_000) }, 'failed'],
   [
     'too short to tell, nothing depends on rate',
     { steadyState: short, criteria: noRate },
@@ -176,10 +182,10 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
     'failed',
   ],
   ['interrupted and unsafe', { interrupted: true, safety: UNSAFE }, 'failed'],
-  ['nothing was measured for p99', { p99Ms: null }, 'undecided'],
+  ['nothing was measured for p99', { p99: null }, 'undecided'],
   [
     'nothing was sent',
-    { sent: 0, committedPerSecond: 0, p99Ms: null, criteria: noRate },
+    { sent: 0, committedPerSecond: 0, p99: null, criteria: noRate },
     'undecided',
   ],
   ['nothing committed in the window', { committedPerSecond: 0, criteria: noRate }, 'undecided'],
@@ -205,6 +211,24 @@ for (const [name, change, expected] of table) {
     if (expected !== 'passed') assert.ok(verdict.reasons.length > 0, 'it says why')
   })
 }
+
+test('a limit on latency holds for each kind, however rare, and a miss names the kind', () => {
+  const { configuration, latency } = exampleResult()
+  const byKind = latency.byKind.map((each) =>
+    each.kind === 'across'
+      ? { ...each, summary: { ...each.summary, count: 1, p99Ms: 9_000 } }
+      : each,
+  )
+  const criteria = { ...configuration.criteria, p99MaxMs: 5_000 }
+  const result = exampleResult({
+    configuration: { ...configuration, criteria },
+    latency: { ...latency, byKind },
+  })
+  assert.match(
+    withSafety(result, SAFE).verdict.reasons.join(),
+    /p99 latency was 9.* s across shards, and has to be at most 5s/,
+  )
+})
 
 test('exit codes follow the verdict', () => {
   const codes = verdictKinds.map((kind) => exitCodeOf({ kind }))

@@ -679,7 +679,7 @@ spec:
                       format: int64
                     p99Max:
                       type: string
-                      description: Maximum 99th percentile of the latency of committed transactions.
+                      description: Maximum 99th percentile of the latency, for each kind of transaction.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -750,7 +750,7 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     p50Max:
                       type: string
-                      description: Maximum median latency of a trial.
+                      description: Maximum median latency of each kind of transaction in a trial.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -760,7 +760,7 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     p99Max:
                       type: string
-                      description: Maximum 99th percentile of the latency of a trial; 2s if neither limit is given.
+                      description: Maximum 99th percentile of each kind of transaction in a trial; 2s if neither limit is given.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:

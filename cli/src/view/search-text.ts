@@ -1,4 +1,5 @@
 import type { LoadResult, Trial } from '@shardnet/load-generator'
+import { areKindsNamed, trialLatenciesOf } from '@shardnet/load-generator/schema'
 import { countText, latencyText, tableText } from './format.ts'
 
 type Search = NonNullable<LoadResult['search']>
@@ -8,11 +9,14 @@ const outcomeText = ({ outcome }: Trial): string =>
 
 /** One trial in one line. */
 export function trialText(trial: Trial): string {
+  const kinds = trial.latencyByKind
   const parts = [
     `Trial ${trial.number}`,
     `${countText(trial.rate)}/s`,
-    `p50 ${latencyText(trial.p50Ms)}`,
-    `p99 ${latencyText(trial.p99Ms)}`,
+    ...kinds.map(({ kind, p50Ms, p99Ms }) => {
+      const name = areKindsNamed(kinds) ? `${kind} ` : ''
+      return `${name}p50 ${latencyText(p50Ms)}  p99 ${latencyText(p99Ms)}`
+    }),
     `${outcomeText(trial)}: ${trial.reason}`,
   ]
   return parts.join('  ')
@@ -20,15 +24,17 @@ export function trialText(trial: Trial): string {
 
 /** The curve, the knee and the overload. */
 export function searchText(search: Search): string {
-  const rows = search.trials
-    .toSorted((a, b) => a.rate - b.rate)
-    .map((trial) => [
-      `${countText(trial.offeredPerSecond)}/s`,
-      `${countText(trial.committedPerSecond)}/s`,
-      latencyText(trial.p50Ms),
-      latencyText(trial.p99Ms),
-      outcomeText(trial),
-    ])
+  const trials = search.trials.toSorted((a, b) => a.rate - b.rate)
+  const kinds = trialLatenciesOf(trials)
+  const heads = kinds.flatMap(({ kind }) =>
+    ['P50', 'P99'].map((head) => (areKindsNamed(kinds) ? `${head} ${kind.toUpperCase()}` : head)),
+  )
+  const rows = trials.map((trial, i) => [
+    `${countText(trial.offeredPerSecond)}/s`,
+    `${countText(trial.committedPerSecond)}/s`,
+    ...kinds.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms].map((ms) => latencyText(ms[i] ?? null))),
+    outcomeText(trial),
+  ])
   const { knee, overload } = search
   const kneeText =
     knee === null
@@ -37,7 +43,7 @@ export function searchText(search: Search): string {
   const lines = [
     ...(rows.length === 0
       ? []
-      : [tableText([['OFFERED', 'COMMITTED', 'P50', 'P99', ''], ...rows]), '']),
+      : [tableText([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']),
     `Knee      ${kneeText}. ${search.endedBecause}`,
   ]
   if (overload !== null) {

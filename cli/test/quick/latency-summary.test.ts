@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { summaryText } from '../../src/view/summary.ts'
 
 test('a summary has the latency and the legs of each kind, unnamed if nothing crossed', () => {
@@ -22,4 +22,10 @@ test('a summary has the latency and the legs of each kind, unnamed if nothing cr
   ])
   assert.deepEqual(linesOf(1), ['Latency p50 T p99 T', 'Mean by leg proposed T + executed T'])
   assert.deepEqual(linesOf(0), ['Latency –'])
+})
+
+test('the trials of a search have the latency of each kind', () => {
+  const text = summaryText(exampleSearchResult(), process.stdout)
+  assert.match(text, /COMMITTED +P50 INSIDE +P99 INSIDE +P50 ACROSS +P99 ACROSS/)
+  assert.match(text, /1,000\/s +140 ms +360 ms +400 ms +720 ms +met/)
 })

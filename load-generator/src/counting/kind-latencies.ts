@@ -35,6 +35,12 @@ interface Counted {
 /** A latency histogram and the sums of the legs for each kind of transaction that has occurred. */
 export class KindLatencies {
   readonly #counted = new Map<LatencyKind, Counted>()
+  readonly #digits: 2 | 3
+
+  /** `digits`: significant decimal digits that the histograms keep. */
+  constructor(digits: 2 | 3 = 3) {
+    this.#digits = digits
+  }
 
   /** The kinds that have occurred, in the order of `latencyKinds`. */
   get each(): readonly Counted[] {
@@ -111,7 +117,7 @@ export class KindLatencies {
     const known = this.#counted.get(kind)
     if (known !== undefined) return known
     const legs = { count: 0, clamped: 0, sumsMs: legNames.map(() => 0) }
-    const counted = { kind, histogram: new LatencyHistogram(), legs }
+    const counted = { kind, histogram: new LatencyHistogram(this.#digits), legs }
     this.#counted.set(kind, counted)
     return counted
   }

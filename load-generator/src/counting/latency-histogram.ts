@@ -49,9 +49,13 @@ export class LatencyHistogram {
   readonly #bins: Float64Array
   #maxMicroseconds = 0
 
-  /** `digits`: significant decimal digits that are kept. */
+  /**
+   * `digits`: significant decimal digits that are kept. A time series has thousands of histograms
+   * with two, so those also count in 32 bits.
+   */
   constructor(digits: 2 | 3 = 3) {
-    this.#histogram = build({ bitBucketSize: 64, numberOfSignificantValueDigits: digits })
+    const bitBucketSize = digits === 2 ? 32 : 64
+    this.#histogram = build({ bitBucketSize, numberOfSignificantValueDigits: digits })
     this.#bins = new Float64Array(BINS)
   }
 

@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
+import { latencyKinds, type LatencyKind } from '../result/latency-shape.ts'
 import type { SeriesColumns } from '../result/series-shape.ts'
-import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
+import { KindLatencies, type KindLatenciesRecord } from './kind-latencies.ts'
 
 /** Rows kept before neighbours are merged: an hour at one a second. */
 const ROWS_MAX = 3_600
@@ -18,7 +19,7 @@ export interface SeriesRecord {
     readonly failed: number
     readonly inFlight: number
     readonly heights: readonly number[]
-    readonly latency: HistogramRecord
+    readonly latency: KindLatenciesRecord
   }[]
 }
 
@@ -30,7 +31,7 @@ interface Row {
   inFlight: number
   heights: readonly number[]
   /** The latencies of the transactions that were *scheduled* in this interval. */
-  readonly latency: LatencyHistogram
+  readonly latency: KindLatencies
 }
 
 /**
@@ -50,8 +51,8 @@ export class Series {
   }
 
   /** Latency of a committed transaction, filed under the interval that it was scheduled in. */
-  latency(scheduledMs: number, latencyMs: number): void {
-    this.#rowAt(scheduledMs).latency.recordMs(latencyMs)
+  latency(kind: LatencyKind, scheduledMs: number, nowMs: number): void {
+    this.#rowAt(scheduledMs).latency.onCommitted(kind, scheduledMs, nowMs)
   }
 
   /** Records the number in flight and the heights; the last sample of an interval is kept. */
@@ -70,7 +71,7 @@ export class Series {
   add(record: SeriesRecord): void {
     const other = new Series(record.intervalMs)
     for (const row of record.rows) {
-      const latency = new LatencyHistogram(2)
+      const latency = new KindLatencies(2)
       latency.addRecord(row.latency)
       other.#rows.push({ ...row, latency })
     }
@@ -96,8 +97,13 @@ export class Series {
       failed: rows.map((row) => row.failed),
       inFlight: rows.map((row) => row.inFlight),
       backlog: backlogOf(rows),
-      p50Ms: rows.map((row) => row.latency.percentileMs(50)),
-      p99Ms: rows.map((row) => row.latency.percentileMs(99)),
+      latencyByKind: latencyKinds
+        .map((kind) => ({
+          kind,
+          p50Ms: rows.map((row) => row.latency.percentileMs(kind, 50)),
+          p99Ms: rows.map((row) => row.latency.percentileMs(kind, 99)),
+        }))
+        .filter(({ p50Ms }) => p50Ms.some((ms) => ms !== null)),
       heights: rows.map((row) => [...row.heights]),
     }
   }
@@ -118,7 +124,7 @@ export class Series {
       failed: 0,
       inFlight: last?.inFlight ?? 0,
       heights: last?.heights ?? [],
-      latency: new LatencyHistogram(2),
+      latency: new KindLatencies(2),
     }
   }
 

@@ -241,7 +241,7 @@ export class Tally {
     slices.committed(kind, scheduledMs - fromMs, nowMs - fromMs, legEnds && since(fromMs, legEnds))
     this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)
-    this.series.latency(scheduledMs, nowMs - scheduledMs)
+    this.series.latency(kind, scheduledMs, nowMs)
   }
 
   #holds(timeMs: number): boolean {

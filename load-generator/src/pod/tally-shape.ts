@@ -91,7 +91,7 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
           failed: count,
           inFlight: count,
           heights: z.array(count).max(SHARDS_MAX),
-          latency: Histogram,
+          latency: Kinds,
         }),
       )
       .max(ROWS_MAX),

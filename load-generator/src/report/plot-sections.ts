@@ -100,23 +100,27 @@ function throughputPlot(result: LoadResult): Plot {
   }
 }
 
-const NOTHING_COMMITTED = 'Nothing was committed in the measured window.'
+/** The lines of a plot of latency: the median and the 99th percentile of each kind. */
+export function latencyLinesOf(kinds: LoadResult['series']['latencyByKind']) {
+  return kinds.flatMap(({ kind, p50Ms, p99Ms }) => [
+    { kind, label: withKindWords('Median', kind, kinds), isMedian: true, values: p50Ms },
+    { kind, label: withKindWords('99th percentile', kind, kinds), isMedian: false, values: p99Ms },
+  ])
+}
 
-function latencyPlot(result: LoadResult): Plot {
-  const { series } = result
-  const { summary, byKind } = result.latency
+function latencyPlot({ series }: LoadResult): Plot {
+  const lines = latencyLinesOf(series.latencyByKind)
   return {
     id: 'latency',
     title: 'Latency over time',
     sentence:
-      summary === null
-        ? NOTHING_COMMITTED
-        : `Transactions${byKind.length > 1 ? ' of all kinds together' : ''}, grouped by their scheduled send time.`,
-    heads: ['Time', 'Median', '99th percentile'],
+      lines.length === 0
+        ? 'Nothing was committed.'
+        : 'Transactions are grouped by their scheduled send time. Solid lines are medians, and dashed lines are 99th percentiles.',
+    heads: ['Time', ...lines.map(({ label }) => label)],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
-      timeText(series.p50Ms[i] ?? null),
-      timeText(series.p99Ms[i] ?? null),
+      ...lines.map(({ values }) => timeText(values[i] ?? null)),
     ]),
   }
 }
@@ -142,7 +146,10 @@ function distributionPlot(result: LoadResult): Plot {
   return {
     id: 'distribution',
     title: 'Latency distribution',
-    sentence: byKind.length === 0 ? NOTHING_COMMITTED : ofMainStage(result, sentences.join(' ')),
+    sentence:
+      byKind.length === 0
+        ? 'Nothing was committed in the measured window.'
+        : ofMainStage(result, sentences.join(' ')),
     heads: ['From', 'To', ...kinds.map(({ label }) => label)],
     rows: bins.map((bin, i) => [
       timeText(bin.fromMs),

@@ -3,6 +3,7 @@
 ;(() => {
   const data = JSON.parse(document.getElementById('result').textContent)
   const { series, windows, marks, shards, bins, kinds, knee, trials } = data
+  const { latencyLines, trialLines } = data
   const HEIGHT = 280
   const seconds = series.timeMs.map((ms) => ms / 1000)
   const perSecond = (counts) => counts.map((count) => (count * 1000) / series.intervalMs)
@@ -154,8 +155,8 @@
       ),
     latency: () =>
       timePlot(
-        [line('Median', color('blue'), time), line('99th percentile', color('orange'), time)],
-        [series.p50Ms, series.p99Ms],
+        latencyLines.map(latencyLine),
+        latencyLines.map(({ values }) => values),
         time,
       ),
     distribution: () => (bins.length === 0 ? null : distribution()),
@@ -177,10 +178,14 @@
         [series.backlog, series.inFlight],
         rate,
       ),
-    knee: () => (trials.length === 0 ? null : kneePlot()),
+    knee: () => (trialLines.length === 0 ? null : kneePlot()),
   }
 
   const KIND_COLORS = { inside: 'blue', across: 'orange', deal: 'good' }
+
+  function latencyLine({ kind, label, isMedian }) {
+    return line(label, color(KIND_COLORS[kind]), time, isMedian ? {} : { dash: [6, 4], width: 1.5 })
+  }
 
   function distribution() {
     const middle = bins.map((bin) => Math.sqrt(Math.max(bin.fromMs, 0.001) * bin.toMs))
@@ -265,13 +270,14 @@
   function drawTrials(plot) {
     const { ctx } = plot
     ctx.save()
-    for (const trial of trials) {
-      if (isAbsent(trial.p99Ms)) continue
+    for (const [i, trial] of trials.entries()) {
+      const slowestMs = Math.max(0, ...trialLines.map(({ values }) => values[i] ?? 0))
+      if (slowestMs === 0) continue
       ctx.fillStyle = color(OUTCOME_COLORS[trial.outcome] ?? 'open')
       ctx.beginPath()
       ctx.arc(
         plot.valToPos(trial.rate, 'x', true),
-        plot.valToPos(trial.p99Ms, 'y', true),
+        plot.valToPos(slowestMs, 'y', true),
         5 * window.devicePixelRatio,
         0,
         2 * Math.PI,
@@ -285,9 +291,7 @@
   function kneePlot() {
     const rates = trials.map((trial) => trial.rate)
     const last = rates[rates.length - 1]
-    const times = trials
-      .flatMap((trial) => [trial.p50Ms, trial.p99Ms])
-      .filter((ms) => !isAbsent(ms))
+    const times = trialLines.flatMap(({ values }) => values).filter((ms) => !isAbsent(ms))
     const [xAxis, yAxis] = axes((value) => `${rate(value)}/s`, time)
     return {
       options: {
@@ -305,12 +309,11 @@
         ],
         series: [
           { label: 'Rate', value: (_, raw) => (isAbsent(raw) ? '–' : `${rate(raw)}/s`) },
-          line('Median', color('blue'), time),
-          line('99th percentile', color('orange'), time),
+          ...trialLines.map(latencyLine),
         ],
         hooks: { drawClear: [drawKnee], draw: [drawTrials] },
       },
-      values: [rates, trials.map((trial) => trial.p50Ms), trials.map((trial) => trial.p99Ms)],
+      values: [rates, ...trialLines.map(({ values }) => values)],
     }
   }
 

@@ -46,7 +46,9 @@ export function reconfigurationSection(result: LoadResult): Markup {
 function latencyAround(one: Reconfiguration, series: LoadResult['series']): number | null {
   const reachMs = (longestPauseMsOf(one) ?? 0) + series.intervalMs
   const near = series.timeMs.flatMap((atMs, i) =>
-    Math.abs(atMs - one.atMs) <= reachMs ? (series.p99Ms[i] ?? []) : [],
+    Math.abs(atMs - one.atMs) <= reachMs
+      ? series.latencyByKind.flatMap(({ p99Ms }) => p99Ms[i] ?? [])
+      : [],
   )
   return near.length === 0 ? null : Math.max(...near)
 }

@@ -15,10 +15,17 @@ import {
 } from './detail-sections.ts'
 import { jsonForScript, markup, trusted, type Markup } from './markup.ts'
 import { assetOf, pageOf } from './page.ts'
-import { distributionOf, plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
+import {
+  distributionOf,
+  latencyLinesOf,
+  plotsSection,
+  shardNumbersOf,
+  stagesOf,
+} from './plot-sections.ts'
 import { reconfigurationSection } from './reconfiguration-section.ts'
 import { regionsSection } from './regions-section.ts'
 import { mainStageText, reshardingSection } from './resharding-section.ts'
+import { trialLatenciesOf } from '../result/search-shape.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
 import { scenarioSection } from './scenario-section.ts'
@@ -86,16 +93,19 @@ function contents(sections: readonly Markup[]): Markup {
 }
 
 function plottedPartOf(result: LoadResult): unknown {
-  const { series, marks, search } = result
+  const { marks, search } = result
+  const { latencyByKind, ...series } = result.series
   const trials = (search?.trials ?? []).toSorted((a, b) => a.rate - b.rate)
   return {
     series,
+    latencyLines: latencyLinesOf(latencyByKind),
     windows: stagesOf(result).map(({ window }) => window),
     marks: marks.toSorted((a, b) => a.atMs - b.atMs),
     shards: shardNumbersOf(result),
     isChain: result.chain !== undefined,
     ...distributionOf(result),
     knee: search?.knee ?? null,
-    trials: trials.map(({ rate, p50Ms, p99Ms, outcome }) => ({ rate, p50Ms, p99Ms, outcome })),
+    trials: trials.map(({ rate, outcome }) => ({ rate, outcome })),
+    trialLines: latencyLinesOf(trialLatenciesOf(trials)),
   }
 }

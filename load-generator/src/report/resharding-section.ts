@@ -4,8 +4,8 @@ import type { LoadResult } from '../result/result.ts'
 import { countText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { STEADY_WORDS } from './steady-section.ts'
-import { figureTable, section } from './tables.ts'
-import { areKindsNamed } from '../result/latency-shape.ts'
+import { figureTable, latencyCells, section } from './tables.ts'
+import { percentilesOf } from '../result/latency-shape.ts'
 
 /** The networks of a run side by side, and the pauses between them; empty without a resharding. */
 export function reshardingSection({ resharding }: LoadResult): Markup {
@@ -33,10 +33,6 @@ export function mainStageText({ resharding }: LoadResult): string {
 function stageTable({ stages }: Resharding): Markup {
   const rows = stages.map((stage, index) => {
     const { window, committedPerSecond, latencyByKind: kinds, steadyState } = stage
-    const latencyCell = (name: 'p50Ms' | 'p99Ms'): Markup =>
-      kinds.length === 0
-        ? markup`–`
-        : markup`${kinds.map(({ kind, summary }) => markup`<div>${timeText(summary[name])}${areKindsNamed(kinds) ? ` ${kind}` : ''}</div>`)}`
     const isEmpty = window.toMs <= window.fromMs
     return [
       `Stage ${index + 1}`,
@@ -44,8 +40,7 @@ function stageTable({ stages }: Resharding): Markup {
       isEmpty ? 'none' : `${timeText(window.fromMs)} to ${timeText(window.toMs)}`,
       isEmpty ? '–' : rateText(stage.offeredPerSecond),
       isEmpty ? '–' : rateText(committedPerSecond),
-      latencyCell('p50Ms'),
-      latencyCell('p99Ms'),
+      ...latencyCells(percentilesOf(kinds)),
       STEADY_WORDS[steadyState.kind],
     ]
   })

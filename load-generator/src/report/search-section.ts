@@ -1,8 +1,10 @@
+import { areKindsNamed } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
+import { trialLatenciesOf } from '../result/search-shape.ts'
 import { countText, intervalText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { plotBlock } from './plot-sections.ts'
-import { figureTable, pairTable, section, type Row } from './tables.ts'
+import { figureTable, latencyCells, pairTable, section, type Row } from './tables.ts'
 
 type Search = NonNullable<LoadResult['search']>
 
@@ -25,8 +27,7 @@ export function searchSection({ search }: LoadResult): Markup {
     `${trial.number}, ${trial.purpose}`,
     rateText(trial.rate),
     rateText(trial.committedPerSecond),
-    timeText(trial.p50Ms),
-    timeText(trial.p99Ms),
+    ...latencyCells(trial.latencyByKind),
     rateText(Math.round(100 * trial.backlogPerSecond) / 100 || 0),
     markup`<span class="outcome ${outcomeClass(trial.outcome)}">${OUTCOME_WORDS[trial.outcome]}</span>`,
     trial.reason,
@@ -46,9 +47,10 @@ function outcomeClass(outcome: Search['trials'][number]['outcome']): string {
 }
 
 function kneeSentence({ knee, objective, trials, trialsMax }: Search): string {
+  const each = areKindsNamed(trialLatenciesOf(trials)) ? ' for each kind' : ''
   const limits = [
-    ...(objective.p50MaxMs === null ? [] : [`median up to ${timeText(objective.p50MaxMs)}`]),
-    ...(objective.p99MaxMs === null ? [] : [`99 % up to ${timeText(objective.p99MaxMs)}`]),
+    ...(objective.p50MaxMs === null ? [] : [`median up to ${timeText(objective.p50MaxMs)}${each}`]),
+    ...(objective.p99MaxMs === null ? [] : [`99 % up to ${timeText(objective.p99MaxMs)}${each}`]),
     `at least ${percentText(objective.committedShareMin)} of what is offered committed`,
   ].join(', ')
   const used = `${countText(trials.length)} of at most ${countText(trialsMax)} trials`

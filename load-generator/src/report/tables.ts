@@ -1,3 +1,5 @@
+import { areKindsNamed, type KindPercentiles } from '../result/latency-shape.ts'
+import { timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 
 /** A name and what it is, as a row of a table. */
@@ -88,4 +90,13 @@ export function scrolling(label: string, table: Markup): Markup {
   return markup`<div class="scroll" tabindex="0" role="region" aria-label="${label}">
     ${table}
   </div>`
+}
+
+/** Two cells of a table, the median and the 99th percentile, with a line for each kind. */
+export function latencyCells(kinds: readonly KindPercentiles[]): readonly Markup[] {
+  return (['p50Ms', 'p99Ms'] as const).map((name) =>
+    kinds.length === 0
+      ? markup`–`
+      : markup`${kinds.map((each) => markup`<div>${timeText(each[name])}${areKindsNamed(kinds) ? ` ${each.kind}` : ''}</div>`)}`,
+  )
 }

@@ -117,7 +117,7 @@ function invariantChecks({ scenario }: Evidence): readonly Check[] {
 
 /** The checks of rate and latency that the criteria or a search ask for. */
 export function performanceChecks(evidence: Evidence): readonly Check[] {
-  const { criteria, committedPerSecond, p99Ms, search } = evidence
+  const { criteria, committedPerSecond, p99, search } = evidence
   const { committedPerSecondMin: rateMin, p99MaxMs } = criteria
   const checks = search === null ? [] : searchChecks(search)
   if (rateMin !== null) {
@@ -127,9 +127,9 @@ export function performanceChecks(evidence: Evidence): readonly Check[] {
   }
   if (p99MaxMs === null) return checks
   const expected = `at most ${durationText(p99MaxMs)}`
-  const figures = [p99Ms === null ? 'not measured' : timeText(p99Ms), expected] as const
-  const isMet = p99Ms === null ? null : p99Ms <= p99MaxMs
-  return [...checks, figureCheck('p99', 'The p99 latency', figures, isMet)]
+  const measured = p99 === null ? 'not measured' : `${timeText(p99.ms)}${p99.kindWords}`
+  const isMet = p99 === null ? null : p99.ms <= p99MaxMs
+  return [...checks, figureCheck('p99', 'The p99 latency', [measured, expected], isMet)]
 }
 
 function figureCheck(

@@ -13,7 +13,7 @@ export const CriteriaSpec = z.strictObject({
     .optional()
     .describe('Minimum committed transactions per second in the measured window.'),
   p99Max: Duration.optional().describe(
-    'Maximum 99th percentile of the latency of committed transactions.',
+    'Maximum 99th percentile of the latency, for each kind of transaction.',
   ),
   lostMax: z
     .int()

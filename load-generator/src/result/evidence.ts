@@ -1,5 +1,6 @@
 import type { Criteria } from './criteria.ts'
 import { type Failure, failuresOf } from './failures.ts'
+import { percentilesOf, slowestOf } from './latency-shape.ts'
 import { progressOf, type ShardProgress } from './progress.ts'
 import type { EarlyEnd, Resharding, Stage } from './resharding-shape.ts'
 import { layoutText, pauseText } from './resharding-text.ts'
@@ -20,7 +21,8 @@ export interface Evidence {
   readonly committedPerSecond: number
   /** The committed rate as a part of the offered one, in the main stage. */
   readonly committedShare: number
-  readonly p99Ms: number | null
+  /** The 99th percentile of the slowest kind of transaction; null if none committed. */
+  readonly p99: ReturnType<typeof slowestOf>
   readonly sent: number
   readonly failures: readonly Failure[]
   readonly lost: number
@@ -66,7 +68,7 @@ export function evidenceOf(result: LoadResult): Evidence {
     scenario: result.scenario,
     committedPerSecond,
     committedShare: offeredPerSecond > 0 ? committedPerSecond / offeredPerSecond : 1,
-    p99Ms: result.latency.summary?.p99Ms ?? null,
+    p99: slowestOf(percentilesOf(result.latency.byKind), 'p99Ms'),
     sent: counts.sent,
     failures: failuresOf(result),
     lost: counts.lost,
@@ -121,7 +123,6 @@ const JUDGED_WINDOW_MS_MIN = 10_000
 function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
   const { stages, pauses, earlyEnd } = resharding
   const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
-  const p99sMs = measured.flatMap(({ latency }) => latency?.p99Ms ?? [])
   const unmeasured = measured.length === 0 ? [] : stages.filter((each) => !measured.includes(each))
   const notes = [
     ...pauses.map((pause) => pauseText(pause, resharding)),
@@ -138,7 +139,7 @@ function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
     committedPerSecond: isAnyFruitless
       ? 0
       : Math.min(...measured.map((stage) => stage.committedPerSecond)),
-    p99Ms: p99sMs.length === 0 ? null : Math.max(...p99sMs),
+    p99: slowestOf(percentilesOf(measured.flatMap((stage) => stage.latencyByKind)), 'p99Ms'),
     steadyState: worstSteadyState(measured, stages),
   }
 }

@@ -39,6 +39,14 @@ export const KindSummary = z.strictObject({
 })
 export type KindSummary = z.infer<typeof KindSummary>
 
+/** The median and the 99th percentile of one kind of transaction. */
+export const KindPercentiles = z.strictObject({
+  kind: KindSummary.shape.kind,
+  p50Ms: ms,
+  p99Ms: ms,
+})
+export type KindPercentiles = z.infer<typeof KindPercentiles>
+
 const KindLatency = KindSummary.extend({
   p50Ms: Estimate.nullable().describe('The median with its interval; null with too few batches.'),
   p99Ms: Estimate.nullable(),
@@ -54,7 +62,7 @@ export const Latency = z
   .strictObject({
     byKind: z.array(KindLatency).describe('One entry for each kind of which any committed.'),
     summary: Summary.nullable().describe(
-      'All kinds together, as criteria and searches judge them. It depends on their shares.',
+      'All kinds together. It depends on their shares, and no criterion uses it.',
     ),
     bins,
     encoded,
@@ -77,4 +85,22 @@ export function withKindWords(
   all: readonly { readonly kind: LatencyKind }[],
 ): string {
   return areKindsNamed(all) ? `${text} ${KIND_WORDS[kind]}` : text
+}
+
+/** Reduces the summary of each kind to its median and its 99th percentile. */
+export function percentilesOf(kinds: readonly KindSummary[]): KindPercentiles[] {
+  return kinds.map(({ kind, summary: { p50Ms, p99Ms } }) => ({ kind, p50Ms, p99Ms }))
+}
+
+/**
+ * The highest value of a percentile among the kinds, which a limit on latency applies to, with the
+ * words to append for its kind. Null if no kind committed.
+ */
+export function slowestOf(
+  kinds: readonly KindPercentiles[],
+  name: 'p50Ms' | 'p99Ms',
+): { readonly ms: number; readonly kindWords: string } | null {
+  const [slowest] = kinds.toSorted((a, b) => b[name] - a[name])
+  if (slowest === undefined) return null
+  return { ms: slowest[name], kindWords: withKindWords('', slowest.kind, kinds) }
 }

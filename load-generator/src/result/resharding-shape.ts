@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { KindSummary } from './latency-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
-import { count, ms, ShardResult, Summary, Window } from './shapes.ts'
+import { count, ms, ShardResult, Window } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
 
 const Stage = z
@@ -14,8 +14,9 @@ const Stage = z
     window: Window,
     offeredPerSecond: z.number().min(0),
     committedPerSecond: z.number().min(0),
-    latency: Summary.nullable().describe('Latency of the transactions scheduled in the window.'),
-    latencyByKind: z.array(KindSummary),
+    latencyByKind: z
+      .array(KindSummary)
+      .describe('Latency of the transactions scheduled in the window.'),
     steadyState: SteadyState,
     resources: Resources.nullable(),
     bottleneck: Bottleneck,

@@ -1,4 +1,6 @@
 import { z } from 'zod'
+import { KindPercentiles, latencyKinds } from './latency-shape.ts'
+import type { SeriesColumns } from './series-shape.ts'
 import { count, Estimate, ms } from './shapes.ts'
 
 const perSecond = z.number().min(0)
@@ -17,8 +19,9 @@ export const Trial = z.strictObject({
   forMs: ms,
   offeredPerSecond: perSecond,
   committedPerSecond: perSecond,
-  p50Ms: ms.nullable(),
-  p99Ms: ms.nullable(),
+  latencyByKind: z
+    .array(KindPercentiles)
+    .describe('One entry for each kind of which any committed.'),
   backlogPerSecond: z.number().describe('Growth of the backlog, in transactions per second.'),
   outcome: z
     .enum(['met', 'missed', 'generatorLimited', 'unclear'])
@@ -26,6 +29,16 @@ export const Trial = z.strictObject({
   reason: z.string().describe('The reason for the outcome.'),
 })
 export type Trial = z.infer<typeof Trial>
+
+/** The percentiles of each kind that committed in any trial, with one value for each trial. */
+export function trialLatenciesOf(trials: readonly Trial[]): SeriesColumns['latencyByKind'] {
+  return latencyKinds.flatMap((kind) => {
+    const found = trials.map((trial) => trial.latencyByKind.find((each) => each.kind === kind))
+    if (found.every((each) => each === undefined)) return []
+    const column = (name: 'p50Ms' | 'p99Ms') => found.map((each) => each?.[name] ?? null)
+    return { kind, p50Ms: column('p50Ms'), p99Ms: column('p99Ms') }
+  })
+}
 
 /** What became of a testnet that was offered far more than it can do. */
 export const Overload = z.strictObject({

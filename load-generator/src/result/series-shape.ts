@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { latencyKinds } from './latency-shape.ts'
 import { count, ms } from './shapes.ts'
 
 /** The run over time. */
@@ -19,10 +20,18 @@ export const Series = z
         'Transactions scheduled and without a final status, sent or not, at the end of each ' +
           'interval.',
       ),
-    p50Ms: z
-      .array(ms.nullable())
-      .describe('Median latency of the transactions scheduled in each interval.'),
-    p99Ms: z.array(ms.nullable()),
+    latencyByKind: z
+      .array(
+        z.strictObject({
+          kind: z.enum(latencyKinds),
+          p50Ms: z.array(ms.nullable()),
+          p99Ms: z.array(ms.nullable()),
+        }),
+      )
+      .describe(
+        'Latency of the transactions scheduled in each interval, for each kind of which any ' +
+          'committed.',
+      ),
     heights: z
       .array(z.array(count))
       .describe('Block heights by shard; they start again with each stage.'),

@@ -98,7 +98,6 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     window,
     offeredPerSecond: perSecond(measured.scheduled),
     committedPerSecond: perSecond(measured.committed),
-    latency: latency.summary,
     latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
     steadyState: shifted(steadyState, fromMs),
     resources,

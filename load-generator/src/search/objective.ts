@@ -1,6 +1,10 @@
 import { durationText } from '../duration.ts'
+import { type KindPercentiles, slowestOf } from '../result/latency-shape.ts'
 
-/** The latency and commit share that a trial must meet for its rate to count as sustained. */
+/**
+ * The latency and commit share that a trial must meet for its rate to count as sustained. A limit
+ * on latency holds for each kind of transaction.
+ */
 export interface Objective {
   readonly p50MaxMs: number | null
   readonly p99MaxMs: number | null
@@ -12,8 +16,7 @@ export interface Objective {
 export interface TrialFigures {
   readonly offeredPerSecond: number
   readonly committedPerSecond: number
-  readonly p50Ms: number | null
-  readonly p99Ms: number | null
+  readonly latencyByKind: readonly KindPercentiles[]
   /** Growth of the backlog after the warm-up, in transactions per second. */
   readonly backlogPerSecond: number
   /** Mean time between blocks; absent if none was seen. */
@@ -88,15 +91,21 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
     margins.push({ margin: sign * Math.max(0.01, sign * (0.5 - raisingShare)), missed: text })
   }
   if (lost > 0) margins.push({ margin: -MARGIN_FULL, missed: `${lost} transactions were lost` })
-  margins.push(...latencyMargins('p50', objective.p50MaxMs, figures.p50Ms))
-  margins.push(...latencyMargins('p99', objective.p99MaxMs, figures.p99Ms))
+  margins.push(...latencyMargins('p50', objective.p50MaxMs, figures))
+  margins.push(...latencyMargins('p99', objective.p99MaxMs, figures))
   return margins
 }
 
-function latencyMargins(name: string, maxMs: number | null, ms: number | null): readonly Margin[] {
+function latencyMargins(
+  name: 'p50' | 'p99',
+  maxMs: number | null,
+  figures: TrialFigures,
+): readonly Margin[] {
   if (maxMs === null) return []
-  if (ms === null) return [{ margin: -MARGIN_FULL, missed: 'nothing committed' }]
-  return [{ margin: (maxMs - ms) / maxMs, missed: `${name} ${durationText(ms)}` }]
+  const slowest = slowestOf(figures.latencyByKind, `${name}Ms`)
+  if (slowest === null) return [{ margin: -MARGIN_FULL, missed: 'nothing committed' }]
+  const { ms, kindWords } = slowest
+  return [{ margin: (maxMs - ms) / maxMs, missed: `${name} ${durationText(ms)}${kindWords}` }]
 }
 
 function trustOf(margin: number): number {

@@ -20,9 +20,11 @@ export const SearchSpec = z.strictObject({
   trial: Duration.default('15s').describe(
     'How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.',
   ),
-  p50Max: Duration.optional().describe('Maximum median latency of a trial.'),
+  p50Max: Duration.optional().describe(
+    'Maximum median latency of each kind of transaction in a trial.',
+  ),
   p99Max: Duration.optional().describe(
-    'Maximum 99th percentile of the latency of a trial; 2s if neither limit is given.',
+    'Maximum 99th percentile of each kind of transaction in a trial; 2s if neither limit is given.',
   ),
   overload: z
     .boolean()

@@ -1,17 +1,16 @@
 import { baseFeeText } from '../analysis/chain-limit.ts'
+import { percentilesOf } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
 
 /** The figures of a trial, from the result of its run. */
 export function trialFiguresOf(result: LoadResult): TrialFigures {
-  const { summary } = result.latency
   const { sent, failed, refused, expired, overdue } = result.counts
   const futile = overdue.reduce((left, { count }) => left - count, failed + refused + expired)
   return {
     offeredPerSecond: result.offeredPerSecond,
     committedPerSecond: result.committedPerSecond,
-    p50Ms: summary?.p50Ms ?? null,
-    p99Ms: summary?.p99Ms ?? null,
+    latencyByKind: percentilesOf(result.latency.byKind),
     backlogPerSecond: result.steadyState.backlogTrend?.perSecond ?? 0,
     blockIntervalMs: result.steadyState.blockIntervalMs,
     generatorReasons: result.generator.reasons,

@@ -12,7 +12,10 @@ test('a sharp knee between two whole rates is found in few trials, below every m
       const { rate, purpose } = step
       const figures = {
         ...{ offeredPerSecond: rate, committedPerSecond: rate, backlogPerSecond: 0, lost: 0 },
-        ...{ p50Ms: 500, p99Ms: rate > knee ? 9_000 : 1_000, generatorReasons: [] },
+        latencyByKind: [
+          { kind: 'inside' as const, p50Ms: 500, p99Ms: rate > knee ? 9_000 : 1_000 },
+        ],
+        generatorReasons: [],
       }
       state = afterTrial(state, { rate, purpose, fromMs: 0 }, figures)
     }

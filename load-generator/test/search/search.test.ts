@@ -26,6 +26,8 @@ const OPTIONS: SearchOptions = {
   precision: 0.05,
 }
 
+const inside = (p99Ms: number) => [{ kind: 'inside' as const, p50Ms: 100, p99Ms }]
+
 /** One trial as a run measures it. */
 function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures {
   const columns = observed(server.load(rate, forMs), forMs)
@@ -34,12 +36,11 @@ function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures
   const seconds = ((columns.latency.length - first) * columns.sliceMs) / 1_000
   const after = (counts: readonly number[]): number =>
     counts.slice(first * 5).reduce((sum, count) => sum + count, 0) / seconds
-  const latency = mergedLatency(columns, first).together()
+  const latency = mergedLatency(columns, first).together().summary()
   return {
     offeredPerSecond: after(columns.offered),
     committedPerSecond: after(columns.committed),
-    p50Ms: latency.percentileMs(50),
-    p99Ms: latency.percentileMs(99),
+    latencyByKind: latency === null ? [] : inside(latency.p99Ms),
     backlogPerSecond: state.backlogTrend?.perSecond ?? 0,
     generatorReasons: [],
     lost: 0,
@@ -117,8 +118,7 @@ test('a generator that cannot offer more ends the search and is named', () => {
   const carried = (rate: number): TrialFigures => ({
     offeredPerSecond: rate,
     committedPerSecond: rate,
-    p50Ms: 100,
-    p99Ms: 200,
+    latencyByKind: inside(200),
     backlogPerSecond: 0,
     generatorReasons: rate > 5_000 ? ['late'] : [],
     lost: 0,
@@ -171,8 +171,7 @@ test('trials that contradict each other for ever end when they are used up', () 
     const figures: TrialFigures = {
       offeredPerSecond: step.rate,
       committedPerSecond: step.rate,
-      p50Ms: 100,
-      p99Ms: isMet ? 1_990 : 2_010,
+      latencyByKind: inside(isMet ? 1_990 : 2_010),
       backlogPerSecond: 0,
       generatorReasons: [],
       lost: 0,
@@ -197,8 +196,7 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
   const good: TrialFigures = {
     offeredPerSecond: 1_000,
     committedPerSecond: 1_000,
-    p50Ms: 100,
-    p99Ms: 300,
+    latencyByKind: inside(300),
     backlogPerSecond: 0,
     generatorReasons: [],
     lost: 0,
@@ -206,16 +204,29 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
   const checked = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...good, ...change })
   assert.equal(checked({}).outcome, 'met')
   assert.deepEqual(
-    [checked({ p99Ms: 2_001 }).outcome, checked({ p99Ms: 2_001 }).reason],
+    [
+      checked({ latencyByKind: inside(2_001) }).outcome,
+      checked({ latencyByKind: inside(2_001) }).reason,
+    ],
     ['missed', 'p99 2s1ms'],
   )
-  assert.ok(checked({ p99Ms: 2_001 }).trust < checked({ p99Ms: 9_000 }).trust)
+  assert.ok(
+    checked({ latencyByKind: inside(2_001) }).trust <
+      checked({ latencyByKind: inside(9_000) }).trust,
+  )
   assert.match(
     checked({ backlogPerSecond: 400, committedPerSecond: 600 }).reason,
     /backlog|commits/,
   )
   assert.equal(checked({ lost: 1 }).outcome, 'missed')
-  assert.equal(checked({ generatorReasons: ['late'], p99Ms: 9_000 }).outcome, 'generatorLimited')
-  assert.equal(checked({ p99Ms: null }).outcome, 'missed')
+  assert.equal(
+    checked({ generatorReasons: ['late'], latencyByKind: inside(9_000) }).outcome,
+    'generatorLimited',
+  )
+  assert.equal(checked({ latencyByKind: [] }).outcome, 'missed')
   assert.equal(checked({ offeredPerSecond: 0 }).outcome, 'unclear')
+  const latencyByKind = [...inside(300), { kind: 'across' as const, p50Ms: 900, p99Ms: 2_500 }]
+  assert.equal(checked({ latencyByKind }).reason, 'p99 2s500ms across shards')
+  const median = { ...OBJECTIVE, p50MaxMs: 500, p99MaxMs: null }
+  assert.equal(checkTrial(median, { ...good, latencyByKind }).reason, 'p50 900ms across shards')
 })

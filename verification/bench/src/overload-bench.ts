@@ -85,20 +85,27 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
   })
 }
 
-type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'p50Ms'>
+type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'latencyByKind'>
+
+/** The medians over time. The bench's load stays inside its shard, so it has one kind. */
+const mediansOf = ({ latencyByKind }: Latencies) => latencyByKind[0]?.p50Ms ?? []
 
 /**
  * When the median latency of `after` is back within 1.25 times the usual one of `before`.
  * @throws {BenchError} if it never is.
  */
 export function normalFromMs(before: Latencies, after: Latencies): number {
-  const usual = before.p50Ms.filter((ms) => ms !== null).sort((a, b) => a - b)
+  const usual = mediansOf(before)
+    .filter((ms) => ms !== null)
+    .sort((a, b) => a - b)
   const limitMs = 1.25 * (usual[usual.length >> 1] ?? 0)
   let inRow = 0
-  for (const [at, ms] of after.p50Ms.entries()) {
+  for (const [at, ms] of mediansOf(after).entries()) {
     inRow = ms !== null && ms <= limitMs ? inRow + 1 : 0
     if (inRow === NORMAL_INTERVALS) return (at + 1 - inRow) * after.intervalMs
   }
-  const seen = after.p50Ms.map((ms) => ms?.toFixed(0) ?? '–').join(' ')
+  const seen = mediansOf(after)
+    .map((ms) => ms?.toFixed(0) ?? '–')
+    .join(' ')
   throw new BenchError(`latency never returned to ${Math.round(limitMs)} ms: ${seen}`)
 }

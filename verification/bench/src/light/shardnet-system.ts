@@ -14,6 +14,8 @@ const TTL = '1h'
 
 // Other versions write these files too, so only the fields that are needed are read.
 const StatusJson = z.object({ validators: z.array(z.object({ pid: z.number() })) })
+const Medians = z.object({ p50Ms: z.array(z.number().nullable()) })
+
 const ResultJson = z.object({
   startedAt: z.iso.datetime(),
   verdict: z.object({ kind: z.string(), reasons: z.array(z.string()) }),
@@ -22,7 +24,10 @@ const ResultJson = z.object({
   counts: z.object({ scheduled: z.number(), sent: z.number(), committed: z.number() }),
   latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }).nullable() }),
   generator: z.object({ lateness: z.object({ p99Ms: z.number() }).nullable() }),
-  series: z.object({ timeMs: z.array(z.number()), p50Ms: z.array(z.number().nullable()) }),
+  // A baseline's result may have one column for all kinds.
+  series: z
+    .object({ timeMs: z.array(z.number()) })
+    .and(Medians.or(z.object({ latencyByKind: z.array(Medians) }))),
   resources: z
     .object({ fromMs: z.number(), toMs: z.number(), generatorCpuSeconds: z.number().nullable() })
     .nullable(),
@@ -103,11 +108,12 @@ async function outcomeOf(side: Side, words: readonly string[]): Promise<LoadOutc
     throw new BenchError(`${words.join(' ')} ended as ${kind}: ${reasons.join('; ')}`)
   const { startedAt, window, counts, latency, generator, series, resources } = result
   const startMs = Date.parse(startedAt)
+  const p50sMs = ('p50Ms' in series ? series : series.latencyByKind[0])?.p50Ms ?? []
   return {
     ...counts,
     window: { fromMs: startMs + window.fromMs, toMs: startMs + window.toMs },
     latency: latency.summary,
-    p50sMs: series.p50Ms.slice(0, series.timeMs.filter((ms) => ms < window.toMs).length),
+    p50sMs: p50sMs.slice(0, series.timeMs.filter((ms) => ms < window.toMs).length),
     latenessP99Ms: generator.lateness?.p99Ms ?? 0,
     generatorCores: resources?.generatorCpuSeconds
       ? (1_000 * resources.generatorCpuSeconds) / (resources.toMs - resources.fromMs)
