@@ -1,5 +1,6 @@
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import type { LoadResult } from '@shardnet/load-generator/counting'
+import { withKindWords } from '@shardnet/load-generator/schema'
 import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
 import { type LargeScalePlan, scaleOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
@@ -28,7 +29,6 @@ const wholeOf = ({ wholeShards }: LargeScalePlan) =>
 /** The figures of a run, for people; `layout` names the machines of its price. */
 export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
   const { latency, steadyState, counting, counts, safety, cost } = result.load
-  const { inside, across } = result.latencies
   const scale = scaleOf(result.plan)
   const ofSample = scale > 1 ? ` in the ${wholeOf(result.plan)}` : ''
   const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
@@ -37,11 +37,11 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
       'committed',
       `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`,
     ),
-    fact(
-      'latency',
-      inside && across
-        ? `inside a shard ${latencyText(inside)}; across ${latencyText(across)}`
-        : latencyText(latency.summary),
+    ...latency.byKind.map(({ kind, summary: { p50Ms, p99Ms } }, index, kinds) =>
+      fact(
+        index === 0 ? 'latency' : '',
+        withKindWords(`p50 ${whole(p50Ms)} ms, p99 ${whole(p99Ms)} ms`, kind, kinds),
+      ),
     ),
     fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
     fact('limit', result.load.bottleneck.text),
@@ -64,18 +64,11 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
   ].map(lineOf)
 }
 
-/** The network's rate of commits with its confidence interval; a sample's is scaled up. */
-function committedOf({ plan, load }: LargeScaleResult): string {
+/** The network's rate of commits with its confidence interval. */
+function committedOf({ load }: LargeScaleResult): string {
   const interval = load.steadyState.committedPerSecond
-  const scaled = (rate: number) => whole(scaleOf(plan) * rate)
-  const within = interval === null ? '' : ` ± ${scaled((interval.high - interval.low) / 2)}`
-  return `${scaled(load.committedPerSecond)}/s${within}`
-}
-
-function latencyText(summary: LoadResult['latency']['summary']): string {
-  return summary === null
-    ? 'none'
-    : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`
+  const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
+  return `${whole(load.committedPerSecond)}/s${within}`
 }
 
 /** Adds this machine, the settings, the details, `findings` and the command to a result. */
@@ -102,7 +95,7 @@ function describeMachine(): Fact[] {
 /** The settings of the model, for which the result of a real load has no fields. */
 function settingsOf(plan: LargeScalePlan): Fact[] {
   const { timing, sharedCores, shards, wholeShards } = plan
-  const sample = `${wholeShards} of ${shards} shards ${wholeShards === 1 ? 'is' : 'are'} simulated whole, and stand-ins replace the others. Counts and rates are of the ${wholeOf(plan)} unless scaled; a price is of all`
+  const sample = `${wholeShards} of ${shards} shards ${wholeShards === 1 ? 'is' : 'are'} simulated whole, and stand-ins replace the others. Counts are of the ${wholeOf(plan)}; the committed rate and a price are of all`
   const cores =
     sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
   return [

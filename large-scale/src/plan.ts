@@ -110,7 +110,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     rate: choices.rate ?? 250 * shards,
     crossShare: choices.crossShare ?? (shards === 1 ? 0 : 0.5),
     loadMs,
-    warmUpMs: choices.warmUpMs ?? 1_000 * Math.floor(loadMs / 3_000),
+    warmUpMs: choices.warmUpMs ?? warmUpMsOf(loadMs),
     drainMs: choices.drainMs ?? 60_000,
     entries: choices.entries ?? (isSmall ? size : ENTRIES_OF_LARGE),
     batchAgeMs:
@@ -126,6 +126,11 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     outboxWindow: DEFAULT_PROTOCOL.outboxWindow,
     criteria: CRITERIA,
   }
+}
+
+/** The default warm-up of a load: a third of it, in whole seconds. */
+export function warmUpMsOf(loadMs: number): number {
+  return 1_000 * Math.floor(loadMs / 3_000)
 }
 
 /** Deadlines keep their proportions: with a short interval they are the defaults of a genesis. */

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto'
 import {
   assembleResult,
-  LatencyHistogram,
   withVerdict,
   type LoadResult,
   type RunRequest,
@@ -34,14 +33,10 @@ export interface RunEnd {
   readonly effort: Effort
 }
 
-type LatencySummary = LoadResult['latency']['summary']
-
-/** The ordinary result of a load, and what only a simulation knows: all of the whole shards. */
+/** The ordinary result of a load, and what only a simulation knows about the whole shards. */
 export interface LargeScaleResult {
   readonly plan: LargeScalePlan
   readonly load: LoadResult
-  /** Of transfers inside a shard, and of those across shards. */
-  readonly latencies: Record<'inside' | 'across', LatencySummary>
   readonly busy: Busy
   /** In the window: the load without its warm-up. */
   readonly validator: Record<'coresMean' | 'coresMax' | 'uplinkMbitMean' | 'uplinkMbitMax', number>
@@ -92,12 +87,11 @@ export function resultOf(
   return {
     plan,
     load: withVerdict({
-      ...counted,
-      simulated: true,
+      ...scaledToNetwork(plan, counted),
+      simulated: { shards: plan.shards, sampledShards: plan.wholeShards },
       safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },
       bottleneck: bottleneckOf(busy, counted),
     }),
-    latencies: { inside: latencyOf(shards, 'inside'), across: latencyOf(shards, 'across') },
     busy,
     validator: {
       coresMean: sum(({ usage }) => usage.coresMean) / shards.length,
@@ -115,10 +109,30 @@ export function resultOf(
   }
 }
 
-function latencyOf(shards: readonly ShardOutcome[], kind: 'inside' | 'across'): LatencySummary {
-  const histogram = new LatencyHistogram()
-  for (const { latencies } of shards) histogram.addRecord(latencies[kind])
-  return histogram.summary()
+/** The median latency of one kind of transfer in milliseconds; undefined if none committed. */
+export function medianMsOf({ latency }: LoadResult, kind: 'inside' | 'across'): number | undefined {
+  return latency.byKind.find((each) => each.kind === kind)?.summary.p50Ms
+}
+
+/** Gives a sample's result the headline rates and the size of the whole network. */
+function scaledToNetwork(plan: LargeScalePlan, sample: LoadResult): LoadResult {
+  const scale = scaleOf(plan)
+  const rate = sample.steadyState.committedPerSecond
+  return {
+    ...sample,
+    offeredPerSecond: scale * sample.offeredPerSecond,
+    committedPerSecond: scale * sample.committedPerSecond,
+    steadyState: {
+      ...sample.steadyState,
+      committedPerSecond: rate && {
+        ...rate,
+        value: scale * rate.value,
+        low: scale * rate.low,
+        high: scale * rate.high,
+      },
+    },
+    configuration: { ...sample.configuration, shards: plan.shards },
+  }
 }
 
 /** Transfers without a final status are `lost`; fewer than none if some ended twice. */
@@ -143,9 +157,7 @@ function tallyOf(
 }
 
 function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
-  const { wholeShards: shards, size, seed, loadMs, warmUpMs, crossShare } = plan
-  const rate = plan.rate / scaleOf(plan)
-  const rateMin = plan.criteria.committedPerSecondMin
+  const { wholeShards: shards, size, seed, rate, loadMs, warmUpMs, crossShare } = plan
   const sample = shards < plan.shards ? `sample of ${shards} shards of ` : ''
   return {
     network: {
@@ -163,10 +175,7 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
       seed,
     },
     arrivals: { process: 'poisson', schedule: [{ rate, forMs: loadMs }] },
-    criteria: {
-      ...plan.criteria,
-      committedPerSecondMin: rateMin === null ? null : rateMin / scaleOf(plan),
-    },
+    criteria: plan.criteria,
     mode: 'open',
     warmUpMs,
     facts: [],

@@ -1,4 +1,4 @@
-import { once } from 'node:events'
+import { once, setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
@@ -22,6 +22,8 @@ export interface RunOptions {
   readonly workers?: number
   /** What the run may take; by default what the machine has free. */
   readonly megabytesMax?: number
+  /** Ends the run and its threads at once; the run then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
   /** Hears of every window: the simulated time, and transfers without a final status. */
   onProgress?(nowMs: number, open: number): void
 }
@@ -31,6 +33,10 @@ export async function runLargeScale(
   plan: LargeScalePlan,
   options: RunOptions = {},
 ): Promise<LargeScaleResult> {
+  // Each thread listens to it, and a signal warns of more than ten listeners.
+  const signal = AbortSignal.any(options.signal ? [options.signal] : [])
+  setMaxListeners(0, signal)
+  signal.throwIfAborted()
   const count = Math.min(options.workers ?? availableParallelism(), plan.wholeShards)
   const { megabytesMax = Math.floor(process.availableMemory() / 1e6) } = options
   const megabytes = memoryMegabytesOf(plan, count)
@@ -50,7 +56,7 @@ export async function runLargeScale(
     return new Worker(WORKER, { workerData, resourceLimits })
   })
   try {
-    const end = await runWindows(plan, workers, options)
+    const end = await runWindows(plan, workers, { ...options, signal })
     const outcomes = await Promise.all(workers.map((worker) => ask<GroupOutcome>(worker, null)))
     const { user, system } = process.cpuUsage(began)
     const effort = {
@@ -65,6 +71,9 @@ export async function runLargeScale(
       violations: end.violations,
       effort,
     })
+  } catch (error) {
+    signal.throwIfAborted()
+    throw error
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()))
   }
@@ -88,7 +97,7 @@ async function runWindows(
     const endMs = Math.min(window * windowMs, lastMs)
     const orders = workers.map((worker, index) => {
       const own = frames.filter(({ to }) => to.shard % workers.length === index)
-      return ask<WindowReport>(worker, { endMs, frames: own })
+      return ask<WindowReport>(worker, { endMs, frames: own }, options.signal)
     })
     const reports = await Promise.all(orders)
     frames = reports.flatMap((report) => report.frames).sort((a, b) => a.from.shard - b.from.shard)
@@ -101,8 +110,12 @@ async function runWindows(
 }
 
 /** @throws what ends the thread, such as the end of its memory. */
-async function ask<Answer>(worker: Worker, order: WindowOrder | null): Promise<Answer> {
+async function ask<Answer>(
+  worker: Worker,
+  order: WindowOrder | null,
+  signal?: AbortSignal,
+): Promise<Answer> {
   worker.postMessage(order, [])
-  const [answer] = await once(worker, 'message')
+  const [answer] = await once(worker, 'message', { signal })
   return answer as Answer
 }

@@ -1,92 +1,119 @@
-import type { LoadResult } from '@shardnet/load-generator/counting'
+import {
+  afterTrial,
+  CONFIDENCE,
+  type Search,
+  type SearchOptions,
+  searchResult,
+  startSearch,
+  trendOf,
+  type Trial,
+  trialFiguresOf,
+  trialMsOf,
+  withVerdict,
+} from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
-import type { Fact } from './describe.ts'
-import { InputError } from './input-error.ts'
-import { type LargeScalePlan, RATE_MAX, scaleOf } from './plan.ts'
+import { type LargeScalePlan, scaleOf, warmUpMsOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
+import { type RunOptions, runLargeScale } from './run.ts'
 
-/** The search ends when a rate that was missed is at most so far above one that was carried. */
-const PRECISION = 1.05
-/** A backlog that seems to grow by this part of the rate is a miss, significant or not. */
-const GROWTH_SHARE_MAX = 0.1
+/** A backlog that grows by this part of the offered rate does not do so by chance. */
+const FAST_GROWTH_SHARE = 0.1
 
-/** Transfers a second. Null: no rate was carried, or none was missed. */
+/** The highest rate that was carried and the lowest that was missed; null if there is none. */
 export interface RateBounds {
   readonly carried: number | null
   readonly missed: number | null
 }
 
+type RateRange = Pick<SearchOptions, 'rateMin' | 'rateMax' | 'precision'>
+
 /** Whether a run has violated an invariant. */
 export const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
 
 /**
- * Finds the highest rate that is carried, and returns the run at that rate. Trials do not drain,
- * which takes longest in overload, so that rate runs again.
- * @throws InputError as `whyMissed` does.
+ * Finds the highest rate that meets the objective, beginning with the plan's, and returns the trial
+ * at that rate with `search` filled in. Trials are judged as real ones are, but a simulation has no
+ * noise of a machine, so none is repeated.
  */
 export async function searchLargeScale(
-  firstRate: number,
-  run: (changes: Partial<LargeScalePlan>) => Promise<LargeScaleResult>,
-  onTrial: (trial: Fact) => void,
-): Promise<{ result: LargeScaleResult; findings: Fact[]; bounds: RateBounds | null }> {
-  const trials: LargeScaleResult[] = []
-  const { carried, missed } = await searchRate(firstRate, async (rate) => {
-    const trial = await run({ rate, drainMs: 0 })
-    trials.push(trial)
-    if (isViolated(trial)) return null
-    const why = whyMissed(trial.load, rate / scaleOf(trial.plan))
-    const value = why === null ? 'carried' : `missed: ${why}. ${trial.load.bottleneck.text}`
-    onTrial({ name: 'trial', value: `${rate.toLocaleString('en')}/s ${value}` })
-    return why === null
-  })
-  const last = must(trials.at(-1), 'a search has a trial')
-  if (isViolated(last)) return { result: last, findings: [], bounds: null }
-  const limit = trials.find(({ plan }) => plan.rate === missed)?.load.bottleneck.text
-  const value = [
-    carried === null ? 'no rate is carried' : `${carried.toLocaleString('en')}/s are carried`,
-    missed === null ? 'no higher one was tried' : `${missed.toLocaleString('en')}/s not. ${limit}`,
-  ].join(', ')
-  const result = carried === null ? last : await run({ rate: carried })
-  return { result, findings: [{ name: 'search', value }], bounds: { carried, missed } }
-}
-
-/**
- * Doubles or halves the rate until one is carried and one is missed, then bisects. A simulation has
- * no noise of a machine, so no trial is repeated. A trial that returns null ends the search.
- */
-export async function searchRate(
-  firstRate: number,
-  isCarried: (rate: number) => Promise<boolean | null>,
-): Promise<RateBounds> {
+  plan: LargeScalePlan,
+  search: SearchOptions,
+  options: RunOptions & { readonly onTrial?: (trial: Trial) => void },
+): Promise<LargeScaleResult> {
+  let state = startSearch(search)
   let bounds: RateBounds = { carried: null, missed: null }
-  for (let rate: number | null = firstRate; rate !== null; rate = nextRateOf(bounds)) {
-    const outcome = await isCarried(rate)
-    if (outcome === null) break
-    bounds = outcome ? { ...bounds, carried: rate } : { ...bounds, missed: rate }
+  const runs = new Map<number, LargeScaleResult>()
+  let fromMs = 0
+  const ended = (run: LargeScaleResult, ending: Ending): LargeScaleResult => {
+    const found = searchResult(state, ending, null)
+    return { ...run, load: withVerdict({ ...run.load, elapsedMs: fromMs, search: found }) }
   }
-  return bounds
-}
-
-function nextRateOf({ carried, missed }: RateBounds): number | null {
-  if (carried === null) return missed === null || missed === 1 ? null : Math.floor(missed / 2)
-  if (missed === null) return carried >= RATE_MAX ? null : Math.min(RATE_MAX, 2 * carried)
-  if (missed <= Math.max(carried * PRECISION, carried + 1)) return null
-  return Math.round(Math.sqrt(carried * missed))
+  for (let rate: number | null = plan.rate; rate !== null; rate = nextRateOf(bounds, search)) {
+    const loadMs = 1_000 * Math.ceil(trialMsOf(state) / 1_000)
+    const trialPlan = { ...plan, rate, loadMs, warmUpMs: warmUpMsOf(loadMs) }
+    const run = await runLargeScale(trialPlan, options)
+    if (isViolated(run))
+      return ended(run, { limit: 'spoilt', knee: null, endedBecause: 'An invariant was violated.' })
+    const purpose = bounds.carried === null || bounds.missed === null ? 'ramp' : 'narrow'
+    state = afterTrial(
+      state,
+      { rate, purpose, fromMs },
+      {
+        ...trialFiguresOf(run.load),
+        backlogPerSecond: backlogGrowthOf(run),
+        // Blocks are never so slow that a trial must be repeated for longer.
+        blockIntervalMs: null,
+        overflowed: run.load.counts.failed,
+      },
+    )
+    fromMs += run.load.elapsedMs
+    const trial = must(state.trials.at(-1), 'a trial was added')
+    options.onTrial?.(trial)
+    runs.set(rate, run)
+    bounds = trial.outcome === 'met' ? { ...bounds, carried: rate } : { ...bounds, missed: rate }
+  }
+  const shown = must(runs.get(bounds.carried ?? bounds.missed ?? 0), 'a search has a trial')
+  const reason = state.trials.find(({ rate }) => rate === bounds.missed)?.reason
+  const limit = runs.get(bounds.missed ?? 0)?.load.bottleneck.text
+  return ended(shown, endingOf(bounds, `${reason}. ${limit}`))
 }
 
 /**
- * Why a trial did not carry the `offered` transfers a second of its whole shards; null if it did.
- * @throws InputError when it was too short to tell.
+ * The growth of a run's backlog, in transfers a second of the whole network. The count of open
+ * transfers rises and falls with every block and with the chance of arrivals, which a short trial
+ * mistakes for a trend, so it is believed only if it grows fast. A slow growth shows more surely in
+ * latency: if that gains at least g seconds a second, g / (1 + g) of what is offered is left over.
  */
-export function whyMissed({ steadyState, counts }: LoadResult, offered: number): string | null {
-  if (counts.failed > 0) return `${counts.failed.toLocaleString('en')} transfers failed`
-  if (steadyState.backlogTrend === null)
-    throw new InputError([
-      `A search needs a longer load, so that its trials show a trend: ${steadyState.reasons.join()}`,
-    ])
-  const reason = steadyState.reasons[steadyState.causes.indexOf('backlogGrows')]
-  if (reason !== undefined) return reason
-  const share = steadyState.backlogTrend.perSecond / offered
-  if (share <= GROWTH_SHARE_MAX) return null
-  return `the backlog seems to grow by ${Math.round(100 * share)} % of what is offered; a longer load would tell`
+function backlogGrowthOf({ plan, load }: LargeScaleResult): number {
+  const { series, window, offeredPerSecond, steadyState } = load
+  const counted = scaleOf(plan) * (steadyState.backlogTrend?.perSecond ?? 0)
+  if (counted > FAST_GROWTH_SHARE * offeredPerSecond) return counted
+  const { latencyByKind, intervalMs } = series
+  // The last kind is the slowest: a transfer across shards waits wherever one inside does.
+  const p99Ms = latencyByKind.at(-1)?.p99Ms ?? []
+  const measured = p99Ms.slice(window.fromMs / intervalMs, window.toMs / intervalMs)
+  const trend = trendOf(measured.filter((ms) => ms !== null))
+  const gain = Math.max(0, trend?.low ?? 0) / intervalMs
+  return (offeredPerSecond * gain) / (1 + gain)
+}
+
+type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
+
+function endingOf({ carried, missed }: RateBounds, whyMissed: string): Ending {
+  const missedText = `${missed?.toLocaleString('en')}/s missed the objective: ${whyMissed}`
+  if (carried === null) return { limit: 'floor', knee: null, endedBecause: `Even ${missedText}` }
+  const knee = { value: carried, low: carried, high: missed ?? carried, confidence: CONFIDENCE }
+  if (missed !== null) return { limit: 'testnet', knee, endedBecause: missedText }
+  const endedBecause = `The highest rate asked for, ${carried.toLocaleString('en')}/s, met the objective.`
+  return { limit: 'ceiling', knee, endedBecause }
+}
+
+/** Doubles or halves the rate until one is carried and one missed, then bisects; null: the end. */
+export function nextRateOf({ carried, missed }: RateBounds, range: RateRange): number | null {
+  const { rateMin, rateMax, precision } = range
+  if (carried === null)
+    return missed === null || missed <= rateMin ? null : Math.max(rateMin, Math.floor(missed / 2))
+  if (missed === null) return carried >= rateMax ? null : Math.min(rateMax, 2 * carried)
+  if (missed <= Math.max(carried * (1 + precision), carried + 1)) return null
+  return Math.round(Math.sqrt(carried * missed))
 }

@@ -1,4 +1,4 @@
-import type { HistogramRecord, Tally } from '@shardnet/load-generator/counting'
+import type { Tally } from '@shardnet/load-generator/counting'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import { type ImportBundle, readPeerMessage, type Seat } from '@shardnet/protocol/wire'
@@ -25,7 +25,6 @@ import { type ReportedBlock, ShardTally } from './tally.ts'
 export interface ShardOutcome {
   readonly shard: number
   readonly blocks: readonly ReportedBlock[]
-  readonly latencies: Record<'inside' | 'across', HistogramRecord>
   readonly usage: Usage
   readonly activity: Activity
   /** Over every step and the last block. */
@@ -139,10 +138,8 @@ export class ShardRun implements ShardContext {
     const { balances, totalOut, totalIn } = chain.ledger.supplyParts()
     const trace = `${this.trace.hash} ${chain.log.final.at(-1) ?? ''}`
     const { blocks } = this.tally
-    const { inside, across } = this.tally.latencies
-    const latencies = { inside: inside.record(), across: across.record() }
     const { usage } = this.#meter
-    return { shard, blocks, latencies, usage, activity, trace, balances, totalOut, totalIn }
+    return { shard, blocks, usage, activity, trace, balances, totalOut, totalIn }
   }
 
   #standInOf(shard: number): StandIn {

@@ -1,44 +1,48 @@
+import {
+  type LoadResult,
+  searchCriteria,
+  searchPlanOf,
+  type Trial,
+} from '@shardnet/load-generator/counting'
+import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
-import { type Fact, withFacts } from './describe.ts'
+import { withFacts } from './describe.ts'
 import { planOfDocuments } from './documents.ts'
-import type { LargeScalePlan } from './plan.ts'
-import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
-import { type RateBounds, searchLargeScale } from './search.ts'
+import { searchLargeScale } from './search.ts'
 
 /** How `simulate` runs. */
 export interface SimulateOptions extends RunOptions {
   /** The command that repeats the run, for the result. */
   readonly command: string
   /**
-   * Whether to search for the highest rate that is carried, beginning with that of the LoadTest.
-   * The criteria then judge the last run, and do not steer the search.
+   * A search for the highest rate, which replaces the LoadTest's schedule. Its rates are those of
+   * the whole network, and it has no overload phase.
    */
-  readonly search?: boolean
+  readonly search?: SearchRequest | null
   /** Is called after each trial of a search. */
-  readonly onTrial?: (trial: Fact) => void
-}
-
-/** A simulated run. That of a search is the run at the highest rate that was carried. */
-export interface Simulated extends LargeScaleResult {
-  /** What a search found, for the whole network; null without one, or if an invariant broke. */
-  readonly bounds: RateBounds | null
+  readonly onTrial?: (trial: Trial) => void
 }
 
 /**
- * Simulates the run that the documents describe. If `plan.wholeShards` is below `plan.shards`, the
- * counts and rates of `load` are those of that sample.
- * @throws InputError before it begins for what the model would ignore or what does not fit into
- * memory, and when the trials of a search are too short; also whatever `onProgress` throws.
+ * Simulates the run that the documents describe. The result of a search is that of its highest
+ * carried rate, with `search` filled in.
+ *
+ * Where `simulated.sampledShards` is below `simulated.shards`, these are still those of the whole
+ * network: `offeredPerSecond`, `committedPerSecond`, `steadyState.committedPerSecond`, `search` and
+ * `configuration`. Latencies hold for both. Every other count and rate is that of the sample:
+ * `counts`, `counting`, `series`, `shards`, and the trends and batches of `steadyState`.
+ * @throws InputError before it begins, for what the model would ignore or what does not fit into
+ * memory; and the reason of `signal` once that is aborted and the threads have ended.
  */
 export async function simulate(
   documents: RunDocuments,
   options: SimulateOptions,
-): Promise<Simulated> {
+): Promise<LoadResult> {
   const plan = planOfDocuments(documents)
-  const run = (changes: Partial<LargeScalePlan>) => runLargeScale({ ...plan, ...changes }, options)
-  const { result, findings, bounds } = options.search
-    ? await searchLargeScale(plan.rate, run, (trial) => options.onTrial?.(trial))
-    : { result: await run({}), findings: [], bounds: null }
-  return { ...withFacts(result, findings, options.command), bounds }
+  const { search = null, command } = options
+  if (search === null) return withFacts(await runLargeScale(plan, options), [], command).load
+  const first = { ...plan, rate: search.rateMin, criteria: searchCriteria(plan.criteria, search) }
+  const result = await searchLargeScale(first, searchPlanOf(search).search, options)
+  return withFacts(result, [], command).load
 }

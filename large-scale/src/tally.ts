@@ -1,4 +1,4 @@
-import { LatencyHistogram, Tally, totalOf } from '@shardnet/load-generator/counting'
+import { Tally, totalOf } from '@shardnet/load-generator/counting'
 import {
   arenaOf,
   type CommitEvent,
@@ -52,8 +52,6 @@ export interface ReportedBlock {
 export class ShardTally {
   /** By height, from 1. */
   readonly blocks: ReportedBlock[] = []
-  /** Of the transfers that were sent in the window, and ended here. */
-  readonly latencies = { inside: new LatencyHistogram(), across: new LatencyHistogram() }
   readonly #plan: LargeScalePlan
   readonly #tally: Tally
   readonly #shard: number
@@ -81,7 +79,7 @@ export class ShardTally {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
         // A parcel that went to several proposers can be ordered twice; its copy ends as stale.
         if (code === resultCode.stale || (code === resultCode.ok && tag < 0)) continue
-        this.#count({
+        this.#tally.onFinalStatus({
           status: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
           payerShard: this.#shard,
           crossShard: tag < 0,
@@ -96,7 +94,7 @@ export class ShardTally {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const scheduledMs = -view.getFloat64(i * TAG_BYTES)
-        this.#count({
+        this.#tally.onFinalStatus({
           status: COMMITTED,
           payerShard,
           crossShard: true,
@@ -107,12 +105,5 @@ export class ShardTally {
       entries += count
     }
     this.blocks.push({ atMs: nowMs, entries, busyMs: Math.max(1, busyMs) })
-  }
-
-  #count(completion: Parameters<Tally['onFinalStatus']>[0]): void {
-    const { status, crossShard, scheduledMs, nowMs } = completion
-    this.#tally.onFinalStatus(completion)
-    if (status === COMMITTED && scheduledMs >= this.#plan.warmUpMs)
-      this.latencies[crossShard ? 'across' : 'inside'].recordMs(nowMs - scheduledMs)
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LoadResult, type Trial } from '@shardnet/load-generator'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
 import { planOfDocuments, simulate } from '../src/index.ts'
 import { InputError } from '../src/input-error.ts'
@@ -74,7 +75,27 @@ test('whatever the model would ignore is refused by name', () => {
     )
 })
 
-test('a search whose trials are too short to show a trend says so', async () => {
-  const documents = documentsOf({ shards: 1 }, { arrivals: { schedule: [{ rate: 5, for: '1s' }] } })
-  await assert.rejects(simulate(documents, { command: '', search: true }), /longer load/)
+test('a search reports its trials as a real one does, and its latency limit steers it', async () => {
+  const documents = documentsOf({ shards: 1 }, {})
+  const searchWithin = (p99MaxMs: number, onTrial = (_trial: Trial) => {}) => {
+    const limits = { p50MaxMs: null, p99MaxMs }
+    const search = { limits, rateMin: 200, rateMax: 400, trialMs: 8_000, hasOverload: true }
+    return simulate(documents, { command: '', search, onTrial })
+  }
+  const heard: Trial[] = []
+  const met = LoadResult.parse(await searchWithin(2_000, (trial) => void heard.push(trial)))
+  assert.deepEqual(met.search?.trials, heard)
+  assert.deepEqual([met.search?.limit, met.search?.knee?.value], ['ceiling', 400])
+  assert.deepEqual([met.verdict.kind, met.search?.overload], ['passed', null])
+  const { search, verdict } = await searchWithin(1)
+  assert.deepEqual([search?.limit, search?.knee, verdict.kind], ['floor', null, 'failed'])
+  assert.match(search?.endedBecause ?? '', /^Even 200\/s missed the objective: p99/)
+})
+
+test('an aborted simulation rejects with the reason, and does not go on', async () => {
+  const documents = documentsOf({}, { arrivals: { schedule: [{ rate: 5, for: '1h' }] } })
+  const controller = new AbortController()
+  const { signal } = controller
+  const onProgress = () => (signal.aborted ? assert.fail('it went on') : controller.abort('enough'))
+  await assert.rejects(simulate(documents, { command: '', signal, onProgress }), /^enough$/)
 })

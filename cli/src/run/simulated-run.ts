@@ -21,7 +21,7 @@ export async function startSimulated(
   const chosen = flags.out === undefined ? undefined : await reportFilesFor(flags.out)
   stream.write(`${describePlan(plan).join('\n')}\n`)
   let shownMs = performance.now()
-  const { load } = await simulate(documents, {
+  const load = await simulate(documents, {
     command: commandText(process.argv.slice(2)),
     onProgress(nowMs) {
       if (performance.now() - shownMs < PROGRESS_MS) return

@@ -10,6 +10,7 @@ import {
   reconfiguredText,
   regionsText,
   SAFETY_NOTE,
+  sampleText,
   scenarioText,
   workloadRows,
   withKindWords,
@@ -40,7 +41,9 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const { counts, latency, verdict, safety } = result
   const isStaged = (result.resharding?.stages.length ?? 1) > 1
   const reconfigured = reconfiguredText(result)
+  const sample = sampleText(result.simulated)
   const all = [
+    ...(sample === null ? [] : [['Sample', sample]]),
     ...modeSentences(result.configuration).map((text, index) => [index === 0 ? 'Mode' : '', text]),
     ...(result.regions ? [['Regions', regionsText(result.regions)]] : []),
     ...stageRows(result),

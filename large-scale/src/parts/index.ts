@@ -22,9 +22,9 @@ export {
   WHOLE_VALIDATORS_MAX,
   windowMsOf,
 } from '../plan.ts'
-export { type LargeScaleResult, resultOf } from '../result.ts'
+export { type LargeScaleResult, medianMsOf, resultOf } from '../result.ts'
 export { runLargeScale } from '../run.ts'
-export { isViolated, searchLargeScale, searchRate, whyMissed } from '../search.ts'
+export { isViolated, nextRateOf, searchLargeScale } from '../search.ts'
 export { ShardChain } from '../shard-chain.ts'
 export type { CrossFrame, MemberTap } from '../shard-context.ts'
 export { ShardGroup } from '../shard-group.ts'

@@ -304,7 +304,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   }
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
-  differing('kind: only some are simulated', ({ simulated = false }) => simulated)
+  differing('kind: only some are simulated', ({ simulated }) => simulated === undefined)
   differing(
     'mode: only some ran in dense mode',
     ({ configuration }) => configuration.mode === 'dense',

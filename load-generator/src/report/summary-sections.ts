@@ -3,6 +3,7 @@ import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
 import { modeSentences } from '../result/mode.ts'
 import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
+import { sampleText } from '../result/simulated-shape.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
 import {
   countText,
@@ -41,7 +42,9 @@ export function verdictSection(result: LoadResult): Markup {
     return items.length > 0 ? markup`<ul class="${name}">${items}</ul>` : markup``
   }
   const isDense = result.configuration.mode === 'dense'
+  const sample = sampleText(result.simulated)
   const notes = [
+    ...(sample === null ? [] : [sample]),
     ...(isDense ? [`Mode ${modeSentences(result.configuration).join(' ')}`] : []),
     ...verdict.notes.map((note) => `Note: ${note}`),
   ]

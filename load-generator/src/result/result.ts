@@ -12,6 +12,7 @@ import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
 import { Mark, Series } from './series-shape.ts'
 import { count, Fact, ms, ShardResult, Summary, Window } from './shapes.ts'
+import { Simulated } from './simulated-shape.ts'
 import { SteadyState } from './steady-state-shape.ts'
 import { ScenarioResult } from './scenario-shape.ts'
 import { Unseen } from './unseen-shape.ts'
@@ -126,12 +127,7 @@ export const LoadResult = z.strictObject({
   startedAt: z.iso.datetime(),
   elapsedMs: ms.describe('Time from the first scheduled arrival to the last final status.'),
   interrupted: z.boolean(),
-  simulated: z
-    .literal(true)
-    .optional()
-    .describe(
-      'A large-scale simulation: real code of validators on modelled machines, in simulated time.',
-    ),
+  simulated: Simulated.optional(),
   chain: ChainResult.optional(),
   verdict: Verdict,
   deviations: z

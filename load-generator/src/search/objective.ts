@@ -23,6 +23,11 @@ export interface TrialFigures {
   readonly blockIntervalMs?: number | null
   readonly generatorReasons: readonly string[]
   readonly lost: number
+  /**
+   * Of a simulated trial, whose transfers fail only at a full outbox: how many did. With it the
+   * committed share is not judged, since chance at the window's two ends moves it too much.
+   */
+  readonly overflowed?: number
   /** Part of what was sent that could not commit at any rate, such as the losers of races. */
   readonly futileShare?: number
   /** Of a chain with a base fee: whether it rose, and the share of the blocks that raised it. */
@@ -68,7 +73,7 @@ export function checkTrial(objective: Objective, figures: TrialFigures): TrialOu
 }
 
 function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margin, ...Margin[]] {
-  const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost } = figures
+  const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost, overflowed } = figures
   const share = committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
   const growth = backlogPerSecond / offeredPerSecond
   const rate = `${Math.round(backlogPerSecond).toLocaleString('en-US')}/s`
@@ -77,12 +82,14 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
       margin: MARGIN_FULL * clamp((BACKLOG_SHARE_MAX - growth) / BACKLOG_SHARE_MAX),
       missed: `the backlog grows by ${rate}`,
     },
-    {
-      margin:
-        MARGIN_FULL *
-        clamp((share - objective.committedShareMin) / (1 - objective.committedShareMin)),
-      missed: `${(100 * share).toFixed(1)} % of the offered transactions commit`,
-    },
+    overflowed === undefined
+      ? {
+          margin:
+            MARGIN_FULL *
+            clamp((share - objective.committedShareMin) / (1 - objective.committedShareMin)),
+          missed: `${(100 * share).toFixed(1)} % of the offered transactions commit`,
+        }
+      : { margin: overflowed > 0 ? -MARGIN_FULL : MARGIN_FULL, missed: 'an outbox was full' },
   ]
   if (figures.fee !== undefined) {
     // At the highest rate with a level fee, every second block raises it.

@@ -4,6 +4,7 @@ import {
   GROUP_NAMES,
   type LargeScaleChoices,
   type LargeScaleTask,
+  medianMsOf,
   performLargeScale,
   planLargeScale,
   runLargeScale,
@@ -21,14 +22,14 @@ const REPLAYED = { shards: 21, size: 370, rate: 22_500, wholeShards: 1, warmUpMs
 
 /** Simulates the large testnet by sampling, on one thread. */
 export async function measureSimulation(context: BenchContext): Promise<Figures> {
-  const { plan, load, latencies, busy, validator, effort } = await simulate('run', context)
+  const { plan, load, busy, validator, effort } = await simulate('run', context)
   if (load.steadyState.kind === 'notSteady' || load.counts.lost + load.counts.failed > 0)
     context.warn(`the rate was not carried: ${load.bottleneck.text}`)
   const figures = {
-    simulatedPerSecond: scaleOf(plan) * load.committedPerSecond,
+    simulatedPerSecond: load.committedPerSecond,
     simulated2018PerSecond: scaleOf(plan) * (load.counting.style2018?.perSecond ?? NaN),
-    simulatedInsideP50Ms: latencies.inside?.p50Ms ?? NaN,
-    simulatedAcrossP50Ms: latencies.across?.p50Ms ?? NaN,
+    simulatedInsideP50Ms: medianMsOf(load, 'inside') ?? NaN,
+    simulatedAcrossP50Ms: medianMsOf(load, 'across') ?? NaN,
     simulatedP99Ms: load.latency.summary?.p99Ms ?? NaN,
     simulatedThreadShare: busy.thread,
     simulatedCores: validator.coresMean,
@@ -42,14 +43,13 @@ export async function measureSimulation(context: BenchContext): Promise<Figures>
 /** Searches for the highest rate that the large testnet carries. */
 export async function measureSimulatedPeak(context: BenchContext): Promise<Figures> {
   const { plan, load, busy } = await simulate('search', context)
-  if (load.steadyState.causes.includes('backlogGrows')) context.warn('no rate was carried')
+  if (!load.search?.knee) context.warn('no rate was carried')
   return { simulatedPeakPerSecond: plan.rate, simulatedPeakThreadShare: busy.thread }
 }
 
 /** Runs one plan as a sample and with all shards whole. */
 export async function measureSampling({ signal, tables }: BenchContext): Promise<Figures> {
-  const run = (choices: LargeScaleChoices) =>
-    runLargeScale(planLargeScale(choices), { onProgress: () => signal.throwIfAborted() })
+  const run = (choices: LargeScaleChoices) => runLargeScale(planLargeScale(choices), { signal })
   const ofSample = await run({ ...COMPARED, wholeShards: 2 })
   const ofAll = await run({ ...COMPARED, wholeShards: COMPARED.shards })
   for (const { figure, sample, whole, share } of compareSample(ofSample, ofAll))

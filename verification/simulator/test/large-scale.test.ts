@@ -9,6 +9,7 @@ import {
   InputError,
   type LargeScaleChoices,
   type LargeScaleResult,
+  medianMsOf,
   planLargeScale,
   resultOf,
   runLargeScale,
@@ -77,7 +78,7 @@ test('the result is that of any load, marked as simulated, with its command, com
   const result = LoadResult.parse(
     JSON.parse(JSON.stringify((await performLargeScale(task, () => {})).load)),
   )
-  assert.equal(result.simulated, true)
+  assert.deepEqual(result.simulated, { shards: 2, sampledShards: 2 })
   assert.equal(result.configuration.command, `npm run sim -- ${words}`)
   const names = result.configuration.facts.map(({ name }) => name)
   assert.ok(names.includes('commit') && names.includes('processor'), names.join())
@@ -184,11 +185,11 @@ test('at light load the median latencies are close to those of real validators',
     { delayMs: 100, inside: 559, across: 1_733, tolerance: 0.15 },
   ]) {
     const plan = { ...LIGHT, sites: sitesOf(real.delayMs, 0) }
-    const { latencies, frames, load } = runHere(plan)
+    const { frames, load } = runHere(plan)
     assert.ok((frames['parcel'] ?? 0) > 0, 'the direct path is taken')
     assert.equal(load.counts.failed, 0)
     for (const kind of ['inside', 'across'] as const) {
-      const p50Ms = latencies[kind]?.p50Ms ?? NaN
+      const p50Ms = medianMsOf(load, kind) ?? NaN
       t.diagnostic(`${real.delayMs} ms, ${kind}: simulated ${p50Ms} ms, real ${real[kind]} ms`)
       assert.ok(
         Math.abs(p50Ms / real[kind] - 1) <= real.tolerance,
@@ -207,7 +208,8 @@ test('distant clients wait a round trip longer, and all their transfers count', 
   )
   assert.ok(near && far)
   assert.deepEqual(far.load.counts, near.load.counts)
-  const longerMs = (far.latencies.inside?.p50Ms ?? NaN) - (near.latencies.inside?.p50Ms ?? NaN)
+  const longerMs =
+    (medianMsOf(far.load, 'inside') ?? NaN) - (medianMsOf(near.load, 'inside') ?? NaN)
   assert.ok(Math.abs(longerMs - 600) < 50, `${longerMs} ms longer`)
 })
 

@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  partnerOf,
-  planLargeScale,
-  runLargeScale,
-  searchRate,
-  whyMissed,
-} from '@shardnet/large-scale/parts'
+import { nextRateOf, partnerOf, planLargeScale, runLargeScale } from '@shardnet/large-scale/parts'
 import { renderReport } from '@shardnet/load-generator'
 import { compareSample } from '../src/large-scale/compare.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
@@ -78,7 +72,12 @@ test('summary, result and report say that it is a sample', async () => {
   assert.match(text, /^SIMULATED BY SAMPLING: 6 x 4/)
   assert.match(text, /3 times the rate in the 2 whole shards/)
   assert.equal(load.name, 'simulated sample of 2 shards of 6 x 4')
-  assert.match(renderReport(load), /2 of 6 shards are simulated whole/)
+  assert.match(renderReport(load), /2 of 6 shards were simulated/)
+  assert.deepEqual(
+    [load.simulated, load.configuration.shards],
+    [{ shards: 6, sampledShards: 2 }, 6],
+  )
+  assert.ok(Math.abs(load.offeredPerSecond - 120) < 40 && load.counts.sent < 120)
 })
 
 test('only large networks are sampled by default, and never those with XOR routing', () => {
@@ -100,15 +99,26 @@ test('only large networks are sampled by default, and never those with XOR routi
     assert.throws(() => parseOptions(words.split(' ')), error)
 })
 
-test('a search encloses the highest rate within 5 %, from above and from below', async () => {
+function searchRate(first: number, isCarried: (rate: number) => boolean) {
+  const range = { rateMin: 1, rateMax: 10_000_000, precision: 0.05 }
+  const bounds: Record<'carried' | 'missed', number | null> = { carried: null, missed: null }
+  for (let rate: number | null = first; rate !== null; rate = nextRateOf(bounds, range))
+    bounds[isCarried(rate) ? 'carried' : 'missed'] = rate
+  return bounds
+}
+
+test('a search encloses the highest rate within 5 %, from above and from below', () => {
   for (const highest of [1, 7, 1_000, 123_456])
     for (const first of [1, 500, 1_000_000]) {
-      const { carried, missed } = await searchRate(first, async (rate) => rate <= highest)
+      const { carried, missed } = searchRate(first, (rate) => rate <= highest)
       assert.ok(carried !== null && carried <= highest && missed !== null && missed > highest)
       assert.ok(missed <= Math.max(carried + 1, 1.05 * carried))
     }
-  assert.deepEqual(await searchRate(9, async () => false), { carried: null, missed: 1 })
-  assert.equal((await searchRate(9, async () => true)).missed, null)
+  assert.deepEqual(
+    searchRate(9, () => false),
+    { carried: null, missed: 1 },
+  )
+  assert.equal(searchRate(9, () => true).missed, null)
 })
 
 test('--search finds the rate that an uplink allows', async () => {
@@ -118,16 +128,5 @@ test('--search finds the rate that an uplink allows', async () => {
   )
   assert.ok(plan.rate > 190 && plan.rate < 265, text)
   assert.equal(load.counts.lost, 0)
-  assert.match(text, /search +\d+\/s are carried, \d+\/s not\. Full: the uplink/)
-})
-
-test('a trial misses its rate if the backlog grows fast, even without statistical significance', async () => {
-  const { load } = await perform('--size 1x4 --rate 100 --for 9s --workers 1')
-  const growingBy = (perSecond: number) => {
-    const backlogTrend = { perSecond, low: -5, high: 70, pValue: 0.2, isSignificant: false }
-    const steadyState = { ...load.steadyState, backlogTrend, causes: [], reasons: [] }
-    return whyMissed({ ...load, steadyState }, 100)
-  }
-  assert.equal(growingBy(3), null)
-  assert.match(growingBy(33) ?? '', /seems to grow by 33 %/)
+  assert.match(text, /search +\d+\/s are carried\. \d+\/s missed .* Full: the uplink/)
 })

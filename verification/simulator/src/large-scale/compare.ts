@@ -1,4 +1,4 @@
-import { type Fact, type LargeScaleResult, scaleOf } from '@shardnet/large-scale/parts'
+import { type Fact, type LargeScaleResult, medianMsOf } from '@shardnet/large-scale/parts'
 
 /** One figure of a sample, and of the same run with all shards whole. */
 export interface Difference {
@@ -10,11 +10,11 @@ export interface Difference {
 }
 
 const FIGURES = {
-  'committed/s': ({ plan, load }) => scaleOf(plan) * load.committedPerSecond,
+  'committed/s': ({ load }) => load.committedPerSecond,
   'p50 ms': ({ load }) => load.latency.summary?.p50Ms,
   'p99 ms': ({ load }) => load.latency.summary?.p99Ms,
-  'p50 ms inside a shard': ({ latencies }) => latencies.inside?.p50Ms,
-  'p50 ms across shards': ({ latencies }) => latencies.across?.p50Ms,
+  'p50 ms inside a shard': ({ load }) => medianMsOf(load, 'inside'),
+  'p50 ms across shards': ({ load }) => medianMsOf(load, 'across'),
   'busiest main thread, %': ({ busy }) => 100 * busy.thread,
   'cores of a validator': ({ validator }) => validator.coresMean,
   'Mbit/s of a validator': ({ validator }) => validator.uplinkMbitMean,

@@ -3,6 +3,7 @@ export { calibrate, GROUP_NAMES } from './calibration/calibrate.ts'
 export { compareSample } from './compare.ts'
 export {
   type LargeScaleChoices,
+  medianMsOf,
   planLargeScale,
   runLargeScale,
   scaleOf,

@@ -6,11 +6,13 @@ import {
   type LargeScalePlan,
   type LargeScaleResult,
   lineOf,
+  RATE_MAX,
   runLargeScale,
-  scaleOf,
   searchLargeScale,
   withFacts,
 } from '@shardnet/large-scale/parts'
+import { searchPlanOf } from '@shardnet/load-generator'
+import { must } from '@shardnet/protocol/primitives'
 import { readCheckout } from '../run/checkout.ts'
 import { compareSample, describeDifference } from './compare.ts'
 import { loadMachines, priceOf } from './cloud-cost.ts'
@@ -37,7 +39,7 @@ type Log = (line: string) => void
 /**
  * Runs the simulation, prints its summary through `log` and its progress to standard error. The
  * result of a search is that of its highest rate, and that of a comparison is the sample's.
- * @throws InputError as `runLargeScale`, `loadMachines` and `searchLargeScale` do.
+ * @throws InputError as `runLargeScale` and `loadMachines` do.
  */
 export async function performLargeScale(task: LargeScaleTask, log: Log): Promise<LargeScaleResult> {
   const machines = loadMachines(task.plan, task.layout)
@@ -46,7 +48,7 @@ export async function performLargeScale(task: LargeScaleTask, log: Log): Promise
   const value = commit === null ? 'unknown' : commit.slice(0, 8) + (isDirty ? '-dirty' : '')
   const { result, findings } = await MODES[task.mode](task, log)
   const { plan } = result
-  const cost = machines && priceOf(plan, machines, scaleOf(plan) * result.load.committedPerSecond)
+  const cost = machines && priceOf(plan, machines, result.load.committedPerSecond)
   const { load } = withFacts(result, findings, task.command)
   const facts = [{ name: 'commit', value }, ...load.configuration.facts]
   const priced = {
@@ -66,23 +68,36 @@ interface Performed {
 
 const MODES = {
   run: async (task) => ({ result: await run(task, {}), findings: [] }),
-  search: (task, log) =>
-    searchLargeScale(
-      task.plan.rate,
-      (changes) => run(task, changes),
-      (trial) => log(lineOf(trial)),
-    ),
+  search,
   compare,
 } satisfies Record<LargeScaleTask['mode'], (task: LargeScaleTask, log: Log) => Promise<Performed>>
 
-function run({ plan, workers, signal }: LargeScaleTask, changes: Partial<LargeScalePlan>) {
-  const show = createProgress(plan)
-  const onProgress: typeof show = (nowMs, open) => {
-    signal?.throwIfAborted()
-    show(nowMs, open)
+function optionsOf({ plan, workers, signal }: LargeScaleTask) {
+  return { onProgress: createProgress(plan), signal, ...(workers !== null && { workers }) }
+}
+
+function run(task: LargeScaleTask, changes: Partial<LargeScalePlan>) {
+  return runLargeScale({ ...task.plan, ...changes }, optionsOf(task))
+}
+
+/** Latency is no criterion of this search. */
+async function search(task: LargeScaleTask, log: Log): Promise<Performed> {
+  const limits = { p50MaxMs: null, p99MaxMs: null }
+  const request = {
+    limits,
+    rateMin: 1,
+    rateMax: RATE_MAX,
+    trialMs: task.plan.loadMs,
+    hasOverload: false,
   }
-  const options = workers === null ? { onProgress } : { onProgress, workers }
-  return runLargeScale({ ...plan, ...changes }, options)
+  const result = await searchLargeScale(task.plan, searchPlanOf(request).search, {
+    ...optionsOf(task),
+    onTrial: ({ rate, outcome, reason }) =>
+      log(lineOf({ name: 'trial', value: `${rate.toLocaleString('en')}/s ${outcome}: ${reason}` })),
+  })
+  const { knee, endedBecause } = must(result.load.search, 'a search reports itself')
+  const carried = knee === null ? 'No rate is' : `${knee.value.toLocaleString('en')}/s are`
+  return { result, findings: [{ name: 'search', value: `${carried} carried. ${endedBecause}` }] }
 }
 
 async function compare(task: LargeScaleTask): Promise<Performed> {
@@ -103,7 +118,7 @@ function createProgress({ loadMs }: LargeScalePlan): (nowMs: number, open: numbe
     if (last !== undefined && wallMs - last.wallMs < PROGRESS_MS) return
     const since = marks.findLast((mark) => mark.nowMs <= nowMs / 2) ?? first
     marks.push({ wallMs, nowMs })
-    if (since === undefined) return
+    if (since === undefined || since.nowMs >= nowMs) return
     const leftMs = ((loadMs - nowMs) * (wallMs - since.wallMs)) / (nowMs - since.nowMs)
     const left =
       leftMs < 120_000 ? `${Math.ceil(leftMs / 1_000)} s` : `${Math.ceil(leftMs / 60_000)} min`

@@ -1,0 +1,26 @@
+import { z } from 'zod'
+import { count } from './shapes.ts'
+
+/** The mark of a simulated result, with the size of its sample. */
+export const Simulated = z
+  .strictObject({
+    shards: count.describe('The shards of the whole network.'),
+    sampledShards: count.describe(
+      'The shards that were simulated with all their validators. If they are fewer than `shards`, ' +
+        '`offeredPerSecond`, `committedPerSecond`, `steadyState.committedPerSecond`, `search`, ' +
+        '`configuration` and `cost` are those of the whole network, and latencies hold for both. ' +
+        'Every other count and rate is that of the sample: `counts`, `counting`, `series`, ' +
+        '`shards`, and the trends and batches of `steadyState`.',
+    ),
+  })
+  .describe(
+    'A large-scale simulation: real code of validators on modelled machines, in simulated time.',
+  )
+type Simulated = z.infer<typeof Simulated>
+
+/** Says which figures are those of a sample; null for a real run or one of all shards. */
+export function sampleText(simulated: Simulated | undefined): string | null {
+  if (simulated === undefined || simulated.sampledShards === simulated.shards) return null
+  const { shards, sampledShards } = simulated
+  return `${sampledShards} of ${shards} shards were simulated. Offered and committed rates, also those of a search, are scaled up to the whole network; counts, heights, backlogs and plots over time are those of the sample.`
+}
