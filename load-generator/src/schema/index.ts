@@ -20,7 +20,7 @@ export { captureText, probabilityText, reconfiguredText } from '../result/reconf
 export { regionsText } from '../result/regions-shape.ts'
 export { SAFETY_NOTE } from '../result/decision.ts'
 export { failuresOf, failureText } from '../result/failures.ts'
-export { areKindsNamed, latencyKinds, withKindWords } from '../result/latency-shape.ts'
+export { areKindsNamed, latencyKinds, legNames, withKindWords } from '../result/latency-shape.ts'
 export { trialLatenciesOf } from '../result/search-shape.ts'
 export { modeSentences } from '../result/mode.ts'
 export { sampleText } from '../result/simulated-shape.ts'

@@ -1,0 +1,157 @@
+import { marksAmong, markText, type Point, signsOf, type Spread } from './points.ts'
+import type { Sweep } from './sweep.ts'
+import type { XAxis } from './x-axis.ts'
+
+/** The width of a plotting area in pixels. With its axes, a figure fills a column at 100 dpi. */
+export const WIDTH = 290
+const NOTE_COLUMNS = 60
+
+/** The page replaces these colours in its dark scheme. */
+export const COLOURS = { paper: '#ffffff', ink: '#000000', faint: '#8c8c8c', grid: '#e6e6e6' }
+
+/** The palette of Okabe and Ito, for colour-blind readers. Shapes and dashes tell lines in grey. */
+const SERIES = {
+  color: ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9', '#666666'],
+  shape: ['circle', 'square', 'triangle-up', 'diamond', 'triangle-down', 'cross'],
+  strokeDash: [
+    [1, 0],
+    [6, 3],
+    [2, 2],
+    [8, 3, 2, 3],
+  ],
+}
+
+const TEXT = { labelFontSize: 11, titleFontSize: 11, titleFontWeight: 'normal' }
+const CONFIG = {
+  font: 'Helvetica, Arial, sans-serif',
+  view: { stroke: null },
+  axis: {
+    ...TEXT,
+    titlePadding: 6,
+    domainColor: COLOURS.faint,
+    tickColor: COLOURS.faint,
+    gridColor: COLOURS.grid,
+  },
+  legend: { ...TEXT, orient: 'top', offset: 8, labelLimit: 300, titleLimit: 300 },
+  header: { ...TEXT, labelPadding: 4, labelFontWeight: 'bold' },
+  title: { orient: 'bottom', anchor: 'start', fontSize: 10, subtitleFontSize: 10, offset: 12 },
+}
+
+/** One row of a plot's data: a figure of a point, or its absence. */
+export function rowOf(point: Point, spread: Spread | null) {
+  return {
+    mean: spread?.mean ?? null,
+    min: spread?.min ?? null,
+    max: spread?.max ?? null,
+    runs: point.results.length,
+    signs: signsOf(point.marks),
+    isHollow: point.marks.some((mark) => mark !== 'sampled'),
+    isOnLine: spread !== null && !point.marks.includes('sharedProcessor'),
+  }
+}
+
+/** The channels that tell the lines apart by the field `line`, with one legend for all. */
+export function lineChannels(title: string | null, names: readonly string[]) {
+  const longest = Math.max(...names.map(({ length }) => length))
+  const columns = Math.max(1, Math.min(names.length, Math.floor(WIDTH / (40 + 6 * longest))))
+  const legend = names.length > 1 ? { title, columns, symbolSize: 56, symbolOpacity: 1 } : null
+  const channel = (range: readonly unknown[]) => ({
+    field: 'line',
+    type: 'nominal',
+    scale: { domain: names, range },
+    legend,
+  })
+  // Vega-Lite merges the legends of one field, and would draw the outlines of symbols dashed.
+  const strokeDash = { ...channel(SERIES.strokeDash), field: 'dash', legend: null }
+  return { color: channel(SERIES.color), shape: channel(SERIES.shape), strokeDash }
+}
+
+/** The layers of a line plot over rows of {@link rowOf} with the fields `x` and `line`. */
+export function lineLayers(
+  { mode }: Sweep,
+  x: XAxis,
+  y: object,
+  { color, shape, strokeDash }: ReturnType<typeof lineChannels>,
+): readonly object[] {
+  const xOffset = { field: 'line', scale: { domain: color.scale.domain } }
+  const place = { x: x.encoding, ...(x.isNumeric ? {} : { xOffset }) }
+  const at = (field: string) => ({ ...place, y: { ...y, field, type: 'quantitative' } })
+  const where = (filter: string) => ({ transform: [{ filter }] })
+  const point = { type: 'point', size: 48, opacity: 1, strokeWidth: 1.4 }
+  const line = {
+    transform: [
+      // A null breaks the line, which would otherwise claim a figure for the point.
+      { calculate: 'datum.isOnLine ? datum.mean : null', as: 'onLine' },
+      { calculate: 'datum.line', as: 'dash' },
+    ],
+    mark: { type: 'line', strokeWidth: 1.5, invalid: 'break-paths-filter-domains' },
+    encoding: { ...at('onLine'), color, strokeDash },
+  }
+  return [
+    ...(x.isNumeric ? [line] : []),
+    {
+      ...where('datum.runs > 1'),
+      mark: { type: 'errorbar', ticks: { size: 6 } },
+      encoding: { ...at('min'), y2: { field: 'max' }, color },
+    },
+    // Covers the line inside a mark.
+    { mark: { ...point, filled: true, color: COLOURS.paper }, encoding: { ...at('mean'), shape } },
+    { mark: point, encoding: { ...at('mean'), color, shape } },
+    {
+      ...where('!datum.isHollow'),
+      mark: { ...point, filled: true, opacity: mode === 'simulated' ? 0.5 : 1 },
+      encoding: { ...at('mean'), color, shape },
+    },
+    {
+      mark: { type: 'text', align: 'right', dx: -4, dy: -7, fontSize: 10 },
+      encoding: { ...at('mean'), text: { field: 'signs' } },
+    },
+    {
+      transform: [{ filter: 'datum.isMissing' }, { calculate: '0', as: 'zero' }],
+      mark: { type: 'text', text: '×', dy: -9, fontSize: 16 },
+      encoding: { ...at('zero'), color },
+    },
+  ]
+}
+
+/**
+ * A whole specification. Its footnote says where the figures come from and what the signs of these
+ * points mean, so that the figure can stand alone.
+ */
+export function figureOf(
+  sweep: Sweep,
+  points: readonly Point[],
+  notes: readonly string[],
+  view: object,
+): object {
+  const marks = marksAmong(points.flatMap((point) => point.marks))
+  const counts = points.map(({ results }) => results.length).filter((count) => count > 0)
+  const [fewest, most] = [Math.min(...counts), Math.max(...counts)]
+  const repeats =
+    most === 1
+      ? 'One run for each point.'
+      : `Means of ${fewest < most ? `${fewest} to ` : ''}${most} runs; whiskers span the lowest to the highest.`
+  const lines = [repeats, ...notes, ...marks.map(markText)]
+  return {
+    $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
+    usermeta: { generator: 'shardnet sweep' },
+    title: { text: originText(sweep, points), subtitle: lines.flatMap(wrapped) },
+    background: COLOURS.paper,
+    config: CONFIG,
+    ...view,
+  }
+}
+
+/** Says whether the figures are simulated or measured, and where. */
+export function originText({ mode }: Sweep, points: readonly Point[]): string {
+  if (mode === 'simulated') return 'Simulated, not measured.'
+  const results = points.flatMap((point) => point.results)
+  const dense = results.filter(({ configuration }) => configuration.mode === 'dense').length
+  const how = dense === 0 ? '' : `, ${dense < results.length ? 'partly ' : ''}in dense mode`
+  return `Measured ${mode === 'local' ? 'on one machine' : 'on Kubernetes'}${how}.`
+}
+
+function wrapped(text: string): readonly string[] {
+  const lines = text.match(new RegExp(`\\S.{0,${NOTE_COLUMNS - 1}}(?= |$)|\\S+`, 'g'))
+  return lines ?? []
+}

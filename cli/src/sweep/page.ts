@@ -1,0 +1,142 @@
+import {
+  countText,
+  figureTable,
+  type Markup,
+  markup,
+  pageOf,
+  rateText,
+  section,
+  timeText,
+  trusted,
+  verdictClass,
+} from '@shardnet/load-generator/report'
+import { COLOURS, originText } from './figure.ts'
+import {
+  caveatsOf,
+  kindsOf,
+  latencyMeasure,
+  MARKS,
+  type Point,
+  rateMeasure,
+  resultOf,
+  verdictText,
+} from './points.ts'
+import type { Sweep, SweepRun } from './sweep.ts'
+
+/** A plot with the SVG that Vega made of it, in which all texts are escaped. */
+export interface DrawnPlot {
+  readonly name: string
+  readonly title: string
+  readonly svg: string
+}
+
+const STYLES = trusted(`
+#plots figure { margin: 0; min-width: 0; }
+#plots h3 { margin: 0 0 8px; }
+#plots svg { display: block; width: 100%; max-width: 480px; height: auto; }
+#plots [fill='${COLOURS.paper}'] { fill: var(--paper); }
+#plots [stroke='${COLOURS.paper}'] { stroke: var(--paper); }
+#plots :is([fill='${COLOURS.ink}'], [fill='#000'], [fill='black']) { fill: var(--ink); }
+#plots [stroke='${COLOURS.ink}'] { stroke: var(--ink); }
+#plots [stroke='${COLOURS.grid}'] { stroke: var(--rule); }
+#again .command { white-space: pre-wrap; overflow-wrap: anywhere; }
+#marks li { overflow-wrap: anywhere; }`)
+
+/** `sweep.html`: the plots, the reasons for their marks, and the runs with links to reports. */
+export function sweepPage(
+  sweep: Sweep,
+  points: readonly Point[],
+  plots: readonly DrawnPlot[],
+): string {
+  const title = sweep.axes.map(({ name }) => name).join(' and ')
+  const planned = sweep.axes.reduce((count, { values }) => count * values.length, sweep.repeats)
+  const body = markup`<header>
+    <p class="eyebrow">shardnet sweep${sweep.isSearch ? ' · saturation search' : ''}</p>
+    <h1>By ${title}</h1>
+    <p class="quiet">${originText(sweep, points)}
+      ${countText(sweep.runs.length)} of ${countText(planned)} runs have ended.
+      <a href="./sweep.csv">sweep.csv</a> has a row for each.</p>
+  </header>
+  <main id="main" tabindex="-1">
+    ${plotsSection(plots)} ${marksSection(sweep, points)} ${runsSection(sweep, points)}
+    ${section(
+      'again',
+      'Resume or repeat it',
+      markup`<pre class="command" tabindex="0"><code>${sweep.command}</code></pre>`,
+    )}
+  </main>`
+  return pageOf(`${title} · shardnet sweep`, STYLES, body)
+}
+
+function plotsSection(plots: readonly DrawnPlot[]): Markup {
+  const figures = plots.map(
+    ({ name, title, svg }) => markup`<figure aria-label="${title}">
+      <h3>${title}</h3>
+      ${trusted(svg)}
+      <figcaption class="quiet"><a href="./${name}.svg">SVG</a> ·
+        <a href="./${name}.vl.json">Vega-Lite specification</a></figcaption>
+    </figure>`,
+  )
+  const content =
+    plots.length === 0
+      ? markup`<p class="quiet">No run has figures to plot.</p>`
+      : markup`<div class="columns">${figures}</div>`
+  return section('plots', 'Plots', content)
+}
+
+/** For each mark, the runs that have it and why. */
+function marksSection({ axes, mode, repeats }: Sweep, points: readonly Point[]): Markup {
+  const caveats = points
+    .flatMap(({ runs }) => runs)
+    .flatMap((run) => caveatsOf(run, mode).map((caveat) => ({ ...caveat, run })))
+  const lists = Object.entries(MARKS).flatMap(([name, { sign, words }]) => {
+    const own = caveats.filter(({ mark }) => mark === name)
+    const items = [
+      ...Map.groupBy(own, ({ run, why }) => JSON.stringify([run.values, why])).values(),
+    ].map((same) => {
+      const point = axes.map((axis, index) => `${axis.name}=${same[0]?.run.values[index]}`)
+      const numbers = same.map(({ run }) => run.repeat).join(', ')
+      const which = repeats > 1 ? ` (repeat${same.length > 1 ? 's' : ''} ${numbers})` : ''
+      return markup`<li><b>${point.join(', ')}</b>${which}: ${same[0]?.why ?? ''}</li>`
+    })
+    return own.length === 0 ? [] : markup`<h3>${sign}: ${words}</h3><ul class="notes">${items}</ul>`
+  })
+  return lists.length === 0 ? markup`` : section('marks', 'Marked points', ...lists)
+}
+
+function runsSection(sweep: Sweep, points: readonly Point[]): Markup {
+  if (points.length === 0) return markup``
+  const latencies = kindsOf(points).flatMap((kind) =>
+    (['p50', 'p99'] as const).map(
+      (name) => [`${name} ${kind}`, latencyMeasure(kind, name)] as const,
+    ),
+  )
+  const heads = [
+    sweep.axes.map(({ name }) => name).join(', '),
+    'Repeat',
+    { words: 'Verdict and report' },
+    sweep.isSearch ? 'Carried/s' : 'Committed/s',
+    ...latencies.map(([head]) => head),
+  ]
+  const rowOf = (run: SweepRun) => {
+    const result = resultOf(run)
+    const rate = result && rateMeasure(sweep.isSearch)(result)
+    const signs = caveatsOf(run, sweep.mode).map(({ mark }) => MARKS[mark].sign)
+    return [
+      run.values.join(', '),
+      String(run.repeat),
+      markup`${verdictLink(run)}&nbsp;${signs.join('')}`,
+      rate === null ? '–' : rateText(rate),
+      ...latencies.map(([, measure]) => timeText(result && measure(result))),
+    ]
+  }
+  const rows = points.flatMap(({ runs }) => runs.map(rowOf))
+  return section('runs', 'Runs', figureTable('Runs', heads, rows))
+}
+
+function verdictLink(run: SweepRun): Markup {
+  const result = resultOf(run)
+  if (result === null) return markup`<span class="outcome missed">${verdictText(run)}</span>`
+  const folder = run.folder.split('/').map(encodeURIComponent).join('/')
+  return markup`<a class="outcome ${verdictClass(result.verdict.kind)}" href="./${folder}/report.html">${verdictText(run)}</a>`
+}

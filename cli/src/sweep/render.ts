@@ -1,0 +1,74 @@
+import { extname } from 'node:path'
+import type { TopLevelSpec } from 'vega-lite'
+import { sweepCsv } from './csv.ts'
+import { type DrawnPlot, sweepPage } from './page.ts'
+import { PLOTS } from './plots.ts'
+import { pointsOf } from './points.ts'
+import type { Sweep } from './sweep.ts'
+
+/** Every name that {@link renderSweep} can produce. */
+export const SWEEP_FILES: readonly string[] = [
+  'sweep.csv',
+  'sweep.html',
+  ...PLOTS.flatMap(({ name }) => [`${name}.svg`, `${name}.vl.json`]),
+]
+
+const SVG_HEAD = '<!-- shardnet sweep -->\n'
+
+const HEADS: Readonly<Record<string, RegExp>> = {
+  '.csv': /^[^\n]*,repeat,seed,mode,verdict,marks,/,
+  '.html': / · shardnet sweep<\/title>/,
+  '.svg': new RegExp(`^${SVG_HEAD}`),
+  '.json': /"usermeta": \{\s*"generator": "shardnet sweep"/,
+}
+
+/** Whether shardnet wrote the file with this name and these first 2 kB. */
+export function isSweepFile(name: string, head: string): boolean {
+  return SWEEP_FILES.includes(name) && HEADS[extname(name)]?.test(head) === true
+}
+
+/**
+ * The files of a sweep: its table, its page, and an SVG with its Vega-Lite specification for each
+ * plot that has data. The same sweep gives the same bytes.
+ */
+export async function renderSweep(
+  sweep: Sweep,
+): Promise<readonly { name: string; content: string }[]> {
+  const points = pointsOf(sweep)
+  const files = [{ name: 'sweep.csv', content: sweepCsv(sweep) }]
+  const drawn: DrawnPlot[] = []
+  for (const { name, title, specOf } of PLOTS) {
+    const spec = specOf(sweep, points)
+    if (spec === null) continue
+    const json = `${JSON.stringify(spec, null, 2)}\n`
+    const svg = await svgOf(JSON.parse(json))
+    drawn.push({ name, title, svg })
+    files.push(
+      { name: `${name}.svg`, content: `${SVG_HEAD}${svg}\n` },
+      { name: `${name}.vl.json`, content: json },
+    )
+  }
+  return [...files, { name: 'sweep.html', content: sweepPage(sweep, points, drawn) }]
+}
+
+/** The width of an average character. It leaves room for a wider font than Helvetica. */
+const CHARACTER_EMS = 0.57
+
+interface TextMetrics {
+  width: (item: { readonly fontSize?: number }, text: string | number) => number
+}
+
+/** Vega is loaded on first use, so that other commands do not wait for it. */
+async function svgOf(spec: TopLevelSpec): Promise<string> {
+  const [vega, { compile }] = await Promise.all([import('vega'), import('vega-lite')])
+  // Without a canvas, Vega takes 0.8 em for a character, which leaves a third of a figure empty.
+  const { textMetrics } = vega as unknown as { textMetrics: TextMetrics }
+  textMetrics.width = ({ fontSize = 11 }, text) => CHARACTER_EMS * fontSize * String(text).length
+  vega.resetSVGDefIds()
+  const view = new vega.View(vega.parse(compile(spec).spec), { renderer: 'none' })
+  try {
+    return await view.toSVG()
+  } finally {
+    view.finalize()
+  }
+}

@@ -1,0 +1,65 @@
+import { durationMs } from '@shardnet/load-generator/schema'
+import type { Axis } from './sweep.ts'
+
+/** Where the values of an axis lie in a plot. */
+export interface XAxis {
+  readonly isNumeric: boolean
+  /** The position of a value as it was typed. */
+  readonly xOf: (value: string) => number | string
+  /** The Vega-Lite encoding of the field `x`. */
+  readonly encoding: object
+}
+
+/**
+ * Numbers, shares and durations lie on a scale from zero, or on a logarithmic one if their ratios
+ * are more even than their differences. Other values are categories in the order given.
+ */
+export function xAxisOf({ name, values }: Axis): XAxis {
+  const { unit, read } = unitOf(name, values)
+  const xs = values.map(read).toSorted((a, b) => a - b)
+  if (!xs.every(Number.isFinite) || new Set(xs).size < xs.length) {
+    const labelAngle =
+      values.length * Math.max(...values.map(({ length }) => length)) > 22 ? -35 : 0
+    const [scale, axis] = [{ domain: values }, { labelAngle, labelLimit: 140 }]
+    const encoding = { field: 'x', type: 'nominal', title: name, scale, axis }
+    return { isNumeric: false, xOf: (value) => value, encoding }
+  }
+  const [first = 0, last = 0] = [xs[0], xs.at(-1)]
+  const isLog = first > 0 && xs.length > 2 && unevennessOf(xs.map(Math.log)) < unevennessOf(xs)
+  const scale = isLog
+    ? { type: 'log', base: 2, domain: [first, last] }
+    : { domain: [Math.min(0, first), last] }
+  const remarks = [unit, isLog ? 'log scale' : ''].filter((text) => text !== '').join(', ')
+  const encoding = {
+    field: 'x',
+    type: 'quantitative',
+    title: remarks === '' ? name : `${name} (${remarks})`,
+    scale: { ...scale, nice: false, padding: 10 },
+    axis: { values: xs, format: ',~f', grid: false, labelOverlap: 'greedy', labelSeparation: 3 },
+  }
+  return { isNumeric: true, xOf: read, encoding }
+}
+
+/** The unit that all values share, and how to read them in it; NaN stands for a word. */
+function unitOf(
+  name: string,
+  values: readonly string[],
+): { unit: string; read: (value: string) => number } {
+  const all = (pattern: RegExp): boolean => values.every((value) => pattern.test(value))
+  if (all(/^-?[\d.]+(?:e\d+)?$/))
+    return {
+      unit: /(?:^|\.)rate$/.test(name) ? '1/s' : name.endsWith('Ms') ? 'ms' : '',
+      read: Number,
+    }
+  if (all(/^[\d.]+%$/)) return { unit: '%', read: Number.parseFloat }
+  if (!all(/^(?:\d+(?:ms|s|m|h))+$/)) return { unit: '', read: () => Number.NaN }
+  return values.every((value) => durationMs(value) % 1_000 === 0)
+    ? { unit: 's', read: (value) => durationMs(value) / 1_000 }
+    : { unit: 'ms', read: durationMs }
+}
+
+/** The widest gap between sorted positions as a multiple of the narrowest. */
+function unevennessOf(xs: readonly number[]): number {
+  const gaps = xs.slice(1).map((x, index) => x - (xs[index] ?? 0))
+  return Math.max(...gaps) / Math.min(...gaps)
+}

@@ -1,0 +1,216 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { LoadResult } from '@shardnet/load-generator'
+import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
+import { logger, Warn } from 'vega'
+import { compile } from 'vega-lite'
+import { isSweepFile, renderSweep, SWEEP_FILES } from '../../src/sweep/render.ts'
+import type { Sweep, SweepRun } from '../../src/sweep/sweep.ts'
+import { runText, sweepText } from '../../src/sweep/text.ts'
+import { xAxisOf } from '../../src/sweep/x-axis.ts'
+
+/** Vega-Lite only warns when it drops a part of a specification. */
+const STRICT = logger(Warn, undefined, (_, __, words) => assert.fail([...words].join(' ')))
+
+const EXAMPLE = exampleResult()
+const SEARCH = exampleSearchResult()
+const UNSTEADY: Partial<LoadResult> = {
+  steadyState: { ...EXAMPLE.steadyState, kind: 'notSteady', reasons: ['the backlog grows'] },
+  verdict: { ...EXAMPLE.verdict, kind: 'notSteady', reasons: ['the backlog grows'] },
+}
+
+function cpuAt(load: number): Pick<LoadResult, 'bottleneck'> {
+  const loads = [{ kind: 'cpu', load, limit: 0.9, text: `cores at ${load}` } as const]
+  return { bottleneck: { kind: load < 0.9 ? 'none' : 'cpu', text: '', loads } }
+}
+
+/** A run that ended with this error, or with the example result changed in these fields. */
+function runAt(point: string, ended: string | Partial<LoadResult>, repeat = 1): SweepRun {
+  const outcome =
+    typeof ended === 'string' ? { error: ended } : { result: { ...EXAMPLE, ...ended } }
+  return { values: point.split(' '), repeat, seed: repeat, folder: `${point}/${repeat}`, outcome }
+}
+
+/** A search whose last trial ran at 90 % of the rate that it found. */
+function carrying(value: number, load = 0.1): LoadResult {
+  const knee = { value, low: value, high: value, confidence: 0.95 }
+  const search = SEARCH.search && { ...SEARCH.search, knee, limit: 'testnet' as const }
+  return { ...SEARCH, ...cpuAt(load), offeredPerSecond: 0.9 * value, search }
+}
+
+function sweepOf(runs: readonly SweepRun[], changes: Partial<Sweep> = {}): Sweep {
+  const axes = [{ name: 'shards', values: ['1', '2', '4', '8'] }]
+  const command = 'shardnet sweep --vary shards=1,2,4,8'
+  return { command, mode: 'local', isSearch: false, axes, repeats: 2, runs, ...changes }
+}
+
+async function rendered(sweep: Sweep) {
+  const files = new Map((await renderSweep(sweep)).map(({ name, content }) => [name, content]))
+  for (const [name, content] of files)
+    if (name.endsWith('.vl.json')) compile(JSON.parse(content), { logger: STRICT })
+  const file = (name: string): string => files.get(name) ?? assert.fail(`no ${name}`)
+  return {
+    names: [...files.keys()].toSorted(),
+    file,
+    /** The words that a reader of the plot sees. */
+    words: (plot: string) => file(`${plot}.svg`).replaceAll(/(?:<[^>]*>)+/g, ' '),
+    /** Some fields of each row of a plot's data. */
+    data: (plot: string, ...fields: readonly string[]): unknown[][] => {
+      const rows: Record<string, unknown>[] = JSON.parse(file(`${plot}.vl.json`)).data.values
+      return rows.map((row) => fields.map((field) => row[field]))
+    },
+  }
+}
+
+const MIXED = sweepOf([
+  runAt('1', { committedPerSecond: 100 }),
+  runAt('2', { committedPerSecond: 200, ...UNSTEADY }),
+  runAt('4', { committedPerSecond: 250, ...cpuAt(0.97) }),
+  runAt('8', '=port "9000", <b>\nis taken'),
+  runAt('1', { committedPerSecond: 120 }, 2),
+  runAt('2', { committedPerSecond: 220 }, 2),
+])
+
+test('a sweep writes the same files each time, and tells them from those of a user', async () => {
+  const files = await renderSweep(MIXED)
+  assert.deepEqual(await renderSweep(MIXED), files)
+  assert.deepEqual(files.map(({ name }) => name).toSorted(), SWEEP_FILES.toSorted())
+  for (const { name, content } of files) {
+    assert.ok(isSweepFile(name, content.slice(0, 2_000)), name)
+    assert.ok(!isSweepFile(`my-${name}`, content), name)
+    for (const own of ['a,b\n1,2\n', '<svg></svg>', '<title>sweep</title>', '{"mark": "bar"}'])
+      assert.ok(!isSweepFile(name, own), `${name} with ${own}`)
+  }
+})
+
+test('without a result there is a table and a page, but no plot', async () => {
+  for (const runs of [[], [runAt('1', 'no memory')]]) {
+    const { names, file } = await rendered(sweepOf(runs))
+    assert.deepEqual(names, ['sweep.csv', 'sweep.html'])
+    assert.ok(isSweepFile('sweep.csv', file('sweep.csv')))
+    assert.match(file('sweep.html'), new RegExp(`${runs.length} of 8 runs have ended`))
+  }
+})
+
+test('the table has a row for each run, with empty cells for what is unknown', async () => {
+  const { file } = await rendered({ ...MIXED, axes: [{ name: 'mode', values: ['1', '8'] }] })
+  const [head = '', first = '', , failed] = file('sweep.csv').split('\n')
+  const names = head.split(',')
+  const cells = new Map(first.split(',').map((cell, column) => [names[column], cell]))
+  assert.equal(cells.size, names.length)
+  const wanted = ['varied.mode', 'mode', 'committedPerSecond', 'carriedPerSecond', 'dealP50Ms']
+  assert.deepEqual(
+    wanted.map((name) => cells.get(name)),
+    ['1', 'local', '100', '', ''],
+  )
+  const across = EXAMPLE.latency.byKind[1]?.summary
+  assert.ok(Math.abs(Number(cells.get('acrossP99Ms')) - Number(across?.p99Ms)) < 0.01)
+  const unknown = ','.repeat(names.length - 7)
+  assert.equal(failed, `8,1,1,local,error,failed${unknown}8/1,"'=port ""9000"", <b> is taken"`)
+})
+
+test('a point is the mean of its repeats, and the plot and the page say why it is in doubt', async () => {
+  const { data, words, file } = await rendered(MIXED)
+  assert.deepEqual(data('throughput', 'x', 'mean', 'min', 'max', 'signs', 'isHollow', 'isOnLine'), [
+    [1, 110, 100, 120, '', false, true],
+    [2, 210, 200, 220, '*', true, true],
+    [4, 250, 250, 250, '‡', true, false],
+    [8, null, null, null, '†', true, false],
+  ])
+  for (const plot of ['throughput', 'latency'])
+    assert.match(words(plot), /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: limited/)
+  const page = file('sweep.html')
+  assert.match(page, /shards=2<\/b> \(repeat 1\): the backlog grows/)
+  assert.match(page, /shards=4<\/b> \(repeat 1\): cores at 0.97/)
+  assert.match(page, /&lt;b&gt;\nis taken/)
+  assert.match(page, /href="\.\/2\/2\/report\.html"/)
+  assert.doesNotMatch(page, /href="\.\/8\//)
+})
+
+test('a line breaks at a point that a shared processor limited', async () => {
+  const runs = [runAt('1', {}), runAt('2', {}), runAt('4', cpuAt(0.97)), runAt('8', {})]
+  const svg = (await rendered(sweepOf(runs))).file('throughput.svg')
+  const path = /"line mark" d="([^"]*)" stroke="#0072b2"/.exec(svg)?.[1]
+  assert.equal(path?.replaceAll(/[^ML]/g, ''), 'MLM')
+})
+
+test('a full processor is shared only on one machine, and a sample says that it is one', async () => {
+  const sample = { ...cpuAt(0.97), simulated: { shards: 8, sampledShards: 2 } }
+  const whole = { ...sample, simulated: { shards: 2, sampledShards: 2 } }
+  const runs = [runAt('2', whole), runAt('8', sample)]
+  const { data, words } = await rendered(sweepOf(runs, { mode: 'simulated' }))
+  assert.deepEqual(data('throughput', 'signs', 'isHollow', 'isOnLine'), [
+    ['', false, true],
+    ['s', false, true],
+  ])
+  for (const plot of ['throughput', 'latency', 'legs'])
+    assert.match(words(plot), /Simulated, not measured.*One run for each point.*only a sample/)
+})
+
+test('searches are drawn against linear scaling from the smallest size of each line', async () => {
+  const axes = [
+    { name: 'shards', values: ['4', '2'] },
+    { name: 'cross-shard', values: ['0%', '90%'] },
+  ]
+  const runs = [
+    runAt('2 0%', carrying(1_000)),
+    runAt('4 0%', carrying(1_900)),
+    runAt('2 90%', carrying(600)),
+    runAt('4 90%', carrying(700, 0.85)),
+  ]
+  const { data, words } = await rendered(sweepOf(runs, { axes, isSearch: true }))
+  assert.deepEqual(data('throughput', 'x', 'line', 'mean', 'reference', 'signs'), [
+    [4, '0%', 1_900, 2_000, ''],
+    [4, '90%', 700, 1_200, '‡'],
+    [2, '0%', 1_000, 1_000, ''],
+    [2, '90%', 600, 600, ''],
+  ])
+  assert.match(words('throughput'), /carried.* 0% 90% cross-shard .*linear scaling/)
+  assert.match(words('latency'), /full load.*540 to 1,710 transactions\/s/)
+})
+
+test('the legs of a point add up to its mean latency across shards', async () => {
+  const legs = (await rendered(sweepOf([runAt('2', {})]))).data('legs', 'legMs').flat()
+  assert.equal(legs.length, 4)
+  const sumMs = legs.reduce((sum: number, ms) => sum + Number(ms), 0)
+  assert.ok(Math.abs(sumMs / Number(EXAMPLE.latency.byKind[1]?.summary.meanMs) - 1) < 0.01)
+})
+
+test('values lie on the x axis by their size, and words in the order given', () => {
+  const cases = [
+    ['1,2,4,8,16', 'x (log scale)', [1, 2, 4, 8, 16]],
+    ['100,200,500,1000', 'x (log scale)', [100, 200, 500, 1_000]],
+    ['4,7,10', 'x', [4, 7, 10]],
+    ['0%,30%,100%', 'x (%)', [0, 30, 100]],
+    ['2s,50ms', 'x (ms)', [2_000, 50]],
+    ['30s,1m,1m30s', 'x (s)', [30, 60, 90]],
+    ['processes,dense', 'x', ['processes', 'dense']],
+    ['off,20s', 'x', ['off', '20s']],
+    ['1s,1000ms', 'x', ['1s', '1000ms']],
+  ] as const
+  for (const [typed, title, xs] of cases) {
+    const values = typed.split(',')
+    const { xOf, encoding } = xAxisOf({ name: 'x', values })
+    assert.deepEqual([Reflect.get(encoding, 'title'), values.map(xOf)], [title, xs])
+  }
+})
+
+test('the terminal shows a row for each point and a line for each run', () => {
+  const timeless = (text: string) => text.replaceAll(/[\d.]+ m?s\b/g, 'T').replaceAll(/ +/g, ' ')
+  assert.deepEqual(timeless(sweepText(MIXED)).split('\n'), [
+    'shards COMMITTED P50 INSIDE P50 ACROSS VERDICT',
+    '1 110/s T T 2 passed',
+    '2 210/s T T 1 not steady, 1 passed *',
+    '4 250/s T T passed ‡',
+    '8 – – – no result †',
+    '†: a run failed or was not completed',
+    '*: a run did not reach a steady state',
+    '‡: limited by a processor that all validators share',
+  ])
+  assert.equal(
+    timeless(runText(runAt('2', { committedPerSecond: 200, ...UNSTEADY }), false)),
+    '200/s committed; p50 T inside, T across; not steady: the backlog grows',
+  )
+  assert.match(runText(runAt('2', carrying(1_900)), true), /^1,900\/s carried; /)
+  assert.equal(runText(runAt('2', 'no\nmemory'), false), 'no result: no memory')
+})
