@@ -1,4 +1,5 @@
 import {
+  packLoad,
   type PlannedLoad,
   plannedLoadOf,
   problemsOfFiles,
@@ -29,10 +30,23 @@ let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
 export function loadInputOf({ spec }: LoadTest): PlannedLoad {
   const key = JSON.stringify([spec.workload, spec.arrivals])
   const flag = spec.workload.profile === 'module' ? '--profile' : '--replay'
+  if (lastRead?.key !== key)
+    lastRead = { key, load: asInput(() => plannedLoadOf(spec, (file) => typedChunks(file, flag))) }
+  return lastRead.load
+}
+
+/**
+ * What pods get of the local files of a LoadTest; null if it has none, or names a ConfigMap.
+ * @throws {InputError} when the files are invalid, or too much for a ConfigMap.
+ */
+export function packedInputOf(loadTest: LoadTest): Uint8Array | null {
+  if (loadTest.spec.workloadConfigMap !== undefined) return null
+  return asInput(() => packLoad(loadInputOf(loadTest)))
+}
+
+function asInput<T>(read: () => T): T {
   try {
-    if (lastRead?.key !== key)
-      lastRead = { key, load: plannedLoadOf(spec, (file) => typedChunks(file, flag)) }
-    return lastRead.load
+    return read()
   } catch (error) {
     if (!(error instanceof WorkloadError)) throw error
     throw new InputError(error.message.split('\n'))

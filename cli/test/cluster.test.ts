@@ -31,11 +31,13 @@ async function startClusters(context: TestContext) {
     const { method = '', url = '', headers } = request
     const [path = ''] = url.split('?')
     state.requests.push(`${headers.authorization?.slice('Bearer '.length)} ${method} ${path}`)
-    void (method === 'POST' ? json(request) : Promise.resolve(null)).then((sent) => {
-      if (sent !== null) state.created.push(sent)
-      const [status, body = { message: 'forbidden' }] = state.answer(method, path)
-      return response.writeHead(status).end(JSON.stringify(body))
-    })
+    void (['POST', 'PATCH'].includes(method) ? json(request) : Promise.resolve(null)).then(
+      (sent) => {
+        if (sent !== null) state.created.push(sent)
+        const [status, body = { message: 'forbidden' }] = state.answer(method, path)
+        return response.writeHead(status).end(JSON.stringify(body))
+      },
+    )
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   context.after(() => server.close())
@@ -120,6 +122,7 @@ test('a command that cannot use the cluster says why and exits with 2', async (c
     [load, () => [401], /credentials .* were refused/],
     [`${load} --context north`, () => [500], /no context "north": it has east, west/],
     [`${load} --budget 1`, () => [500], /--budget: not allowed with --cluster/],
+    [`${load} --replay none.csv`, () => [500], /--replay: expected a readable file/],
     ['report rm --all', () => [500], /--kubeconfig: expected --cluster as well/],
     ['report rm --cluster genesis', () => [200, { items: [] }], /NAME: expected a result/],
   ]
@@ -173,6 +176,25 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
     code: 3,
     errors: 'shardnet: LoadTest light-x7k2p left no result. Aborted: The testnet is gone.\n',
   })
+})
+
+test('load --cluster sends a local file in a ConfigMap that goes with its LoadTest', async (context) => {
+  const { local, state, run } = await startClusters(context)
+  await writeFile(join(local.home, 'day.csv'), 'from,to\na,b\n')
+  const line = 'load --cluster load.yaml --replay day.csv --out out'
+  const usual = clusterWith(() => ({ verdict: 'Any', result: 'stored' }), 'passed')
+  const answer: Answer = (method, path) =>
+    path.endsWith('/configmaps') ? [200, { metadata: { name: 'files' } }] : usual(method, path)
+  state.answer = answer
+  assert.equal((await run(line)).code, 0)
+  assert.partialDeepStrictEqual(state.created, [
+    { kind: 'ConfigMap' },
+    { spec: { workload: { profile: 'replay' }, workloadConfigMap: 'files' } },
+    { metadata: { ownerReferences: [{ kind: 'LoadTest', name: 'light-x7k2p' }] } },
+  ])
+  state.answer = (method, path) => (path.endsWith('/loadtests') ? [422] : answer(method, path))
+  assert.equal((await run(`${line}2`)).code, 2)
+  assert.match(state.requests.at(-1) ?? '', /DELETE .*configmaps\/files$/)
 })
 
 test('load --cluster prints why its LoadTest waits, and Ctrl-C deletes the LoadTest', async (context) => {

@@ -6,9 +6,15 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { ArrivalsSpec } from '../src/workload/arrivals.ts'
 import { mountedLoad } from '../src/pod/mounted-load.ts'
+import { PACKED_LOAD_KEY, packLoad } from '../src/workload/packed-load.ts'
+import { plannedLoadOf } from '../src/workload/planned-load.ts'
 import { WorkloadSpec } from '../src/workload/workload.ts'
 
-async function folderWith(context: TestContext, name: string, text: string): Promise<string> {
+async function folderWith(
+  context: TestContext,
+  name: string,
+  text: string | Uint8Array,
+): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'mounted-load-'))
   context.after(() => rm(folder, { recursive: true }))
   await writeFile(join(folder, name), text)
@@ -38,4 +44,35 @@ test('a pod refuses a file that is missing, or does not fit the testnet', async 
       (error) => error instanceof ConfigError && message.test(error.message),
     )
   }
+})
+
+test('a pod unpacks the same load that the command read from its files', async (context) => {
+  const profile = `export default () => () => ({ kind: 'get', from: [0, 0], cell: 1 }) // é`
+  for (const [fields, text] of [
+    [{ files: ['-'] }, 'from,to\na,b\nc,a\nb,None\nb,d\nd,c\n'],
+    [{ files: ['a/b.csv'] }, 'timeMs,from,to,fromShard,toShard\n1,a,b,0,1\n1.3,b,a,1,1\n'],
+    [{ profile: 'module', file: './my profile.js' }, profile],
+  ] as const) {
+    const pod = {
+      ...podWith('day.csv'),
+      workload: WorkloadSpec.parse({ profile: 'replay', ...fields }),
+    }
+    const load = plannedLoadOf(pod, () => [Buffer.from(text)])
+    const folder = await folderWith(context, PACKED_LOAD_KEY, packLoad(load) ?? assert.fail())
+    assert.deepEqual(mountedLoad(pod, SPACE, folder), load)
+  }
+  const damaged = await folderWith(context, PACKED_LOAD_KEY, 'from,to')
+  assert.throws(() => mountedLoad(podWith('day.csv'), SPACE, damaged), /packed-load: expected what/)
+})
+
+test('a replay that is too long for a ConfigMap names a number of rows that fits', () => {
+  const lines = Array.from({ length: 120_000 }, (_, row) => `a${row},b${row}\n`)
+  const packed = (rows: number) => {
+    const workload = WorkloadSpec.parse({ profile: 'replay', files: ['day.csv'], rows })
+    const open = () => [Buffer.from(`from,to\n${lines.join('')}`)]
+    return packLoad(plannedLoadOf({ ...podWith('day.csv'), workload }, open))
+  }
+  const message = /^--rows: expected about 8\d000 transfers .* 1 MiB, got 120000$/
+  assert.throws(() => packed(120_000), { message })
+  assert.ok(packed(89_000) !== null)
 })

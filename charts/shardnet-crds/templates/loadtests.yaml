@@ -480,8 +480,8 @@ spec:
                                 format: int32
                     files:
                       type: array
-                      description: CSV files of recorded transfers; relative to where the command is typed, in a cluster keys of
-                        `workloadConfigMap`.
+                      description: CSV files of recorded transfers; relative to where the command is typed, or keys of `workloadConfigMap` if
+                        that is set.
                       maxItems: 1000
                       items:
                         type: string
@@ -509,8 +509,8 @@ spec:
                           message: a percentage from 0% to 100%, such as 30%
                     file:
                       type: string
-                      description: JavaScript file of the profile; relative to where the command is typed, in a cluster a key of
-                        `workloadConfigMap`.
+                      description: JavaScript file of the profile; relative to where the command is typed, or a key of `workloadConfigMap` if
+                        that is set.
                       maxLength: 1024
                     options:
                       type: object
@@ -781,7 +781,8 @@ spec:
                   format: int32
                 workloadConfigMap:
                   type: string
-                  description: ConfigMap whose keys are the files that `workload` names. Kubernetes only.
+                  description: ConfigMap whose keys are the files that `workload` names; without it, `shardnet load --cluster` sends local
+                    files. Kubernetes only.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")

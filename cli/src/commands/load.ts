@@ -56,15 +56,11 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   )
 }
 
-const FROM_CONFIG_MAP =
-  'pods read a ConfigMap: set spec.workloadConfigMap and spec.workload in FILE'
-
 /** The flags that `--cluster` rejects, each with advice on what to use instead. */
 const NOT_IN_CLUSTER = [
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
   ['budget', '--budget', 'a LoadTest has no budget'],
-  ['replay', '--replay', FROM_CONFIG_MAP],
   ['search', '--search', 'set spec.search in FILE'],
 ] as const
 
@@ -74,8 +70,6 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   )
   for (const flag of typedChainFlags(flags))
     problems.push(`${flag}: not allowed with --cluster: set spec.chain in FILE`)
-  if (isProfileFile(flags.profile))
-    problems.push(`--profile: no file with --cluster: ${FROM_CONFIG_MAP}`)
   if (flags.overload === false)
     problems.push('--no-overload: not allowed with --cluster: set spec.search in FILE')
   if (file === undefined && flags.name === undefined)
@@ -84,6 +78,17 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   searchOf(flags)
   const loadTest = readLoad(await baseOf(file, flags), flags, placeProblemsOf(flags))
   searchOfDocument(loadTest.spec.search, flags)
+  const { workloadConfigMap } = loadTest.spec
+  if (workloadConfigMap === undefined)
+    refuse((await import('../load-input.ts')).problemsOfInput(loadTest, flags, null))
+  else if (flags.replay !== undefined || isProfileFile(flags.profile))
+    refuse([
+      flagProblem(
+        'spec.workloadConfigMap',
+        'none with a file in --replay or --profile',
+        workloadConfigMap,
+      ),
+    ])
   const { loadInCluster } = await import('../run/cluster-load.ts')
   return loadInCluster(loadTest, flags)
 }

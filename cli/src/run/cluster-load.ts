@@ -1,6 +1,7 @@
 import type { LoadTest } from '@shardnet/operator/api'
 import {
-  createLoadTest,
+  createLoadTest as createWithoutFiles,
+  createPackedLoadTest,
   deleteLoadTest,
   followLoadTest,
   readResult,
@@ -9,6 +10,7 @@ import {
 import { clusterChoiceOf } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
+import { packedInputOf } from '../load-input.ts'
 import { textStream } from '../output.ts'
 import { openRunView } from '../view/run-view.ts'
 import { present, type ReportFlags } from './cluster-report.ts'
@@ -54,6 +56,18 @@ export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Pro
     view.close()
     interrupt.release()
   }
+}
+
+/**
+ * Creates a LoadTest under a new name, which it returns, and sends its pods the local files of its
+ * workload.
+ * @throws {InputError} for these files, and {ClusterError} when the cluster refuses.
+ */
+export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
+  const packed = packedInputOf(loadTest)
+  return packed === null
+    ? createWithoutFiles(cluster, loadTest)
+    : createPackedLoadTest(cluster, loadTest, packed)
 }
 
 /** As for kubectl, a manifest's namespace wins over the context's and must agree with the flag. */

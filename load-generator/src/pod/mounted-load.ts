@@ -1,13 +1,15 @@
 import { ConfigError } from '@shardnet/node/config'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { PACKED_LOAD_KEY, unpackLoad } from '../workload/packed-load.ts'
 import { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
 import type { AccountSpace } from '../workload/profiles/profile.ts'
 import { WorkloadError } from '../workload/workload-error.ts'
 import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
 
 /**
- * What a pod sends and when, with the files of its workload from the mounted ConfigMap.
+ * What a pod sends and when, with the files of its workload, or a packed load, from the mounted
+ * ConfigMap.
  * @throws {ConfigError} when a file is missing or invalid, or does not fit the testnet.
  */
 export function mountedLoad(
@@ -16,7 +18,9 @@ export function mountedLoad(
   folder = WORKLOAD_FOLDER,
 ): PlannedLoad {
   try {
-    const load = plannedLoadOf(pod, (file) => [readKey(folder, file)])
+    const load = existsSync(join(folder, PACKED_LOAD_KEY))
+      ? unpackLoad(pod, readKey(folder, PACKED_LOAD_KEY))
+      : plannedLoadOf(pod, (file) => [readKey(folder, file)])
     const problems = problemsOfFiles(load.workload, space)
     if (problems.length > 0) throw new WorkloadError(problems)
     return load

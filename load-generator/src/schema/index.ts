@@ -39,6 +39,7 @@ export {
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
+export { PACKED_LOAD_KEY, packLoad } from '../workload/packed-load.ts'
 export { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
 export {
   profileNames,

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { LoadProblem } from '../network.ts'
 import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
 import { problemsOfModule } from './profiles/module.ts'
-import type { AccountSpace } from './profiles/profile.ts'
+import type { AccountSpace, Replay } from './profiles/profile.ts'
 import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { readReplay } from './replay/read-replay.ts'
 import type { OpenFile } from './replay/transfer-reader.ts'
@@ -14,15 +14,18 @@ export interface PlannedLoad {
   readonly arrivals: Arrivals
 }
 
+/** The fields of a LoadTest that say which transactions are sent, and when. */
+export interface LoadSpec {
+  readonly workload: WorkloadSpec
+  readonly arrivals: ArrivalsSpec
+}
+
 /**
  * Converts the workload and arrivals of a LoadTest, and reads the files that the workload names.
- * Recorded times replace the rates of the schedule, and end with it at the latest.
+ * Recorded times end with the schedule at the latest.
  * @throws {WorkloadError} when the content of a file is invalid, and whatever `open` throws.
  */
-export function plannedLoadOf(
-  spec: { readonly workload: WorkloadSpec; readonly arrivals: ArrivalsSpec },
-  open: OpenFile,
-): PlannedLoad {
+export function plannedLoadOf(spec: LoadSpec, open: OpenFile): PlannedLoad {
   const workload = workloadOf(spec.workload)
   const arrivals = arrivalsOf(spec.arrivals)
   if (workload.profile === 'module') {
@@ -35,11 +38,16 @@ export function plannedLoadOf(
   const { files = [], rows = 0, seed } = workload
   const transfersMax = rows > 0 ? rows : Math.min(REPLAY_ROWS_MAX, countMaxOf(arrivals))
   const timed = { transfersMax: rows > 0 ? rows : REPLAY_ROWS_MAX, forMs: scheduleMs(arrivals) }
-  const replay = readReplay({ files, seed, transfersMax, timed }, open)
+  return replayedLoadOf(spec, readReplay({ files, seed, transfersMax, timed }, open))
+}
+
+/** The load of a replay that was read. Its recorded times replace the rates of the schedule. */
+export function replayedLoadOf(spec: LoadSpec, replay: Replay): PlannedLoad {
   const { timesMs } = replay
   return {
-    workload: { ...workload, replay },
-    arrivals: timesMs === null ? arrivals : { process: 'recorded', schedule: [], timesMs },
+    workload: { ...workloadOf(spec.workload), replay },
+    arrivals:
+      timesMs === null ? arrivalsOf(spec.arrivals) : { process: 'recorded', schedule: [], timesMs },
   }
 }
 

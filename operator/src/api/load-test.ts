@@ -52,7 +52,9 @@ const Fields = z.strictObject({
     ),
   workloadConfigMap: resourceName()
     .optional()
-    .describe('ConfigMap whose keys are the files that `workload` names. Kubernetes only.'),
+    .describe(
+      'ConfigMap whose keys are the files that `workload` names; without it, `shardnet load --cluster` sends local files. Kubernetes only.',
+    ),
   region: regionName()
     .optional()
     .describe(

@@ -3,6 +3,7 @@
  * loads the Kubernetes client.
  */
 export { createLoadTest, deleteLoadTest, followLoadTest } from './cluster-load.ts'
+export { createPackedLoadTest } from './packed-load-test.ts'
 export { joinCluster } from './join-cluster.ts'
 export { replacePods } from './replace-pod.ts'
 export { startOperator } from './start-operator.ts'

@@ -70,6 +70,12 @@ export class UserCluster {
     return (await this.#request({ verb: 'create', path, query, body })) as KubernetesObject
   }
 
+  /** Changes an object by a JSON merge patch (RFC 7386). */
+  async patch(resource: Resource, name: string, body: object): Promise<void> {
+    const path = objectPath(resource, { namespace: this.namespace, name })
+    await this.#request({ verb: 'patch', path, contentType: 'application/merge-patch+json', body })
+  }
+
   /** Deletes an object by name. A missing object is no error. */
   async remove(resource: Resource, name: string): Promise<void> {
     const path = objectPath(resource, { namespace: this.namespace, name })

@@ -26,7 +26,7 @@ const file: Field<string, string> = {
     .string()
     .max(1_024)
     .describe(
-      'JavaScript file of the profile; relative to where the command is typed, in a cluster a key of `workloadConfigMap`.',
+      'JavaScript file of the profile; relative to where the command is typed, or a key of `workloadConfigMap` if that is set.',
     ),
   fallback: '',
   resolve: (name) => name,

@@ -20,7 +20,7 @@ const files: Field<readonly string[], readonly string[]> = {
     .array(z.string().min(1).max(1_024))
     .max(1_000)
     .describe(
-      'CSV files of recorded transfers; relative to where the command is typed, in a cluster keys of `workloadConfigMap`.',
+      'CSV files of recorded transfers; relative to where the command is typed, or keys of `workloadConfigMap` if that is set.',
     ),
   fallback: [],
   resolve: (names) => names,

@@ -94,7 +94,7 @@ export class PodFixture {
   }
 
   /** Runs a LoadTest to its verdict as a pipeline does. Its report is in the folder `name`. */
-  async load(name: string, spec: object) {
+  async load(name: string, spec: object, ...flags: readonly string[]) {
     const object = {
       apiVersion: 'shardnet.dev/v1alpha1',
       kind: 'LoadTest',
@@ -102,7 +102,7 @@ export class PodFixture {
       spec,
     }
     await writeFile(join(this.folder, `${name}.yaml`), JSON.stringify(object))
-    const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name]
+    const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name, ...flags]
     const { code, text } = await this.shardnet('load', ...words)
     const created = /^LoadTest (\S+) was created/.exec(text)?.[1] ?? ''
     return { code, text, name: created, result: await this.#resultIn(name, text) }

@@ -8,6 +8,7 @@ import { isReady } from '../../cluster/api/readiness.ts'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
+import { loadFromLocalFiles } from './local-files.ts'
 import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
 
 const WAIT = '--timeout=120s'
@@ -39,7 +40,7 @@ describe('a testnet of real pods', () => {
   let bare: Snapshot
 
   before(async () => {
-    fixture = await PodFixture.create('pods')
+    fixture = await PodFixture.create('pods', { ownProfiles: true })
     bare = await fixture.contents.read()
   })
   after(async () => fixture?.stop())
@@ -141,6 +142,8 @@ describe('a testnet of real pods', () => {
     assert.equal(counts.committed, 60)
     await fixture.kubectl('delete', 'configmap', 'recorded')
   })
+
+  longTest('takes a replay and a profile from local files', () => loadFromLocalFiles(fixture))
 
   longTest('fails a LoadTest whose safety check finds a damaged log', async () => {
     // In a group that its validator has long since read; the second time undoes it.

@@ -1,0 +1,81 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { z } from 'zod'
+import { ReplayFacts } from '../result/replay-shape.ts'
+import { type LoadSpec, type PlannedLoad, plannedLoadOf, replayedLoadOf } from './planned-load.ts'
+import type { Replay } from './profiles/profile.ts'
+import { WorkloadError } from './workload-error.ts'
+
+/** The key of a ConfigMap under which pods find a packed load, in place of the workload's files. */
+export const PACKED_LOAD_KEY = 'shardnet-packed-load'
+/** The capacity of a ConfigMap. */
+const PACKED_BYTES_MAX = 2 ** 20 - PACKED_LOAD_KEY.length
+const UNPACKED_BYTES_MAX = 256 * 2 ** 20
+
+const PackedReplay = z.strictObject({
+  /** `Replay.pairs` plus 1, with 0 at the first appearance of an account, which compresses well. */
+  accounts: z.array(z.uint32()).min(2),
+  homes: z.array(z.uint32()),
+  timesMs: z.array(z.number().min(0)).nullable(),
+  shardMax: z.strictObject({ shard: z.int(), path: z.string() }).nullable(),
+  facts: ReplayFacts,
+})
+
+/**
+ * Packs what pods need of a load's files: the text of a profile, or the account numbers of the
+ * transfers that a replay took. Returns null if the workload has no files.
+ * @throws {WorkloadError} if that does not fit into a ConfigMap.
+ */
+export function packLoad({ workload: { module, replay } }: PlannedLoad): Uint8Array | null {
+  const text = module?.text ?? (replay && JSON.stringify(packedReplayOf(replay)))
+  if (text === undefined) return null
+  const packed = gzipSync(text)
+  if (packed.length <= PACKED_BYTES_MAX) return packed
+  const reason = 'in a cluster, where a ConfigMap holds 1 MiB'
+  if (replay === undefined) {
+    const expected = `a smaller file ${reason}`
+    throw new WorkloadError([
+      { path: '--profile', expected, got: `${packed.length} bytes in gzip` },
+    ])
+  }
+  const { transfers } = replay.facts
+  // The first transfers have the most new accounts, and so take more than their share.
+  const fitting = Number(((0.8 * transfers * PACKED_BYTES_MAX) / packed.length).toPrecision(2))
+  const expected = `about ${fitting} transfers of these files at most ${reason}`
+  throw new WorkloadError([{ path: '--rows', expected, got: String(transfers) }])
+}
+
+/**
+ * The load that `packLoad` packed for this workload.
+ * @throws {WorkloadError} if the bytes are something else.
+ */
+export function unpackLoad(spec: LoadSpec, packed: Uint8Array): PlannedLoad {
+  try {
+    const bytes = gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX })
+    if (spec.workload.profile !== 'replay') return plannedLoadOf(spec, () => [bytes])
+    return replayedLoadOf(spec, replayOf(PackedReplay.parse(JSON.parse(bytes.toString()))))
+  } catch {
+    const expected = 'what `shardnet load --cluster` of this version packs'
+    throw new WorkloadError([{ path: PACKED_LOAD_KEY, expected, got: 'other bytes' }])
+  }
+}
+
+function packedReplayOf(replay: Replay): z.infer<typeof PackedReplay> {
+  const { pairs, homes, timesMs, shardMax, facts } = replay
+  let known = 0
+  const accounts = Array.from(pairs, (account) => {
+    if (account < known) return account + 1
+    known += 1
+    return 0
+  })
+  return { accounts, homes: [...homes], timesMs: timesMs && [...timesMs], shardMax, facts }
+}
+
+function replayOf({ accounts, homes, timesMs, ...rest }: z.infer<typeof PackedReplay>): Replay {
+  let known = 0
+  return {
+    pairs: Uint32Array.from(accounts, (account) => (account === 0 ? known++ : account - 1)),
+    homes: Uint32Array.from(homes),
+    timesMs: timesMs && Float64Array.from(timesMs),
+    ...rest,
+  }
+}

@@ -1,0 +1,40 @@
+import { PACKED_LOAD_KEY } from '@shardnet/load-generator/schema'
+import type { LoadTest } from '../api/load-test.ts'
+import { RESOURCES } from '../client/resource.ts'
+import { createLoadTest, deleteLoadTest } from './cluster-load.ts'
+import type { UserCluster } from './user-cluster.ts'
+
+/**
+ * Creates a LoadTest as `createLoadTest` does, with a ConfigMap of its packed load that is deleted
+ * with it. If that fails, neither is left.
+ */
+export async function createPackedLoadTest(
+  cluster: UserCluster,
+  loadTest: LoadTest,
+  packed: Uint8Array,
+): Promise<string> {
+  // The ConfigMap comes first, since a pod that starts without it fails.
+  const { metadata } = await cluster.create(RESOURCES.configMaps, {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { generateName: 'shardnet-workload-' },
+    immutable: true,
+    binaryData: { [PACKED_LOAD_KEY]: Buffer.from(packed).toString('base64') },
+  })
+  const { apiVersion, kind, spec } = loadTest
+  const workloadConfigMap = metadata.name
+  let name: string | undefined
+  try {
+    name = await createLoadTest(cluster, { ...loadTest, spec: { ...spec, workloadConfigMap } })
+    const uid = (await cluster.find(RESOURCES.loadTests, name))?.metadata.uid
+    const ownerReferences = [{ apiVersion, kind, name, uid }]
+    await cluster.patch(RESOURCES.configMaps, workloadConfigMap, { metadata: { ownerReferences } })
+    return name
+  } catch (error) {
+    await Promise.allSettled([
+      name === undefined ? null : deleteLoadTest(cluster, name),
+      cluster.remove(RESOURCES.configMaps, workloadConfigMap),
+    ])
+    throw error
+  }
+}
