@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { Budget } from '@shardnet/protocol/routing'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { Transport } from './transport.ts'
 
@@ -8,22 +9,30 @@ const PING = 0
 const PONG = 1
 /** Maximum wait for a peer's answer to a ping. It is below the admin client's timeout of 5 s. */
 const TIMEOUT_MS = 4_000
+/** Each peer's pings that are answered. The measurement before a load sends three. */
+const ANSWERS_PER_SECOND = 4
+const ANSWERS_BURST = 8
+/** More peers than this share their rates. A testnet has at most 32 regions, each with a sender. */
+const PEERS_MAX = 32
 
 /** Measures round trips to peers with frames that pass the same shapers and queues as others. */
 export class PeerPings {
   readonly #network: Pick<Transport, 'send'>
   readonly #awaited = new Map<string, () => void>()
+  readonly #answers = new Budget<string>(ANSWERS_PER_SECOND, ANSWERS_BURST, PEERS_MAX)
+  readonly #nowMs: () => number
   #nextNumber = 0
 
-  constructor(network: Pick<Transport, 'send'>) {
+  constructor(network: Pick<Transport, 'send'>, nowMs = () => performance.now()) {
     this.#network = network
+    this.#nowMs = nowMs
   }
 
   /** The time of one ping in milliseconds; null if the peer did not answer. */
   measure(peer: Seat): Promise<number | null> {
     const number = this.#nextNumber++ >>> 0
     const key = `${seatName(peer)} ${number}`
-    const sentMs = performance.now()
+    const sentMs = this.#nowMs()
     if (!this.#send(peer, PING, number)) return Promise.resolve(null)
     return new Promise((resolve) => {
       const end = (roundTripMs: number | null): void => {
@@ -32,16 +41,17 @@ export class PeerPings {
         resolve(roundTripMs)
       }
       const timer = setTimeout(end, TIMEOUT_MS, null).unref()
-      this.#awaited.set(key, () => end(performance.now() - sentMs))
+      this.#awaited.set(key, () => end(this.#nowMs() - sentMs))
     })
   }
 
-  /** Answers a ping or takes an answer. Returns false for any other frame. */
+  /** Answers a ping within its sender's budget, or takes an answer; false for any other frame. */
   onFrame(from: Seat, frame: Uint8Array): boolean {
     if (frame.length !== FRAME_BYTES || frame[0] !== 0) return false
     const number = new DataView(frame.buffer, frame.byteOffset).getUint32(2)
-    if (frame[1] === PING) this.#send(from, PONG, number)
-    else this.#awaited.get(`${seatName(from)} ${number}`)?.()
+    const peer = seatName(from)
+    if (frame[1] !== PING) this.#awaited.get(`${peer} ${number}`)?.()
+    else if (this.#answers.take(peer, 1, this.#nowMs())) this.#send(from, PONG, number)
     return true
   }
 
