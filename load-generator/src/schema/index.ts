@@ -38,6 +38,7 @@ export {
   SearchSpec,
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
+export { csvCells } from '../workload/replay/csv-rows.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
 export { PACKED_LOAD_KEY, packLoad } from '../workload/packed-load.ts'
 export { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'

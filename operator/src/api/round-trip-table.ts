@@ -1,3 +1,4 @@
+import { csvCells } from '@shardnet/load-generator/schema'
 import type { Problem } from '@shardnet/node/config'
 import { REGION_NAME } from './field.ts'
 
@@ -18,7 +19,9 @@ const ROUND_TRIP_MS_MAX = 10_000
 export function parseRoundTrips(text: string): RoundTripTable | Omit<Problem, 'path'> {
   const [header, ...rows] = text
     .split('\n')
-    .map((line, index) => ({ line: index + 1, cells: line.split(',').map(unquoted) }))
+    // A line with wrong quotes is one cell, which is no region's name.
+    .map((line) => (csvCells(line.trim()) ?? [line]).map((cell) => cell.trim()))
+    .map((cells, index) => ({ line: index + 1, cells }))
     .filter(({ cells }) => cells.join(',') !== '')
   // The line is not quoted: a file that was given by mistake may hold a secret.
   if (header?.cells.join(',') !== HEADER)
@@ -42,10 +45,6 @@ export function parseRoundTrips(text: string): RoundTripTable | Omit<Problem, 'p
   }
   const names = [...new Set(rows.flatMap(({ cells }) => cells.slice(0, 2)))]
   return { names, between: (a, b) => pairs.get(`${a},${b}`) }
-}
-
-function unquoted(cell: string): string {
-  return cell.trim().replace(/^"(.*)"$/, '$1')
 }
 
 /** The three names that share the most pairs of adjacent characters with `typed`, best first. */

@@ -75,6 +75,7 @@ test('wrong regions and tables are refused with the place and what was expected'
     [table('x,y,1\nz,x,2'), /^spec.placement.roundTrips: a row for y,z; none$/],
     [table('x,y,1\n\nx,z,-2'), /milliseconds .*; "-2" in line 4, column 3$/],
     [table('x,,1'), /a short name .* line 2, column 2$/],
+    [table('"x", "y",1\n"x,z,1'), /a short name .* line 3, column 1$/],
     [table('x,y,1,5'), /three columns; "5" in line 2, column 4$/],
     [table('x,y,1\ny,x,2'), /one round trip for y,x .* line 3, column 3$/],
   ] as const)

@@ -20,7 +20,13 @@ export function* csvRows(file: string, chunks: Iterable<Uint8Array>): Generator<
   let line = 0
   for (const text of linesOf(file, chunks)) {
     line += 1
-    if (text !== '') yield { line, cells: cellsOf(text, `${file}:${line}`) }
+    if (text === '') continue
+    const cells = csvCells(text)
+    if (cells === null) {
+      const expected = 'quotes around whole cells, closed in the same line'
+      throw new WorkloadError([{ path: `${file}:${line}`, expected, got: quoted(text) }])
+    }
+    yield { line, cells }
   }
 }
 
@@ -39,14 +45,14 @@ function* linesOf(file: string, chunks: Iterable<Uint8Array>): Generator<string>
   yield rest.toString().trim()
 }
 
-function cellsOf(text: string, path: string): readonly string[] {
+/** The cells of one line of CSV, not always trimmed; null if its quotes are wrong. */
+export function csvCells(text: string): readonly string[] | null {
   // Exports have few quotes, and splitting is much faster than the parser.
   if (!text.includes('"')) return text.split(',')
   try {
     return parse(text, { trim: true })[0] ?? []
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error
-    const expected = 'quotes around whole cells, closed in the same line'
-    throw new WorkloadError([{ path, expected, got: quoted(text) }])
+    if (error instanceof CsvError) return null
+    throw error
   }
 }
