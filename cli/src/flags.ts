@@ -8,6 +8,7 @@ import {
   type LoadTest,
   parseRunDocuments,
   problemText,
+  regionsForClusters,
   type RunDocuments,
   type Testnet,
 } from '@shardnet/operator/api'
@@ -42,6 +43,8 @@ export interface DocumentFlags {
   readonly failedMax?: string
   /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
   readonly search?: boolean
+  /** Whether the Testnet may go to a cluster, so that its `placement.clusters` stay as they are. */
+  readonly cluster?: boolean
 }
 
 /** The flag for each field of a document, so that errors name the flag. */
@@ -174,10 +177,16 @@ function applyTestnetFlags(
 }
 
 function placementWith(
-  placement: Testnet['spec']['placement'],
-  { regions, roundTrips }: DocumentFlags,
+  given: Testnet['spec']['placement'],
+  { regions, roundTrips, cluster }: DocumentFlags,
   problems: string[],
 ): object {
+  // On this machine, emulated regions take the place of clusters.
+  const emulated = regionsForClusters(given)
+  const isReplaced = cluster !== true && (regions !== undefined || emulated !== undefined)
+  const placement = isReplaced
+    ? { ...given, clusters: [], ...(emulated && { regions: emulated }) }
+    : given
   const { clusters, spread } = placement
   const names = regions?.split(',').map((name) => name.trim())
   const placed =

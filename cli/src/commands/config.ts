@@ -15,7 +15,7 @@ export function addConfig(program: Command, end: (code: ExitCode) => void): void
   withLoadFlags(withTestnetFlags(print)).action(
     async (file: string | undefined, flags: DocumentFlags) => {
       const { explainedYaml } = await import('../view/explained-yaml.ts')
-      const { testnet, loadTest } = readRun(file, flags)
+      const { testnet, loadTest } = readRun(file, { ...flags, cluster: true })
       process.stdout.write(`${explainedYaml(testnet)}---\n${explainedYaml(loadTest)}`)
       end(exitCode.passed)
     },

@@ -3,7 +3,7 @@ import { hasDrawnSeats } from '@shardnet/operator/plan'
 import { fundedAccount } from '../run/funded-account.ts'
 import { upNetworkOf } from '../run/load-network.ts'
 import { tableText } from './format.ts'
-import { modeLines } from './mode-text.ts'
+import { clusterLines, modeLines } from './mode-text.ts'
 import { toleranceLines } from './reconfiguration-text.ts'
 import { layoutText } from './resharding-text.ts'
 
@@ -32,7 +32,9 @@ export async function addressLines(
   return [
     '',
     `Testnet ${status.name}: ${layoutText(network)}`,
-    ...[...modeLines(status), ...toleranceLines(network)].map((line) => `  ${line}`),
+    ...[...modeLines(status), ...clusterLines(status.document), ...toleranceLines(network)].map(
+      (line) => `  ${line}`,
+    ),
     `  Genesis hash (network id) ${networkId}`,
     tableText([['', 'Live page and RPC', 'Metrics'], ...rows]),
     `  Funded account 0/0: address ${hex(account.address)}`,

@@ -1,7 +1,17 @@
+import type { Testnet } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 
 /** The line that says that a testnet is dense; none in the other mode. */
 export function modeLines({ mode }: Pick<TestnetStatus, 'mode'>): readonly string[] {
   if (mode !== 'dense') return []
   return ['Dense mode: the validators share one process (--mode processes runs one per validator)']
+}
+
+/** The note for a local testnet whose clusters could not be emulated as regions; otherwise none. */
+export function clusterLines({ spec }: Testnet): readonly string[] {
+  const names = spec.placement.clusters.map(({ name }) => name)
+  if (names.length === 0) return []
+  return [
+    `Links between the clusters ${names.join(', ')} have no delay here, because only clusters of equal weight that are named as known regions are emulated. --regions sets delays.`,
+  ]
 }

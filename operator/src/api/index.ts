@@ -14,7 +14,14 @@ export {
   type Sourced,
 } from './parse-documents.ts'
 export { quantityBytes } from './quantity.ts'
-export { oneWayMs, regionOf, type Regions, regionsOf, timeoutsOf } from './regions.ts'
+export {
+  oneWayMs,
+  regionOf,
+  type Regions,
+  regionsForClusters,
+  regionsOf,
+  timeoutsOf,
+} from './regions.ts'
 export {
   DEFAULT_NAME,
   defaultLoadTest,

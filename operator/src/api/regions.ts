@@ -49,6 +49,17 @@ export function regionsOf(placement: Spec['placement']): Regions | undefined {
   }
 }
 
+/**
+ * The regions that a local testnet emulates for a placement's clusters: their names, if the bundled
+ * table has them all and their weights are equal, as the turns of regions are. Otherwise undefined.
+ */
+export function regionsForClusters({ clusters }: Spec['placement']): readonly string[] | undefined {
+  const areRegions = clusters.every(
+    ({ name, weight }) => CLOUDS.names.includes(name) && weight === clusters[0]?.weight,
+  )
+  return areRegions && clusters.length > 0 ? clusters.map(({ name }) => name) : undefined
+}
+
 /** The index of the region of the validator with this id. */
 export function regionOf({ names, by }: Regions, id: Seat): number {
   return id[by] % names.length
