@@ -53,6 +53,9 @@ export function readReplay(request: ReplayRequest, open: OpenFile): Replay {
   }
 }
 
+/** How many transfers are kept between two sorts, as a multiple of those that are wanted. */
+const KEPT_SHARE_MAX = 1.25
+
 /** Passes transfers on as they come or, if they have an order, the `count` earliest in order. */
 function* inChainOrder(
   transfers: Iterable<RecordedTransfer>,
@@ -64,7 +67,7 @@ function* inChainOrder(
   for (const transfer of transfers) {
     if (transfer.order === null) yield transfer
     else if (transfer.order < orderMax) kept.push(transfer)
-    if (kept.length < 2 * count) continue
+    if (kept.length <= KEPT_SHARE_MAX * count) continue
     kept = earliest()
     orderMax = kept.at(-1)?.order ?? orderMax
   }
