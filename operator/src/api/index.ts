@@ -31,5 +31,6 @@ export {
   parseRunDocuments,
   type RunDocuments,
 } from './run-documents.ts'
+export { nearestNames } from './round-trip-table.ts'
 export { Shard } from './shard.ts'
 export { Testnet } from './testnet.ts'

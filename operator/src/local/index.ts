@@ -3,7 +3,14 @@ export { commandsFor, seedAdvice, shardnetCommand } from './advice.ts'
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
 export { isStalled, PAUSED_PHASES } from './health.ts'
-export { type LaunchedTestnet, type LaunchOptions, launchTestnet, throwIfFailed } from './launch.ts'
+export {
+  type LaunchedTestnet,
+  type LaunchOptions,
+  launchTestnet,
+  modeOfNew,
+  refuseDocument,
+  throwIfFailed,
+} from './launch.ts'
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'
 export type { Mode } from './mode.ts'

@@ -74,14 +74,8 @@ const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() 
 export function launchTestnet(place: LocalPlace, options: LaunchOptions): LaunchedTestnet {
   const folder = testnetFolder(place.home, options.document.metadata.name)
   // What does not fit a new network fits none that exists; and no folder is made for it.
-  refuseSmallDisks(options.document, [], options.origin)
-  refuseSharedProcess(options.document, options.mode)
+  refuseDocument(options.document, options.mode, options.origin)
   refuseForeignFiles(folder)
-  if (options.document.spec.paused)
-    throw new LocalError(
-      'unsupported',
-      'spec.paused: expected false, since a paused testnet does not start, got true',
-    )
   const holder = claimFolder(folder.root)
   if (holder !== null) {
     throw new LocalError(
@@ -100,13 +94,36 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   }
 }
 
+/** @throws {LocalError} `unsupported` for a document that no testnet on this machine can have. */
+export function refuseDocument(
+  document: Testnet,
+  mode: LaunchOptions['mode'],
+  origin?: LaunchOptions['origin'],
+): void {
+  refuseSmallDisks(document, [], origin)
+  refuseSharedProcess(document, mode)
+  if (document.spec.paused)
+    throw new LocalError(
+      'unsupported',
+      'spec.paused: expected false, since a paused testnet does not start, got true',
+    )
+}
+
+/** The mode in which this machine runs a new testnet unless the user chooses one. */
+export function modeOfNew(document: Testnet): Mode {
+  if (document.spec.genesis.keys === 'Distributed') return 'processes'
+  return modeBySize(sizeOf(document), availableParallelism())
+}
+
+function sizeOf({ spec }: Testnet): number {
+  return spec.shards * spec.validatorsPerShard
+}
+
 function modeOf(known: TestnetState | null, options: LaunchOptions): Mode {
   const { document, isEphemeral, mode = 'processes' } = options
   if (mode !== 'bySize') return mode
-  if (document.spec.genesis.keys === 'Distributed') return 'processes'
-  const sizeOf = ({ spec }: Testnet) => spec.shards * spec.validatorsPerShard
   const isResumed = known !== null && !isEphemeral && sizeOf(known.document) === sizeOf(document)
-  return isResumed ? known.mode : modeBySize(sizeOf(document), availableParallelism())
+  return isResumed && document.spec.genesis.keys === 'Dealer' ? known.mode : modeOfNew(document)
 }
 
 function preparedState(

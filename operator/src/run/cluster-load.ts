@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { servedStatus } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
+import type { Testnet } from '../api/testnet.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import { AWAY_MS } from '../plan/witness/observe.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -11,6 +12,7 @@ import { ClusterError, type UserCluster } from './user-cluster.ts'
 const PREFIX_CHARACTERS_MAX = 26
 /** The poll interval, and the wait for an operator, which allows for a change of leader. */
 const TIMING = { pollMs: 1_000, claimedWithinMs: 45_000 }
+const GONE_WITHIN_MS = 5 * 60_000
 
 /**
  * Creates a LoadTest under a new name that begins with its own, and returns that name.
@@ -18,26 +20,65 @@ const TIMING = { pollMs: 1_000, claimedWithinMs: 45_000 }
  */
 export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
   const { testnet } = loadTest.spec
-  const { name, namespace: _, ...metadata } = loadTest.metadata
-  const generateName = `${name.slice(0, PREFIX_CHARACTERS_MAX).replace(/-+$/, '')}-`
-  try {
-    const names = (await cluster.list(RESOURCES.testnets)).map((each) => each.metadata.name)
-    if (loadTest.spec.chain === undefined && !names.includes(testnet)) {
-      const there = names.length === 0 ? 'none' : names.join(', ')
-      throw new ClusterError(
-        `There is no Testnet ${testnet} in ${cluster.place}, which has ${there}.`,
-      )
-    }
-    const body = { ...loadTest, metadata: { ...metadata, generateName } }
-    return (await cluster.create(RESOURCES.loadTests, body)).metadata.name
-  } catch (error) {
-    if (isApiError(error, 404))
-      throw new ClusterError(
-        `There are no CRDs of shardnet in ${cluster.place}: install the charts shardnet-crds and shardnet-operator.`,
-      )
-    if (!isApiError(error, 400) && !isApiError(error, 422)) throw error
-    throw new ClusterError(`The LoadTest was refused in ${cluster.place}: ${error.message}`)
+  const listed = await cluster.list(RESOURCES.testnets).catch((error: unknown) => {
+    throw explainRefusal(cluster, loadTest, error)
+  })
+  const names = listed.map((each) => each.metadata.name)
+  if (loadTest.spec.chain === undefined && !names.includes(testnet)) {
+    const there = names.length === 0 ? 'none' : names.join(', ')
+    throw new ClusterError(
+      `There is no Testnet ${testnet} in ${cluster.place}, which has ${there}.`,
+    )
   }
+  return createGenerated(cluster, loadTest)
+}
+
+/**
+ * Creates an object under a new name that begins with its own, and returns that name. With
+ * `isDryRun`, the API server checks the object and does not store it.
+ * @throws {ClusterError} when the CRDs are missing, or the object is refused.
+ */
+export async function createGenerated(
+  cluster: UserCluster,
+  document: Testnet | LoadTest,
+  { isDryRun = false } = {},
+): Promise<string> {
+  const { name, namespace: _, ...metadata } = document.metadata
+  const generateName = `${name.slice(0, PREFIX_CHARACTERS_MAX).replace(/-+$/, '')}-`
+  const resource = document.kind === 'Testnet' ? RESOURCES.testnets : RESOURCES.loadTests
+  const body = { ...document, metadata: { ...metadata, generateName } }
+  try {
+    return (await cluster.create(resource, body, isDryRun)).metadata.name
+  } catch (error) {
+    throw explainRefusal(cluster, document, error)
+  }
+}
+
+function explainRefusal({ place }: UserCluster, { kind }: Testnet | LoadTest, error: unknown) {
+  if (isApiError(error, 404))
+    return new ClusterError(
+      `There are no CRDs of shardnet in ${place}: install the charts shardnet-crds and shardnet-operator.`,
+    )
+  if (!isApiError(error, 400) && !isApiError(error, 422)) return error
+  return new ClusterError(`The ${kind} was refused in ${place}: ${error.message}`)
+}
+
+/**
+ * Deletes a Testnet, and waits until the operator has removed its pods.
+ * @returns whether it is gone; false after five minutes, or once `signal` is aborted.
+ */
+export async function deleteTestnet(
+  cluster: UserCluster,
+  name: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  await cluster.remove(RESOURCES.testnets, name)
+  const startMs = performance.now()
+  while ((await cluster.find(RESOURCES.testnets, name)) !== null) {
+    if (signal.aborted || performance.now() - startMs > GONE_WITHIN_MS) return false
+    await delay(TIMING.pollMs)
+  }
+  return true
 }
 
 /** Deletes a LoadTest, which stops its pods and undoes its Faults. */

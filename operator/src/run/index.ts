@@ -2,11 +2,17 @@
  * Runs the operator, and the commands that users run against a cluster. Import it lazily, since it
  * loads the Kubernetes client.
  */
-export { createLoadTest, deleteLoadTest, followLoadTest } from './cluster-load.ts'
+export {
+  createGenerated,
+  createLoadTest,
+  deleteLoadTest,
+  deleteTestnet,
+  followLoadTest,
+} from './cluster-load.ts'
 export { createPackedLoadTest } from './packed-load-test.ts'
 export { joinCluster } from './join-cluster.ts'
 export { replacePods } from './replace-pod.ts'
 export { startOperator } from './start-operator.ts'
 export { findResult, listResults, readResult, removeResult } from './stored-results.ts'
-export { UserCluster } from './user-cluster.ts'
+export { ClusterError, UserCluster } from './user-cluster.ts'
 export { operatorConfig } from '../operator-config.ts'

@@ -64,9 +64,13 @@ export class UserCluster {
     return (page as { readonly items?: readonly KubernetesObject[] | null }).items ?? []
   }
 
-  async create(resource: Resource, body: object): Promise<KubernetesObject> {
+  async create(resource: Resource, body: object, isDryRun = false): Promise<KubernetesObject> {
     const path = collectionPath(resource, this.namespace)
-    const query = { fieldManager: 'shardnet', fieldValidation: 'Strict' }
+    const query = {
+      fieldManager: 'shardnet',
+      fieldValidation: 'Strict',
+      ...(isDryRun && { dryRun: 'All' }),
+    }
     return (await this.#request({ verb: 'create', path, query, body })) as KubernetesObject
   }
 
