@@ -1,4 +1,3 @@
-import { matrixJsonSchema } from './src/result/matrix.ts'
 import { resultJsonSchema } from './src/result/result.ts'
 
 /** The files of this package that are made from its code, for `npm run generate`. */
@@ -6,10 +5,6 @@ export async function generate(): Promise<
   readonly { readonly path: string; readonly content: string }[]
 > {
   return [
-    {
-      path: 'docs/reference/matrix.schema.json',
-      content: `${JSON.stringify(matrixJsonSchema(), null, 2)}\n`,
-    },
     {
       path: 'docs/reference/result.schema.json',
       content: `${JSON.stringify(resultJsonSchema(), null, 2)}\n`,

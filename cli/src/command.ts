@@ -19,11 +19,17 @@ export function withTestnetArgument(command: Command): Command {
 
 /** Declares the flags that change the documents of a testnet. */
 export function withTestnetFlags(command: Command): Command {
-  return command
-    .option(
+  return withShapeFlags(
+    command.option(
       '--name <TESTNET>',
       'name of the testnet (default: the name in FILE, or "local"; up resumes the only existing testnet)',
-    )
+    ),
+  )
+}
+
+/** Declares the flags of `withTestnetFlags` other than the name. */
+export function withShapeFlags(command: Command): Command {
+  return command
     .option('--shards <N>', 'number of shards')
     .option('--validators <N>', 'number of validators per shard')
     .option(
@@ -65,11 +71,6 @@ export function withLoadFlags(command: Command): Command {
   return command
     .option('--duration <TIME>', 'how long the load lasts, such as 30s or 5m')
     .option('--rate <N>', 'transactions per second, over all shards')
-    .option('--price-per-hour <USD>', 'hourly cost of the machines of the testnet')
-    .option(
-      '--budget <USD>',
-      'stop the load when its cost reaches this amount; needs --price-per-hour',
-    )
     .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
     .option(
       '--failed-max <SHARE>',
@@ -84,6 +85,23 @@ export function withLoadFlags(command: Command): Command {
     .option('--replay <FILE...>', 'CSV files of recorded Ethereum transfers to send')
     .option('--rows <N>', 'number of transfers to take from them (default: as many as are sent)')
     .option('--seed <N>', 'seed of the workload; the same seed draws the same transactions')
+}
+
+/** Declares the flags that set up the trials of `--search`. */
+export function withTrialFlags(command: Command): Command {
+  return command
+    .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
+    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 200000)')
+}
+
+/** Declares the flags that price a run. */
+export function withPriceFlags(command: Command): Command {
+  return command
+    .option('--price-per-hour <USD>', 'hourly cost of the machines of the testnet')
+    .option(
+      '--budget <USD>',
+      'stop the load when its cost reaches this amount; needs --price-per-hour',
+    )
 }
 
 /** Declares the flags that say where results go. */

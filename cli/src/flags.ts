@@ -69,6 +69,18 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.rows': '--rows',
 }
 
+/** What a sweep adds to `readRun`. */
+interface RunOptions {
+  /** Whether the LoadTest may have `spec.search`. */
+  readonly maySearch?: boolean
+  /** Changes each document after the flags, and before it is checked. */
+  readonly edit?: Edit
+}
+
+type Edit = <T extends { readonly kind: string; readonly spec: object }>(document: T) => T
+
+const unchanged: Edit = (document) => document
+
 /**
  * The documents of a run: those of the file, or the default ones, with the flags on top.
  * @throws {InputError} with every problem of file and flags at once.
@@ -77,11 +89,12 @@ export function readRun(
   file: string | undefined,
   flags: DocumentFlags,
   otherProblems: readonly string[] = [],
+  { maySearch = false, edit }: RunOptions = {},
 ): RunDocuments {
   const problems = [...otherProblems]
   const base = readFileOrDefault(file, problems)
-  const testnet = applyTestnetFlags(base.testnet, flags, problems)
-  const loadTest = applyLoadFlags(base.loadTest, flags, problems)
+  const testnet = applyTestnetFlags(base.testnet, flags, problems, edit)
+  const loadTest = applyLoadFlags(base.loadTest, flags, problems, edit)
   if (loadTest !== null)
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest !== null && testnet !== null)
@@ -90,7 +103,7 @@ export function readRun(
     problems.push(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',
     )
-  if (loadTest?.spec.search !== undefined)
+  if (loadTest?.spec.search !== undefined && !maySearch)
     problems.push(
       'spec.search: expected none for this command, got one: to run a search, use `shardnet load FILE`',
     )
@@ -153,9 +166,10 @@ function applyTestnetFlags(
   base: Testnet,
   flags: DocumentFlags,
   problems: string[],
+  edit = unchanged,
 ): Testnet | null {
   const checked = checkedWith(
-    {
+    edit({
       ...base,
       metadata: {
         ...base.metadata,
@@ -170,7 +184,7 @@ function applyTestnetFlags(
         placement: placementWith(base.spec.placement, flags, problems),
         genesis: genesisWith(base.spec.genesis, flags, problems),
       },
-    },
+    }),
     problems,
   )
   return checked?.kind === 'Testnet' ? checked : null
@@ -222,7 +236,12 @@ function protocolWith(protocol: Testnet['spec']['protocol'], every: string | und
   return every === 'off' ? others : { ...others, reconfiguration: { every } }
 }
 
-function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {
+function applyLoadFlags(
+  base: LoadTest,
+  flags: DocumentFlags,
+  problems: string[],
+  edit = unchanged,
+): LoadTest | null {
   const workload = workloadWith(base.spec.workload, flags)
   const arrivals = {
     ...base.spec.arrivals,
@@ -237,7 +256,7 @@ function applyLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]
     ...(flags.failedMax === undefined ? {} : { failedMax: flags.failedMax }),
   }
   const spec = { ...base.spec, workload, arrivals, criteria }
-  const checked = checkedWith({ ...base, spec }, problems)
+  const checked = checkedWith(edit({ ...base, spec }), problems)
   return checked?.kind === 'LoadTest' ? checked : null
 }
 

@@ -12,7 +12,6 @@ import { addKubectl } from './commands/kubectl.ts'
 import { addLoad } from './commands/load.ts'
 import { addLogs } from './commands/logs.ts'
 import { addLs } from './commands/ls.ts'
-import { addMatrix } from './commands/matrix.ts'
 import { addOperator } from './commands/operator.ts'
 import { addReport } from './commands/report.ts'
 import { addScale } from './commands/scale.ts'
@@ -20,6 +19,7 @@ import { addSend } from './commands/send.ts'
 import { addSnapshot } from './commands/snapshot.ts'
 import { addStart } from './commands/start.ts'
 import { addStatus } from './commands/status.ts'
+import { addSweep } from './commands/sweep.ts'
 import { addTransaction } from './commands/transaction.ts'
 import { addUp } from './commands/up.ts'
 import { addValidator } from './commands/validator.ts'
@@ -35,7 +35,7 @@ const commands: readonly AddCommand[] = [
   addUp,
   addScale,
   addLoad,
-  addMatrix,
+  addSweep,
   addFault,
   addValidator,
   addStatus,

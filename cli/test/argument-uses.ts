@@ -78,7 +78,6 @@ function inBothPlaces(command: string, argument: string, rest: string, expected:
 export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
   TESTNET: {
     'start --name': ['start --name % --rate 0', ONLY_RATE],
-    'matrix --name': ['matrix --name % --rate 0', ONLY_RATE],
     'config print --name': ['config print --name %', /^0 .*\n {2}name: one\b/s],
     ...inBothPlaces('up', 'FILE|TESTNET', ' --shards 0', ONLY_SHARDS),
     ...inBothPlaces('load', 'FILE|TESTNET', '', STOPPED),
@@ -154,17 +153,21 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
   },
   FILE: {
     'start FILE': ['start %', MISSPELT, 'bad.yaml'],
-    'matrix FILE': ['matrix %', MISSPELT, 'bad.yaml'],
+    'sweep FILE': ['sweep --vary shards=1 %', MISSPELT, 'bad.yaml'],
     'config print FILE': ['config print %', MISSPELT, 'bad.yaml'],
     'up FILE|TESTNET': ['up %', MISSPELT, 'bad.yaml'],
     'load FILE|TESTNET': ['load %', MISSPELT, 'bad.yaml'],
     'fault apply FILE': ['fault apply %', MISSPELT, 'bad.yaml'],
     'start --replay': ['start --replay %', BAD_PAYEE, 'bad.csv'],
-    'matrix --replay': ['matrix --replay %', BAD_PAYEE, 'bad.csv'],
+    'sweep --replay': ['sweep --vary shards=1 --replay %', BAD_PAYEE, 'bad.csv'],
     'config print --replay': ['config print --replay %', BAD_PAYEE, 'bad.csv'],
     'load --replay': ['load --replay %', BAD_PAYEE, 'bad.csv'],
     'start --round-trips': ['start --regions a --round-trips %', NO_TABLE, 'bad.csv'],
-    'matrix --round-trips': ['matrix --regions a --round-trips %', NO_TABLE, 'bad.csv'],
+    'sweep --round-trips': [
+      'sweep --vary shards=1 --regions a --round-trips %',
+      NO_TABLE,
+      'bad.csv',
+    ],
     'config print --round-trips': ['config print --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'up --round-trips': ['up --name x --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'load --key-file': [`${EVM} --key-file %`, /^3 .*does not answer/, 'key'],

@@ -82,8 +82,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ],
   ['snapshot export nowhere - --json -', [/VALIDATOR: /, /--json: expected a file/]],
   ['up --snapshot bad.yaml --mode x', [/--mode: /, /--genesis: expected 64/]],
-  ['matrix --shares 10%,x,10%', [/--shares: expected each share once/, /--shares: .*got "x"/]],
-  ['matrix --profile cells', [/--shares: expected no crossShard with profile cells/]],
+  ['sweep --repeat 0 --simulate --cluster', [/--repeat: /, /--cluster: expected none/]],
+  ['sweep', [/--vary: expected one or two, such as shards=1,2,4, got 0/]],
   [
     'join East --capacity many --server http://1.2.3.4 --timeout 0 --cloud moon',
     [

@@ -26,15 +26,7 @@ export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'
 export { LoadError, type FindSuccessor, type LoadNetwork, type Target } from './network.ts'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
-export {
-  LoadMatrix,
-  matrixCellOf,
-  matrixOf,
-  type MatrixCell,
-  type MatrixPlace,
-} from './result/matrix.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
-export { renderMatrix } from './report/render-matrix.ts'
 export { renderReport } from './report/render-report.ts'
 export { bucketsBetween, quantileOf, scrape } from './resources/scrape.ts'
 export { LoadResult, resultJsonSchema, type SafetyCheck } from './result/result.ts'

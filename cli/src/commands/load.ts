@@ -5,7 +5,7 @@ import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags.ts'
 import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { withLoadFlags, withOutputFlags } from '../command.ts'
+import { withLoadFlags, withOutputFlags, withPriceFlags, withTrialFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, isProfileFile, readLoad } from '../flags.ts'
 import { flagProblem, refuse } from '../input-error.ts'
@@ -43,10 +43,9 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
       'run the load as a LoadTest in a Kubernetes cluster, and wait for its verdict',
     )
     .option('--search', 'find the highest sustainable rate, then check recovery from an overload')
-    .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
-    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 200000)')
     .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
-  withChainFlags(withClusterFlags(withOutputFlags(withLoadFlags(command)))).action(
+  withPriceFlags(withLoadFlags(withTrialFlags(command)))
+  withChainFlags(withClusterFlags(withOutputFlags(command))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
       const { localPlace } = await import('../place.ts')
       const { fileOrTestnet } = await import('../testnet-name.ts')

@@ -1,5 +1,11 @@
 import type { Command } from 'commander'
-import { withLoadFlags, withModeFlag, withOutputFlags, withTestnetFlags } from '../command.ts'
+import {
+  withLoadFlags,
+  withModeFlag,
+  withOutputFlags,
+  withPriceFlags,
+  withTestnetFlags,
+} from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
 import { flagProblem } from '../input-error.ts'
@@ -25,7 +31,7 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
     .option('--simulate', 'simulate the run, with a modelled machine for each validator')
-  withOutputFlags(withLoadFlags(withModeFlag(withTestnetFlags(command)))).action(
+  withOutputFlags(withPriceFlags(withLoadFlags(withModeFlag(withTestnetFlags(command))))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )
 }

@@ -1,22 +1,31 @@
 import { type OwnFiles, removeOwn } from '@shardnet/operator/local'
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { extname } from 'node:path'
+import { basename, extname } from 'node:path'
 import { flagProblem, refuse } from '../input-error.ts'
 
 const HEAD_BYTES = 2_048
 /** How results and pages of every format begin. */
 const RESULT_HEAD = /^\{\s*"format": ?\d+,\s*"name": ?"[^"]*",\s*"startedAt":/
-const PAGE_TITLE = / · shardnet load (?:report|matrix)<\/title>/
+const PAGE_TITLE = / · shardnet load report<\/title>/
 
 /** Whether shardnet wrote this result or page. Users' files have the same names. */
 export function isReportFile(file: string): boolean {
+  return hasHead(file, isReportHead)
+}
+
+/** Tells from a file's name and its first bytes whether shardnet wrote it. */
+type HeadTest = (name: string, head: string) => boolean
+
+const isReportHead: HeadTest = (name, head) =>
+  (extname(name) === '.json' ? RESULT_HEAD : PAGE_TITLE).test(head)
+
+function hasHead(file: string, isOwn: HeadTest): boolean {
   if (lstatSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false
   const descriptor = openSync(file, 'r')
   try {
     const head = Buffer.alloc(HEAD_BYTES)
-    const text = head.toString('utf8', 0, readSync(descriptor, head))
-    return (extname(file) === '.json' ? RESULT_HEAD : PAGE_TITLE).test(text)
+    return isOwn(basename(file), head.toString('utf8', 0, readSync(descriptor, head)))
   } finally {
     closeSync(descriptor)
   }
@@ -29,11 +38,14 @@ export function removeReport(folder: string): readonly string[] {
   return removeOwn(folder, REPORT_FILES)
 }
 
-/** A line for each of these files that is there, and neither empty nor of a report. */
-export function foreignFileProblems(files: readonly string[]): readonly string[] {
+/** A line for each of these files that is there, and neither empty nor written by shardnet. */
+export function foreignFileProblems(
+  files: readonly string[],
+  isOwn = isReportHead,
+): readonly string[] {
   return files
     .filter((file) => (lstatSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0)
-    .filter((file) => !isReportFile(file))
+    .filter((file) => !hasHead(file, isOwn))
     .map((file) => {
       const got = `one with ${file}, which shardnet did not write`
       return flagProblem('--out', 'a folder in which the report overwrites no other files', got)

@@ -1,5 +1,6 @@
-import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
+import type { LoadProgress, LoadResult, Trial } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
+import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
@@ -18,6 +19,7 @@ import { loadAlone } from './load-alone.ts'
 import { loadTestnet } from './load.ts'
 import { accessOfStatus } from './testnet-access.ts'
 import { checkSafety } from './safety.ts'
+import { searchTestnet } from './search.ts'
 import { isInterruption, watchInterrupts } from './interrupt.ts'
 
 /** One whole run: what it measured, and what its testnet was. */
@@ -37,6 +39,11 @@ export interface StartRequest {
   /** What to type to do this again. */
   readonly command: string
   readonly prices?: RunPrices | undefined
+  /** A search that replaces the LoadTest's arrivals. */
+  readonly search?: {
+    readonly request: SearchRequest
+    readonly onTrial: (trial: Trial) => void
+  } | null
   readonly reportFolder: string
   readonly view: RunView
 }
@@ -90,7 +97,7 @@ async function loadAndCheck(
 }
 
 async function loadFresh(
-  { documents, command, prices, view }: StartRequest,
+  { documents, command, prices, search, view }: StartRequest,
   status: TestnetStatus,
   signal: AbortSignal,
 ): Promise<LoadResult> {
@@ -100,5 +107,8 @@ async function loadFresh(
   const access = await accessOfStatus(status)
   const facts = factsOf({ keys: access.keys, ...access.protocol })
   const given = { access, status, loadTest, facts, command, prices, signal, onProgress }
-  return loadAlone(status, () => loadTestnet({ ...given, isFresh: true }))
+  if (!search) return loadAlone(status, () => loadTestnet({ ...given, isFresh: true }))
+  const { request, onTrial } = search
+  const onPhase = (text: string) => view.phase(text)
+  return loadAlone(status, () => searchTestnet({ ...given, search: request, onTrial, onPhase }))
 }

@@ -33,7 +33,8 @@ export function isReport(folder: string): boolean {
   return existsSync(file) && isReportFile(file)
 }
 
-async function readStoredResult(folder: string): Promise<LoadResult | null> {
+/** The result in a folder; null if there is none, or none that this version can read. */
+export async function readStoredResult(folder: string): Promise<LoadResult | null> {
   const { LoadResult } = await import('@shardnet/load-generator')
   try {
     const parsed = LoadResult.safeParse(

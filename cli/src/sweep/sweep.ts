@@ -1,6 +1,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 
-/** A flag or manifest field that a sweep varies, with its name and values as the user typed them. */
+/** A flag or manifest field that a sweep varies, with its name and values as they were typed. */
 export interface Axis {
   /** For example `shards`, `cross-shard` or `protocol.batchAgeMs`. */
   readonly name: string

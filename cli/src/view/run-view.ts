@@ -9,6 +9,8 @@ export interface RunView {
   say(text: string): void
   /** Shows the current activity while there are no figures yet. */
   phase(text: string): void
+  /** Like `phase`, for what changes too often for a log: only a terminal shows it. */
+  readonly flash: (text: string) => void
   progress(progress: LoadProgress, totalMs: number): void
   /** Removes the live display and keeps the permanent lines. */
   close(): void
@@ -36,12 +38,14 @@ interface Drawing {
 
 function terminalView(stream: NodeJS.WriteStream, draw: Drawing, hasShards: boolean): RunView {
   let drawnAt = Number.NEGATIVE_INFINITY
+  const phase = (text: string) => draw(coloured(stream, 'dim', text))
   return {
     say(text) {
       draw.clear()
       stream.write(`${text}\n`)
     },
-    phase: (text) => draw(coloured(stream, 'dim', text)),
+    phase,
+    flash: phase,
     progress(progress, totalMs) {
       const now = performance.now()
       if (now - drawnAt < DRAW_EVERY_MS) return
@@ -62,6 +66,7 @@ function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
   return {
     say,
     phase: say,
+    flash: () => undefined,
     progress(progress, totalMs) {
       const now = performance.now()
       if (now - saidAt < LINE_EVERY_MS && progress.isPaused === wasPaused) return

@@ -12,7 +12,6 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { matrixOf, renderMatrix } from '@shardnet/load-generator'
 import { defaultTestnet } from '@shardnet/operator/api'
 import { launchTestnet, removeOwn } from '@shardnet/operator/local'
 import { writeJson } from '../../src/output.ts'
@@ -103,16 +102,6 @@ test('a path argument selects that folder, even if a stored report has the same 
   const name = basename(stored)
   assert.equal(reportFolder(name), stored)
   assert.throws(() => reportFolder(`./${name}`), /that shardnet wrote/)
-})
-
-test('writing a matrix again overwrites its earlier files', async (context) => {
-  const folder = folderWith(context, {})
-  const startedAt = new Date(0).toISOString()
-  const matrix = matrixOf({ name: 'one', startedAt, cells: [], command: '' })
-  for (let turn = 0; turn < 2; turn++) {
-    await writeReportFile(join(folder, 'matrix.json'), JSON.stringify(matrix, null, 2))
-    await writeReportFile(join(folder, 'matrix.html'), renderMatrix(matrix))
-  }
 })
 
 test('--json overwrites earlier JSON output, but refuses to overwrite any other file', (context) => {

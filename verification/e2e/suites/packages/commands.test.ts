@@ -133,11 +133,10 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('down keys --check', /passed/)
   })
 
-  test('matrix runs and writes its page', async () => {
-    // Verdicts of runs that short say more about the machine than about the package.
-    const { text } = await user.run(line('matrix --shards 1 --shares 0% --rate 10 --duration 6s'))
-    const page = /^Matrix (.*)/m.exec(text)?.[1] ?? assert.fail(text)
-    assert.match(readFileSync(page, 'utf8'), /<style>/)
+  test('sweep simulates its points, and draws their plots', async () => {
+    const text = await prints('sweep --simulate --vary shards=1,2 --rate 10 --duration 6s', /Plots/)
+    const page = /^Plots +(.*)/m.exec(text)?.[1] ?? assert.fail(text)
+    assert.match(readFileSync(page, 'utf8'), /<svg[^]*mark-symbol/)
   })
 
   test('the commands for a cluster work, also as a plugin of real kubectl', async (context) => {

@@ -1,0 +1,118 @@
+import type { LoadResult } from '@shardnet/load-generator'
+import {
+  arrivalsOf,
+  scheduleMs,
+  type SearchRequest,
+  type SearchSpec,
+} from '@shardnet/load-generator/schema'
+import type { RunDocuments } from '@shardnet/operator/api'
+import {
+  ClusterError,
+  createGenerated,
+  deleteLoadTest,
+  deleteTestnet,
+  followLoadTest,
+  readResult,
+  UserCluster,
+} from '@shardnet/operator/run'
+import { clusterChoiceOf, type ClusterFlags } from '../cluster-flags.ts'
+
+import { packedInputOf } from '../load-input.ts'
+import { createLoadTest } from '../run/cluster-load.ts'
+import type { PlannedRun } from './plan.ts'
+import type { RunContext, Runner } from './runners.ts'
+
+/** Time for a testnet to start and to be checked, beyond that of its load. */
+const TTL_MARGIN_MS = 60 * 60_000
+/** A search has no schedule, and is given as long as this many trials. */
+const TRIALS_ALLOWED = 100
+
+/** Makes each run on a Testnet of its own in the user's namespace, and deletes that afterwards. */
+export function createClusterRunner(flags: ClusterFlags): Runner {
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  return {
+    check: ({ loadTest }) => void packedInputOf(loadTest),
+    place: () => `in ${cluster.place}`,
+    async tryOut(runs) {
+      for (const run of runs) {
+        const { testnet, loadTest } = documentsForCluster(run)
+        await createGenerated(cluster, testnet, { isDryRun: true })
+        await createGenerated(cluster, loadTest, { isDryRun: true })
+      }
+    },
+    async run(run, context) {
+      const { testnet, loadTest } = documentsForCluster(run)
+      const name = await createGenerated(cluster, testnet)
+      context.view.say(`Testnet ${name} was created.`)
+      try {
+        return await measure(
+          cluster,
+          { ...loadTest, spec: { ...loadTest.spec, testnet: name } },
+          context,
+        )
+      } finally {
+        context.view.flash(`Deleting Testnet ${name}`)
+        // The next run would otherwise share the nodes with this one's pods.
+        if (!(await deleteTestnet(cluster, name, context.signal)))
+          context.view.say(`Testnet ${name} is deleted, but its pods have not ended yet.`)
+      }
+    },
+  }
+}
+
+async function measure(
+  cluster: UserCluster,
+  loadTest: RunDocuments['loadTest'],
+  { view, signal }: RunContext,
+): Promise<LoadResult> {
+  const name = await createLoadTest(cluster, loadTest)
+  try {
+    const ended = await followLoadTest(cluster, name, {
+      signal,
+      onState: (text) => view.phase(text),
+      onEvent: (text) => view.say(text),
+    })
+    if ('problem' in ended) throw new ClusterError(ended.problem)
+    if (ended.result !== undefined) return await readResult(cluster, ended.result)
+    throw new ClusterError(`LoadTest ${name} left no result. ${ended.verdict}: ${ended.message}`)
+  } finally {
+    await deleteLoadTest(cluster, name)
+  }
+}
+
+/** The documents of a run, with its search, and a `ttl` that cleans up after a killed command. */
+function documentsForCluster({
+  documents: { testnet, loadTest },
+  search,
+}: PlannedRun): RunDocuments {
+  const loadMs = search
+    ? TRIALS_ALLOWED * search.trialMs
+    : scheduleMs(arrivalsOf(loadTest.spec.arrivals))
+  const { ttl = `${Math.ceil((loadMs + TTL_MARGIN_MS) / 60_000)}m` } = testnet.spec
+  const spec = search ? { ...loadTest.spec, search: searchSpecOf(search) } : loadTest.spec
+  return {
+    testnet: {
+      ...testnet,
+      metadata: { ...testnet.metadata, name: 'sweep' },
+      spec: { ...testnet.spec, ttl },
+    },
+    loadTest: { ...loadTest, metadata: { ...loadTest.metadata, name: 'sweep' }, spec },
+  }
+}
+
+function searchSpecOf({
+  limits,
+  rateMin,
+  rateMax,
+  trialMs,
+  hasOverload,
+}: SearchRequest): SearchSpec {
+  return {
+    rateMin,
+    rateMax,
+    trial: `${trialMs}ms`,
+    overload: hasOverload,
+    ...(limits.p50MaxMs === null ? {} : { p50Max: `${limits.p50MaxMs}ms` }),
+    ...(limits.p99MaxMs === null ? {} : { p99Max: `${limits.p99MaxMs}ms` }),
+  }
+}

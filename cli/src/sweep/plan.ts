@@ -1,0 +1,240 @@
+/** Turns the arguments of `shardnet sweep` into its runs, and checks each before any starts. */
+
+import type { SearchRequest } from '@shardnet/load-generator/schema'
+import { nearestNames, type RunDocuments } from '@shardnet/operator/api'
+import { type Mode, modeOfNew, refuseDocument } from '@shardnet/operator/local'
+import { hash } from 'node:crypto'
+import { statSync } from 'node:fs'
+import { describeError } from '../error-report.ts'
+import { exitCode } from '../exit-code.ts'
+import { type DocumentFlags, readRun } from '../flags.ts'
+import { flagProblem, InputError, refuse } from '../input-error.ts'
+import { resolveTyped, softwareVersion } from '../place.ts'
+import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
+import { parseMode } from '../typed-mode.ts'
+import { type Field, fieldPaths, findField, withField } from './fields.ts'
+import type { Axis, SweepMode } from './sweep.ts'
+
+/** The flags that describe one run of a sweep, as unparsed text. */
+export interface RunFlags extends DocumentFlags, SearchFlags {
+  readonly mode?: string
+}
+
+/** The flags that can be varied, without their dashes. */
+export const VARIABLE_FLAGS: readonly string[] = [
+  ...'shards validators regions round-trips reconfigure-every keys mode duration rate'.split(' '),
+  ...'slo failed-max cross-shard deals profile replay rows seed trial rate-max'.split(' '),
+]
+
+/** The fields that only a cluster acts on. Varied elsewhere, they would give a flat line. */
+const ONLY_IN_CLUSTER =
+  /^(?:image|imagePullSecrets|resources|priorityClassName|nodeSelector|tolerations|affinity|podMetadata|generators|safetyCheck|workloadConfigMap)$/
+/** Shorter runs are often judged unsteady by chance. */
+const DEFAULT_DURATION = '60s'
+const POINTS_MAX = 1_000
+
+/** What `planSweep` plans. */
+export interface SweepRequest {
+  readonly file: string | undefined
+  readonly flags: RunFlags
+  /** The arguments of `--vary`. */
+  readonly vary: readonly string[]
+  readonly repeats: number
+  readonly mode: SweepMode
+  /** Throws an error of bad input if the documents cannot run in this mode. */
+  readonly check: (documents: RunDocuments) => void
+}
+
+/** One repeat of one point, ready to run. */
+export interface PlannedRun {
+  /** One value for each axis. */
+  readonly values: readonly string[]
+  /** For example `shards=4, rate=100`. */
+  readonly label: string
+  readonly repeat: number
+  readonly documents: RunDocuments
+  readonly search: SearchRequest | null
+  /** How the validators run, if they run on this machine. */
+  readonly localMode: Mode
+  /** A hash of everything that decides the run, by which a sweep recognises its earlier runs. */
+  readonly id: string
+  /** Relative to the sweep's folder. */
+  readonly folder: string
+}
+
+interface Point {
+  readonly values: readonly string[]
+  readonly label: string
+  readonly documents: RunDocuments
+  readonly search: SearchRequest | null
+  readonly typedMode: Mode | 'bySize'
+}
+
+/**
+ * The axes, and the runs in their order: every point once, then every point again with the next
+ * seed, so that a drift of the machine spreads over all points.
+ * @throws {InputError} with the problems of all points.
+ */
+export function planSweep(request: SweepRequest): {
+  readonly axes: readonly Axis[]
+  readonly runs: readonly PlannedRun[]
+} {
+  const axes = parseAxes(request)
+  const points = readPoints(request, axes)
+  // One mode for all points, or the plot would also show the change of mode.
+  const isDense = points.some(({ documents }) => modeOfNew(documents.testnet) === 'dense')
+  const runs = Array.from({ length: request.repeats }, (_, index) =>
+    points.map((point) => planRun(point, index + 1, request.mode, isDense)),
+  )
+  const [first = []] = runs
+  for (const run of first) {
+    const same = first.find(({ id }) => id === run.id)
+    if (same !== run)
+      refuse([
+        flagProblem(
+          '--vary',
+          'points that differ',
+          `the same run at ${same?.label} and ${run.label}`,
+        ),
+      ])
+  }
+  return { axes, runs: runs.flat() }
+}
+
+function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
+  const problems: string[] = []
+  if (vary.length < 1 || vary.length > 2)
+    problems.push(flagProblem('--vary', 'one or two, such as shards=1,2,4', String(vary.length)))
+  const axes = vary.map((text) => {
+    const [, name = '', list = ''] = /^(?:--)?([^=]*)=(.*)$/s.exec(text) ?? []
+    const values = list.split(list.includes(';') ? ';' : ',').map((value) => value.trim())
+    if (name === '' || values.includes(''))
+      problems.push(flagProblem('--vary', 'NAME=VALUE,VALUE,…', JSON.stringify(text)))
+    else problems.push(...problemsOfName(name, flags, mode))
+    return { name, values }
+  })
+  if (axes.length === 2 && axes[0]?.name === axes[1]?.name)
+    problems.push(flagProblem('--vary', 'each name once', `${axes[0]?.name} twice`))
+  const count = axes.reduce((product, { values }) => product * values.length, 1)
+  if (count > POINTS_MAX)
+    problems.push(flagProblem('--vary', `at most ${POINTS_MAX} points`, String(count)))
+  refuse(problems)
+  return axes
+}
+
+function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonly string[] {
+  if (VARIABLE_FLAGS.includes(name))
+    return Reflect.get(flags, flagKey(name)) === undefined
+      ? []
+      : [flagProblem(`--${name}`, `none beside --vary ${name}`, 'both')]
+  const field = findField(name)
+  if (field === null) {
+    const nearest = nearestNames(name, [...new Set([...VARIABLE_FLAGS, ...fieldPaths()])])
+    const expected = `a flag or a field of the manifest, such as ${nearest.join(', ')}`
+    return [flagProblem('--vary', expected, JSON.stringify(name))]
+  }
+  return mode !== 'cluster' && ONLY_IN_CLUSTER.test(String(field.keys[0]))
+    ? [flagProblem('--vary', `--cluster with ${name}, which has no effect elsewhere`, 'none')]
+    : []
+}
+
+/** The key under which Commander stores a flag: `crossShard` for `cross-shard`. */
+function flagKey(name: string): string {
+  return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase())
+}
+
+/** Reads every combination of the axes' values. A problem that all have is reported once. */
+function readPoints(request: SweepRequest, axes: readonly Axis[]): readonly Point[] {
+  const combinations = axes.reduce<readonly string[][]>(
+    (earlier, { values }) => earlier.flatMap((chosen) => values.map((value) => [...chosen, value])),
+    [[]],
+  )
+  const labelsOfProblem = new Map<string, string[]>()
+  const points = combinations.flatMap((values) => {
+    const label = axes.map(({ name }, index) => `${name}=${values[index]}`).join(', ')
+    try {
+      return { values, label, ...readPoint(request, axes, values) }
+    } catch (error) {
+      const { code, text } = describeError(error)
+      if (code !== exitCode.badInput) throw error
+      for (const line of error instanceof InputError ? error.lines : text.split('\n'))
+        labelsOfProblem.set(line, [...(labelsOfProblem.get(line) ?? []), label])
+      return []
+    }
+  })
+  refuse(
+    [...labelsOfProblem].map(([line, labels]) =>
+      labels.length === combinations.length ? line : `${line} (at ${labels.join('; ')})`,
+    ),
+  )
+  return points
+}
+
+function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonly string[]) {
+  let { flags } = request
+  const fields: (readonly [Field, string])[] = []
+  for (const [index, { name }] of axes.entries()) {
+    const text = values[index] ?? ''
+    const field = VARIABLE_FLAGS.includes(name) ? null : findField(name)
+    if (field === null) flags = { ...flags, [flagKey(name)]: name === 'replay' ? [text] : text }
+    else fields.push([field, text])
+  }
+  const problems: string[] = []
+  const typedMode = parseMode(flags.mode, problems)
+  if (request.mode !== 'local' && flags.mode !== undefined)
+    problems.push(flagProblem('--mode', 'none with --simulate or --cluster', flags.mode))
+  const typedSearch = searchOf(flags)
+  const { rate: _, ...ofSearch } = flags
+  const ofLoad = request.file === undefined ? { duration: DEFAULT_DURATION, ...flags } : flags
+  const documents = readRun(request.file, typedSearch === null ? ofLoad : ofSearch, problems, {
+    maySearch: true,
+    edit: (document) => fields.reduce((edited, each) => withField(edited, ...each), document),
+  })
+  const search = typedSearch ?? searchOfDocument(documents.loadTest.spec.search, flags)
+  if (search !== null) refuse(problemsOfSearch(documents, fields, typedSearch !== null))
+  if (request.mode === 'local') refuseDocument(documents.testnet, typedMode)
+  request.check(documents)
+  // The overload that may end a search adds nothing to a sweep's figures.
+  return { documents, search: search && { ...search, hasOverload: false }, typedMode }
+}
+
+function problemsOfSearch(
+  { loadTest: { spec } }: RunDocuments,
+  fields: readonly (readonly [Field, string])[],
+  isByFlag: boolean,
+): readonly string[] {
+  const ignored = fields
+    .filter(([{ keys }]) => keys[0] === 'arrivals' || (isByFlag && keys[0] === 'search'))
+    .map(([{ keys }]) =>
+      flagProblem('--vary', 'no field that the search overrides', keys.join('.')),
+    )
+  const { length } = spec.faults
+  return length === 0 ? ignored : [flagProblem('spec.faults', 'none in a search', String(length))]
+}
+
+function planRun(point: Point, repeat: number, mode: SweepMode, isDense: boolean): PlannedRun {
+  const { values, label, search, typedMode } = point
+  const { testnet, loadTest } = point.documents
+  const workload = { ...loadTest.spec.workload, seed: loadTest.spec.workload.seed + repeat - 1 }
+  const documents = { testnet, loadTest: { ...loadTest, spec: { ...loadTest.spec, workload } } }
+  const byDefault = isDense && testnet.spec.genesis.keys === 'Dealer' ? 'dense' : 'processes'
+  const localMode = typedMode === 'bySize' ? byDefault : typedMode
+  const where = mode === 'local' ? localMode : mode
+  const inputs = [softwareVersion(), where, documents, search, fileStamps(workload)]
+  const id = hash('sha256', JSON.stringify(inputs), 'hex').slice(0, 10)
+  const name = values.map((value) => value.replaceAll(/[^\w.-]+/g, '').slice(-24)).join('_')
+  const folder = `runs/${name.replace(/^[.-]+/, '')}-${repeat}-${id}`
+  return { values, label, repeat, documents, search, localMode, id, folder }
+}
+
+/**
+ * The size and time of each file of a workload, so that a run is repeated after its file changed.
+ * @throws {InputError} for a pipe, which only the first run could read.
+ */
+function fileStamps({ file, files = [] }: RunDocuments['loadTest']['spec']['workload']) {
+  return [...files, ...(file === undefined ? [] : [file])].map((name) => {
+    const stat = name === '-' ? undefined : statSync(resolveTyped(name), { throwIfNoEntry: false })
+    if (stat?.isFile() === true) return [stat.size, stat.mtimeMs]
+    throw new InputError([flagProblem('--replay', 'a file that each run can read again', name)])
+  })
+}

@@ -1,0 +1,188 @@
+/** Carries out the planned runs of a sweep, and keeps its folder up to date. */
+
+import type { LoadResult } from '@shardnet/load-generator'
+import { arrivalsOf, scheduleMs } from '@shardnet/load-generator/schema'
+import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
+import { removeOwn } from '@shardnet/operator/local'
+import { writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { describeError } from '../error-report.ts'
+import { type ExitCode, exitCode } from '../exit-code.ts'
+import { flagProblem, InputError, refuse } from '../input-error.ts'
+import { watchInterrupts } from '../run/interrupt.ts'
+import { foreignFileProblems } from '../run/report-files.ts'
+import { exitCodeOfRun, reportFilesFor, reportFilesIn, writeReport } from '../run/results.ts'
+import { readStoredResult } from '../run/stored-reports.ts'
+import { clockText } from '../view/format.ts'
+import { openRunView, type RunView } from '../view/run-view.ts'
+import type { PlannedRun } from './plan.ts'
+import { isSweepFile, renderSweep, SWEEP_FILES } from './render.ts'
+import type { Runner } from './runners.ts'
+import type { RunOutcome, Sweep, SweepRun } from './sweep.ts'
+import { runText, sweepText } from './text.ts'
+
+/** The input of `runSweep`. */
+export interface SweepJob {
+  readonly sweep: Omit<Sweep, 'runs'>
+  readonly planned: readonly PlannedRun[]
+  /** Absolute. */
+  readonly folder: string
+  readonly runner: Runner
+}
+
+/** The wall time that a run took. */
+interface Timing {
+  readonly label: string
+  readonly tookMs: number
+}
+
+/**
+ * Runs what has no result in the folder yet, and writes CSV, plots and page anew after each run.
+ * @returns 130 after Ctrl-C, else 1 if a run failed, else the code of the first that did not pass.
+ * @throws {InputError} when the folder has a user's files of the same names, or is in use.
+ */
+export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promise<ExitCode> {
+  const { planned, folder } = job
+  refuse(
+    foreignFileProblems(
+      SWEEP_FILES.map((name) => join(folder, name)),
+      isSweepFile,
+    ),
+  )
+  for (const run of planned) reportFilesIn(join(folder, run.folder))
+  const holder = claimFolder(join(folder, 'runs'))
+  if (holder !== null)
+    throw new InputError([
+      flagProblem('--out', 'a folder that no sweep is using', `${folder} (process ${holder.pid})`),
+    ])
+  const view = await openRunView(stream)
+  const outcomes = new Map<PlannedRun, RunOutcome>()
+  try {
+    for (const run of planned) {
+      const result = await readStoredResult(join(folder, run.folder))
+      if (result !== null) outcomes.set(run, { result })
+    }
+    view.say(openingText(job, outcomes.size))
+    await runMissing(job, outcomes, view)
+  } finally {
+    view.close()
+    releaseClaim(join(folder, 'runs'))
+  }
+  const sweep = sweepSoFar(job, outcomes)
+  if (outcomes.size > 0) stream.write(`\n${sweepText(sweep)}\n`)
+  stream.write(`\nPlots  ${join(folder, 'sweep.html')}\nData   ${join(folder, 'sweep.csv')}\n`)
+  if (outcomes.size === planned.length) return exitCodeOfSweep(sweep)
+  stream.write(
+    `Interrupted after ${outcomes.size} of ${planned.length} runs. To go on: ${sweep.command}\n`,
+  )
+  return exitCode.interrupted
+}
+
+function openingText({ sweep, planned, runner }: SweepJob, done: number): string {
+  const { length } = planned
+  const [one, many] = sweep.isSearch ? ['search', 'searches'] : ['run', 'runs']
+  const head = `Sweep of ${length} ${length === 1 ? one : many} ${runner.place(planned)}.`
+  if (done === 0) return head
+  return `${head}\nResults of ${done} are in its folder already. To measure them again, choose another --out.`
+}
+
+async function runMissing(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>, view: RunView) {
+  const { planned, sweep, runner } = job
+  const interrupt = watchInterrupts(
+    () => view.say('Stopping this run; press Ctrl-C again to exit at once.'),
+    runner.onSecondInterrupt,
+  )
+  const timings: Timing[] = []
+  try {
+    await writeSweep(job, outcomes)
+    for (const run of planned.filter((each) => !outcomes.has(each))) {
+      if (interrupt.signal.aborted) return
+      const leftMs = estimateLeftMs(
+        planned.filter((each) => !outcomes.has(each)),
+        timings,
+        sweep,
+      )
+      const repeat = sweep.repeats === 1 ? '' : `, repeat ${run.repeat}`
+      const left = leftMs === null ? '' : ` (about ${clockText(leftMs)} left)`
+      view.say(`\n${outcomes.size + 1} of ${planned.length}: ${run.label}${repeat}${left}`)
+      const startMs = performance.now()
+      const outcome = await runOne(job, run, view, interrupt.signal)
+      if (outcome === null) return
+      timings.push({ label: run.label, tookMs: performance.now() - startMs })
+      outcomes.set(run, outcome)
+      view.say(runText(endedRun(run, outcome), sweep.isSearch))
+      await writeSweep(job, outcomes)
+    }
+  } finally {
+    interrupt.release()
+  }
+}
+
+/** Runs and writes the report; null if Ctrl-C cut the run short, which is then not kept. */
+async function runOne(
+  { sweep, runner, folder }: SweepJob,
+  run: PlannedRun,
+  view: RunView,
+  signal: AbortSignal,
+): Promise<RunOutcome | null> {
+  const command = `${sweep.command}   # ${run.label}, repeat ${run.repeat}`
+  let result: LoadResult | null
+  try {
+    result = await runner.run(run, { command, view, signal })
+  } catch (error) {
+    return signal.aborted ? null : { error: describeError(error).text }
+  }
+  if (result === null || result.interrupted) return null
+  await writeReport(await reportFilesFor(join(folder, run.folder)), result)
+  return { result }
+}
+
+/**
+ * Estimates the wall time of the remaining runs: each takes as long as its point took before, or
+ * else as the latest run did. Before the first has ended, only real runs with a schedule have an
+ * estimate; null otherwise.
+ */
+export function estimateLeftMs(
+  left: readonly PlannedRun[],
+  timings: readonly Timing[],
+  { mode, isSearch }: Pick<Sweep, 'mode' | 'isSearch'>,
+): number | null {
+  if (timings.length === 0 && (isSearch || mode === 'simulated')) return null
+  const estimateMs = ({ label, documents }: PlannedRun): number =>
+    (timings.findLast((each) => each.label === label) ?? timings.at(-1))?.tookMs ??
+    scheduleMs(arrivalsOf(documents.loadTest.spec.arrivals))
+  return left.reduce((sum, run) => sum + estimateMs(run), 0)
+}
+
+function endedRun(
+  { values, repeat, documents, folder }: PlannedRun,
+  outcome: RunOutcome,
+): SweepRun {
+  return { values, repeat, seed: documents.loadTest.spec.workload.seed, folder, outcome }
+}
+
+function sweepSoFar({ sweep, planned }: SweepJob, outcomes: Map<PlannedRun, RunOutcome>): Sweep {
+  const runs = planned.flatMap((run) => {
+    const outcome = outcomes.get(run)
+    return outcome === undefined ? [] : endedRun(run, outcome)
+  })
+  return { ...sweep, runs }
+}
+
+async function writeSweep(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>): Promise<void> {
+  const files = await renderSweep(sweepSoFar(job, outcomes))
+  for (const { name, content } of files) await writeFile(join(job.folder, name), content)
+  // An earlier sweep in this folder may have left a plot for which this one has no data.
+  const stale = SWEEP_FILES.filter((name) => !files.some((file) => file.name === name))
+  removeOwn(job.folder, { files: /./, isOwn: (path) => stale.includes(basename(path)) })
+}
+
+async function exitCodeOfSweep({ runs }: Sweep): Promise<ExitCode> {
+  const codes = await Promise.all(
+    runs.map(async ({ outcome }) =>
+      'result' in outcome ? exitCodeOfRun(outcome.result) : exitCode.platformFailed,
+    ),
+  )
+  if (codes.includes(exitCode.failed)) return exitCode.failed
+  return codes.find((code) => code !== exitCode.passed) ?? exitCode.passed
+}

@@ -1,0 +1,87 @@
+/** The three places in which a sweep can make its runs. Each loads only what it needs. */
+
+import type { LoadResult } from '@shardnet/load-generator'
+import type { RunDocuments } from '@shardnet/operator/api'
+import type { ClusterFlags } from '../cluster-flags.ts'
+import { localPlace } from '../place.ts'
+import type { RunView } from '../view/run-view.ts'
+import { trialText } from '../view/search-text.ts'
+import type { PlannedRun } from './plan.ts'
+import type { SweepMode } from './sweep.ts'
+
+/** What a run needs besides its plan. */
+export interface RunContext {
+  /** The command that the result names. */
+  readonly command: string
+  readonly view: RunView
+  /** Aborted at the first Ctrl-C. */
+  readonly signal: AbortSignal
+}
+
+/** Makes the runs of a sweep, each on a new testnet. */
+export interface Runner {
+  /** Throws an error of bad input for documents that cannot run here. */
+  check(documents: RunDocuments): void
+  /** Throws likewise for runs that the place itself refuses. It changes nothing there. */
+  tryOut?(runs: readonly PlannedRun[]): Promise<void>
+  /** Ends the sentence "Sweep of 6 runs". */
+  place(runs: readonly PlannedRun[]): string
+  /** Null or an interrupted result after Ctrl-C. Throws if the run left no result. */
+  run(run: PlannedRun, context: RunContext): Promise<LoadResult | null>
+  /** Replaces the immediate exit at a second Ctrl-C. */
+  readonly onSecondInterrupt?: () => void
+}
+
+/** Loads the runner of a mode. @throws {AccessError} for a cluster without a usable kubeconfig. */
+export async function createRunner(mode: SweepMode, flags: ClusterFlags): Promise<Runner> {
+  if (mode === 'cluster') return (await import('./cluster-runner.ts')).createClusterRunner(flags)
+  return mode === 'simulated' ? createSimulatedRunner() : createLocalRunner()
+}
+
+async function createSimulatedRunner(): Promise<Runner> {
+  const { planOfDocuments, simulate } = await import('@shardnet/large-scale')
+  return {
+    check: (documents) => void planOfDocuments(documents),
+    place: () => 'in the simulator, with a modelled t3.micro for each validator',
+    run: ({ documents, search }, { command, view, signal }) =>
+      simulate(documents, {
+        command,
+        search,
+        signal,
+        onTrial: (trial) => view.say(trialText(trial)),
+        onProgress: (nowMs) => view.flash(`${(nowMs / 1_000).toFixed(0)} s simulated`),
+      }),
+  }
+}
+
+async function createLocalRunner(): Promise<Runner> {
+  const { commandsFor, takeDown } = await import('@shardnet/operator/local')
+  const { startRun } = await import('../run/start-run.ts')
+  return {
+    check: () => undefined,
+    place: (runs) =>
+      `on this machine, in mode ${[...new Set(runs.map(({ localMode }) => localMode))].join(' and ')}`,
+    // The run in progress kills its validators first, and then exits.
+    onSecondInterrupt: () => undefined,
+    async run({ documents: { testnet, loadTest }, search, localMode, id }, { command, view }) {
+      // With a name of its own, the files of a run that went wrong outlast the later runs.
+      const name = `sweep-${id}`
+      const metadata = { ...testnet.metadata, name }
+      const finished = await startRun({
+        documents: { testnet: { ...testnet, metadata }, loadTest },
+        search: search && { request: search, onTrial: (trial) => view.say(trialText(trial)) },
+        isNamed: true,
+        mode: localMode,
+        startMs: performance.now(),
+        command,
+        reportFolder: '',
+        view: { ...view, say: () => undefined, phase: view.flash, close: () => undefined },
+      })
+      const result = finished?.result ?? null
+      if (result === null || result.safety.kind === 'passed')
+        await takeDown(localPlace(), name, true)
+      else view.say(`The testnet's files stay. To remove them: ${commandsFor(name).removeData}`)
+      return result
+    },
+  }
+}

@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { planOfDocuments } from '@shardnet/large-scale'
+import { API_VERSION } from '@shardnet/operator/api'
+import { InputError } from '../../src/input-error.ts'
+import { createProgram } from '../../src/program.ts'
+import { fieldPaths, findField } from '../../src/sweep/fields.ts'
+import { planSweep, type SweepRequest, VARIABLE_FLAGS } from '../../src/sweep/plan.ts'
+import { estimateLeftMs } from '../../src/sweep/run-sweep.ts'
+
+function plan(vary: string, request: Partial<SweepRequest> = {}) {
+  const base = { file: undefined, flags: {}, repeats: 1, mode: 'local', check() {} } as const
+  return planSweep({ ...base, vary: vary.split(' '), ...request }).runs
+}
+
+function problemsOf(vary: string, request: Partial<SweepRequest> = {}): readonly string[] {
+  try {
+    plan(vary, request)
+  } catch (error) {
+    if (error instanceof InputError) return error.lines
+    throw error
+  }
+  return assert.fail(`${vary} was accepted`)
+}
+
+function tempFile(context: test.TestContext, name: string, content: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-sweep-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, name), content)
+  return join(folder, name)
+}
+
+test('every point runs once before any is repeated, and each repeat has the next seed', () => {
+  const runs = plan('shards=1,2 protocol.batchAgeMs=10,50', { repeats: 2, flags: { seed: '7' } })
+  const seen = runs.map(({ documents: { testnet, loadTest } }) =>
+    [testnet.spec.shards, testnet.spec.protocol.batchAgeMs, loadTest.spec.workload.seed].join(' '),
+  )
+  const points = ['1 10', '1 50', '2 10', '2 50']
+  assert.deepEqual(seen, [...points.map((at) => `${at} 7`), ...points.map((at) => `${at} 8`)])
+  assert.equal(new Set(runs.map(({ folder }) => folder)).size, 8)
+})
+
+test('a field takes its value in its own type, on top of the file and the flags', (context) => {
+  const faults = [{ action: 'delay', selector: { all: true }, latency: '1ms', for: '5s' }]
+  const documents = [
+    { kind: 'Testnet', metadata: { name: 'a' }, spec: {} },
+    { kind: 'LoadTest', metadata: { name: 'b' }, spec: { testnet: 'a', faults } },
+  ].map((each) => JSON.stringify({ apiVersion: API_VERSION, ...each }))
+  const file = tempFile(context, 'run.yaml', documents.join('\n---\n'))
+  const first = (vary: string, flags = {}) => plan(vary, { file, flags })[0]?.documents
+  assert.equal(first('spec.faults[0].latency=40ms')?.loadTest.spec.faults[0]?.latency, '40ms')
+  assert.equal(first('genesis.balance=5000000')?.testnet.spec.genesis.balance, '5000000')
+  assert.equal(first('criteria.steady=true')?.loadTest.spec.criteria.steady, true)
+  const hot = first('workload.hotShare=5%', { profile: 'hot-account' })
+  assert.equal(hot?.loadTest.spec.workload.hotShare, '5%')
+  for (const name of ['regions', 'placement.regions'])
+    assert.deepEqual(
+      first(`${name}=aws-us-east-1,aws-eu-west-1;aws-us-east-1`)?.testnet.spec.placement.regions,
+      ['aws-us-east-1', 'aws-eu-west-1'],
+    )
+})
+
+test('every field that an error may suggest is found, and every flag of a run can be varied', () => {
+  assert.deepEqual(
+    fieldPaths().filter((path) => findField(path) === null),
+    [],
+  )
+  assert.equal(findField('resources.limits.cpu')?.kind, 'Testnet')
+  assert.equal(findField('LoadTest.resources.limits.cpu')?.kind, 'LoadTest')
+  const sweep = createProgram(() => undefined).commands.find((each) => each.name() === 'sweep')
+  const ofSweep = /^(?:vary|repeat|out|kubeconfig|context|namespace)$/
+  const names = sweep?.options.filter(({ required }) => required).map((each) => each.name())
+  assert.deepEqual(
+    names?.filter((name) => !ofSweep.test(name)).toSorted(),
+    VARIABLE_FLAGS.toSorted(),
+  )
+})
+
+test('bad input is refused for all points at once, and names the points that have it', () => {
+  const refused: readonly (readonly [string, Partial<SweepRequest>, ...RegExp[]])[] = [
+    ['shards=0,1,x', {}, /got 0 \(at shards=0\)$/, /got "x" \(at shards=x\)$/],
+    ['shards=1,2', { flags: { rate: '0' } }, /^--rate: expected at least 1, got 0$/],
+    ['batchAge=1', {}, /such as protocol.batchAgeMs, .*got "batchAge"/],
+    ['shards=1,,2', {}, /NAME=VALUE/],
+    ['shards=1 rate=1 seed=1', {}, /one or two/],
+    ['shards=1 shards=2', {}, /each name once/],
+    ['shards=1', { flags: { shards: '2' } }, /^--shards: expected none beside --vary shards/],
+    ['shards=1,2 spec.shards=3', {}, /the same run at shards=1, .* and shards=2/],
+    ['generators=1,2', {}, /--cluster with generators/],
+    ['keys=dealer,distributed', { flags: { mode: 'dense' } }, /--mode: .*\(at keys=distributed\)/],
+    ['arrivals.process=constant', { flags: { search: true } }, /that the search overrides/],
+    ['deals=0%,5%', { mode: 'simulated', check: planOfDocuments }, /deals: .*\(at deals=5%\)/],
+  ]
+  for (const [vary, request, ...expected] of refused) {
+    const lines = problemsOf(vary, request)
+    assert.equal(lines.length, expected.length, lines.join('\n'))
+    for (const [index, line] of lines.entries()) assert.match(line, expected[index] ?? /^$/)
+  }
+})
+
+test('all points of a sweep on this machine run in one mode', () => {
+  assert.deepEqual(
+    plan('shards=1,256').map(({ localMode }) => localMode),
+    ['dense', 'dense'],
+  )
+  assert.deepEqual(
+    plan('shards=1,2').map(({ localMode }) => localMode),
+    ['processes', 'processes'],
+  )
+})
+
+test('a run is recognised in a larger sweep, but not after its input has changed', (context) => {
+  const row = (payer: string) => `0x${payer.repeat(40)},0x${'f'.repeat(40)}\n`
+  const file = tempFile(context, 'a.csv', `from,to\n${row('1')}`)
+  const flags = { replay: [file], rate: '10' }
+  const [known] = plan('shards=2', { flags })
+  const has = (runs: ReturnType<typeof plan>) => runs.some(({ folder }) => folder === known?.folder)
+  assert.ok(has(plan('shards=1,2', { flags, repeats: 2 })))
+  assert.ok(!has(plan('shards=2', { flags: { ...flags, duration: '61s' } })))
+  assert.ok(!has(plan('shards=2', { flags, mode: 'cluster' })))
+  writeFileSync(file, `from,to\n${row('1')}${row('2')}`)
+  assert.ok(!has(plan('shards=2', { flags })))
+})
+
+test('the time left follows the runs that have ended, and is unknown before the first search', () => {
+  const runs = plan('shards=1,2,3')
+  const real = { mode: 'local', isSearch: false } as const
+  assert.equal(estimateLeftMs(runs, [], real), 180_000)
+  assert.equal(estimateLeftMs(runs, [], { ...real, isSearch: true }), null)
+  const timings = [
+    { label: 'shards=1', tookMs: 1 },
+    { label: 'shards=2', tookMs: 10 },
+  ]
+  assert.equal(estimateLeftMs(runs, timings, real), 21)
+})

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { LocalTestnet } from './local-testnet.ts'
+
+const PAGE = join(import.meta.dirname, '../../docs/how-to/sweep.md')
+const HAS_DATA = /aria-roledescription="(?:point|bar)"/
+
+/** The rows of a sweep's CSV, whose cells have no commas in these tests. */
+function rowsIn({ home }: LocalTestnet, folder: string): readonly Record<string, string>[] {
+  const lines = readFileSync(join(home, folder, 'sweep.csv'), 'utf8')
+    .trimEnd()
+    .split(/\r?\n/)
+  const [names = [], ...rows] = lines.map((line) => line.split(','))
+  return rows.map((cells) => Object.fromEntries(names.map((name, at) => [name, cells[at] ?? ''])))
+}
+
+/** A command of the page with its first two points, one repeat, and short runs at a low rate. */
+function smallForm(command: string): string {
+  const twoPoints = command.replaceAll(/(--vary [^ ,]+,[^ ,]+)\S*/g, '$1')
+  const short = command.includes('--search') ? '--rate-max 400' : '--rate 50 --duration 10s'
+  return `${twoPoints} --repeat 1 ${short}`
+}
+
+test('each question of the how-to page leads to its plot', async (context) => {
+  const user = LocalTestnet.forTest(context)
+  const address = (number: number) => `0x${number.toString(16).padStart(40, '0')}`
+  const transfers = Array.from(
+    { length: 300 },
+    (_, at) => `${address(at + 1)},${address(at + 2)},5`,
+  )
+  writeFileSync(
+    join(user.home, 'transactions.csv'),
+    ['from_address,to_address,value', ...transfers].join('\n'),
+  )
+  const questions = readFileSync(PAGE, 'utf8')
+    .split(/^## /m)
+    .filter((text) => /^.*\?\n/.test(text))
+  assert.equal(questions.length, 3)
+  for (const text of questions) {
+    const [, command = ''] =
+      /^npx shardnet (sweep .*)$/m.exec(text.replaceAll(/ \\\n +/g, ' ')) ?? []
+    const [, folder = ''] = /--out (\S+)/.exec(command) ?? []
+    // Whether runs that short are steady says more about the machine than about the command.
+    await user.expect(smallForm(command), /^[013] [^]*\nPlots .*sweep\.html\n/)
+    const rows = rowsIn(user, folder)
+    assert.equal(rows.length, 2)
+    for (const row of rows) assert.ok(Number(row['committedPerSecond']) > 0, JSON.stringify(row))
+    const plots = [...text.matchAll(/`([\w-]+\/[\w-]+\.svg)`/g)].map(([, path = '']) => path)
+    assert.ok(plots.length > 0)
+    for (const plot of plots)
+      assert.ok(HAS_DATA.test(readFileSync(join(user.home, plot), 'utf8')), plot)
+  }
+  assert.deepEqual(readdirSync(user.place.home), [], 'no testnet is left')
+})
+
+for (const where of ['--simulate', '--mode dense'])
+  test(`a sweep with ${where} resumes after Ctrl-C, and keeps the run that had ended`, async (context) => {
+    const user = LocalTestnet.forTest(context)
+    const line = `sweep ${where} --shards 1 --rate 20 --out out --vary duration=3s,`
+    const running = user.start(`${line}1h`)
+    await running.says(/2 of 2: duration=1h \(about/)
+    await user.expect(`${line}1h`, /^2 .*--out: expected a folder that no sweep is using/)
+    running.child.kill('SIGINT')
+    await user.expect(running, /^130 [^]*Interrupted after 1 of 2 runs. To go on: .* sweep /)
+    const [first, ...others] = rowsIn(user, 'out')
+    assert.deepEqual(others, [])
+    const { startedAt } = user.resultIn(join('out', first?.['folder'] ?? ''))
+    const text = await user.expect(`${line}4s`, /Results of 1 are in its folder[^]*2 of 2: /)
+    assert.doesNotMatch(text, /1 of 2: /)
+    const rows = rowsIn(user, 'out')
+    assert.deepEqual(
+      rows.map((row) => row['duration']),
+      ['3s', '4s'],
+    )
+    assert.equal(user.resultIn(join('out', rows[0]?.['folder'] ?? '')).startedAt, startedAt)
+    assert.ok(!existsSync(user.place.home) || readdirSync(user.place.home).length === 0)
+  })
+
+test('a run that fails is a row with its verdict, and the sweep goes on', async (context) => {
+  const user = LocalTestnet.forTest(context)
+  await user.expect(
+    'sweep --simulate --rate 20 --duration 10s --vary slo=p99=1ms,p99=1m --out out',
+    /^1 /,
+  )
+  assert.deepEqual(
+    rowsIn(user, 'out').map((row) => row['verdict']),
+    ['failed', 'passed'],
+  )
+})
+
+test('a sweep overwrites no file that it did not write', async (context) => {
+  const user = LocalTestnet.forTest(context)
+  mkdirSync(join(user.home, 'out'))
+  writeFileSync(join(user.home, 'out', 'sweep.csv'), 'mine,too\n')
+  await user.expect(
+    'sweep --simulate --vary shards=1 --out out',
+    /^2 .*sweep.csv, which shardnet did not write/,
+  )
+  assert.deepEqual(readdirSync(join(user.home, 'out')), ['sweep.csv'])
+})
