@@ -7,7 +7,7 @@ export const WIDTH = 290
 const NOTE_COLUMNS = 60
 
 /** The page replaces these colours in its dark scheme. */
-export const COLOURS = { paper: '#ffffff', ink: '#000000', faint: '#8c8c8c', grid: '#e6e6e6' }
+export const COLOURS = { paper: '#ffffff', ink: '#000000', faint: '#8c8c8c', grid: '#e0e0e0' }
 
 /** The palette of Okabe and Ito, for colour-blind readers. Shapes and dashes tell lines in grey. */
 const SERIES = {
@@ -61,7 +61,7 @@ export function lineChannels(title: string | null, names: readonly string[]) {
     scale: { domain: names, range },
     legend,
   })
-  // Vega-Lite merges the legends of one field, and would draw the outlines of symbols dashed.
+  // The dashes need their own field to stay out of the legend (findings/vega-lite-legend-null.sh).
   const strokeDash = { ...channel(SERIES.strokeDash), field: 'dash', legend: null }
   return { color: channel(SERIES.color), shape: channel(SERIES.shape), strokeDash }
 }

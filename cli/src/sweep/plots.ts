@@ -64,7 +64,7 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
     axis: { tickCount: 5, ...(top < 10_000 ? {} : { labelExpr: "format(datum.value, '~s')" }) },
   }
   const faint = {
-    mark: { type: 'line', color: COLOURS.faint, strokeWidth: 0.7, clip: true },
+    mark: { type: 'line', color: COLOURS.grid, strokeWidth: 4, clip: true },
     encoding: {
       x: x.encoding,
       y: { ...y, field: 'reference', type: 'quantitative' },
@@ -74,7 +74,7 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
   const hasFaint = references.length > (second?.values.length ?? 1)
   const layers = lineLayers(sweep, x, y, lineChannels(second?.name ?? null, second?.values ?? ['']))
   const notes = [
-    ...(hasFaint ? [`Thin grey line: ${isScaling ? 'linear scaling' : 'the offered rate'}.`] : []),
+    ...(hasFaint ? [`Wide grey line: ${isScaling ? 'linear scaling' : 'the offered rate'}.`] : []),
     ...objectiveNotes(points),
     ...markNotes(values),
   ]
@@ -85,7 +85,10 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
 /** A panel for each percentile. The lines are the kinds, or with a second axis each has a row. */
 function latencySpec(sweep: Sweep, points: readonly Point[]): object | null {
   const { first, second } = axesOf(sweep)
-  const x = xAxisOf(first)
+  const axis = xAxisOf(first)
+  // The panels share one title, since a long one for each would overlap.
+  const x = { ...axis, encoding: { ...axis.encoding, title: null } }
+  const header = { titleOrient: 'bottom', titlePadding: 4 }
   const kinds = kindsOf(points)
   if (kinds.length === 0) return null
   const names = kinds.map((kind) => KIND_NAMES[kind])
@@ -109,7 +112,7 @@ function latencySpec(sweep: Sweep, points: readonly Point[]): object | null {
   )
   return figureOf(sweep, points, [...loadNotes(sweep, points), ...markNotes(values)], {
     facet: {
-      column: { field: 'percentile', title: null },
+      column: { field: 'percentile', title: axis.encoding.title, header },
       ...(hasRows ? { row: { field: 'kind', title: null, sort: names } } : {}),
     },
     spacing: 14,
@@ -142,13 +145,19 @@ function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
     title: 'mean latency across shards (ms)',
     axis: { tickCount: 5 },
   }
+  const width = Math.max(170, WIDTH - 6 * Math.max(...values.map(({ point }) => point.length)))
   const once = (filter: string) => ({ transform: [{ filter: `datum.order === 0 && ${filter}` }] })
   const layer = [
     {
       mark: { type: 'bar', stroke: COLOURS.paper, strokeWidth: 0.7 },
       encoding: {
         x: { ...x, field: 'legMs' },
-        color: { field: 'leg', title: null, scale: { domain: legNames, range: LEG_COLOURS } },
+        color: {
+          field: 'leg',
+          title: null,
+          legend: { columns: width < 240 ? 2 : 4 },
+          scale: { domain: legNames, range: LEG_COLOURS },
+        },
         order: { field: 'order' },
       },
     },
@@ -165,7 +174,7 @@ function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
   ]
   const title = second === undefined ? first.name : `${first.name}, ${second.name}`
   return figureOf(sweep, points, [LEGS_NOTE, ...loadNotes(sweep, points)], {
-    width: Math.max(170, WIDTH - 6 * Math.max(...values.map(({ point }) => point.length))),
+    width,
     height: { step: Math.max(16, Math.min(40, 160 / points.length)) },
     encoding: {
       y: { field: 'point', type: 'nominal', title, sort: null, scale: { paddingInner: 0.25 } },
@@ -182,9 +191,7 @@ function loadNotes({ isSearch }: Sweep, points: readonly Point[]): readonly stri
   const ends = [Math.min(...rates), Math.max(...rates)].map((rate) => Number(rate.toPrecision(3)))
   const range = [...new Set(ends.map(rateText))].join(' to ')
   return isSearch
-    ? [
-        `Taken under full load, near the highest rate that each point carried (${range} transactions/s).`,
-      ]
+    ? [`Taken near the highest rate that each point carried (${range} transactions/s).`]
     : [`Taken at ${range} offered transactions/s.`]
 }
 

@@ -8,8 +8,8 @@ export type Kind = (typeof latencyKinds)[number]
 
 /** What a reader must know about a point, with the sign that plots and tables put beside it. */
 export const MARKS = {
-  failed: { sign: '†', words: 'a run failed or was not completed' },
-  unsteady: { sign: '*', words: 'a run did not reach a steady state' },
+  failed: { sign: '†', words: 'a run failed or has no valid result' },
+  unsteady: { sign: '*', words: 'a run was not steady, or too short to tell' },
   sharedProcessor: { sign: '‡', words: 'limited by a processor that all validators share' },
   searchOpen: { sign: '§', words: 'a search ended before it found the limit' },
   sampled: { sign: 's', words: 'only a sample of the shards was simulated' },
@@ -127,13 +127,14 @@ export function verdictText(run: SweepRun): string {
 export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Caveat[] {
   if ('error' in outcome) return [{ mark: 'failed', why: outcome.error }]
   const { verdict, steadyState, generator, search, simulated } = outcome.result
-  const isFailed = ['failed', 'invalid', 'aborted', 'clockJumped'].includes(verdict.kind)
   const isOpen = search !== null && search.limit !== 'testnet' && search.limit !== 'floor'
   const isSteady = steadyState.kind === 'steady' && !generator.wasLimit
-  const isUndecided = verdict.kind === 'undecided' && isSteady
+  // These verdicts may only repeat that the run was not steady, which has its own mark.
+  const isOnlyUnsteady =
+    !isSteady && ['notSteady', 'generatorLimited', 'undecided'].includes(verdict.kind)
   const isSample = simulated !== undefined && simulated.sampledShards < simulated.shards
   const reasons: Record<Mark, readonly string[] | false> = {
-    failed: (isFailed || isUndecided) && verdict.reasons,
+    failed: verdict.kind !== 'passed' && !isOnlyUnsteady && verdict.reasons,
     unsteady: !isSteady && [...steadyState.reasons, ...generator.reasons],
     sharedProcessor: mode === 'local' && fullProcessorTexts(outcome.result),
     searchOpen: isOpen && [search.endedBecause],

@@ -7,7 +7,7 @@ export interface XAxis {
   /** The position of a value as it was typed. */
   readonly xOf: (value: string) => number | string
   /** The Vega-Lite encoding of the field `x`. */
-  readonly encoding: object
+  readonly encoding: { readonly title: string | null }
 }
 
 /**

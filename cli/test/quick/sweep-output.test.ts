@@ -166,7 +166,21 @@ test('searches are drawn against linear scaling from the smallest size of each l
     [2, '90%', 600, 600, ''],
   ])
   assert.match(words('throughput'), /carried.* 0% 90% cross-shard .*linear scaling/)
-  assert.match(words('latency'), /full load.*540 to 1,710 transactions\/s/)
+  assert.match(words('latency'), /near the highest rate.*540 to 1,710 transactions\/s/)
+})
+
+test('a search that found no limit is in doubt, and one that found no rate has no figure', async () => {
+  const { search, ...found } = carrying(400)
+  const verdict = { ...found.verdict, kind: 'failed' as const }
+  const runs = [
+    runAt('1', { ...found, search: search && { ...search, limit: 'ceiling' } }),
+    runAt('2', { ...found, verdict, search: search && { ...search, limit: 'floor', knee: null } }),
+  ]
+  const { data } = await rendered(sweepOf(runs, { isSearch: true }))
+  assert.deepEqual(data('throughput', 'mean', 'signs', 'isMissing'), [
+    [400, '§', false],
+    [null, '†', true],
+  ])
 })
 
 test('the legs of a point add up to its mean latency across shards', async () => {
@@ -191,7 +205,7 @@ test('values lie on the x axis by their size, and words in the order given', () 
   for (const [typed, title, xs] of cases) {
     const values = typed.split(',')
     const { xOf, encoding } = xAxisOf({ name: 'x', values })
-    assert.deepEqual([Reflect.get(encoding, 'title'), values.map(xOf)], [title, xs])
+    assert.deepEqual([encoding.title, values.map(xOf)], [title, xs])
   }
 })
 
@@ -203,8 +217,8 @@ test('the terminal shows a row for each point and a line for each run', () => {
     '2 210/s T T 1 not steady, 1 passed *',
     '4 250/s T T passed ‡',
     '8 – – – no result †',
-    '†: a run failed or was not completed',
-    '*: a run did not reach a steady state',
+    '†: a run failed or has no valid result',
+    '*: a run was not steady, or too short to tell',
     '‡: limited by a processor that all validators share',
   ])
   assert.equal(
