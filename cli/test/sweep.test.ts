@@ -81,7 +81,7 @@ for (const where of ['--simulate', '--mode dense'])
 test('a run that fails is a row with its verdict, and the sweep goes on', async (context) => {
   const user = LocalTestnet.forTest(context)
   await user.expect(
-    'sweep --simulate --rate 20 --duration 10s --vary slo=p99=1ms,p99=1m --out out',
+    'sweep --simulate --rate 200 --duration 10s --vary slo=p99=1ms,p99=1m --out out',
     /^1 /,
   )
   assert.deepEqual(
