@@ -91,7 +91,7 @@ export function withLoadFlags(command: Command): Command {
 export function withTrialFlags(command: Command): Command {
   return command
     .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
-    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 200000)')
+    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 1000000)')
 }
 
 /** Declares the flags that price a run. */

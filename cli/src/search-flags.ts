@@ -54,7 +54,8 @@ export function searchOf(flags: SearchFlags): SearchRequest | null {
       `--trial: expected a duration of at least ${TRIAL_MS_MIN / 1_000}s, got ${JSON.stringify(trial)}`,
     )
   refuse(problems)
-  return { limits, rateMin, rateMax, trialMs, hasOverload: flags.overload !== false }
+  const request = { limits, rateMin, rateMax, trialMs, hasOverload: flags.overload !== false }
+  return flags.slo === undefined ? { ...request, hasDefaultLimits: true } : request
 }
 
 /**

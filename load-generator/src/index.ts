@@ -44,7 +44,12 @@ export {
 } from './runs.ts'
 export type { Trial } from './result/search-shape.ts'
 export { searchMsMax } from './search/run-search.ts'
-export { searchCriteria, searchPlanOf, searchRequestOf } from './search/search-spec.ts'
+export {
+  searchCriteria,
+  searchInRegions,
+  searchPlanOf,
+  searchRequestOf,
+} from './search/search-spec.ts'
 export { ValidatorLink } from './drivers/shardnet/validator-link.ts'
 export { exitCodeOf, withDeviations, withMarks, withSafety } from './result/verdict.ts'
 export { openWebSocketStream } from './drivers/shardnet/websocket-stream.ts'

@@ -731,7 +731,7 @@ spec:
                     rateMax:
                       type: integer
                       description: Highest rate of a trial.
-                      default: 200000
+                      default: 1000000
                       minimum: 1
                       maximum: 1000000
                       format: int32
@@ -760,7 +760,8 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     p99Max:
                       type: string
-                      description: Maximum 99th percentile of each kind of transaction in a trial; 2s if neither limit is given.
+                      description: Maximum 99th percentile of each kind of transaction in a trial. If neither limit is given it is 2s, or 20
+                        times the longest round trip of emulated regions if that is more.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:

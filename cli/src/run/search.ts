@@ -30,11 +30,12 @@ export interface SearchOnTestnet {
  * @throws LoadError when the testnet cannot be reached.
  */
 export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResult> {
-  const { criteriaOf, runSearch, searchCriteria, searchPlanOf, withDeviations } =
+  const { criteriaOf, runSearch, searchCriteria, searchInRegions, searchPlanOf, withDeviations } =
     await import('@shardnet/load-generator')
-  const { access, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
-  let { trialMs } = search
+  const { access, loadTest, facts, command, signal, onProgress, onTrial, onPhase } = request
   const { status } = request
+  const search = searchInRegions(request.search, status?.regions)
+  let { trialMs } = search
   const regions = await prepareRegions(status, loadTest)
   const result = await runSearch({
     network: access.network,

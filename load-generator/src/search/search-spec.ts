@@ -9,6 +9,11 @@ export const TRIAL_MS_MIN = 8_000
 const RATE_MAX = 1_000_000
 /** The p99 latency objective of a search that names none. */
 export const P99_MAX = '2s'
+/**
+ * In regions that objective is at least so many of their longest round trips. A transfer across
+ * shards takes about 6 at light load, and 12 once batches replace the direct path.
+ */
+const P99_ROUND_TRIPS = 20
 const TRIALS_MAX = 24
 const PRECISION = 0.05
 const COMMITTED_SHARE_MIN = 0.98
@@ -16,7 +21,7 @@ const COMMITTED_SHARE_MIN = 0.98
 /** Schema of `spec.search` of a `LoadTest`: a search for the highest sustainable rate. */
 export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
-  rateMax: z.int().min(1).max(RATE_MAX).default(200_000).describe('Highest rate of a trial.'),
+  rateMax: z.int().min(1).max(RATE_MAX).default(RATE_MAX).describe('Highest rate of a trial.'),
   trial: Duration.default('15s').describe(
     'How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.',
   ),
@@ -24,7 +29,8 @@ export const SearchSpec = z.strictObject({
     'Maximum median latency of each kind of transaction in a trial.',
   ),
   p99Max: Duration.optional().describe(
-    'Maximum 99th percentile of each kind of transaction in a trial; 2s if neither limit is given.',
+    'Maximum 99th percentile of each kind of transaction in a trial. If neither limit is ' +
+      'given it is 2s, or 20 times the longest round trip of emulated regions if that is more.',
   ),
   overload: z
     .boolean()
@@ -36,6 +42,8 @@ export type SearchSpec = z.infer<typeof SearchSpec>
 /** The settings of a search, with rates per second and times in milliseconds. */
 export interface SearchRequest {
   readonly limits: { readonly p50MaxMs: number | null; readonly p99MaxMs: number | null }
+  /** Set if nobody chose `limits`, so that `searchInRegions` may raise them. */
+  readonly hasDefaultLimits?: true
   readonly rateMin: number
   readonly rateMax: number
   readonly trialMs: number
@@ -50,11 +58,24 @@ export function searchRequestOf(spec: SearchSpec): SearchRequest {
     text === undefined ? null : checkedDurationMs(text)
   return {
     limits: { p50MaxMs: limitOf(p50Max), p99MaxMs: limitOf(p99Max) },
+    ...((spec.p99Max ?? p50Max) === undefined && { hasDefaultLimits: true }),
     rateMin,
     rateMax,
     trialMs: checkedDurationMs(trial),
     hasOverload: overload,
   }
+}
+
+/** The search on a testnet whose regions have these round trips: default limits follow them. */
+export function searchInRegions(
+  search: SearchRequest,
+  regions: { readonly roundTripsMs: readonly (readonly number[])[] } | undefined,
+): SearchRequest {
+  if (search.hasDefaultLimits !== true || regions === undefined) return search
+  const neededMs =
+    100 * Math.ceil((P99_ROUND_TRIPS * Math.max(...regions.roundTripsMs.flat())) / 100)
+  const p99MaxMs = Math.max(checkedDurationMs(P99_MAX), neededMs)
+  return { ...search, limits: { p50MaxMs: null, p99MaxMs } }
 }
 
 /**

@@ -5,6 +5,7 @@ import { LoadPod } from '../../src/pod/index.ts'
 import { searchMsMax } from '../../src/search/run-search.ts'
 import {
   searchCriteria,
+  searchInRegions,
   searchPlanOf,
   searchRequestOf,
   SearchSpec,
@@ -16,8 +17,9 @@ describe('a search that a document asks for', () => {
   test('has the defaults of the command line if it is empty', () => {
     assert.deepEqual(requestOf({}), {
       limits: { p50MaxMs: null, p99MaxMs: 2_000 },
+      hasDefaultLimits: true,
       rateMin: 100,
-      rateMax: 200_000,
+      rateMax: 1_000_000,
       trialMs: 15_000,
       hasOverload: true,
     })
@@ -30,6 +32,16 @@ describe('a search that a document asks for', () => {
       ...limits,
       p99MaxMs: 1_000,
     })
+  })
+
+  test('has a default limit that follows the longest round trip, unlike a given one', () => {
+    const limitOf = (spec: object, longestMs: number) =>
+      searchInRegions(requestOf(spec), { roundTripsMs: [[2, longestMs]] }).limits.p99MaxMs
+    assert.deepEqual([limitOf({}, 214.4), limitOf({}, 80)], [4_300, 2_000])
+    assert.deepEqual(
+      [limitOf({ p99Max: '2s' }, 214.4), limitOf({ p50Max: '1s' }, 214.4)],
+      [2_000, null],
+    )
   })
 
   test('checks its result against the limit that it searched with', () => {
