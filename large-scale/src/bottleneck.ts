@@ -1,5 +1,8 @@
 import type { LoadResult } from '@shardnet/load-generator/counting'
+import { COSTS, FACTORS } from './costs.ts'
+import { TRANSFER_BYTES } from './entry.ts'
 import { type Resource, RESOURCES, type Usage } from './meter.ts'
+import type { LargeScalePlan } from './plan.ts'
 
 type Bottleneck = LoadResult['bottleneck']
 
@@ -26,8 +29,38 @@ export function busyOf(usages: readonly Usage[]): Busy {
   } as Busy
 }
 
-/** What held the rate down. A full processor comes before the threads that suffer from it. */
-export function bottleneckOf(busy: Busy, { steadyState, counts }: LoadResult): Bottleneck {
+/**
+ * A guess of the network's rate at which the first resource is full, from how busy each was at the
+ * plan's rate and what one more transfer costs a validator that has clients.
+ */
+export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
+  const { size, entries, crossShare, cores, uplinkMbit } = plan
+  const sentBytes = (TRANSFER_BYTES * (size - 1)) / entries
+  const signatures = FACTORS.clients * COSTS.checkTransactionMs
+  const thread =
+    COSTS.executeMs * (1 + crossShare) +
+    COSTS.admitTransactionMs / entries +
+    (COSTS.frameKibMs * (sentBytes + TRANSFER_BYTES)) / 1_024
+  const costsMs: Record<Resource, number> = {
+    processor: (thread + signatures) / cores,
+    thread,
+    signatures,
+    uplink: (8 * sentBytes) / (1_000 * uplinkMbit),
+    disk: (COSTS.diskKibMs * TRANSFER_BYTES) / 1_024,
+  }
+  const more = Math.min(...RESOURCES.map((name) => (1_000 * (FULL - busy[name])) / costsMs[name]))
+  return plan.rate + plan.shards * Math.max(0, more)
+}
+
+/**
+ * What held the rate down. A full processor comes before the threads that suffer from it.
+ * @param isMissed whether a search has judged that the run did not carry its rate.
+ */
+export function bottleneckOf(
+  busy: Busy,
+  { steadyState, counts }: LoadResult,
+  isMissed = false,
+): Bottleneck {
   const rank = (name: Resource) => (name === 'processor' && busy[name] >= FULL ? 2 : busy[name])
   const loads = RESOURCES.toSorted((a, b) => rank(b) - rank(a)).map((name) => {
     const [kind, words] = KINDS[name]
@@ -36,15 +69,15 @@ export function bottleneckOf(busy: Busy, { steadyState, counts }: LoadResult): B
   })
   const [fullest] = loads
   const none = (text: string): Bottleneck => ({ kind: 'none', text, loads })
-  const isKept = steadyState.kind !== 'notSteady' && counts.failed === 0
+  const isKept = !isMissed && steadyState.kind !== 'notSteady' && counts.failed === 0
   const offered = none(`The offered rate; ${fullest?.text}.`)
   if (isKept && steadyState.kind === 'steady') return offered
   if (fullest !== undefined && fullest.load >= FULL)
     return { kind: fullest.kind, text: `Full: ${fullest.text}.`, loads }
   if (busy.blockCapacity >= FULL_BLOCKS) return none('The capacity of a block.')
   // These clients' transfers can fail in no other way.
-  if (counts.failed > 0) return none('The window of an outbox.')
+  if (counts.failed > 0) return none('The window of an outbox (protocol.outboxWindow).')
   return isKept
     ? offered
-    : none('No resource was saturated: transfers waited for views, quotas or relays.')
+    : none(`No resource was full: transfers waited for views, quotas or relays; ${fullest?.text}.`)
 }

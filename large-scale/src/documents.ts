@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { LoadResult } from '@shardnet/load-generator/counting'
 import { arrivalsOf, criteriaOf, shareOf } from '@shardnet/load-generator/schema'
 import { refusalText } from '@shardnet/node/config'
 import {
@@ -10,6 +11,7 @@ import {
   type RunDocuments,
   timeoutsOf,
 } from '@shardnet/operator/api'
+import { must } from '@shardnet/protocol/primitives'
 import { InputError } from './input-error.ts'
 import { type LargeScalePlan, planLargeScale, type Sites } from './plan.ts'
 
@@ -99,6 +101,24 @@ function sitesOf({ testnet: { spec }, loadTest }: RunDocuments): Sites | undefin
     ),
     ofClients: region === undefined ? 0 : names.indexOf(region),
   }
+}
+
+/** The result's table of regions, in which nothing is measured; empty if the Testnet has none. */
+export function resultRegionsOf({ testnet, loadTest }: RunDocuments): Pick<LoadResult, 'regions'> {
+  const regions = regionsOf(testnet.spec.placement)
+  if (regions === undefined) return {}
+  const { names, source } = regions
+  const { ofValidators, ofClients } = must(sitesOf({ testnet, loadTest }), 'it has regions')
+  const members = names.map((name, site) => {
+    return { name, validators: ofValidators.flat().filter((each) => each === site).length }
+  })
+  const pairs = names.flatMap((a, from) =>
+    names.slice(from).map((b, offset) => {
+      return { a, b, roundTripMs: 2 * oneWayMs(regions, from, from + offset), measuredMs: null }
+    }),
+  )
+  const generator = must(names[ofClients], 'the load is in a region')
+  return { regions: { source, generator, members, pairs } }
 }
 
 /** A line for each field below `path` that is not modelled and differs from its default. */

@@ -25,7 +25,8 @@ import type { ShardContext } from './shard-context.ts'
 import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
 import { writeTag } from './tally.ts'
 
-const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
+/** The length of a simulated transfer. */
+export const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
 
 /** The validator that clients send to. */
 interface EntryHost {

@@ -13,7 +13,7 @@ import type { ShardOutcome } from './shard-run.ts'
 import { ACCOUNTS_PER_SHARD, BALANCE } from './genesis.ts'
 import { bottleneckOf, type Busy, busyOf } from './bottleneck.ts'
 import { type LargeScalePlan, partnerOf, scaleOf } from './plan.ts'
-import { createTally, openOf } from './tally.ts'
+import { createTally, openOf, withDebitLegs } from './tally.ts'
 
 /** What the run took of this machine: the one part of a result that the plan does not decide. */
 interface Effort {
@@ -88,6 +88,10 @@ export function resultOf(
     plan,
     load: withVerdict({
       ...scaledToNetwork(plan, counted),
+      latency: withDebitLegs(
+        counted.latency,
+        shards.map(({ debits }) => debits),
+      ),
       simulated: { shards: plan.shards, sampledShards: plan.wholeShards },
       safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },
       bottleneck: bottleneckOf(busy, counted),

@@ -1,20 +1,15 @@
 import { once, setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
-import { setFlagsFromString } from 'node:v8'
-import { Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { InputError } from './input-error.ts'
 import type { CrossFrame } from './shard-context.ts'
 import type { GroupOutcome, GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
 import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'
 import { resultOf, type LargeScaleResult } from './result.ts'
+import { Threads } from './threads.ts'
 
-const WORKER = new URL('worker.ts', import.meta.url)
 /** A single shard waits for nobody; its windows only report progress. */
 const ALONE_WINDOW_MS = 250
-/** As for the threads that run seeds: a large young space is collected seldom. */
-const HALF_SPACE_MB = 64
-/** The heap may grow to so many times the estimate: garbage is collected less often. */
-const HEAP_SLACK = 1.2
 
 /** What a run may take of this machine, and who hears of its progress. */
 export interface RunOptions {
@@ -33,6 +28,20 @@ export async function runLargeScale(
   plan: LargeScalePlan,
   options: RunOptions = {},
 ): Promise<LargeScaleResult> {
+  const threads = new Threads()
+  try {
+    return await runOn(threads, plan, options)
+  } finally {
+    await threads.end()
+  }
+}
+
+/** As `runLargeScale`, on threads that the caller ends. */
+export async function runOn(
+  threads: Threads,
+  plan: LargeScalePlan,
+  options: RunOptions,
+): Promise<LargeScaleResult> {
   // Each thread listens to it, and a signal warns of more than ten listeners.
   const signal = AbortSignal.any(options.signal ? [options.signal] : [])
   setMaxListeners(0, signal)
@@ -44,17 +53,13 @@ export async function runLargeScale(
     throw new InputError([
       `A simulation of ${plan.shards}x${plan.size} at this rate needs about ${megabytes} MB of memory, and ${megabytesMax} MB are free`,
     ])
-  const resourceLimits = {
-    maxYoungGenerationSizeMb: 3 * HALF_SPACE_MB,
-    maxOldGenerationSizeMb: Math.min(HEAP_SLACK * megabytes, megabytesMax) / count,
-  }
-  setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
   const [startedAt, beganMs, began] = [new Date(), performance.now(), process.cpuUsage()]
   const shards = Array.from({ length: plan.wholeShards }, (_, shard) => shard)
-  const workers = Array.from({ length: count }, (_, index) => {
-    const workerData: GroupSetup = { plan, shards: shards.filter((at) => at % count === index) }
-    return new Worker(WORKER, { workerData, resourceLimits })
-  })
+  const workers = await threads.take(count, megabytes, megabytesMax)
+  for (const [index, worker] of workers.entries()) {
+    const setup: GroupSetup = { plan, shards: shards.filter((at) => at % count === index) }
+    worker.postMessage(setup, [])
+  }
   try {
     const end = await runWindows(plan, workers, { ...options, signal })
     const outcomes = await Promise.all(workers.map((worker) => ask<GroupOutcome>(worker, null)))
@@ -74,8 +79,6 @@ export async function runLargeScale(
   } catch (error) {
     signal.throwIfAborted()
     throw error
-  } finally {
-    await Promise.all(workers.map((worker) => worker.terminate()))
   }
 }
 

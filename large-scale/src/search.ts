@@ -7,75 +7,108 @@ import {
   startSearch,
   trendOf,
   type Trial,
+  type TrialFigures,
   trialFiguresOf,
-  trialMsOf,
   withVerdict,
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
+import { bottleneckOf, fullRateOf } from './bottleneck.ts'
 import { type LargeScalePlan, scaleOf, warmUpMsOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
-import { type RunOptions, runLargeScale } from './run.ts'
+import { type RunOptions, runOn } from './run.ts'
+import { Threads } from './threads.ts'
 
 /** A backlog that grows by this part of the offered rate does not do so by chance. */
 const FAST_GROWTH_SHARE = 0.1
 
-/** The highest rate that was carried and the lowest that was missed; null if there is none. */
-export interface RateBounds {
-  readonly carried: number | null
-  readonly missed: number | null
-}
+/** The first step from the guessed rate; two bisections then reach a precision of 5 %. */
+const FIRST_STEP = 1.21
+const STEP_MAX = 2
+/** A trial waits for its last transfers so many times its latency limit, but at least 5 s. */
+const DRAIN_LIMITS = 1.5
+const DRAIN_MS_MIN = 5_000
 
+type Tried = Pick<Trial, 'rate' | 'outcome'>
 type RateRange = Pick<SearchOptions, 'rateMin' | 'rateMax' | 'precision'>
+type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
+type Options = RunOptions & { readonly onTrial?: (trial: Trial) => void }
 
 /** Whether a run has violated an invariant. */
 export const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
 
 /**
- * Finds the highest rate that meets the objective, beginning with the plan's, and returns the trial
- * at that rate with `search` filled in. Trials are judged as real ones are, but a simulation has no
- * noise of a machine, so none is repeated.
+ * Finds the highest rate that meets the objective, beginning with the plan's. It returns the trial
+ * at that rate, with `search` filled in and the bottleneck of the lowest rate that was missed.
+ * Trials are judged as real ones are, but there is no noise of a machine, so none is repeated.
  */
 export async function searchLargeScale(
   plan: LargeScalePlan,
   search: SearchOptions,
-  options: RunOptions & { readonly onTrial?: (trial: Trial) => void },
+  options: Options,
+): Promise<LargeScaleResult> {
+  const threads = new Threads()
+  const runTrial = (rate: number) => runOn(threads, trialPlanOf(plan, search, rate), options)
+  try {
+    return await runTrials(plan.rate, search, runTrial, options)
+  } finally {
+    await threads.end()
+  }
+}
+
+async function runTrials(
+  firstRate: number,
+  search: SearchOptions,
+  runTrial: (rate: number) => Promise<LargeScaleResult>,
+  { onTrial }: Options,
 ): Promise<LargeScaleResult> {
   let state = startSearch(search)
-  let bounds: RateBounds = { carried: null, missed: null }
-  const runs = new Map<number, LargeScaleResult>()
-  let fromMs = 0
-  const ended = (run: LargeScaleResult, ending: Ending): LargeScaleResult => {
+  let elapsedMs = 0
+  const runs = new Map<number | null, LargeScaleResult>()
+  const ended = (run: LargeScaleResult, ending: Ending, bottleneck = run.load.bottleneck) => {
     const found = searchResult(state, ending, null)
-    return { ...run, load: withVerdict({ ...run.load, elapsedMs: fromMs, search: found }) }
+    return { ...run, load: withVerdict({ ...run.load, bottleneck, elapsedMs, search: found }) }
   }
-  for (let rate: number | null = plan.rate; rate !== null; rate = nextRateOf(bounds, search)) {
-    const loadMs = 1_000 * Math.ceil(trialMsOf(state) / 1_000)
-    const trialPlan = { ...plan, rate, loadMs, warmUpMs: warmUpMsOf(loadMs) }
-    const run = await runLargeScale(trialPlan, options)
+  for (let rate: number | null = firstRate; rate !== null;) {
+    const run = await runTrial(rate)
     if (isViolated(run))
       return ended(run, { limit: 'spoilt', knee: null, endedBecause: 'An invariant was violated.' })
-    const purpose = bounds.carried === null || bounds.missed === null ? 'ramp' : 'narrow'
-    state = afterTrial(
-      state,
-      { rate, purpose, fromMs },
-      {
-        ...trialFiguresOf(run.load),
-        backlogPerSecond: backlogGrowthOf(run),
-        // Blocks are never so slow that a trial must be repeated for longer.
-        blockIntervalMs: null,
-        overflowed: run.load.counts.failed,
-      },
-    )
-    fromMs += run.load.elapsedMs
-    const trial = must(state.trials.at(-1), 'a trial was added')
-    options.onTrial?.(trial)
+    const purpose = Object.values(boundsOf(state.trials)).includes(null) ? 'ramp' : 'narrow'
+    state = afterTrial(state, { rate, purpose, fromMs: elapsedMs }, figuresOf(run))
+    elapsedMs += run.load.elapsedMs
+    onTrial?.(must(state.trials.at(-1), 'a trial was added'))
     runs.set(rate, run)
-    bounds = trial.outcome === 'met' ? { ...bounds, carried: rate } : { ...bounds, missed: rate }
+    rate = nextRateOf(state.trials, search, fullRateOf(run.plan, run.busy))
   }
-  const shown = must(runs.get(bounds.carried ?? bounds.missed ?? 0), 'a search has a trial')
-  const reason = state.trials.find(({ rate }) => rate === bounds.missed)?.reason
-  const limit = runs.get(bounds.missed ?? 0)?.load.bottleneck.text
-  return ended(shown, endingOf(bounds, `${reason}. ${limit}`))
+  const { carried, missed } = boundsOf(state.trials)
+  const shown = must(runs.get(carried ?? missed), 'a search has a trial')
+  const over = runs.get(missed)
+  const bottleneck = over ? bottleneckOf(over.busy, over.load, true) : shown.load.bottleneck
+  const reason = state.trials.find(({ rate }) => rate === missed)?.reason
+  const ending = endingOf(state.trials, `${reason}. ${bottleneck.text}`)
+  return ended(shown, ending, bottleneck)
+}
+
+/** Whatever is still open after the drain has missed the latency limit, so overload ends soon. */
+function trialPlanOf(
+  plan: LargeScalePlan,
+  { trialMs, objective }: SearchOptions,
+  rate: number,
+): LargeScalePlan {
+  const loadMs = 1_000 * Math.ceil(trialMs / 1_000)
+  const limitedMs = Math.max(DRAIN_MS_MIN, DRAIN_LIMITS * (objective.p99MaxMs ?? 0))
+  const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
+  const warmUpMs = loadMs === plan.loadMs ? plan.warmUpMs : warmUpMsOf(loadMs)
+  return { ...plan, rate, loadMs, warmUpMs, drainMs }
+}
+
+function figuresOf(run: LargeScaleResult): TrialFigures {
+  return {
+    ...trialFiguresOf(run.load),
+    backlogPerSecond: backlogGrowthOf(run),
+    // With it, a trial of few blocks would be unclear, and this search repeats none.
+    blockIntervalMs: null,
+    overflowed: run.load.counts.failed,
+  }
 }
 
 /**
@@ -97,9 +130,17 @@ function backlogGrowthOf({ plan, load }: LargeScaleResult): number {
   return (offeredPerSecond * gain) / (1 + gain)
 }
 
-type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
+/** The highest rate that was carried and the lowest that was missed; null if there is none. */
+function boundsOf(trials: readonly Tried[]): Record<'carried' | 'missed', number | null> {
+  // Each trial lies between the bounds before it.
+  return {
+    carried: trials.findLast(({ outcome }) => outcome === 'met')?.rate ?? null,
+    missed: trials.findLast(({ outcome }) => outcome !== 'met')?.rate ?? null,
+  }
+}
 
-function endingOf({ carried, missed }: RateBounds, whyMissed: string): Ending {
+function endingOf(trials: readonly Tried[], whyMissed: string): Ending {
+  const { carried, missed } = boundsOf(trials)
   const missedText = `${missed?.toLocaleString('en')}/s missed the objective: ${whyMissed}`
   if (carried === null) return { limit: 'floor', knee: null, endedBecause: `Even ${missedText}` }
   const knee = { value: carried, low: carried, high: missed ?? carried, confidence: CONFIDENCE }
@@ -108,12 +149,24 @@ function endingOf({ carried, missed }: RateBounds, whyMissed: string): Ending {
   return { limit: 'ceiling', knee, endedBecause }
 }
 
-/** Doubles or halves the rate until one is carried and one missed, then bisects; null: the end. */
-export function nextRateOf({ carried, missed }: RateBounds, range: RateRange): number | null {
+/**
+ * The rate of the next trial, or null at the end. The search jumps to the `guess`, moves from there
+ * in growing steps until a rate that is carried lies next to one that is missed, and then bisects.
+ */
+export function nextRateOf(
+  trials: readonly Tried[],
+  range: RateRange,
+  guess: number,
+): number | null {
   const { rateMin, rateMax, precision } = range
-  if (carried === null)
-    return missed === null || missed <= rateMin ? null : Math.max(rateMin, Math.floor(missed / 2))
-  if (missed === null) return carried >= rateMax ? null : Math.min(rateMax, 2 * carried)
+  const { carried, missed } = boundsOf(trials)
+  const step = Math.min(STEP_MAX, FIRST_STEP ** Math.max(1, trials.length - 1))
+  if (missed === null) {
+    const highest = must(carried, 'a trial was made')
+    return highest >= rateMax ? null : Math.min(rateMax, Math.ceil(Math.max(guess, step * highest)))
+  }
+  const lower = Math.floor(missed / step)
+  if (carried === null) return missed <= rateMin ? null : Math.max(rateMin, lower)
   if (missed <= Math.max(carried * (1 + precision), carried + 1)) return null
-  return Math.round(Math.sqrt(carried * missed))
+  return Math.max(lower, Math.round(Math.sqrt(carried * missed)))
 }

@@ -7,7 +7,7 @@ import { createLargeScaleGenesis } from './genesis.ts'
 import type { LargeScalePlan } from './plan.ts'
 import { createTally, openOf } from './tally.ts'
 
-/** What a thread is started with. */
+/** What a thread begins a run with. */
 export interface GroupSetup {
   readonly plan: LargeScalePlan
   readonly shards: readonly number[]

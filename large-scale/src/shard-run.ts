@@ -19,12 +19,13 @@ import {
   windowMsOf,
 } from './plan.ts'
 import { StandIn } from './stand-in.ts'
-import { type ReportedBlock, ShardTally } from './tally.ts'
+import { type DebitSums, type ReportedBlock, ShardTally } from './tally.ts'
 
 /** The outcome of one shard. */
 export interface ShardOutcome {
   readonly shard: number
   readonly blocks: readonly ReportedBlock[]
+  readonly debits: DebitSums
   readonly usage: Usage
   readonly activity: Activity
   /** Over every step and the last block. */
@@ -137,9 +138,9 @@ export class ShardRun implements ShardContext {
     const { shard, activity, chain } = this
     const { balances, totalOut, totalIn } = chain.ledger.supplyParts()
     const trace = `${this.trace.hash} ${chain.log.final.at(-1) ?? ''}`
-    const { blocks } = this.tally
+    const { blocks, debits } = this.tally
     const { usage } = this.#meter
-    return { shard, blocks, usage, activity, trace, balances, totalOut, totalIn }
+    return { shard, blocks, debits, usage, activity, trace, balances, totalOut, totalIn }
   }
 
   #standInOf(shard: number): StandIn {

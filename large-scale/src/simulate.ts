@@ -1,13 +1,15 @@
 import {
   type LoadResult,
   searchCriteria,
+  searchInRegions,
   searchPlanOf,
   type Trial,
 } from '@shardnet/load-generator/counting'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
-import type { RunDocuments } from '@shardnet/operator/api'
+import { regionsOf, type RunDocuments } from '@shardnet/operator/api'
 import { withFacts } from './describe.ts'
-import { planOfDocuments } from './documents.ts'
+import { planOfDocuments, resultRegionsOf } from './documents.ts'
+import { SAMPLE_SHARDS } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
 import { searchLargeScale } from './search.ts'
 
@@ -17,7 +19,7 @@ export interface SimulateOptions extends RunOptions {
   readonly command: string
   /**
    * A search for the highest rate, which replaces the LoadTest's schedule. Its rates are those of
-   * the whole network, and it has no overload phase.
+   * the whole network, and it has no overload phase. It samples two shards where all are alike.
    */
   readonly search?: SearchRequest | null
   /** Is called after each trial of a search. */
@@ -39,10 +41,21 @@ export async function simulate(
   documents: RunDocuments,
   options: SimulateOptions,
 ): Promise<LoadResult> {
-  const plan = planOfDocuments(documents)
   const { search = null, command } = options
-  if (search === null) return withFacts(await runLargeScale(plan, options), [], command).load
-  const first = { ...plan, rate: search.rateMin, criteria: searchCriteria(plan.criteria, search) }
-  const result = await searchLargeScale(first, searchPlanOf(search).search, options)
-  return withFacts(result, [], command).load
+  const result = await (search === null
+    ? runLargeScale(planOfDocuments(documents), options)
+    : simulateSearch(documents, search, options))
+  return { ...withFacts(result, [], command).load, ...resultRegionsOf(documents) }
+}
+
+function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: SimulateOptions) {
+  const plan = planOfDocuments(documents)
+  const regions = regionsOf(documents.testnet.spec.placement)
+  const search = searchInRegions(asked, regions)
+  // A trial costs by its transfers, which a search multiplies until every shard is full.
+  const canSample = plan.routing === 'direct' && regions?.by !== 'shard'
+  const wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards
+  const criteria = searchCriteria(plan.criteria, search)
+  const first = { ...plan, wholeShards, criteria, rate: search.rateMin }
+  return searchLargeScale(first, searchPlanOf(search).search, options)
 }

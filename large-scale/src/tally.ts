@@ -1,4 +1,4 @@
-import { Tally, totalOf } from '@shardnet/load-generator/counting'
+import { type LoadResult, Tally, totalOf } from '@shardnet/load-generator/counting'
 import {
   arenaOf,
   type CommitEvent,
@@ -46,12 +46,25 @@ export interface ReportedBlock {
 }
 
 /**
+ * Sums over the transfers to other shards that were sent in the window, from their sending on. The
+ * shard that credits them may run in another thread, and does not know these times.
+ */
+export interface DebitSums {
+  count: number
+  /** Until the time of the payer's block. */
+  proposedMs: number
+  /** Until that block was reported. */
+  executedMs: number
+}
+
+/**
  * Tells the load generator's tally what the clients of one shard see: a transfer counts once, when
  * the last shard that it touches has reported it.
  */
 export class ShardTally {
   /** By height, from 1. */
   readonly blocks: ReportedBlock[] = []
+  readonly debits: DebitSums = { count: 0, proposedMs: 0, executedMs: 0 }
   readonly #plan: LargeScalePlan
   readonly #tally: Tally
   readonly #shard: number
@@ -72,19 +85,26 @@ export class ShardTally {
    * bundle needs a header whose voters, a quorum of the payer's shard, had executed the debit.
    */
   onReported(event: Pick<CommitEvent, 'batches' | 'credits'>, nowMs: number, busyMs: number): void {
+    const blockMs = nowMs - busyMs
+    const legEnds = { proposedMs: blockMs, executedMs: nowMs, relayedMs: nowMs }
     let entries = 0
     for (const { count, tags, results } of event.batches) {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
         // A parcel that went to several proposers can be ordered twice; its copy ends as stale.
-        if (code === resultCode.stale || (code === resultCode.ok && tag < 0)) continue
+        if (code === resultCode.stale) continue
+        if (code === resultCode.ok && tag < 0) {
+          this.#onDebited(-tag, blockMs, nowMs)
+          continue
+        }
         this.#tally.onFinalStatus({
           status: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
           payerShard: this.#shard,
           crossShard: tag < 0,
           scheduledMs: Math.abs(tag),
           nowMs,
+          legEnds,
         })
       }
       entries += count
@@ -100,10 +120,44 @@ export class ShardTally {
           crossShard: true,
           scheduledMs,
           nowMs,
+          // `withDebitLegs` takes the first two legs out of the third.
+          legEnds: { proposedMs: scheduledMs, executedMs: scheduledMs, relayedMs: blockMs },
         })
       }
       entries += count
     }
     this.blocks.push({ atMs: nowMs, entries, busyMs: Math.max(1, busyMs) })
   }
+
+  #onDebited(sentMs: number, blockMs: number, nowMs: number): void {
+    if (sentMs < this.#plan.warmUpMs) return
+    this.debits.count++
+    this.debits.proposedMs += Math.max(0, blockMs - sentMs)
+    this.debits.executedMs += nowMs - sentMs
+  }
+}
+
+/** Completes the legs across shards, of which the crediting shards knew only the last. */
+export function withDebitLegs(
+  latency: LoadResult['latency'],
+  debits: readonly DebitSums[],
+): LoadResult['latency'] {
+  const sum = (name: keyof DebitSums) => debits.reduce((all, each) => all + each[name], 0)
+  const proposedMs = sum('proposedMs') / Math.max(1, sum('count'))
+  const executedMs = sum('executedMs') / Math.max(1, sum('count'))
+  const addedMs = {
+    proposed: proposedMs,
+    executed: executedMs - proposedMs,
+    relayed: -executedMs,
+    credited: 0,
+  }
+  const byKind = latency.byKind.map((each) => {
+    if (each.kind !== 'across' || each.legs === null) return each
+    const means = each.legs.means.map(({ leg, meanMs }) => ({
+      leg,
+      meanMs: Math.max(0, meanMs + addedMs[leg]),
+    }))
+    return { ...each, legs: { ...each.legs, means } }
+  })
+  return { ...latency, byKind }
 }

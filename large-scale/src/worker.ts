@@ -1,9 +1,16 @@
-import { parentPort, workerData } from 'node:worker_threads'
+import { parentPort } from 'node:worker_threads'
+import { must } from '@shardnet/protocol/primitives'
 import { type GroupSetup, ShardGroup, type WindowOrder } from './shard-group.ts'
 
-const group = new ShardGroup(workerData as GroupSetup)
+let group: ShardGroup | null = null
 
-/** A thread that runs its shards window by window; null asks for what they came to. */
-parentPort?.on('message', (order: WindowOrder | null) => {
-  parentPort?.postMessage(order === null ? group.outcome() : group.run(order), [])
+/** A setup begins a run, an order runs one window of it, and null asks for its outcome. */
+parentPort?.on('message', (message: GroupSetup | WindowOrder | null) => {
+  if (message !== null && 'plan' in message) {
+    group = new ShardGroup(message)
+    return
+  }
+  const running = must(group, 'a setup comes first')
+  if (message === null) group = null
+  parentPort?.postMessage(message === null ? running.outcome() : running.run(message), [])
 })

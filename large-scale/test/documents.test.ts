@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LoadResult, type Trial } from '@shardnet/load-generator'
+import { LoadResult, renderReport, type Trial } from '@shardnet/load-generator'
+import { searchRequestOf, SearchSpec } from '@shardnet/load-generator/schema'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
 import { planOfDocuments, simulate } from '../src/index.ts'
 import { InputError } from '../src/input-error.ts'
+
+const THREE_REGIONS = {
+  spread: 'Validators',
+  regions: ['aws-us-east-1', 'aws-eu-west-1', 'aws-ap-northeast-1'],
+}
 
 function documentsOf(testnet: object, loadTest: object) {
   return {
@@ -90,6 +96,57 @@ test('a search reports its trials as a real one does, and its latency limit stee
   const { search, verdict } = await searchWithin(1)
   assert.deepEqual([search?.limit, search?.knee, verdict.kind], ['floor', null, 'failed'])
   assert.match(search?.endedBecause ?? '', /^Even 200\/s missed the objective: p99/)
+})
+
+test('a search in regions samples shards, has a limit that follows them, and no false miss', async () => {
+  const documents = documentsOf({ shards: 4, placement: THREE_REGIONS }, {})
+  const search = searchRequestOf(SearchSpec.parse({ rateMin: 100, rateMax: 101, trial: '9s' }))
+  const result = LoadResult.parse(await simulate(documents, { command: '', search }))
+  assert.deepEqual(result.simulated, { shards: 4, sampledShards: 2 })
+  assert.deepEqual([result.search?.objective.p99MaxMs, result.search?.knee?.value], [4_300, 101])
+  assert.ok(Math.abs(result.offeredPerSecond - 101) < 20, `${result.offeredPerSecond}/s`)
+  const { members, pairs = [] } = result.regions ?? {}
+  assert.deepEqual(
+    members?.map(({ validators }) => validators),
+    [8, 4, 4],
+  )
+  assert.deepEqual(pairs[4], {
+    a: 'aws-eu-west-1',
+    b: 'aws-ap-northeast-1',
+    roundTripMs: 214.4,
+    measuredMs: null,
+  })
+  assert.match(renderReport(result), /The simulation had regions/)
+})
+
+test('at light load, medians and the time to execute are within 15 % of real ones', async (t) => {
+  const even = (oneWayMs: number) => ({
+    spread: 'Validators',
+    regions: ['even'],
+    roundTrips: `a,b,roundTripMs\neven,even,${2 * oneWayMs}`,
+  })
+  // Measured with `start --shards 2 --rate 100 --duration 40s --mode dense` and logs in memory.
+  for (const { placement, ...real } of [
+    { placement: THREE_REGIONS, inside: 323, across: 855, executed: 148 },
+    { placement: even(40), inside: 378, across: 964, executed: 224 },
+    { placement: even(100), inside: 769, across: 1_944, executed: 456 },
+  ]) {
+    const arrivals = { schedule: [{ rate: 100, for: '21s' }] }
+    const documents = documentsOf({ shards: 2, placement }, { arrivals })
+    const [inside, across] = (await simulate(documents, { command: '', workers: 1 })).latency.byKind
+    assert.ok(inside && across)
+    const legs = across.legs?.means.map(({ meanMs }) => meanMs) ?? []
+    const simulated = {
+      inside: inside.summary.p50Ms,
+      across: across.summary.p50Ms,
+      executed: legs[1] ?? NaN,
+    }
+    const text = JSON.stringify({ simulated, real })
+    t.diagnostic(text)
+    for (const name of ['inside', 'across', 'executed'] as const)
+      assert.ok(Math.abs(simulated[name] / real[name] - 1) <= 0.15, text)
+    assert.ok(Math.abs(legs.reduce((sum, ms) => sum + ms) / across.summary.meanMs - 1) < 0.01)
+  }
 })
 
 test('an aborted simulation rejects with the reason, and does not go on', async () => {

@@ -5,13 +5,8 @@ export { Tally, type TallyRecord, totalOf } from './tally.ts'
 export { CONFIDENCE } from '../analysis/distributions.ts'
 export { trendOf } from '../analysis/trend-test.ts'
 export type { Search, Trial } from '../result/search-shape.ts'
-export {
-  afterTrial,
-  type SearchOptions,
-  searchResult,
-  startSearch,
-  trialMsOf,
-} from '../search/search.ts'
-export { searchCriteria, searchPlanOf } from '../search/search-spec.ts'
+export { afterTrial, type SearchOptions, searchResult, startSearch } from '../search/search.ts'
+export type { TrialFigures } from '../search/objective.ts'
+export { searchCriteria, searchInRegions, searchPlanOf } from '../search/search-spec.ts'
 export { trialFiguresOf } from '../search/trial-figures.ts'
 export { withVerdict } from '../result/verdict.ts'

@@ -19,7 +19,7 @@ const OUTCOME_WORDS = {
  * The knee: how it was found, and what became of the testnet beyond it. Nothing for a run that
  * follows a schedule.
  */
-export function searchSection({ search }: LoadResult): Markup {
+export function searchSection({ search, simulated }: LoadResult): Markup {
   if (search === null) return markup``
   const figures = ['Rate', 'Committed/s', 'Median', '99th percentile', 'Backlog/s']
   const heads = ['Trial', ...figures, { words: 'Outcome' }, { words: 'Why' }]
@@ -35,7 +35,7 @@ export function searchSection({ search }: LoadResult): Markup {
   return section(
     'knee-section',
     'Highest steady rate',
-    markup`<p>${kneeSentence(search)} ${search.endedBecause}</p>`,
+    markup`<p>${kneeSentence(search, simulated !== undefined)} ${search.endedBecause}</p>`,
     plotBlock({ id: 'knee', title: 'Latency by rate' }),
     figureTable('Trials of the search', heads, rows),
     overloadPart(search),
@@ -46,7 +46,10 @@ function outcomeClass(outcome: Search['trials'][number]['outcome']): string {
   return outcome === 'met' || outcome === 'missed' ? outcome : 'unknown'
 }
 
-function kneeSentence({ knee, objective, trials, trialsMax }: Search): string {
+function kneeSentence(
+  { knee, objective, trials, trialsMax }: Search,
+  isSimulated: boolean,
+): string {
   const each = areKindsNamed(trialLatenciesOf(trials)) ? ' for each kind' : ''
   const limits = [
     ...(objective.p50MaxMs === null ? [] : [`median up to ${timeText(objective.p50MaxMs)}${each}`]),
@@ -55,7 +58,8 @@ function kneeSentence({ knee, objective, trials, trialsMax }: Search): string {
   ].join(', ')
   const used = `${countText(trials.length)} of at most ${countText(trialsMax)} trials`
   if (knee === null) return `No rate met the objective (${limits}) in ${used}.`
-  return `${rateText(knee.value)} per second, ${intervalText(knee, rateText)}, with ${limits}, after ${used}.`
+  const interval = isSimulated ? '' : `, ${intervalText(knee, rateText)}`
+  return `${rateText(knee.value)} per second${interval}, with ${limits}, after ${used}.`
 }
 
 function overloadPart({ overload, knee }: Search): Markup {

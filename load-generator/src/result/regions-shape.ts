@@ -15,7 +15,7 @@ export const ResultRegions = z
         measuredMs: ms
           .nullable()
           .describe(
-            'The shortest of three pings between two validators before the load; null if no two answered.',
+            'The shortest of three pings between two validators before the load; null if no two answered, and in a simulation.',
           ),
       }),
     ),

@@ -11,7 +11,7 @@ export const Trial = z.strictObject({
   purpose: z
     .enum(['ramp', 'narrow', 'confirm'])
     .describe(
-      'ramp doubles the rate until a trial misses, narrow bisects the interval, and confirm ' +
+      'ramp raises the rate until a trial misses, narrow bisects the interval, and confirm ' +
         'repeats the rate that was found.',
     ),
   rate: perSecond.describe('Rate that was asked for.'),
@@ -83,7 +83,10 @@ export const Search = z
     }),
     trials: z.array(Trial).describe('The latency/throughput curve, in the order of measuring.'),
     trialsMax: count,
-    knee: Estimate.nullable().describe('Highest rate that met the objective, per second.'),
+    knee: Estimate.nullable().describe(
+      'Highest rate that met the objective, per second. In a simulation the interval reaches from ' +
+        'it to the lowest rate that missed, and leaves out what another seed would change.',
+    ),
     limit: z
       .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'spoilt', 'interrupted'])
       .describe(
@@ -99,5 +102,8 @@ export const Search = z
       'Null if no overload was requested, or the search found no knee.',
     ),
   })
-  .describe('Saturation search. The other figures of the result are those of the confirming trial.')
+  .describe(
+    'Saturation search. The other figures of the result are those of the confirming trial; ' +
+      'in a simulation, those of the highest rate that met, with the bottleneck of the lowest that missed.',
+  )
 export type Search = z.infer<typeof Search>

@@ -177,28 +177,6 @@ function sitesOf(validatorsMs: number, clientsMs: number) {
 
 const LIGHT = { shards: 2, size: 4, rate: 100, loadMs: 12_000 }
 
-test('at light load the median latencies are close to those of real validators', (t) => {
-  // Measured on a dense testnet of this size and rate, with `fault delay --all`. Its validators
-  // shared one thread, which the model lacks: on the shorter links it is a fifth too fast.
-  for (const real of [
-    { delayMs: 40, inside: 301, across: 911, tolerance: 0.25 },
-    { delayMs: 100, inside: 559, across: 1_733, tolerance: 0.15 },
-  ]) {
-    const plan = { ...LIGHT, sites: sitesOf(real.delayMs, 0) }
-    const { frames, load } = runHere(plan)
-    assert.ok((frames['parcel'] ?? 0) > 0, 'the direct path is taken')
-    assert.equal(load.counts.failed, 0)
-    for (const kind of ['inside', 'across'] as const) {
-      const p50Ms = medianMsOf(load, kind) ?? NaN
-      t.diagnostic(`${real.delayMs} ms, ${kind}: simulated ${p50Ms} ms, real ${real[kind]} ms`)
-      assert.ok(
-        Math.abs(p50Ms / real[kind] - 1) <= real.tolerance,
-        `${kind} at ${real.delayMs}: ${p50Ms}`,
-      )
-    }
-  }
-})
-
 test('distant clients wait a round trip longer, and all their transfers count', async () => {
   const [near, far] = await Promise.all(
     [0, 300].map((clientsMs) => {

@@ -99,26 +99,27 @@ test('only large networks are sampled by default, and never those with XOR routi
     assert.throws(() => parseOptions(words.split(' ')), error)
 })
 
-function searchRate(first: number, isCarried: (rate: number) => boolean) {
+function searchRate(first: number, guess: number, highest: number) {
   const range = { rateMin: 1, rateMax: 10_000_000, precision: 0.05 }
-  const bounds: Record<'carried' | 'missed', number | null> = { carried: null, missed: null }
-  for (let rate: number | null = first; rate !== null; rate = nextRateOf(bounds, range))
-    bounds[isCarried(rate) ? 'carried' : 'missed'] = rate
-  return bounds
+  const trials: { rate: number; outcome: 'met' | 'missed' }[] = []
+  for (let rate: number | null = first; rate !== null; rate = nextRateOf(trials, range, guess))
+    trials.push({ rate, outcome: rate <= highest ? 'met' : 'missed' })
+  const rates = trials.map(({ rate }) => rate)
+  const carried = Math.max(0, ...rates.filter((rate) => rate <= highest))
+  return { carried, missed: Math.min(...rates.filter((rate) => rate > highest)), trials }
 }
 
-test('a search encloses the highest rate within 5 %, from above and from below', () => {
+test('a search encloses the highest rate within 5 % from any guess, and soon from a good one', () => {
   for (const highest of [1, 7, 1_000, 123_456])
-    for (const first of [1, 500, 1_000_000]) {
-      const { carried, missed } = searchRate(first, (rate) => rate <= highest)
-      assert.ok(carried !== null && carried <= highest && missed !== null && missed > highest)
-      assert.ok(missed <= Math.max(carried + 1, 1.05 * carried))
-    }
-  assert.deepEqual(
-    searchRate(9, () => false),
-    { carried: null, missed: 1 },
-  )
-  assert.equal(searchRate(9, () => true).missed, null)
+    for (const first of [1, 500, 1_000_000])
+      for (const guess of [0, 900, 5_000_000]) {
+        const { carried, missed } = searchRate(first, guess, highest)
+        assert.ok(carried > 0 && missed <= Math.max(carried + 1, 1.05 * carried))
+      }
+  for (const guess of [26_000, 35_000])
+    assert.equal(searchRate(100, guess, 30_000).trials.length, 5)
+  assert.equal(searchRate(9, 0, 0).missed, 1)
+  assert.equal(searchRate(9, 0, Infinity).carried, 10_000_000)
 })
 
 test('--search finds the rate that an uplink allows', async () => {
