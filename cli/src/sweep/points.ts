@@ -128,7 +128,8 @@ export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Cave
   if ('error' in outcome) return [{ mark: 'failed', why: outcome.error }]
   const { verdict, steadyState, generator, search, simulated } = outcome.result
   const isOpen = search !== null && search.limit !== 'testnet' && search.limit !== 'floor'
-  const isSteady = steadyState.kind === 'steady' && !generator.wasLimit
+  // A search judges its trials itself, and a trial is often too short for the steady-state test.
+  const isSteady = (search !== null || steadyState.kind === 'steady') && !generator.wasLimit
   // These verdicts may only repeat that the run was not steady, which has its own mark.
   const isOnlyUnsteady =
     !isSteady && ['notSteady', 'generatorLimited', 'undecided'].includes(verdict.kind)
