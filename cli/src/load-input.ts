@@ -6,7 +6,8 @@ import {
   problemsOfLoad,
   WorkloadError,
 } from '@shardnet/load-generator/schema'
-import type { LoadTest, Testnet } from '@shardnet/operator/api'
+import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
+import { problemsOfSelector } from '@shardnet/operator/plan'
 import { availableParallelism } from 'node:os'
 import { flagProblem, InputError, refuse } from './input-error.ts'
 import { typedChunks } from './typed-file.ts'
@@ -100,6 +101,19 @@ export function regionProblems(
       ? 'none without a local testnet that has regions'
       : `one of ${names.join(', ')}`
   return [flagProblem('spec.region', expected, JSON.stringify(spec.region))]
+}
+
+/** The problems of faults that select what a local testnet of this size does not have. */
+export function faultProblems(
+  faults: readonly FaultPlan[],
+  { shards, validatorsPerShard: size }: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard'>,
+): readonly string[] {
+  const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+  return faults.flatMap((fault, index) =>
+    problemsOfSelector(fault, committees).map(({ path, expected, got }) =>
+      flagProblem(`spec.faults[${index}].${path}`, expected, got),
+    ),
+  )
 }
 
 /** The limits for workloads that a Testnet document implies. */

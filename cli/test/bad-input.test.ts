@@ -42,6 +42,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --replay good.csv --rate 5', [/--rate: expected none with a replay that has/]],
   ['start --profile nowhere.js', [/--profile: expected a readable file/]],
   ['start --profile clock.js', [/clock.js:1: draw 1 at .*Date is not deterministic/]],
+  ['start fault.yaml --shards 1', [/spec.faults\[0\].selector.shards\[0\]: expected below 1 /]],
   ['start --rows 5', [/--rows: expected no rows with profile payments/]],
   ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
@@ -158,6 +159,17 @@ const files: Readonly<Record<string, string>> = {
     'metadata: {name: x}',
     '---',
     ...SEARCH,
+  ].join('\n'),
+  'fault.yaml': [
+    'apiVersion: shardnet.dev/v1alpha1',
+    'kind: Testnet',
+    'metadata: {name: x}',
+    '---',
+    'apiVersion: shardnet.dev/v1alpha1',
+    'kind: LoadTest',
+    'metadata: {name: load}',
+    'spec: {testnet: x, faults: [{action: kill, selector: {shards: [1]}}]}',
+    '',
   ].join('\n'),
   'small.yaml': [
     'apiVersion: shardnet.dev/v1alpha1',

@@ -8,7 +8,8 @@ import {
 } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
-import { flagProblem } from '../input-error.ts'
+import { flagProblem, refuse } from '../input-error.ts'
+import { faultProblems } from '../load-input.ts'
 import { bytesText, shardsText } from '../view/format.ts'
 import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import { commandText } from '../command-text.ts'
@@ -53,6 +54,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     return startSimulated(documents, flags)
   }
   const { testnet, loadTest } = documents
+  refuse(faultProblems(loadTest.spec.faults, testnet.spec))
   const prices = parsePrices(flags)
   const { shards, validatorsPerShard } = testnet.spec
   stream.write(

@@ -9,8 +9,9 @@ import {
   putFaults,
   type TestnetStatus,
 } from '@shardnet/operator/local'
-import { accountOfFaults, type FaultCourse, problemsOfSelector } from '@shardnet/operator/plan'
+import { accountOfFaults, type FaultCourse } from '@shardnet/operator/plan'
 import { refuse } from '../input-error.ts'
+import { faultProblems } from '../load-input.ts'
 import { localPlace } from '../place.ts'
 
 /** The faults of one load test: injected when it begins, and added to its result when it ends. */
@@ -23,18 +24,7 @@ export class FaultRun {
   constructor({ name, network }: TestnetStatus, faults: readonly FaultPlan[]) {
     this.#testnet = name
     this.#faults = faults
-    const committees = Array.from({ length: network?.shards ?? 0 }, (_, shard) => ({
-      shard,
-      size: network?.validatorsPerShard ?? 0,
-      proposer: null,
-    }))
-    const problems = faults.flatMap((fault, index) =>
-      problemsOfSelector(fault, committees).map(
-        ({ path, expected, got }) =>
-          `spec.faults[${index}].${path}: expected ${expected}, got ${got}`,
-      ),
-    )
-    refuse(problems)
+    refuse(faultProblems(faults, network ?? { shards: 0, validatorsPerShard: 0 }))
   }
 
   /**

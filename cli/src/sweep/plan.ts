@@ -9,6 +9,7 @@ import { describeError } from '../error-report.ts'
 import { exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
+import { faultProblems, loadInputOf } from '../load-input.ts'
 import { resolveTyped, softwareVersion } from '../place.ts'
 import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
 import { parseMode } from '../typed-mode.ts'
@@ -29,6 +30,33 @@ export const VARIABLE_FLAGS: readonly string[] = [
 /** The fields that only a cluster acts on. Varied elsewhere, they would give a flat line. */
 const ONLY_IN_CLUSTER =
   /^(?:image|imagePullSecrets|resources|priorityClassName|nodeSelector|tolerations|affinity|podMetadata|generators|safetyCheck|workloadConfigMap)$/
+/** Flags and fields that a run ignores, and when it does. */
+const WITHOUT_EFFECT: readonly (readonly [RegExp, string, (point: Point) => boolean])[] = [
+  [/^(?:reshard|corsOrigins|storage\.retention)$/, 'on a run', () => true],
+  [
+    /^(?:cross-shard|workload\.crossShard|protocol\.outboxWindow)$/,
+    'with one shard',
+    ({ documents }) => documents.testnet.spec.shards === 1,
+  ],
+  [
+    /^placement\.spread$/,
+    'without regions or clusters',
+    ({ documents }) => {
+      const { regions = [], clusters } = documents.testnet.spec.placement
+      return regions.length + clusters.length === 0
+    },
+  ],
+  [
+    /^arrivals\.(?!.*\d\.for$)/,
+    'with a replay that has the column timeMs',
+    ({ documents }) => loadInputOf(documents.loadTest).arrivals.process === 'recorded',
+  ],
+  [
+    /^criteria\.p99Max$/,
+    'in a search with a limit of its own',
+    ({ search }) => search !== null && search.limits.p99MaxMs !== null,
+  ],
+]
 /** Shorter runs are often judged unsteady by chance. */
 const DEFAULT_DURATION = '60s'
 const POINTS_MAX = 1_000
@@ -81,24 +109,33 @@ export function planSweep(request: SweepRequest): {
 } {
   const axes = parseAxes(request)
   const points = readPoints(request, axes)
+  refuse(axes.flatMap((axis) => problemsOfEffect(axis, points)))
   // One mode for all points, or the plot would also show the change of mode.
   const isDense = points.some(({ documents }) => modeOfNew(documents.testnet) === 'dense')
   const runs = Array.from({ length: request.repeats }, (_, index) =>
     points.map((point) => planRun(point, index + 1, request.mode, isDense)),
+  ).flat()
+  refuse(problemsOfTwins(runs))
+  return { axes, runs }
+}
+
+/** Names the first two runs that are the same. A varied seed can meet the seed of a repeat. */
+function problemsOfTwins(runs: readonly PlannedRun[]): readonly string[] {
+  const twins = [...Map.groupBy(runs, ({ id }) => id).values()].find(({ length }) => length > 1)
+  if (twins === undefined) return []
+  const [one, other] = twins.map(({ label, repeat }) =>
+    repeat === 1 ? label : `repeat ${repeat} of ${label}`,
   )
-  const [first = []] = runs
-  for (const run of first) {
-    const same = first.find(({ id }) => id === run.id)
-    if (same !== run)
-      refuse([
-        flagProblem(
-          '--vary',
-          'points that differ',
-          `the same run at ${same?.label} and ${run.label}`,
-        ),
-      ])
-  }
-  return { axes, runs: runs.flat() }
+  return [flagProblem('--vary', 'points that differ', `the same run at ${one} and ${other}`)]
+}
+
+/** The problem of a name that has no effect at any point, and would give a flat line. */
+function problemsOfEffect({ name }: Axis, points: readonly Point[]): readonly string[] {
+  const path = findField(name)?.keys.join('.') ?? name
+  return WITHOUT_EFFECT.filter(([names, , holds]) => names.test(path) && points.every(holds)).map(
+    ([, when]) =>
+      flagProblem('--vary', 'a name that has an effect', `${name}, which has none ${when}`),
+  )
 }
 
 function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
@@ -192,7 +229,10 @@ function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonl
   })
   const search = typedSearch ?? searchOfDocument(documents.loadTest.spec.search, flags)
   if (search !== null) refuse(problemsOfSearch(documents, fields, typedSearch !== null))
-  if (request.mode === 'local') refuseDocument(documents.testnet, typedMode)
+  if (request.mode === 'local') {
+    refuseDocument(documents.testnet, typedMode)
+    refuse(faultProblems(documents.loadTest.spec.faults, documents.testnet.spec))
+  }
   request.check(documents)
   // The overload that may end a search adds nothing to a sweep's figures.
   return { documents, search: search && { ...search, hasOverload: false }, typedMode }

@@ -89,6 +89,8 @@ test('bad input is refused for all points at once, and names the points that hav
     ['shards=1 shards=2', {}, /each name once/],
     ['shards=1', { flags: { shards: '2' } }, /^--shards: expected none beside --vary shards/],
     ['shards=1,2 spec.shards=3', {}, /the same run at shards=1, .* and shards=2/],
+    ['seed=1,2', { repeats: 2 }, /the same run at seed=2 and repeat 2 of seed=1$/],
+    ['faults[0].action=kill faults[0].selector.shards=1,2', {}, /below 2 .*shards=2\)$/],
     ['generators=1,2', {}, /--cluster with generators/],
     ['keys=dealer,distributed', { flags: { mode: 'dense' } }, /--mode: .*\(at keys=distributed\)/],
     ['arrivals.process=constant', { flags: { search: true } }, /that the search overrides/],
@@ -99,6 +101,20 @@ test('bad input is refused for all points at once, and names the points that hav
     assert.equal(lines.length, expected.length, lines.join('\n'))
     for (const [index, line] of lines.entries()) assert.match(line, expected[index] ?? /^$/)
   }
+})
+
+test('a name is refused if it has an effect at no point', (context) => {
+  const replay = [tempFile(context, 'timed.csv', 'from,to,timeMs\na,b,0\n')]
+  for (const [vary, flags] of [
+    ['cross-shard=10%,90%', { shards: '1' }],
+    ['spec.reshard=Live,Never', {}],
+    ['placement.spread=Shards,Validators', {}],
+    ['arrivals.schedule[0].rate=10,20', { replay }],
+    ['criteria.p99Max=1s,2s', { search: true }],
+  ] as const)
+    assert.match(problemsOf(vary, { flags }).join(), /expected a name that has an effect/)
+  assert.equal(plan('shards=1,2 cross-shard=10%,90%').length, 4)
+  assert.equal(plan('arrivals.schedule[0].for=1s,2s', { flags: { replay } }).length, 2)
 })
 
 test('all points of a sweep on this machine run in one mode', () => {
