@@ -86,6 +86,10 @@ test('a profile that throws, imports or is not deterministic is refused with its
     ['module.exports = 1', /no line begins with "export default"/],
     ['export default 1', /the default export is no function/],
     ['export default () => ({})', /the default export returns no function/],
+    ['\ufeffexport default 1', /the default export is no function/],
+    ['export default async () => nobody', /at its start: .*cannot be async$/],
+    ['export default () => async () => nobody', /draw 1 .*cannot be async$/],
+    ["export default () => { throw { why: 'x' } }", /got \{ why: 'x' \}$/],
     ['export default () => () => {}', /draw 1 .*got undefined$/],
   ] as const)
     assert.match(problemsOf(text), expected)

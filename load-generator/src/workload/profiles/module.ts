@@ -1,6 +1,6 @@
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { must, Random } from '@shardnet/protocol/primitives'
-import { inspect } from 'node:util'
+import { inspect, types } from 'node:util'
 import { constants, createContext, runInContext, runInNewContext } from 'node:vm'
 import { z } from 'zod'
 import type { LoadProblem } from '../../network.ts'
@@ -78,7 +78,9 @@ function moduleSource(given: Options, { seed, space, module }: SourceContext): D
   const salts = new Random(seed, 'module salts')
   const schema = transactionSchemaOf(space)
   const draw = guarded(loaded, 'at its start', () => {
-    const made = evaluate(loaded)({ shards, accountsPerShard, random, options: { ...given } })
+    const made = atOnce(
+      evaluate(loaded)({ shards, accountsPerShard, random, options: { ...given } }),
+    )
     if (typeof made !== 'function') throw new TypeError('the default export returns no function')
     return made
   })
@@ -86,7 +88,7 @@ function moduleSource(given: Options, { seed, space, module }: SourceContext): D
   const next = (timeMs: number): Draft => {
     const when = `draw ${++draws} at ${Math.round(timeMs)} ms`
     const { data, error } = guarded(loaded, when, () =>
-      schema.safeParse(draw(timeMs), { reportInput: true }),
+      schema.safeParse(atOnce(draw(timeMs)), { reportInput: true }),
     )
     if (data !== undefined) return draftOf(data, salts.uint32())
     throw new WorkloadError(
@@ -107,7 +109,7 @@ const DETERMINISM = `
 
 /** Runs the file in a context of its own, so that no two sources share the file's variables. */
 function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
-  const body = text.replace(/^[ \t]*export +default\b/m, ';exported =')
+  const body = text.replace(/^[ \t\ufeff]*export +default\b/m, ';exported =')
   if (body === text) throw new SyntaxError('no line begins with "export default"')
   // All that precedes the body is in its first line, so that errors have the lines of the file.
   const script = `'use strict';(() => {let exported;${body}\n;return exported})()`
@@ -117,6 +119,13 @@ function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
   if (typeof exported !== 'function') throw new TypeError('the default export is no function')
   // What it returns is checked at each draw.
   return exported as OwnProfile
+}
+
+/** Refuses a promise, and handles its rejection, which would end the process. */
+function atOnce<T>(returned: T): T {
+  if (!types.isPromise(returned)) return returned
+  returned.catch(() => undefined)
+  throw new TypeError('a profile cannot be async')
 }
 
 /** Runs code of the user, and turns what it throws into a problem with its line in the file. */
@@ -129,7 +138,8 @@ function guarded<T>({ file: name }: ProfileModule, when: string, run: () => T): 
     const line = /^\d+/.exec(stack.split(`${name}:`)[1] ?? '')
     const path = `${name}${line === null ? '' : `:${line[0]}`}: ${when}`
     const expected = 'a profile without imports that does not throw'
-    throw new WorkloadError([{ path, expected, got: String(error) }])
+    const got = types.isNativeError(error) ? String(error) : inspect(error)
+    throw new WorkloadError([{ path, expected, got }])
   }
 }
 
