@@ -79,6 +79,12 @@ for (const [format, text] of Object.entries(FORMATS)) {
   })
 }
 
+test('contracts are skipped however a table spells yes and no', () => {
+  const rows = ['1', '1.0', 'true', 'True', '0', '0.0', 'False', ''].map((cell) => `a,b,${cell}\n`)
+  const { facts } = replayOf([`from,to,toIsContract\n${rows.join('')}`])
+  assert.partialDeepStrictEqual(facts, { transfers: 4, skipped: { contractCall: 4 } })
+})
+
 test('files without an order are read no further than the schedule or `rows` needs', () => {
   const text = `from,to\n${'a,b\n'.repeat(500)}`
   assert.partialDeepStrictEqual(replayOf([text]).facts, { transfers: 10, rowsRead: 11 })
@@ -159,4 +165,6 @@ test('a summary says what was skipped, repeated and substituted', () => {
   assert.match(text, /Replayed,all 2 transfers between 3 accounts, .* repeated to send 200\n/)
   assert.match(text, /Skipped,1 without payee, 1 contract calls, .* of 6 rows read\n/)
   assert.match(text, /Substituted,30 payers \(15.0 %\)/)
+  result.counts.scheduled = 1
+  assert.match(workloadRows(result).join('\n'), /all 2 transfers .* of which 1 were sent\n/)
 })

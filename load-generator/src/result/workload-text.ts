@@ -27,6 +27,7 @@ export function fileRows(
     `placed by ${placement === 'hash' ? 'a hash' : 'the file'}`,
     'each of amount 1',
     ...(arrivals.process === 'recorded' ? ['at their recorded times'] : []),
+    ...(scheduled < transfers ? [`of which ${countText(scheduled)} were sent`] : []),
     ...(scheduled > transfers ? [`repeated to send ${countText(scheduled)}`] : []),
   ]
   const reasons = Object.entries({

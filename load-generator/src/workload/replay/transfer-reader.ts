@@ -19,6 +19,8 @@ export interface RecordedTransfer {
 }
 
 const NOTHING = new Set(['', '0x', 'None', 'null', 'NULL'])
+const NO = /^(?:0|0\.0|false)$/i
+const CALL_COLUMNS = ['input', 'toIsContract', 'fromIsContract'] as const
 const NUMBER = /^(?:\d+(?:\.\d*)?(?:e[-+]?\d+)?|0x[\da-f]+)$/i
 const WHOLE = /^(?:\d{1,10}|0x[\da-f]{1,8})$/i
 const SHARD = /^\d{1,4}$/
@@ -88,9 +90,10 @@ export class TransferReader {
   }
 
   #isCall(): boolean {
-    const input = this.#cell('input') ?? ''
-    const hasInput = !NOTHING.has(input) && input !== '0'
-    return hasInput || this.#cell('toIsContract') === '1' || this.#cell('fromIsContract') === '1'
+    return CALL_COLUMNS.some((column) => {
+      const text = this.#cell(column) ?? ''
+      return !NOTHING.has(text) && !NO.test(text)
+    })
   }
 
   #address(column: Column): string {
