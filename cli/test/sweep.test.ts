@@ -90,6 +90,17 @@ test('a run that fails is a row with its verdict, and the sweep goes on', async 
   )
 })
 
+test('a sweep makes an invalid run again', async (context) => {
+  const user = LocalTestnet.forTest(context)
+  const line = 'sweep --simulate --rate 20 --duration 3s --vary shards=1 --out out'
+  await user.expect(line, /^0 /)
+  const folder = join('out', rowsIn(user, 'out')[0]?.['folder'] ?? '')
+  const result = user.resultIn(folder)
+  const invalid = { ...result, verdict: { ...result.verdict, kind: 'invalid' } }
+  writeFileSync(join(user.home, folder, 'result.json'), JSON.stringify(invalid))
+  await user.expect(line, /^0 [^]*1 of 1: /)
+})
+
 test('a sweep overwrites no file that it did not write', async (context) => {
   const user = LocalTestnet.forTest(context)
   mkdirSync(join(user.home, 'out'))

@@ -184,15 +184,19 @@ function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
   })
 }
 
-/** Says at which load latencies were taken. */
+/** Says at which load latencies were taken, and what they leave out. */
 function loadNotes({ isSearch }: Sweep, points: readonly Point[]): readonly string[] {
   const rates = points.flatMap((point) => spreadOf(point, offered)?.mean ?? [])
   if (rates.length === 0) return []
   const ends = [Math.min(...rates), Math.max(...rates)].map((rate) => Number(rate.toPrecision(3)))
   const range = [...new Set(ends.map(rateText))].join(' to ')
-  return isSearch
-    ? [`Taken near the highest rate that each point carried (${range} transactions/s).`]
-    : [`Taken at ${range} offered transactions/s.`]
+  const hasLost = points.some(({ results }) => results.some(({ counts }) => counts.lost > 0))
+  return [
+    isSearch
+      ? `Taken near the highest rate that each point carried (${range} transactions/s).`
+      : `Taken at ${range} offered transactions/s.`,
+    ...(hasLost ? ['Some transactions were lost, and have no latency here.'] : []),
+  ]
 }
 
 /** Says what a rate had to meet to count as carried, if all searches asked for the same. */

@@ -26,6 +26,7 @@ export interface Caveat {
 export interface Point {
   readonly values: readonly string[]
   readonly runs: readonly SweepRun[]
+  /** Those that are valid. */
   readonly results: readonly LoadResult[]
   /** The marks of all its runs together. */
   readonly marks: readonly Mark[]
@@ -46,6 +47,11 @@ export function resultOf({ outcome }: SweepRun): LoadResult | null {
   return 'result' in outcome ? outcome.result : null
 }
 
+/** Whether a run took place as written. If not, its figures do not belong to its point. */
+export function isValid({ verdict }: LoadResult): boolean {
+  return verdict.kind !== 'invalid'
+}
+
 /** The points of which a run has ended, in the order of the axes' values. */
 export function pointsOf({ axes: [first, second], runs, mode }: Sweep): readonly Point[] {
   const all = (first?.values ?? []).flatMap((x) => second?.values.map((y) => [x, y]) ?? [[x]])
@@ -54,7 +60,7 @@ export function pointsOf({ axes: [first, second], runs, mode }: Sweep): readonly
       .filter((run) => values.every((value, axis) => run.values[axis] === value))
       .toSorted((a, b) => a.repeat - b.repeat)
     if (own.length === 0) return []
-    const results = own.flatMap((run) => resultOf(run) ?? [])
+    const results = own.flatMap((run) => resultOf(run) ?? []).filter(isValid)
     const marks = marksAmong(own.flatMap((run) => caveatsOf(run, mode).map(({ mark }) => mark)))
     return { values, runs: own, results, marks }
   })

@@ -16,6 +16,7 @@ import { readStoredResult } from '../run/stored-reports.ts'
 import { clockText } from '../view/format.ts'
 import { openRunView, type RunView } from '../view/run-view.ts'
 import type { PlannedRun } from './plan.ts'
+import { isValid } from './points.ts'
 import { isSweepFile, renderSweep, SWEEP_FILES } from './render.ts'
 import type { Runner } from './runners.ts'
 import type { RunOutcome, Sweep, SweepRun } from './sweep.ts'
@@ -37,7 +38,7 @@ interface Timing {
 }
 
 /**
- * Runs what has no result in the folder yet, and writes CSV, plots and page anew after each run.
+ * Runs what has no valid result in the folder yet, and writes CSV, plots and page anew after each run.
  * @returns 130 after Ctrl-C, else 1 if a run failed, else the code of the first that did not pass.
  * @throws {InputError} when the folder has a user's files of the same names, or is in use.
  */
@@ -60,7 +61,7 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
   try {
     for (const run of planned) {
       const result = await readStoredResult(join(folder, run.folder))
-      if (result !== null) outcomes.set(run, { result })
+      if (result !== null && isValid(result)) outcomes.set(run, { result })
     }
     view.say(openingText(job, outcomes.size))
     await runMissing(job, outcomes, view)

@@ -92,6 +92,18 @@ test('without a result there is a table and a page, but no plot', async () => {
   }
 })
 
+test('an invalid run is left out of the means, and a plot of latency admits losses', async () => {
+  const verdict = { ...EXAMPLE.verdict, kind: 'invalid' } as const
+  const { data, words } = await rendered(
+    sweepOf([
+      runAt('1', { committedPerSecond: 100, counts: { ...EXAMPLE.counts, lost: 5 } }),
+      runAt('1', { committedPerSecond: 0, verdict }, 2),
+    ]),
+  )
+  assert.deepEqual(data('throughput', 'mean', 'signs'), [[100, '†']])
+  assert.match(words('latency'), /Some transactions were lost/)
+})
+
 test('the table has a row for each run, with empty cells for what is unknown', async () => {
   const { file } = await rendered({ ...MIXED, axes: [{ name: 'mode', values: ['1', '8'] }] })
   const [head = '', first = '', , failed] = file('sweep.csv').split('\n')
