@@ -208,12 +208,12 @@ function readPoints(request: SweepRequest, axes: readonly Axis[]): readonly Poin
 }
 
 function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonly string[]) {
-  let { flags } = request
+  const flags = { ...request.flags }
   const fields: (readonly [Field, string])[] = []
   for (const [index, { name }] of axes.entries()) {
     const text = values[index] ?? ''
     const field = VARIABLE_FLAGS.includes(name) ? null : findField(name)
-    if (field === null) flags = { ...flags, [flagKey(name)]: name === 'replay' ? [text] : text }
+    if (field === null) Reflect.set(flags, flagKey(name), name === 'replay' ? [text] : text)
     else fields.push([field, text])
   }
   const problems: string[] = []

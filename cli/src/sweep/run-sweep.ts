@@ -174,8 +174,8 @@ async function writeSweep(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>):
   const files = await renderSweep(sweepSoFar(job, outcomes))
   for (const { name, content } of files) await writeFile(join(job.folder, name), content)
   // An earlier sweep in this folder may have left a plot for which this one has no data.
-  const stale = SWEEP_FILES.filter((name) => !files.some((file) => file.name === name))
-  removeOwn(job.folder, { files: /./, isOwn: (path) => stale.includes(basename(path)) })
+  const stale = new Set(SWEEP_FILES).difference(new Set(files.map(({ name }) => name)))
+  removeOwn(job.folder, { files: /./, isOwn: (path) => stale.has(basename(path)) })
 }
 
 async function exitCodeOfSweep({ runs }: Sweep): Promise<ExitCode> {
