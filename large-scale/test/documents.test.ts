@@ -153,6 +153,11 @@ test('an aborted simulation rejects with the reason, and does not go on', async 
   const documents = documentsOf({}, { arrivals: { schedule: [{ rate: 5, for: '1h' }] } })
   const controller = new AbortController()
   const { signal } = controller
-  const onProgress = () => (signal.aborted ? assert.fail('it went on') : controller.abort('enough'))
+  let windows = 0
+  const onProgress = () => {
+    assert.equal(++windows, 1)
+    controller.abort('enough')
+  }
   await assert.rejects(simulate(documents, { command: '', signal, onProgress }), /^enough$/)
+  assert.equal(windows, 1)
 })
