@@ -30,6 +30,8 @@ export class Machine extends MemoryReplica {
   mostChecks = 0
   /** When its timer for the current view fires, by its own clock of whole milliseconds. */
   viewDeadlineMs = Number.POSITIVE_INFINITY
+  /** The sequence of that timer, with which a test can fire it early. */
+  viewTimerSequence = 0
   readonly #cluster: Cluster
   readonly #index: number
 
@@ -71,8 +73,10 @@ export class Machine extends MemoryReplica {
   }
 
   protected override onEffect(effect: Effect): void {
-    if (effect.kind === 'setTimer' && effect.name === 'view')
+    if (effect.kind === 'setTimer' && effect.name === 'view') {
       this.viewDeadlineMs = Math.floor(this.queue.nowMs) + effect.delayMs
+      this.viewTimerSequence = effect.sequence
+    }
     if (effect.kind === 'needState') this.notes.push(effect.kind)
     if (effect.kind === 'parcelOrdered' || effect.kind === 'parcelReturned') {
       assert(!this.parcels.has(effect.id), 'a parcel ends once')

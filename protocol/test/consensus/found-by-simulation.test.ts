@@ -74,3 +74,35 @@ test('after a final block with a future time, only a block one millisecond later
   other.feed({ kind: 'certificate', certificate: committed }, 1)
   assert.deepEqual(votesIn(other.feed({ kind: 'proposal', proposal: above(futureMs + 2) }, 2)), [])
 })
+
+test('a block on which the votes split between COMMIT and SKIP does not wait for an idle block', () => {
+  // The next proposer is among the two that skip, or it is not.
+  for (const offsets of [
+    [1, 2],
+    [2, 3],
+  ]) {
+    const cluster = new Cluster(4, 5)
+    cluster.run(3_500)
+    let split = 0
+    cluster.tamper = (from, to, message) => {
+      if (message.kind === 'proposal' && split === 0) split = message.proposal.header.view
+      if (message.kind !== 'vote' || message.vote.view !== split) return [message]
+      const { viewTimerSequence: sequence, replica } = cluster.machine(from)
+      const isLate = offsets.some((offset) => from === (split + offset) % 4)
+      if (isLate && replica.view === split)
+        cluster.at(0, () => cluster.feed(from, { kind: 'timer', name: 'view', sequence }))
+      // The late members see the others' PREPARE only after their own deadline.
+      cluster.at(20, () => cluster.feed(to, { kind: 'message', from, message }))
+      return []
+    }
+    const { replica } = cluster.machine(0)
+    const { height } = replica.tip
+    cluster.pack(0, 'a payment')
+    cluster.run(300)
+    const skips = cluster.machines.filter((_, index) =>
+      cluster.ownVotesOf(index).some(({ kind, view }) => kind === 'skip' && view === split),
+    )
+    assert.equal(skips.length, 2)
+    assert(replica.tip.height > height, `offsets ${offsets.join()}`)
+  }
+})

@@ -64,13 +64,23 @@ export function tryPropose(replica: Replica): void {
   const isPressed = replica.diskLevel !== 'ample' && replica.parameters.epochLimits.epochBlocks > 0
   // Not work that voters count on: they may have the proof before the proposer does.
   const hasProof = ordering.epoch.kind === 'open' && nextProofOf(replica) !== null
+  const isNeeded = isPressed || hasProof || isCommitInDoubt(replica, parent, ordering)
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
-    parent.height === 0 || draft.hasWork || isPressed || hasProof || hasParcels(replica)
+    parent.height === 0 || draft.hasWork || isNeeded || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
   if (replica.nowMs >= earliestMs) propose(replica, draft)
   else proposeAt(replica, earliestMs)
+}
+
+/**
+ * Whether results wait for a parent that may become final only through a child, because a member
+ * voted SKIP in its view. Without such results, a faulty member's SKIP causes no block.
+ */
+function isCommitInDoubt(replica: Replica, parent: BlockEntry, ordering: Ordering): boolean {
+  if (replica.votes.of(parent.view, 'skip').size === 0) return false
+  return ordering.contentHeight > (replica.blocks.get(replica.tip.hash)?.executed.height ?? 0)
 }
 
 function proposeAt(replica: Replica, atMs: number): void {
