@@ -50,6 +50,18 @@ export default function ({ shards, options }) {
   assert.deepEqual(drawn(workload, 5), drawn(workload, 5))
 })
 
+test('an option that the file does not use is refused, so a misspelt one changes no figure', () => {
+  const unusedIn = (amount: string) => {
+    const text = `export default ({ options }) => (at) =>
+      ({ kind: 'transfer', from: [0, 0], to: [0, 1], amount: Number(${amount}) })`
+    const workload = workloadWith(text, { options: { size: '2' } })
+    return problemsOfFiles(workload, SPACE).map(({ got }) => got)
+  }
+  assert.deepEqual(unusedIn('options.sizes ?? 1'), ['size'])
+  assert.deepEqual(unusedIn('at > 1e9 ? options.size : 1'), [])
+  assert.deepEqual(unusedIn('Object.values(options)[0]'), [])
+})
+
 test('the example of the documentation is valid, and follows the seed', () => {
   const page = readFileSync(new URL('../../docs/how-to/load.md', import.meta.url), 'utf8')
   const text = /```js\n([^]*?)```/.exec(page)?.[1] ?? assert.fail()

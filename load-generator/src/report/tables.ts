@@ -86,7 +86,7 @@ export function bar(share: number, kind = ''): Markup {
 }
 
 /** Wraps a wide table in a region that scrolls, also by keyboard. */
-export function scrolling(label: string, table: Markup): Markup {
+function scrolling(label: string, table: Markup): Markup {
   return markup`<div class="scroll" tabindex="0" role="region" aria-label="${label}">
     ${table}
   </div>`

@@ -1,4 +1,3 @@
-import { durationText } from '../duration.ts'
 import { type KindPercentiles, slowestOf } from '../result/latency-shape.ts'
 
 /**
@@ -112,7 +111,7 @@ function latencyMargins(
   const slowest = slowestOf(figures.latencyByKind, `${name}Ms`)
   if (slowest === null) return [{ margin: -MARGIN_FULL, missed: 'nothing committed' }]
   const { ms, kindWords } = slowest
-  return [{ margin: (maxMs - ms) / maxMs, missed: `${name} ${durationText(ms)}${kindWords}` }]
+  return [{ margin: (maxMs - ms) / maxMs, missed: `${name} ${Math.round(ms)} ms${kindWords}` }]
 }
 
 function trustOf(margin: number): number {

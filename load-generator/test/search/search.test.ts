@@ -208,7 +208,7 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
       checked({ latencyByKind: inside(2_001) }).outcome,
       checked({ latencyByKind: inside(2_001) }).reason,
     ],
-    ['missed', 'p99 2s1ms'],
+    ['missed', 'p99 2001 ms'],
   )
   assert.ok(
     checked({ latencyByKind: inside(2_001) }).trust <
@@ -226,7 +226,7 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
   assert.equal(checked({ latencyByKind: [] }).outcome, 'missed')
   assert.equal(checked({ offeredPerSecond: 0 }).outcome, 'unclear')
   const latencyByKind = [...inside(300), { kind: 'across' as const, p50Ms: 900, p99Ms: 2_500 }]
-  assert.equal(checked({ latencyByKind }).reason, 'p99 2s500ms across shards')
+  assert.equal(checked({ latencyByKind }).reason, 'p99 2500 ms across shards')
   const median = { ...OBJECTIVE, p50MaxMs: 500, p99MaxMs: null }
-  assert.equal(checkTrial(median, { ...good, latencyByKind }).reason, 'p50 900ms across shards')
+  assert.equal(checkTrial(median, { ...good, latencyByKind }).reason, 'p50 900 ms across shards')
 })

@@ -44,7 +44,7 @@ const options: Field<Options, Options> = {
 export const moduleProfile = profileOf({
   summary: 'what a JavaScript file of your own draws',
   fields: { file, options },
-  source: (settings, context) => moduleSource(settings.options, context),
+  source: (settings, context) => moduleSource({ ...settings.options }, context),
   payloadBytesMax: () => 0,
 })
 
@@ -53,16 +53,29 @@ const CHECK_MS_MAX = 20_000
 
 /** Tries the first draws of a load, and returns the first problem of its profile, if any. */
 export function problemsOfModule(given: Options, context: SourceContext): readonly LoadProblem[] {
-  const { file: path, arrivals } = must(context.module, 'the file of a profile was read')
+  const { file: path, text, arrivals } = must(context.module, 'the file of a profile was read')
+  // An option that only later draws read is at least named in the file.
+  const words = new Set(text.match(/[\w$]+/g))
+  const unused = new Set(Object.keys(given).filter((name) => !words.has(name)))
+  const watched = new Proxy(
+    { ...given },
+    {
+      get(target, name) {
+        unused.delete(String(name))
+        return target[String(name)]
+      },
+    },
+  )
   const check = (): void => {
-    const source = moduleSource(given, context)
+    const source = moduleSource(watched, context)
     const clock = new ArrivalClock(arrivals, context.seed)
     for (let draw = 0; draw < CHECKED_DRAWS && Number.isFinite(clock.nextMs); draw++)
       source.next(clock.take())
   }
   try {
     runInNewContext('check()', { check }, { timeout: CHECK_MS_MAX })
-    return []
+    const expected = `only options that ${path} uses`
+    return [...unused].map((got) => ({ path: 'spec.workload.options', expected, got }))
   } catch (error) {
     if (error instanceof WorkloadError) return error.problems
     if (!String(error).includes('timed out')) throw error
@@ -78,9 +91,7 @@ function moduleSource(given: Options, { seed, space, module }: SourceContext): D
   const salts = new Random(seed, 'module salts')
   const schema = transactionSchemaOf(space)
   const draw = guarded(loaded, 'at its start', () => {
-    const made = atOnce(
-      evaluate(loaded)({ shards, accountsPerShard, random, options: { ...given } }),
-    )
+    const made = atOnce(evaluate(loaded)({ shards, accountsPerShard, random, options: given }))
     if (typeof made !== 'function') throw new TypeError('the default export returns no function')
     return made
   })
