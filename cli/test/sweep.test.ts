@@ -75,6 +75,7 @@ for (const where of ['--simulate', '--mode dense'])
       ['3s', '4s'],
     )
     assert.equal(user.resultIn(join('out', rows[0]?.['folder'] ?? '')).startedAt, startedAt)
+    await user.expect(line.replace('3s,', '4s'), /does not ask for, and leaves out: 1\./)
     assert.ok(!existsSync(user.place.home) || readdirSync(user.place.home).length === 0)
   })
 

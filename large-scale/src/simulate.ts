@@ -7,7 +7,7 @@ import {
 } from '@shardnet/load-generator/counting'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import { regionsOf, type RunDocuments } from '@shardnet/operator/api'
-import { withFacts } from './describe.ts'
+import { type Fact, withFacts } from './describe.ts'
 import { planOfDocuments, resultRegionsOf } from './documents.ts'
 import { SAMPLE_SHARDS } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
@@ -17,6 +17,8 @@ import { searchLargeScale } from './search.ts'
 export interface SimulateOptions extends RunOptions {
   /** The command that repeats the run, for the result. */
   readonly command: string
+  /** Facts for the result besides those of the simulation, such as the version. */
+  readonly facts?: readonly Fact[]
   /**
    * A search for the highest rate, which replaces the LoadTest's schedule. Its rates are those of
    * the whole network, and it has no overload phase. It samples two shards where all are alike.
@@ -41,11 +43,11 @@ export async function simulate(
   documents: RunDocuments,
   options: SimulateOptions,
 ): Promise<LoadResult> {
-  const { search = null, command } = options
+  const { search = null, command, facts = [] } = options
   const result = await (search === null
     ? runLargeScale(planOfDocuments(documents), options)
     : simulateSearch(documents, search, options))
-  return { ...withFacts(result, [], command).load, ...resultRegionsOf(documents) }
+  return { ...withFacts(result, facts, command).load, ...resultRegionsOf(documents) }
 }
 
 function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: SimulateOptions) {

@@ -21,7 +21,7 @@ interface SweepFlags extends RunFlags, ClusterFlags {
 
 const REPEATS_MAX = 100
 
-/** `shardnet sweep`: runs a testnet for each value of one or two parameters, and plots the results. */
+/** `shardnet sweep`: runs a testnet for each value of a parameter, and plots the results. */
 export function addSweep(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('sweep')
@@ -34,7 +34,7 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
     )
     .option(
       '--repeat <N>',
-      'runs of each point, each with the next seed; intervals need at least 2 (default: 1)',
+      'runs of each point, each with the next seed; plots then show their range (default: 1)',
     )
     .option('--simulate', 'simulate the runs, with a modelled machine for each validator')
     .option('--cluster', 'make the runs in a Kubernetes cluster that has the operator')

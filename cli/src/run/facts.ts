@@ -12,15 +12,21 @@ export function factsOf(parameters: object): readonly ResultFact[] {
   const [processor] = cpus()
   const protocol = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const)
   const facts = [
-    ['shardnet', softwareVersion()],
-    ['commit', commit()],
     ['Node.js', process.versions.node],
     ['system', `${type()} ${release()} ${process.arch}`],
     ['processor', `${availableParallelism()} x ${processor?.model.trim() ?? 'unknown'}`],
     ['memory', bytesText(totalmem())],
     ...protocol,
   ] as const
-  return facts.map(([name, value]) => ({ name, value }))
+  return [...versionFacts(), ...facts.map(([name, value]) => ({ name, value }))]
+}
+
+/** The version of shardnet and the commit that it was made of. */
+export function versionFacts(): readonly ResultFact[] {
+  return [
+    { name: 'shardnet', value: softwareVersion() },
+    { name: 'commit', value: commit() },
+  ]
 }
 
 function commit(): string {

@@ -4,6 +4,7 @@ import { commandText } from '../command-text.ts'
 import type { ExitCode } from '../exit-code.ts'
 import { textStream, writeJson } from '../output.ts'
 import { summaryText } from '../view/summary.ts'
+import { versionFacts } from './facts.ts'
 import { exitCodeOfRun, reportFilesFor, writeReport } from './results.ts'
 
 const PROGRESS_MS = 10_000
@@ -23,6 +24,7 @@ export async function startSimulated(
   let shownMs = performance.now()
   const load = await simulate(documents, {
     command: commandText(process.argv.slice(2)),
+    facts: versionFacts(),
     onProgress(nowMs) {
       if (performance.now() - shownMs < PROGRESS_MS) return
       shownMs = performance.now()

@@ -5,6 +5,8 @@ import {
   isMeasured,
   latencyMeasure,
   legMeasure,
+  missedReasonOf,
+  otherCpuShareOf,
   pointsOf,
   rateMeasure,
   resultOf,
@@ -54,6 +56,10 @@ export function sweepCsv(sweep: Sweep): string {
       ({ outcome }) => ('result' in outcome ? cell(outcome.result) : null),
     ]),
     ['folder', ({ folder }) => folder],
+    [
+      'nextRateMissed',
+      ({ outcome }) => ('result' in outcome ? missedReasonOf(outcome.result) : null),
+    ],
     ['error', ({ outcome }) => ('error' in outcome ? outcome.error : null)],
   ]
   const names = fixed.map(([name]) => name)
@@ -89,15 +95,6 @@ function cpuUsPerTransactionOf({ resources, committedPerSecond }: LoadResult): n
     return null
   const committed = (committedPerSecond * (resources.toMs - resources.fromMs)) / 1_000
   return ratio(1e6 * resources.cpuSeconds, committed)
-}
-
-/** The share of the machine's processor that neither the validators nor the generator used. */
-function otherCpuShareOf({ resources }: LoadResult): number | null {
-  if (resources === null || resources.validatorsMissing > 0) return null
-  const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources
-  if (machineCpuSeconds === null || generatorCpuSeconds === null || cores === null) return null
-  const otherSeconds = Math.max(0, machineCpuSeconds - cpuSeconds - generatorCpuSeconds)
-  return ratio(otherSeconds, (cores * (toMs - fromMs)) / 1_000)
 }
 
 function cellText(cell: Cell): string {

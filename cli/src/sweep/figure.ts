@@ -1,3 +1,4 @@
+import type { LoadResult } from '@shardnet/load-generator'
 import { marksAmong, markText, type Point, signsOf, type Spread } from './points.ts'
 import type { Sweep } from './sweep.ts'
 import type { XAxis } from './x-axis.ts'
@@ -131,7 +132,7 @@ export function figureOf(
     most === 1
       ? 'One run for each point.'
       : `Means of ${fewest < most ? `${fewest} to ` : ''}${most} runs; whiskers span the lowest to the highest.`
-  const lines = [repeats, ...notes, ...marks.map(markText)]
+  const lines = [...setupTexts(points), repeats, ...notes, ...marks.map(markText)]
   return {
     $schema: 'https://vega.github.io/schema/vega-lite/v6.json',
     usermeta: { generator: 'shardnet sweep' },
@@ -140,6 +141,28 @@ export function figureOf(
     config: CONFIG,
     ...view,
   }
+}
+
+/** The facts about a run that a figure names, if all its runs share them. */
+const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
+  ({ configuration: { shards } }) => `${shards} shard${shards === 1 ? '' : 's'}`,
+  ({ configuration }) => `${configuration.validatorsPerShard} validators a shard`,
+  ({ regions }) => regions && `delays of ${regions.members.map(({ name }) => name).join(', ')}`,
+  ({ configuration: { workload } }) =>
+    `profile ${String(workload.settings['file'] ?? workload.profile)}`,
+  ({ configuration: { workload } }) => {
+    const share = workload.settings['crossShard']
+    return typeof share === 'number' ? `${Math.round(100 * share)} % across shards` : undefined
+  },
+]
+
+function setupTexts(points: readonly Point[]): readonly string[] {
+  const results = points.flatMap((point) => point.results)
+  const shared = SETUP.flatMap((describe) => {
+    const [first, ...others] = new Set(results.map(describe))
+    return others.length === 0 ? (first ?? []) : []
+  })
+  return shared.length === 0 ? [] : [`Setup: ${shared.join('; ')}.`]
 }
 
 /** Says whether the figures are simulated or measured, and where. */

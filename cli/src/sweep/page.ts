@@ -16,6 +16,7 @@ import {
   kindsOf,
   latencyMeasure,
   MARKS,
+  missedReasonOf,
   type Point,
   rateMeasure,
   resultOf,
@@ -117,6 +118,7 @@ function runsSection(sweep: Sweep, points: readonly Point[]): Markup {
     { words: 'Verdict and report' },
     sweep.isSearch ? 'Carried/s' : 'Committed/s',
     ...latencies.map(([head]) => head),
+    ...(sweep.isSearch ? [{ words: 'Why the next rate was missed' }] : []),
   ]
   const rowOf = (run: SweepRun) => {
     const result = resultOf(run)
@@ -128,6 +130,7 @@ function runsSection(sweep: Sweep, points: readonly Point[]): Markup {
       markup`${verdictLink(run)}&nbsp;${signs.join('')}`,
       rate === null ? '–' : rateText(rate),
       ...latencies.map(([, measure]) => timeText(result && measure(result))),
+      ...(sweep.isSearch ? [(result && missedReasonOf(result)) ?? '–'] : []),
     ]
   }
   const rows = points.flatMap(({ runs }) => runs.map(rowOf))

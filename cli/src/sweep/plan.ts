@@ -163,7 +163,7 @@ function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonl
   if (VARIABLE_FLAGS.includes(name))
     return Reflect.get(flags, flagKey(name)) === undefined
       ? []
-      : [flagProblem(`--${name}`, `none beside --vary ${name}`, 'both')]
+      : [`--${name}: not allowed with --vary ${name}, which sets it for each point`]
   const field = findField(name)
   if (field === null) {
     const nearest = nearestNames(name, [...new Set([...VARIABLE_FLAGS, ...fieldPaths()])])

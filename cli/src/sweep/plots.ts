@@ -39,7 +39,9 @@ function axesOf({ axes: [first, second] }: Sweep) {
 
 function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
   const { first, second } = axesOf(sweep)
-  const x = xAxisOf(first)
+  const isScaling = sweep.isSearch && /(?:^|\.)shards$/.test(first.name)
+  // Over a logarithmic axis, linear scaling would look exponential.
+  const x = xAxisOf(first, !isScaling)
   const measured = points.map((point) => {
     const spread = spreadOf(point, rateMeasure(sweep.isSearch))
     const [value = '', line = ''] = point.values
@@ -47,7 +49,6 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
     return { x: x.xOf(value), line, ...rowOf(point, spread), isMissing: !spread, reference }
   })
   if (measured.every(({ isMissing }) => isMissing)) return null
-  const isScaling = sweep.isSearch && /(?:^|\.)shards$/.test(first.name)
   const values = measured.map((row) => {
     if (!sweep.isSearch) return row
     const [base] = measured

@@ -10,7 +10,7 @@ export type Kind = (typeof latencyKinds)[number]
 export const MARKS = {
   failed: { sign: '†', words: 'a run failed or has no valid result' },
   unsteady: { sign: '*', words: 'a run was not steady, or too short to tell' },
-  sharedProcessor: { sign: '‡', words: 'limited by a processor that all validators share' },
+  sharedProcessor: { sign: '‡', words: 'the processor that all validators share was full' },
   searchOpen: { sign: '§', words: 'a search ended before it found the limit' },
   sampled: { sign: 's', words: 'only a sample of the shards was simulated' },
 } as const
@@ -97,6 +97,14 @@ export function rateMeasure(isSearch: boolean): Measure {
   }
 }
 
+/** Why a search missed the lowest rate above the one that it found; null if it missed none. */
+export function missedReasonOf({ search }: LoadResult): string | null {
+  const above = (search?.trials ?? [])
+    .filter(({ outcome, rate }) => outcome !== 'met' && rate > (search?.knee?.value ?? 0))
+    .toSorted((a, b) => a.rate - b.rate)
+  return above[0]?.reason ?? null
+}
+
 /** Whether the run lasted beyond its warm-up. The rates of one that did not are 0 in its result. */
 export function isMeasured({ window }: LoadResult): boolean {
   return window.toMs > window.fromMs
@@ -134,8 +142,9 @@ export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Cave
   if ('error' in outcome) return [{ mark: 'failed', why: outcome.error }]
   const { verdict, steadyState, generator, search, simulated } = outcome.result
   const isOpen = search !== null && search.limit !== 'testnet' && search.limit !== 'floor'
-  // A search judges its trials itself, and a trial is often too short for the steady-state test.
-  const isSteady = (search !== null || steadyState.kind === 'steady') && !generator.wasLimit
+  // The trial of a search is often too short to tell, and the search has judged it by itself.
+  const accepted = search === null ? ['steady'] : ['steady', 'unknown']
+  const isSteady = accepted.includes(steadyState.kind) && !generator.wasLimit
   // These verdicts may only repeat that the run was not steady, which has its own mark.
   const isOnlyUnsteady =
     !isSteady && ['notSteady', 'generatorLimited', 'undecided'].includes(verdict.kind)
@@ -166,5 +175,17 @@ function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   const full = bottleneck.loads.filter(
     ({ kind, load, limit }) => shared.includes(kind) && (load ?? 0) * scale >= limit,
   )
-  return full.length > 0 && full.map(({ text }) => text)
+  const others = otherCpuShareOf(result) ?? 0
+  const note =
+    others < 0.1 ? [] : [`other programs took ${Math.round(100 * others)} % of the machine`]
+  return full.length > 0 && [...full.map(({ text }) => text), ...note]
+}
+
+/** The share of the machine's processor that neither the validators nor the generator used. */
+export function otherCpuShareOf({ resources }: LoadResult): number | null {
+  if (resources === null || resources.validatorsMissing > 0) return null
+  const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources
+  if (machineCpuSeconds === null || generatorCpuSeconds === null || cores === null) return null
+  const otherSeconds = Math.max(0, machineCpuSeconds - cpuSeconds - generatorCpuSeconds)
+  return toMs > fromMs ? (1_000 * otherSeconds) / (cores * (toMs - fromMs)) : null
 }

@@ -4,6 +4,7 @@ import type { LoadResult } from '@shardnet/load-generator'
 import { arrivalsOf, scheduleMs } from '@shardnet/load-generator/schema'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { removeOwn } from '@shardnet/operator/local'
+import { existsSync, readdirSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { describeError } from '../error-report.ts'
@@ -12,7 +13,8 @@ import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { watchInterrupts } from '../run/interrupt.ts'
 import { foreignFileProblems } from '../run/report-files.ts'
 import { exitCodeOfRun, reportFilesFor, reportFilesIn, writeReport } from '../run/results.ts'
-import { readStoredResult } from '../run/stored-reports.ts'
+import { isReport, readStoredResult } from '../run/stored-reports.ts'
+import { isWritableFolder } from '../typed-file.ts'
 import { clockText } from '../view/format.ts'
 import { openRunView, type RunView } from '../view/run-view.ts'
 import type { PlannedRun } from './plan.ts'
@@ -38,7 +40,7 @@ interface Timing {
 }
 
 /**
- * Runs what has no valid result in the folder yet, and writes CSV, plots and page anew after each run.
+ * Makes the runs that have no valid result yet, and writes CSV, plots and page after each.
  * @returns 130 after Ctrl-C, else 1 if a run failed, else the code of the first that did not pass.
  * @throws {InputError} when the folder has a user's files of the same names, or is in use.
  */
@@ -50,8 +52,12 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
       isSweepFile,
     ),
   )
+  // The lock has a folder of its own, since it replaces a file of its name.
+  const lock = join(folder, 'runs', '.lock')
+  if (!isWritableFolder(lock))
+    refuse([flagProblem('--out', 'a folder in which runs/ can be written', folder)])
   for (const run of planned) reportFilesIn(join(folder, run.folder))
-  const holder = claimFolder(join(folder, 'runs'))
+  const holder = claimFolder(lock)
   if (holder !== null)
     throw new InputError([
       flagProblem('--out', 'a folder that no sweep is using', `${folder} (process ${holder.pid})`),
@@ -61,13 +67,20 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
   try {
     for (const run of planned) {
       const result = await readStoredResult(join(folder, run.folder))
-      if (result !== null && isValid(result)) outcomes.set(run, { result })
+      if (result === null || !isValid(result)) continue
+      outcomes.set(run, { result })
+      const files = reportFilesIn(join(folder, run.folder))
+      if (!existsSync(files.reportFile)) await writeReport(files, result)
     }
     view.say(openingText(job, outcomes.size))
+    const others = countOtherRuns(job)
+    if (others > 0)
+      view.say(`Runs in its folder that this command does not ask for, and leaves out: ${others}.`)
     await runMissing(job, outcomes, view)
   } finally {
     view.close()
-    releaseClaim(join(folder, 'runs'))
+    releaseClaim(lock)
+    removeOwn(lock, {})
   }
   const sweep = sweepSoFar(job, outcomes)
   if (outcomes.size > 0) stream.write(`\n${sweepText(sweep)}\n`)
@@ -85,6 +98,12 @@ function openingText({ sweep, planned, runner }: SweepJob, done: number): string
   const head = `Sweep of ${length} ${length === 1 ? one : many} ${runner.place(planned)}.`
   if (done === 0) return head
   return `${head}\nResults of ${done} are in its folder already. To measure them again, choose another --out.`
+}
+
+function countOtherRuns({ folder, planned }: SweepJob): number {
+  const own = new Set(planned.map((run) => basename(run.folder)))
+  const names = readdirSync(join(folder, 'runs')).filter((name) => !own.has(name))
+  return names.filter((name) => isReport(join(folder, 'runs', name))).length
 }
 
 async function runMissing(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>, view: RunView) {

@@ -4,6 +4,7 @@ import type { LoadResult } from '@shardnet/load-generator'
 import type { RunDocuments } from '@shardnet/operator/api'
 import type { ClusterFlags } from '../cluster-flags.ts'
 import { localPlace } from '../place.ts'
+import { versionFacts } from '../run/facts.ts'
 import type { RunView } from '../view/run-view.ts'
 import { trialText } from '../view/search-text.ts'
 import type { PlannedRun } from './plan.ts'
@@ -21,7 +22,7 @@ export interface RunContext {
 /** Makes the runs of a sweep, each on a new testnet. */
 export interface Runner {
   /** Throws an error of bad input for documents that cannot run here. */
-  check(documents: RunDocuments): void
+  readonly check: (documents: RunDocuments) => void
   /** Throws likewise for runs that the place itself refuses. It changes nothing there. */
   tryOut?(runs: readonly PlannedRun[]): Promise<void>
   /** Ends the sentence "Sweep of 6 runs". */
@@ -46,6 +47,7 @@ async function createSimulatedRunner(): Promise<Runner> {
     run: ({ documents, search }, { command, view, signal }) =>
       simulate(documents, {
         command,
+        facts: versionFacts(),
         search,
         signal,
         onTrial: (trial) => view.say(trialText(trial)),

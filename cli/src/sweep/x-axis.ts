@@ -14,7 +14,7 @@ export interface XAxis {
  * Numbers, shares and durations lie on a scale from zero, or on a logarithmic one if their ratios
  * are more even than their differences. Other values are categories in the order given.
  */
-export function xAxisOf({ name, values }: Axis): XAxis {
+export function xAxisOf({ name, values }: Axis, mayBeLog = true): XAxis {
   const { unit, read } = unitOf(name, values)
   const xs = values.map(read).toSorted((a, b) => a - b)
   if (!xs.every(Number.isFinite) || new Set(xs).size < xs.length) {
@@ -25,7 +25,8 @@ export function xAxisOf({ name, values }: Axis): XAxis {
     return { isNumeric: false, xOf: (value) => value, encoding }
   }
   const [first = 0, last = 0] = [xs[0], xs.at(-1)]
-  const isLog = first > 0 && xs.length > 2 && unevennessOf(xs.map(Math.log)) < unevennessOf(xs)
+  const isLog =
+    mayBeLog && first > 0 && xs.length > 2 && unevennessOf(xs.map(Math.log)) < unevennessOf(xs)
   const scale = isLog
     ? { type: 'log', base: 2, domain: [first, last] }
     : { domain: [Math.min(0, first), last] }

@@ -102,6 +102,7 @@ test('an invalid run is left out of the means, and a plot of latency admits loss
   )
   assert.deepEqual(data('throughput', 'mean', 'signs'), [[100, '†']])
   assert.match(words('latency'), /Some transactions were lost/)
+  assert.match(words('latency'), /Setup: \d+ shards?; \d+ validators a shard; /)
 })
 
 test('the table has a row for each run, with empty cells for what is unknown', async () => {
@@ -117,8 +118,8 @@ test('the table has a row for each run, with empty cells for what is unknown', a
   )
   const across = EXAMPLE.latency.byKind[1]?.summary
   assert.ok(Math.abs(Number(cells.get('acrossP99Ms')) - Number(across?.p99Ms)) < 0.01)
-  const unknown = ','.repeat(names.length - 7)
-  assert.equal(failed, `8,1,1,local,error,failed${unknown}8/1,"'=port ""9000"", <b> is taken"`)
+  const unknown = ','.repeat(names.length - 8)
+  assert.equal(failed, `8,1,1,local,error,failed${unknown}8/1,,"'=port ""9000"", <b> is taken"`)
 })
 
 test('a point is the mean of its repeats, and the plot and the page say why it is in doubt', async () => {
@@ -130,7 +131,7 @@ test('a point is the mean of its repeats, and the plot and the page say why it i
     [8, null, null, null, '†', true, false],
   ])
   for (const plot of ['throughput', 'latency'])
-    assert.match(words(plot), /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: limited/)
+    assert.match(words(plot), /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: the processor/)
   const page = file('sweep.html')
   assert.match(page, /shards=2<\/b> \(repeat 1\): the backlog grows/)
   assert.match(page, /shards=4<\/b> \(repeat 1\): cores at 0.97/)
@@ -179,6 +180,25 @@ test('searches are drawn against linear scaling from the smallest size of each l
   ])
   assert.match(words('throughput'), /carried.* 0% 90% cross-shard .*linear scaling/)
   assert.match(words('latency'), /near the highest rate.*540 to 1,710 transactions\/s/)
+})
+
+test('a search is in doubt if its trial was not steady, and says why it missed the next rate', async () => {
+  const { search, ...found } = carrying(400)
+  const [trial = assert.fail()] = search?.trials ?? []
+  const trials = [900, 300, 500].map(
+    (rate) => ({ ...trial, rate, outcome: 'missed', reason: `slow at ${rate}` }) as const,
+  )
+  const runs = (['unknown', 'notSteady'] as const).map((kind, index) =>
+    runAt(String(index + 1), {
+      ...found,
+      steadyState: { ...found.steadyState, kind },
+      search: search && { ...search, trials },
+    }),
+  )
+  const { data, file, words } = await rendered(sweepOf(runs, { isSearch: true }))
+  assert.deepEqual(data('throughput', 'signs'), [[''], ['*']])
+  for (const name of ['sweep.csv', 'sweep.html']) assert.match(file(name), /slow at 500/)
+  assert.doesNotMatch(words('throughput'), /log scale/)
 })
 
 test('a search that found no limit is in doubt, and one that found no rate has no figure', async () => {
@@ -231,7 +251,7 @@ test('the terminal shows a row for each point and a line for each run', () => {
     '8 – – – no result †',
     '†: a run failed or has no valid result',
     '*: a run was not steady, or too short to tell',
-    '‡: limited by a processor that all validators share',
+    '‡: the processor that all validators share was full',
   ])
   assert.equal(
     timeless(runText(runAt('2', { committedPerSecond: 200, ...UNSTEADY }), false)),

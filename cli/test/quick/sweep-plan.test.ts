@@ -87,7 +87,7 @@ test('bad input is refused for all points at once, and names the points that hav
     ['shards=1,,2', {}, /NAME=VALUE/],
     ['shards=1 rate=1 seed=1', {}, /one or two/],
     ['shards=1 shards=2', {}, /each name once/],
-    ['shards=1', { flags: { shards: '2' } }, /^--shards: expected none beside --vary shards/],
+    ['shards=1', { flags: { shards: '2' } }, /^--shards: not allowed with --vary shards/],
     ['shards=1,2 spec.shards=3', {}, /the same run at shards=1, .* and shards=2/],
     ['seed=1,2', { repeats: 2 }, /the same run at seed=2 and repeat 2 of seed=1$/],
     ['faults[0].action=kill faults[0].selector.shards=1,2', {}, /below 2 .*shards=2\)$/],

@@ -10,6 +10,7 @@ import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
 import { loadFromLocalFiles } from './local-files.ts'
 import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
+import { sweepTwoPoints } from './sweep.ts'
 
 const WAIT = '--timeout=120s'
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
@@ -339,20 +340,7 @@ describe('a testnet of real pods', () => {
     )
   })
 
-  longTest('is made anew for each point of a sweep, which leaves only results', async () => {
-    const spec = { shards: 1, protocol: SLOW, storage: { size: '1Gi' } }
-    const testnet = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'a' } }
-    await writeFile(join(fixture.folder, 'sweep.json'), JSON.stringify({ ...testnet, spec }))
-    const line = `sweep sweep.json --cluster -n ${NAMESPACE} --duration 20s --out sweep --vary`
-    const refused = await fixture.shardnet(...`${line} regions=off,aws-us-east-1`.split(' '))
-    assert.equal(refused.code, 2, refused.text)
-    assert.doesNotMatch(refused.text, /was created/)
-    const { code, text } = await fixture.shardnet(...`${line} rate=10,20`.split(' '))
-    assert.equal(code, 0, text)
-    const csv = await readFile(join(fixture.folder, 'sweep/sweep.csv'), 'utf8')
-    assert.match(csv, /\n10,1,\d+,cluster,passed,.*\n20,1,\d+,cluster,passed,/)
-    assert.equal(await fixture.kubectl('get', 'testnets,loadtests,statefulsets', '-o', 'name'), '')
-  })
+  longTest('is made anew for each point of a sweep', () => sweepTwoPoints(fixture))
 
   longTest('behaves as the Kubernetes how-to shows', async () => {
     const page = await readFile(PAGE, 'utf8')
