@@ -69,6 +69,7 @@ const COMMANDS = [
   'report rm --cluster --all',
   'operator --dry-run',
   'join other',
+  'sweep --cluster --vary shards=1',
   'validator replace demo-g1-shard-0-2 --cluster',
 ]
 
@@ -87,7 +88,7 @@ for (const command of COMMANDS) {
       assert.notEqual(code, 0)
       assert.match(errors, /^shardnet: .*forbidden/)
       const path = command.startsWith('operator') ? '' : `.*/namespaces/${namespace}/`
-      assert.match(state.requests.at(-1) ?? '', new RegExp(`^${user} GET ${path}`))
+      assert.match(state.requests.at(-1) ?? '', new RegExp(`^${user} (?:GET|POST) ${path}`))
     }
   })
 }
@@ -110,7 +111,13 @@ test('each command has all of --kubeconfig, --context and --namespace or none, a
 })
 
 test('a command that cannot use the cluster says why and exits with 2', async (context) => {
-  const { state, run } = await startClusters(context)
+  const { local, state, run } = await startClusters(context)
+  const far = {
+    apiVersion: 'shardnet.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: 'a', namespace: 'far' },
+  }
+  await writeFile(join(local.home, 'far.json'), JSON.stringify(far))
   const load = 'load --cluster load.yaml'
   const cases: readonly (readonly [string, Answer, RegExp])[] = [
     [load, () => [404], /no CRDs of shardnet in namespace of-east of context east/],
@@ -123,6 +130,8 @@ test('a command that cannot use the cluster says why and exits with 2', async (c
     [`${load} --context north`, () => [500], /no context "north": it has east, west/],
     [`${load} --budget 1`, () => [500], /--budget: not allowed with --cluster/],
     [`${load} --replay none.csv`, () => [500], /--replay: expected a readable file/],
+    ['sweep --cluster --vary shards=1', () => [404], /no CRDs of shardnet/],
+    ['sweep --cluster --vary shards=1 far.json', () => [500], /--namespace: expected far, /],
     ['report rm --all', () => [500], /--kubeconfig: expected --cluster as well/],
     ['report rm --cluster genesis', () => [200, { items: [] }], /NAME: expected a result/],
   ]

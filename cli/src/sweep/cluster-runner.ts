@@ -17,6 +17,7 @@ import {
 } from '@shardnet/operator/run'
 import { clusterChoiceOf, type ClusterFlags } from '../cluster-flags.ts'
 
+import { flagProblem, refuse } from '../input-error.ts'
 import { packedInputOf } from '../load-input.ts'
 import { createLoadTest } from '../run/cluster-load.ts'
 import type { PlannedRun } from './plan.ts'
@@ -31,7 +32,13 @@ const TRIALS_ALLOWED = 100
 export function createClusterRunner(flags: ClusterFlags): Runner {
   const cluster = new UserCluster(clusterChoiceOf(flags))
   return {
-    check: ({ loadTest }) => void packedInputOf(loadTest),
+    check({ testnet, loadTest }) {
+      const { namespace = cluster.namespace } = testnet.metadata
+      const expected = `${namespace}, the namespace in the file`
+      if (namespace !== cluster.namespace)
+        refuse([flagProblem('--namespace', expected, cluster.namespace)])
+      packedInputOf(loadTest)
+    },
     place: () => `in ${cluster.place}`,
     async tryOut(runs) {
       for (const run of runs) {
