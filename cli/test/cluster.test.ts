@@ -30,7 +30,9 @@ async function startClusters(context: TestContext) {
   const server = createServer((request, response) => {
     const { method = '', url = '', headers } = request
     const [path = ''] = url.split('?')
-    state.requests.push(`${headers.authorization?.slice('Bearer '.length)} ${method} ${path}`)
+    // A dry run changes nothing, so it counts as a read.
+    const verb = url.includes('dryRun=All') ? 'GET' : method
+    state.requests.push(`${headers.authorization?.slice('Bearer '.length)} ${verb} ${path}`)
     void (['POST', 'PATCH'].includes(method) ? json(request) : Promise.resolve(null)).then(
       (sent) => {
         if (sent !== null) state.created.push(sent)
@@ -88,7 +90,7 @@ for (const command of COMMANDS) {
       assert.notEqual(code, 0)
       assert.match(errors, /^shardnet: .*forbidden/)
       const path = command.startsWith('operator') ? '' : `.*/namespaces/${namespace}/`
-      assert.match(state.requests.at(-1) ?? '', new RegExp(`^${user} (?:GET|POST) ${path}`))
+      assert.match(state.requests.at(-1) ?? '', new RegExp(`^${user} GET ${path}`))
     }
   })
 }
