@@ -1,3 +1,4 @@
+import { nearestNames } from '@shardnet/operator/api'
 import { shardnetCommand } from '@shardnet/operator/local'
 import type { Command } from 'commander'
 import { flagProblem, InputError } from './input-error.ts'
@@ -20,9 +21,10 @@ export function unknownOptions(program: Command, words: readonly string[]): void
     (name) => !known.has(name) && name !== '--help' && name !== '--version',
   )
   if (unknown.length === 0) return
-  const expected = [...known, '--help'].filter((name) => name !== undefined).join(', ')
+  const longs = [...command.options.flatMap(({ long }) => long ?? []), '--help']
+  const expected = (name: string) => `a flag such as ${nearestNames(name, longs).join(', ')}`
   throw new InputError(
-    unknown.map((name) => `${name}: expected one of ${expected}; got an unknown flag`),
+    unknown.map((name) => `${name}: expected ${expected(name)}; got an unknown flag`),
   )
 }
 

@@ -19,7 +19,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --seed x', [/--seed: expected .*number, got "x"/]],
   ['start --name Big_Name', [/--name: expected a name/]],
   ['start missing.yaml', [/FILE: expected a readable file, got "missing.yaml"/]],
-  ['start --fast --shrads 2', [/--fast: .*unknown flag/, /--shrads: .*unknown flag/]],
+  ['start --fast --shrads 2', [/--fast: .*unknown flag/, /--shrads: .* --shards.*unknown flag/]],
   [
     'start missing.yaml --shards 0 --rate x --duration 3 --seed -1',
     [/FILE/, /--shards/, /--seed/, /--rate/, /--duration/],
