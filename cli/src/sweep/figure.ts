@@ -148,8 +148,10 @@ const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
   ({ configuration: { shards } }) => `${shards} shard${shards === 1 ? '' : 's'}`,
   ({ configuration }) => `${configuration.validatorsPerShard} validators a shard`,
   ({ regions }) => regions && `delays of ${regions.members.map(({ name }) => name).join(', ')}`,
-  ({ configuration: { workload } }) =>
-    `profile ${String(workload.settings['file'] ?? workload.profile)}`,
+  ({ configuration: { workload } }) => {
+    const file = workload.settings['file']
+    return `profile ${typeof file === 'string' ? file : workload.profile}`
+  },
   ({ configuration: { workload } }) => {
     const share = workload.settings['crossShard']
     return typeof share === 'number' ? `${Math.round(100 * share)} % across shards` : undefined

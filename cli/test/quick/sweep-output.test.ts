@@ -131,7 +131,10 @@ test('a point is the mean of its repeats, and the plot and the page say why it i
     [8, null, null, null, '†', true, false],
   ])
   for (const plot of ['throughput', 'latency'])
-    assert.match(words(plot), /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: the processor/)
+    assert.match(
+      words(plot),
+      /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: the processor/,
+    )
   const page = file('sweep.html')
   assert.match(page, /shards=2<\/b> \(repeat 1\): the backlog grows/)
   assert.match(page, /shards=4<\/b> \(repeat 1\): cores at 0.97/)
