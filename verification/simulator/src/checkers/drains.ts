@@ -200,7 +200,9 @@ export class Drains {
     if (isChanged && round !== OPEN && isBeyond) counts.add('reshard: markers beyond the window')
     if (escrows > 0) counts.add('reshard: blocks that left escrows to time out')
     if (round >= FLUSHED) this.#check(replay.deals.escrows.count === 0, shard, 'keeps escrows')
-    if (round < DRAINED) return
+    // After a cancel, money from a shard that has resumed may arrive before shard 0's marker does.
+    const isCancelled = this.of(0)?.attempt !== attempt || roundOf(this.of(0)) === OPEN
+    if (round < DRAINED || isCancelled) return
     const digest = digestOf(replay)
     if (own.final?.attempt !== attempt) own.final = { attempt, digest }
     this.#check(own.final.digest === digest, shard, 'changes accounts or cells after it drained')
