@@ -28,7 +28,7 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a new testnet for each value of one or two parameters, and plot the results')
     .option(
-      '--vary <NAME=VALUES>',
+      '--vary <NAME=LIST>',
       'a flag or manifest field and its values, such as shards=1,2,4 or protocol.batchAgeMs=10,50; the first is the x axis, a second gives the lines',
       collect,
     )

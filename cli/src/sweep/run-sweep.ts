@@ -46,12 +46,7 @@ interface Timing {
  */
 export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promise<ExitCode> {
   const { planned, folder } = job
-  refuse(
-    foreignFileProblems(
-      SWEEP_FILES.map((name) => join(folder, name)),
-      isSweepFile,
-    ),
-  )
+  refuseForeignFiles(folder)
   // The lock has a folder of its own, since it replaces a file of its name.
   const lock = join(folder, 'runs', '.lock')
   if (!isWritableFolder(lock))
@@ -90,6 +85,15 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
     `Interrupted after ${outcomes.size} of ${planned.length} runs. To go on: ${sweep.command}\n`,
   )
   return exitCode.interrupted
+}
+
+function refuseForeignFiles(folder: string): void {
+  refuse(
+    foreignFileProblems(
+      SWEEP_FILES.map((name) => join(folder, name)),
+      isSweepFile,
+    ),
+  )
 }
 
 function openingText({ sweep, planned, runner }: SweepJob, done: number): string {
@@ -191,6 +195,7 @@ function sweepSoFar({ sweep, planned }: SweepJob, outcomes: Map<PlannedRun, RunO
 
 async function writeSweep(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>): Promise<void> {
   const files = await renderSweep(sweepSoFar(job, outcomes))
+  refuseForeignFiles(job.folder)
   for (const { name, content } of files) await writeFile(join(job.folder, name), content)
   // An earlier sweep in this folder may have left a plot for which this one has no data.
   const stale = new Set(SWEEP_FILES).difference(new Set(files.map(({ name }) => name)))

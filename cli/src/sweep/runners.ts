@@ -80,9 +80,10 @@ async function createLocalRunner(): Promise<Runner> {
         view: { ...view, say: () => undefined, phase: view.flash, close: () => undefined },
       })
       const result = finished?.result ?? null
+      const { removeData } = commandsFor(name)
       if (result === null || result.safety.kind === 'passed')
         await takeDown(localPlace(), name, true)
-      else view.say(`The testnet's files stay. To remove them: ${commandsFor(name).removeData}`)
+      else view.say(`The testnet's data stays. To remove it: ${removeData}`)
       return result
     },
   }
