@@ -53,7 +53,7 @@ test('messages get every command for a local testnet from commandsFor', () => {
   const commands =
     /(?<!kubectl )shardnet (?:up|down|status|logs|scale|fault|send|balance|transaction|verify|load)\b.*/g
   // These act on a cluster, have the name in a file, or are the title of a page.
-  const isLocal = (line: string) => !/load (?:--cluster|FILE|\(\?:report)/.test(line)
+  const isLocal = (line: string) => !/load (?:--cluster|FILE|report<)/.test(line)
   assert.deepEqual(found(commands).filter(isLocal), [])
 })
 
