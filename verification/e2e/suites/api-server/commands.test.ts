@@ -21,6 +21,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm start -- --keys distributed$/, 'cli'],
   [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'release:packages'],
   [/^npm run release$|^kubectl apply -f install\.yaml$/, 'release'],
+  [/^npx shardnet sweep --vary shards=1,2,4,8,16 --simulate --search /, 'cli, with two points'],
   [/^npx shardnet scale 4$/, 'membership:reshard'],
   [/^npx shardnet load --chain evm .* --search$/, 'chains'],
   [/^npx shardnet join NAME --context THIS --hub-context HUB /, 'control-plane'],
