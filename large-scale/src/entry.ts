@@ -33,7 +33,7 @@ interface EntryHost {
   readonly replica: Replica
   readonly queue: EventQueue
   readonly clientDelayMs: number
-  /** Checks so many signatures of clients; returns when that is done. */
+  /** Simulates checking `count` client signatures, and returns the time in ms at which it ends. */
   check(count: number): number
   feed(input: Input, costMs: number): void
   readUplink(): Uplink | null
@@ -190,7 +190,7 @@ export class Entry {
     })
   }
 
-  /** Checks so many signatures, and then calls `hand` with the admission's cost. */
+  /** Simulates checking `count` signatures, then calls `hand` with the admission's CPU time. */
   #check(count: number, hand: (costMs: number) => void): void {
     const { queue } = this.#host
     this.#checking++

@@ -190,7 +190,7 @@ export class Member {
     return { bytesPerMs, backlogBytes: backlogMs * bytesPerMs }
   }
 
-  /** Checks so many signatures of clients; returns when that is done. */
+  /** Simulates checking `count` client signatures, and returns the time in ms at which it ends. */
   check(count: number): number {
     const costMs = this.#charge('clients', count * COSTS.checkTransactionMs)
     this.spentMs += costMs

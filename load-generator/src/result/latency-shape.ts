@@ -6,7 +6,10 @@ export const latencyKinds = ['inside', 'across', 'deal'] as const
 /** A transaction inside one shard, a transfer across shards, or a deal. */
 export type LatencyKind = (typeof latencyKinds)[number]
 
-/** The legs of a transaction's way, in order. One inside a shard has only the first two. */
+/**
+ * The consecutive parts into which a transaction's latency is split. A transaction that stays
+ * inside its shard has only the first two.
+ */
 export const legNames = ['proposed', 'executed', 'relayed', 'credited'] as const
 
 const Legs = z

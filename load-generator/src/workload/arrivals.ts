@@ -112,7 +112,10 @@ export function scheduleMs({ schedule, timesMs }: Arrivals): number {
   return schedule.reduce((total, phase) => total + phase.forMs, 0)
 }
 
-/** Highest rate in transactions per second; of recorded times, in their busiest second. */
+/**
+ * The highest rate of a load, in transactions per second. For recorded send times, it is the
+ * number of transactions in the busiest second.
+ */
 export function peakRate(arrivals: Arrivals): number {
   if (arrivals.timesMs !== undefined) return busiestSecond(arrivals.timesMs)
   return curveOf(arrivals.schedule).peak

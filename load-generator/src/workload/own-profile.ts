@@ -8,7 +8,7 @@ export type Transaction =
   | { kind: 'transfer'; from: Account; to: Account; amount: number }
   /** An atomic swap: `from` pays `amount`, and `to` pays `amountBack`. */
   | { kind: 'deal'; from: Account; to: Account; amount: number; amountBack: number }
-  /** A cell is a numbered entry in the shard of `from`. */
+  /** Reads a cell, one of the numbered key-value entries in the shard of `from`. */
   | { kind: 'get'; from: Account; cell: number }
   | { kind: 'put'; from: Account; cell: number; value: number }
   /** `expected` is 0 for a cell that does not exist yet. */

@@ -157,7 +157,7 @@ export class TransferReader {
   }
 }
 
-/** Recorded times give the order themselves. */
+/** Whether a file's rows are sorted by block and index. A file with send times keeps its order. */
 function isSortable({ block, index, timeMs }: Columns): boolean {
   return block !== undefined && index !== undefined && timeMs === undefined
 }

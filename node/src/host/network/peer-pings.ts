@@ -3,7 +3,10 @@ import { Budget } from '@shardnet/protocol/routing'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { Transport } from './transport.ts'
 
-/** A frame is the byte 0, which is no format version of peer messages, a kind, and a u32 number. */
+/**
+ * The length of a ping or its answer: a zero byte, the kind, and the ping's number as a u32. No
+ * peer message begins with zero, so the two cannot be confused.
+ */
 const FRAME_BYTES = 6
 const PING = 0
 const PONG = 1

@@ -13,7 +13,7 @@ const PAUSE_MS_MAX = 300
 const NEWEST = 0.05
 /** The part of a machine's cores that its validators use at light load, together. */
 const MACHINE_SHARE = 0.62
-/** Cores that one process uses at most: nearly all of its work is on one thread. */
+/** The most cores that a validator's process is assumed to use, since it mostly has one thread. */
 const PROCESS_CORES_MAX = 0.8
 /** Validators for each core above which a machine is crowded. */
 const CROWDED_PER_CORE = 4
