@@ -50,7 +50,6 @@ const CODE_OF_CLIENT: Readonly<Record<string, ExitCode>> = {
 const INPUT_NAMES = new Set([
   'AccessError',
   'ClusterError',
-  'InputError',
   'JoinError',
   'OperatorError',
   'OperatorConfigError',

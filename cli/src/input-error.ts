@@ -1,15 +1,6 @@
-import { refusalText } from '@shardnet/node/config'
+import { InputError, refusalText } from '@shardnet/node/config'
 
-/** Invalid flags or files. Has one line for each problem, and leads to exit code 2. */
-export class InputError extends Error {
-  override readonly name = 'InputError'
-  readonly lines: readonly string[]
-
-  constructor(lines: readonly string[]) {
-    super(lines.join('\n'))
-    this.lines = lines
-  }
-}
+export { InputError }
 
 /** One line about one flag or field. */
 export function flagProblem(flag: string, expected: string, got: string): string {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import { arrivalsOf, criteriaOf, shareOf } from '@shardnet/load-generator/schema'
-import { refusalText } from '@shardnet/node/config'
+import { InputError, refusalText } from '@shardnet/node/config'
 import {
   defaultLoadTest,
   defaultTestnet,
@@ -12,7 +12,6 @@ import {
   timeoutsOf,
 } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
-import { InputError } from './input-error.ts'
 import { type LargeScalePlan, planLargeScale, type Sites } from './plan.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { once, setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
-import { InputError } from './input-error.ts'
+import { InputError } from '@shardnet/node/config'
 import type { CrossFrame } from './shard-context.ts'
 import type { GroupOutcome, GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
 import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'

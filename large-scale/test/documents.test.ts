@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadResult, renderReport, type Trial } from '@shardnet/load-generator'
 import { searchRequestOf, SearchSpec } from '@shardnet/load-generator/schema'
+import { InputError } from '@shardnet/node/config'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
 import { planOfDocuments, simulate } from '../src/index.ts'
-import { InputError } from '../src/input-error.ts'
 
 const THREE_REGIONS = {
   spread: 'Validators',

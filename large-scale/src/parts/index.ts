@@ -9,7 +9,6 @@ export {
   createLargeScaleGenesis,
   type LargeScaleGenesis,
 } from '../genesis.ts'
-export { InputError } from '../input-error.ts'
 export { Member } from '../member.ts'
 export {
   type LargeScaleChoices,

@@ -1,5 +1,6 @@
 export {
   ConfigError,
+  InputError,
   NO_SUCH_FIELD,
   parseJson,
   parseWith,

@@ -26,6 +26,17 @@ export class ConfigError extends Error {
   }
 }
 
+/** Invalid flags or files, with one finished line for each problem. Programs exit with code 2. */
+export class InputError extends Error {
+  override readonly name = 'InputError'
+  readonly lines: readonly string[]
+
+  constructor(lines: readonly string[]) {
+    super(lines.join('\n'))
+    this.lines = lines
+  }
+}
+
 function messageOf(source: string, problems: readonly Problem[]): string {
   const lines = problems.map((problem) => lineOf(problem))
   if (lines.length === 1) return `${source}: ${lines[0] ?? ''}`

@@ -6,7 +6,6 @@ import {
   createTally,
   type CrossFrame,
   FACTORS,
-  InputError,
   type LargeScaleChoices,
   type LargeScaleResult,
   medianMsOf,
@@ -19,6 +18,7 @@ import {
   ShardTally,
   windowMsOf,
 } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { LoadResult, renderReport } from '@shardnet/load-generator'
 import { parseOptions } from '../src/run/options.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'

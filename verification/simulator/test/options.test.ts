@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { parseOptions } from '../src/run/options.ts'
 
 test('parseOptions turns flags into the task to run', () => {

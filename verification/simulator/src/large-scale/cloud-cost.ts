@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { InputError, type LargeScalePlan, MACHINE_TYPES } from '@shardnet/large-scale/parts'
+import { type LargeScalePlan, MACHINE_TYPES } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { billOfLayout, costSectionOf, Layout, priced } from '@shardnet/load-generator/cost'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import { parse as parseYaml } from 'yaml'

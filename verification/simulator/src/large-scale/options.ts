@@ -1,5 +1,4 @@
 import {
-  InputError,
   type LargeScaleChoices,
   MACHINE_TYPES,
   planLargeScale,
@@ -8,6 +7,7 @@ import {
   WHOLE_VALIDATORS_MAX,
 } from '@shardnet/large-scale/parts'
 import {
+  InputError,
   SHARDS_MAX,
   VALIDATORS_PER_SHARD_MAX,
   VALIDATORS_PER_SHARD_MIN,

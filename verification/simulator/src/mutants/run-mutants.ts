@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { MUTANTS } from './bank.ts'
 import type { SearchMessage, Mutant, MutantResult } from './mutant.ts'
 

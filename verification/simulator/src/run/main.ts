@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { inspect } from 'node:util'
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { runMutants } from '../mutants/run-mutants.ts'
 import { performLargeScale } from '../large-scale/task.ts'
 import { parseOptions, type SimulatorTask } from './options.ts'

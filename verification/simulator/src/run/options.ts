@@ -1,5 +1,5 @@
 import { Command, CommanderError, Option } from 'commander'
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import {
   type LargeScaleOptions,
   largeScaleOptions,

@@ -1,4 +1,4 @@
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { runGenerations } from '../reshard/generations.ts'
 import type { RunResult } from '../world/run-result.ts'
 import { number } from './report.ts'

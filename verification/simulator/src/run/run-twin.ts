@@ -1,4 +1,4 @@
-import { InputError } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import type { TwinsPlan } from '../twins/twins-plan.ts'
 import { TwinsWorld, type TwinsResult } from '../twins/twins-world.ts'
 import { number } from './report.ts'

@@ -2,11 +2,11 @@ import {
   COSTS,
   describePlan,
   FACTORS,
-  InputError,
   type LargeScalePlan,
   lineOf,
   upkeepMsOf,
 } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import { SIGNATURE_THREAD } from '@shardnet/node/bench'
 import { percentOf } from '../compare.ts'
 import { createRealNetwork } from './real-keys.ts'

@@ -1,12 +1,12 @@
 import {
   createTally,
-  InputError,
   type LargeScalePlan,
   type Member,
   type MemberTap,
   ShardRun,
   windowMsOf,
 } from '@shardnet/large-scale/parts'
+import { InputError } from '@shardnet/node/config'
 import type { Purpose } from '@shardnet/node/peers'
 import { MemoryLog } from '@shardnet/protocol/memory'
 import { must } from '@shardnet/protocol/primitives'
