@@ -81,6 +81,11 @@ type Edit = <T extends { readonly kind: string; readonly spec: object }>(documen
 
 const unchanged: Edit = (document) => document
 
+/** Whether a workload's files are on this machine. In a cluster they may be in a ConfigMap. */
+export function hasLocalFiles({ spec }: LoadTest, { cluster }: DocumentFlags): boolean {
+  return cluster !== true || spec.workloadConfigMap === undefined
+}
+
 /**
  * The documents of a run: those of the file, or the default ones, with the flags on top.
  * @throws {InputError} with every problem of file and flags at once.
@@ -95,7 +100,7 @@ export function readRun(
   const base = readFileOrDefault(file, problems)
   const testnet = applyTestnetFlags(base.testnet, flags, problems, edit)
   const loadTest = applyLoadFlags(base.loadTest, flags, problems, edit)
-  if (loadTest !== null)
+  if (loadTest !== null && hasLocalFiles(loadTest, flags))
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest !== null && testnet !== null)
     problems.push(...regionProblems(loadTest, testnet.spec.placement.regions))

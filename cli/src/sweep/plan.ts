@@ -1,13 +1,18 @@
 /** Turns the arguments of `shardnet sweep` into its runs, and checks each before any starts. */
 
-import type { SearchRequest } from '@shardnet/load-generator/schema'
-import { nearestNames, type RunDocuments } from '@shardnet/operator/api'
+import {
+  arrivalsOf,
+  durationMs,
+  scheduleMs,
+  type SearchRequest,
+} from '@shardnet/load-generator/schema'
+import { type FaultPlan, nearestNames, type RunDocuments } from '@shardnet/operator/api'
 import { type Mode, modeOfNew, refuseDocument } from '@shardnet/operator/local'
 import { hash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { describeError } from '../error-report.ts'
 import { exitCode } from '../exit-code.ts'
-import { type DocumentFlags, readRun } from '../flags.ts'
+import { type DocumentFlags, hasLocalFiles, readRun } from '../flags.ts'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { faultProblems, loadInputOf } from '../load-input.ts'
 import { resolveTyped, softwareVersion } from '../place.ts'
@@ -27,19 +32,25 @@ export const VARIABLE_FLAGS: readonly string[] = [
   ...'slo failed-max cross-shard deals profile replay rows seed trial rate-max'.split(' '),
 ]
 
-/** The fields that only a cluster acts on. Varied elsewhere, they would give a flat line. */
-const ONLY_IN_CLUSTER =
-  /^(?:image|imagePullSecrets|resources|priorityClassName|nodeSelector|tolerations|affinity|podMetadata|generators|safetyCheck|workloadConfigMap)$/
-/** Flags and fields that a run ignores, and when it does. */
-const WITHOUT_EFFECT: readonly (readonly [RegExp, string, (point: Point) => boolean])[] = [
-  [/^(?:reshard|corsOrigins|storage\.retention)$/, 'on a run', () => true],
+/** The fields, or groups of fields, that have an effect only in a Kubernetes cluster. */
+const ONLY_IN_CLUSTER = [
+  ...'image imagePullSecrets resources priorityClassName nodeSelector tolerations'.split(' '),
+  ...'affinity podMetadata storage.className generators safetyCheck workloadConfigMap'.split(' '),
+]
+/** Flags and fields that a run ignores, with the condition in words and as a predicate. */
+const WITHOUT_EFFECT: readonly (readonly [
+  names: readonly string[],
+  when: string,
+  holds: (point: Point, path: string) => boolean,
+])[] = [
+  [['reshard', 'corsOrigins', 'storage.retention'], 'on a run', () => true],
   [
-    /^(?:cross-shard|workload\.crossShard|protocol\.outboxWindow)$/,
+    ['cross-shard', 'workload.crossShard', 'protocol.outboxWindow'],
     'with one shard',
     ({ documents }) => documents.testnet.spec.shards === 1,
   ],
   [
-    /^placement\.spread$/,
+    ['placement.spread'],
     'without regions or clusters',
     ({ documents }) => {
       const { regions = [], clusters } = documents.testnet.spec.placement
@@ -47,16 +58,19 @@ const WITHOUT_EFFECT: readonly (readonly [RegExp, string, (point: Point) => bool
     },
   ],
   [
-    /^arrivals\.(?!.*\d\.for$)/,
+    ['arrivals'],
     'with a replay that has the column timeMs',
-    ({ documents }) => loadInputOf(documents.loadTest).arrivals.process === 'recorded',
+    // The lengths of the phases still limit the replay.
+    ({ hasRecordedTimes }, path) => hasRecordedTimes && !/\d\.for$/.test(path),
   ],
   [
-    /^criteria\.p99Max$/,
+    ['criteria.p99Max'],
     'in a search with a limit of its own',
     ({ search }) => search !== null && search.limits.p99MaxMs !== null,
   ],
 ]
+/** The flags, fields and groups of fields that a sweep refuses to vary where runs ignore them. */
+export const IGNORED_NAMES = [...ONLY_IN_CLUSTER, ...WITHOUT_EFFECT.flatMap(([names]) => names)]
 /** Shorter runs are often judged unsteady by chance. */
 const DEFAULT_DURATION = '60s'
 const POINTS_MAX = 1_000
@@ -96,6 +110,9 @@ interface Point {
   readonly documents: RunDocuments
   readonly search: SearchRequest | null
   readonly typedMode: Mode | 'bySize'
+  readonly hasRecordedTimes: boolean
+  /** The size and modification time of each local file of the workload. */
+  readonly stamps: readonly (readonly number[])[]
 }
 
 /**
@@ -132,10 +149,16 @@ function problemsOfTwins(runs: readonly PlannedRun[]): readonly string[] {
 /** The problem of a name that has no effect at any point, and would give a flat line. */
 function problemsOfEffect({ name }: Axis, points: readonly Point[]): readonly string[] {
   const path = findField(name)?.keys.join('.') ?? name
-  return WITHOUT_EFFECT.filter(([names, , holds]) => names.test(path) && points.every(holds)).map(
-    ([, when]) =>
-      flagProblem('--vary', 'a name that has an effect', `${name}, which has none ${when}`),
+  return WITHOUT_EFFECT.filter(
+    ([names, , holds]) => isAmong(path, names) && points.every((point) => holds(point, path)),
+  ).map(([, when]) =>
+    flagProblem('--vary', 'a name that has an effect', `${name}, which has none ${when}`),
   )
+}
+
+/** Whether a dotted path is one of the names, or lies below one of them. */
+function isAmong(path: string, names: readonly string[]): boolean {
+  return names.some((name) => `${path}.`.startsWith(`${name}.`))
 }
 
 function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
@@ -170,7 +193,7 @@ function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonl
     const expected = `a flag or a field of the manifest, such as ${nearest.join(', ')}`
     return [flagProblem('--vary', expected, JSON.stringify(name))]
   }
-  return mode !== 'cluster' && ONLY_IN_CLUSTER.test(String(field.keys[0]))
+  return mode !== 'cluster' && isAmong(field.keys.join('.'), ONLY_IN_CLUSTER)
     ? [flagProblem('--vary', `--cluster with ${name}, which has no effect elsewhere`, 'none')]
     : []
 }
@@ -229,13 +252,30 @@ function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonl
   })
   const search = typedSearch ?? searchOfDocument(documents.loadTest.spec.search, flags)
   if (search !== null) refuse(problemsOfSearch(documents, fields, typedSearch !== null))
+  const { spec } = documents.loadTest
   if (request.mode === 'local') {
     refuseDocument(documents.testnet, typedMode)
-    refuse(faultProblems(documents.loadTest.spec.faults, documents.testnet.spec))
+    refuse(faultProblems(spec.faults, documents.testnet.spec))
   }
   request.check(documents)
+  const isLocal = hasLocalFiles(documents.loadTest, flags)
+  const arrivals = isLocal ? loadInputOf(documents.loadTest).arrivals : arrivalsOf(spec.arrivals)
+  refuse(problemsOfLateFaults(spec.faults, scheduleMs(arrivals)))
+  const hasRecordedTimes = arrivals.process === 'recorded'
+  const stamps = isLocal ? fileStamps(spec.workload) : []
   // The overload that may end a search adds nothing to a sweep's figures.
-  return { documents, search: search && { ...search, hasOverload: false }, typedMode }
+  const plainSearch = search && { ...search, hasOverload: false }
+  return { documents, search: plainSearch, typedMode, hasRecordedTimes, stamps }
+}
+
+/** An error line for each fault that would begin at or after the end of a load of `loadMs`. */
+function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: number): readonly string[] {
+  const expected = `a time before the load ends at ${loadMs / 1_000}s`
+  return faults.flatMap(({ at }, index) =>
+    at !== undefined && durationMs(at) >= loadMs
+      ? flagProblem(`spec.faults[${index}].at`, expected, at)
+      : [],
+  )
 }
 
 function problemsOfSearch(
@@ -253,14 +293,14 @@ function problemsOfSearch(
 }
 
 function planRun(point: Point, repeat: number, mode: SweepMode, isDense: boolean): PlannedRun {
-  const { values, label, search, typedMode } = point
+  const { values, label, search, typedMode, stamps } = point
   const { testnet, loadTest } = point.documents
   const workload = { ...loadTest.spec.workload, seed: loadTest.spec.workload.seed + repeat - 1 }
   const documents = { testnet, loadTest: { ...loadTest, spec: { ...loadTest.spec, workload } } }
   const byDefault = isDense && testnet.spec.genesis.keys === 'Dealer' ? 'dense' : 'processes'
   const localMode = typedMode === 'bySize' ? byDefault : typedMode
   const where = mode === 'local' ? localMode : mode
-  const inputs = [softwareVersion(), where, documents, search, fileStamps(workload)]
+  const inputs = [softwareVersion(), where, documents, search, stamps]
   const id = hash('sha256', JSON.stringify(inputs), 'hex').slice(0, 10)
   const name = values.map((value) => value.replaceAll(/[^\w.-]+/g, '').slice(-24)).join('_')
   const folder = `runs/${name.replace(/^[.-]+/, '')}-${repeat}-${id}`

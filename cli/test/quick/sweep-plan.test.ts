@@ -8,7 +8,12 @@ import { API_VERSION } from '@shardnet/operator/api'
 import { InputError } from '../../src/input-error.ts'
 import { createProgram } from '../../src/program.ts'
 import { fieldPaths, findField } from '../../src/sweep/fields.ts'
-import { planSweep, type SweepRequest, VARIABLE_FLAGS } from '../../src/sweep/plan.ts'
+import {
+  IGNORED_NAMES,
+  planSweep,
+  type SweepRequest,
+  VARIABLE_FLAGS,
+} from '../../src/sweep/plan.ts'
 import { estimateLeftMs } from '../../src/sweep/run-sweep.ts'
 
 function plan(vary: string, request: Partial<SweepRequest> = {}) {
@@ -33,6 +38,15 @@ function tempFile(context: test.TestContext, name: string, content: string): str
   return join(folder, name)
 }
 
+function fileWithFault(context: test.TestContext): string {
+  const faults = [{ action: 'delay', selector: { all: true }, latency: '1ms', for: '5s' }]
+  const documents = [
+    { kind: 'Testnet', metadata: { name: 'a' }, spec: {} },
+    { kind: 'LoadTest', metadata: { name: 'b' }, spec: { testnet: 'a', faults } },
+  ].map((each) => JSON.stringify({ apiVersion: API_VERSION, ...each }))
+  return tempFile(context, 'run.yaml', documents.join('\n---\n'))
+}
+
 test('every point runs once before any is repeated, and each repeat has the next seed', () => {
   const runs = plan('shards=1,2 protocol.batchAgeMs=10,50', { repeats: 2, flags: { seed: '7' } })
   const seen = runs.map(({ documents: { testnet, loadTest } }) =>
@@ -44,12 +58,7 @@ test('every point runs once before any is repeated, and each repeat has the next
 })
 
 test('a field takes its value in its own type, on top of the file and the flags', (context) => {
-  const faults = [{ action: 'delay', selector: { all: true }, latency: '1ms', for: '5s' }]
-  const documents = [
-    { kind: 'Testnet', metadata: { name: 'a' }, spec: {} },
-    { kind: 'LoadTest', metadata: { name: 'b' }, spec: { testnet: 'a', faults } },
-  ].map((each) => JSON.stringify({ apiVersion: API_VERSION, ...each }))
-  const file = tempFile(context, 'run.yaml', documents.join('\n---\n'))
+  const file = fileWithFault(context)
   const first = (vary: string, flags = {}) => plan(vary, { file, flags })[0]?.documents
   assert.equal(first('spec.faults[0].latency=40ms')?.loadTest.spec.faults[0]?.latency, '40ms')
   assert.equal(first('genesis.balance=5000000')?.testnet.spec.genesis.balance, '5000000')
@@ -79,7 +88,8 @@ test('every field that an error may suggest is found, and every flag of a run ca
   )
 })
 
-test('bad input is refused for all points at once, and names the points that have it', () => {
+test('bad input is refused for all points at once, and names the points that have it', (context) => {
+  const file = fileWithFault(context)
   const refused: readonly (readonly [string, Partial<SweepRequest>, ...RegExp[]])[] = [
     ['shards=0,1,x', {}, /got 0 \(at shards=0\)$/, /got "x" \(at shards=x\)$/],
     ['shards=1,2', { flags: { rate: '0' } }, /^--rate: expected at least 1, got 0$/],
@@ -92,6 +102,8 @@ test('bad input is refused for all points at once, and names the points that hav
     ['seed=1,2', { repeats: 2 }, /the same run at seed=2 and repeat 2 of seed=1$/],
     ['faults[0].action=kill faults[0].selector.shards=1,2', {}, /below 2 .*shards=2\)$/],
     ['generators=1,2', {}, /--cluster with generators/],
+    ['storage.className=a,b', {}, /--cluster with storage.className/],
+    ['faults[0].at=1s,1m', { file }, /ends at 30s, got 1m \(at .*at=1m\)$/],
     ['keys=dealer,distributed', { flags: { mode: 'dense' } }, /--mode: .*\(at keys=distributed\)/],
     ['arrivals.process=constant', { flags: { search: true } }, /that the search overrides/],
     ['deals=0%,5%', { mode: 'simulated', check: planOfDocuments }, /deals: .*\(at deals=5%\)/],
@@ -115,6 +127,22 @@ test('a name is refused if it has an effect at no point', (context) => {
     assert.match(problemsOf(vary, { flags }).join(), /expected a name that has an effect/)
   assert.equal(plan('shards=1,2 cross-shard=10%,90%').length, 4)
   assert.equal(plan('arrivals.schedule[0].for=1s,2s', { flags: { replay } }).length, 2)
+})
+
+test('every name that a sweep knows to be ignored is a flag, a field or a group of fields', () => {
+  const paths = [...VARIABLE_FLAGS, ...fieldPaths()].map((path) => path.replace('[', '.'))
+  const isKnown = (name: string) => paths.some((path) => `${path}.`.startsWith(`${name}.`))
+  assert.deepEqual(
+    IGNORED_NAMES.filter((name) => !isKnown(name)),
+    [],
+  )
+})
+
+test('a sweep in a cluster needs no local copy of the files in its workloadConfigMap', () => {
+  const flags = { cluster: true, replay: ['absent.csv'] }
+  const vary = 'workloadConfigMap=a,b arrivals.process=poisson,constant'
+  assert.equal(plan(vary, { flags, mode: 'cluster' }).length, 4)
+  assert.match(problemsOf('shards=1,2', { flags, mode: 'cluster' }).join(), /a readable file/)
 })
 
 test('all points of a sweep on this machine run in one mode', () => {
