@@ -27,7 +27,7 @@ export function withTestnetFlags(command: Command): Command {
   )
 }
 
-/** Declares the flags of `withTestnetFlags` other than the name. */
+/** Declares the flags for a testnet's size, regions, reconfiguration and keys. */
 export function withShapeFlags(command: Command): Command {
   return command
     .option('--shards <N>', 'number of shards')
@@ -94,7 +94,7 @@ export function withTrialFlags(command: Command): Command {
     .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 1000000)')
 }
 
-/** Declares the flags that price a run. */
+/** Declares the flags for the hourly price of a run's machines and for its budget. */
 export function withPriceFlags(command: Command): Command {
   return command
     .option('--price-per-hour <USD>', 'hourly cost of the machines of the testnet')

@@ -43,7 +43,7 @@ export interface DocumentFlags {
   readonly failedMax?: string
   /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
   readonly search?: boolean
-  /** Whether the Testnet may go to a cluster, so that its `placement.clusters` stay as they are. */
+  /** Whether the documents may go to Kubernetes. `placement.clusters` is then not emulated. */
   readonly cluster?: boolean
 }
 
@@ -69,7 +69,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.rows': '--rows',
 }
 
-/** What a sweep adds to `readRun`. */
+/** The options of `readRun`, which only a sweep sets. */
 interface RunOptions {
   /** Whether the LoadTest may have `spec.search`. */
   readonly maySearch?: boolean

@@ -21,7 +21,7 @@ export interface LoadPlace {
   readonly balance?: number
 }
 
-/** A command asks for its load more than once, but a file may be long, or a pipe. */
+/** Caches the latest result of `loadInputOf`, since a file may be long, or a pipe. */
 let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
 
 /**
@@ -37,7 +37,8 @@ export function loadInputOf({ spec }: LoadTest): PlannedLoad {
 }
 
 /**
- * What pods get of the local files of a LoadTest; null if it has none, or names a ConfigMap.
+ * Compresses the local files of a LoadTest's workload for its pods. Returns null if it has no
+ * files, or names a ConfigMap that holds them.
  * @throws {InputError} when the files are invalid, or too much for a ConfigMap.
  */
 export function packedInputOf(loadTest: LoadTest): Uint8Array | null {
@@ -54,7 +55,7 @@ function asInput<T>(read: () => T): T {
   }
 }
 
-/** The problems of a load's files and, if `place` is known, of running the load in that testnet. */
+/** The error lines for a load's files and, given a `place`, for what that testnet cannot run. */
 export function problemsOfInput(
   loadTest: LoadTest,
   { rate, search }: { readonly rate?: string; readonly search?: boolean },
@@ -80,7 +81,7 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
 }
 
 /**
- * The workload of a search, which makes its own arrivals.
+ * Reads a LoadTest's workload for a search, which ignores the LoadTest's arrivals.
  * @throws {InputError} when its files are invalid, or do not fit the testnet.
  */
 export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
@@ -90,7 +91,7 @@ export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedL
   return workload
 }
 
-/** The problem of a LoadTest whose `region` is none of the regions that its target emulates. */
+/** An error line if a LoadTest's `region` is not among the testnet's regions, `names`. */
 export function regionProblems(
   { spec }: LoadTest,
   names: readonly string[] = [],
@@ -103,7 +104,7 @@ export function regionProblems(
   return [flagProblem('spec.region', expected, JSON.stringify(spec.region))]
 }
 
-/** The problems of faults that select what a local testnet of this size does not have. */
+/** The error lines for faults that select what a local testnet of this size does not have. */
 export function faultProblems(
   faults: readonly FaultPlan[],
   { shards, validatorsPerShard: size }: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard'>,

@@ -22,7 +22,7 @@ const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_BUFFER_TOO_LARGE', 'ERR_FS_
 const BYTES_MAX = 2 ** 31 - 1
 const CHUNK_BYTES = 65_536
 const RETRY_MS = 10
-/** The first bytes of gzip and of zip. */
+/** Matches the magic numbers of gzip and zip files, in hexadecimal digits. */
 const COMPRESSED = /^(?:1f8b|504b0304)/
 
 /** The bytes already read from each pipe, since some commands read their input twice. */

@@ -30,8 +30,9 @@ export function busyOf(usages: readonly Usage[]): Busy {
 }
 
 /**
- * A guess of the network's rate at which the first resource is full, from how busy each was at the
- * plan's rate and what one more transfer costs a validator that has clients.
+ * Estimates the network's rate, in transfers per second, at which the first resource saturates. It
+ * extrapolates each resource's utilisation at the plan's rate by the cost of one more transfer to a
+ * validator that has clients.
  */
 export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
   const { size, entries, crossShare, cores, uplinkMbit } = plan
@@ -53,7 +54,8 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
 }
 
 /**
- * What held the rate down. A full processor comes before the threads that suffer from it.
+ * Names the resource that limited a run's rate. A saturated processor is named before the threads
+ * that it slows down.
  * @param isMissed whether a search has judged that the run did not carry its rate.
  */
 export function bottleneckOf(

@@ -13,7 +13,7 @@ const short = (value: number) => Number(value.toPrecision(3)).toLocaleString('en
 const percent = (share: number) => `${Math.round(100 * share)} %`
 const seconds = (ms: number) => `${short(ms / 1_000)} s`
 const fact = (name: string, value: string): Fact => ({ name, value })
-/** A fact as a line of the summary. */
+/** Formats a fact as an indented line of the terminal summary. */
 export const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
 
 /** The settings of a run, for people. */
@@ -64,14 +64,14 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
   ].map(lineOf)
 }
 
-/** The network's rate of commits with its confidence interval. */
+/** Formats the network's committed transfers per second, with the confidence interval. */
 function committedOf({ load }: LargeScaleResult): string {
   const interval = load.steadyState.committedPerSecond
   const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
   return `${whole(load.committedPerSecond)}/s${within}`
 }
 
-/** Adds this machine, the settings, the details, `findings` and the command to a result. */
+/** Returns the result with `command`, and with facts on host, settings, details and `findings`. */
 export function withFacts(
   result: LargeScaleResult,
   findings: readonly Fact[],

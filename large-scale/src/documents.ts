@@ -15,8 +15,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { type LargeScalePlan, planLargeScale, type Sites } from './plan.ts'
 
 /**
- * The fields of each spec that the model follows. All others must have their defaults, so a field
- * that is added to a document is refused until it is listed here.
+ * The fields of each `spec` that the simulation models. All others must have their defaults, so a
+ * field that is added to a document is refused until it is listed here.
  */
 const MODELLED = {
   Testnet: [
@@ -45,7 +45,7 @@ const MODELLED = {
 }
 
 /**
- * The plan of the run that the documents describe, with a t3.micro for each validator.
+ * Converts a Testnet and a LoadTest to a simulation plan, with a t3.micro for each validator.
  * @throws InputError with a line for each field that the model would ignore.
  */
 export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScalePlan {
@@ -85,7 +85,7 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
   }
 }
 
-/** The Testnet's regions as sites; undefined if it has none. */
+/** The regions of validators and clients, and their delays; undefined without regions. */
 function sitesOf({ testnet: { spec }, loadTest }: RunDocuments): Sites | undefined {
   const regions = regionsOf(spec.placement)
   if (regions === undefined) return undefined
@@ -102,7 +102,7 @@ function sitesOf({ testnet: { spec }, loadTest }: RunDocuments): Sites | undefin
   }
 }
 
-/** The result's table of regions, in which nothing is measured; empty if the Testnet has none. */
+/** The `regions` field of a simulated result, without measured pings; empty without regions. */
 export function resultRegionsOf({ testnet, loadTest }: RunDocuments): Pick<LoadResult, 'regions'> {
   const regions = regionsOf(testnet.spec.placement)
   if (regions === undefined) return {}
@@ -120,7 +120,7 @@ export function resultRegionsOf({ testnet, loadTest }: RunDocuments): Pick<LoadR
   return { regions: { source, generator, members, pairs } }
 }
 
-/** A line for each field below `path` that is not modelled and differs from its default. */
+/** An error line for each field below `path` that is not modelled and differs from its default. */
 function findIgnored(
   kind: keyof typeof MODELLED,
   given: unknown,
@@ -129,7 +129,7 @@ function findIgnored(
 ): string[] {
   if (MODELLED[kind].includes(path) || isDeepStrictEqual(given, byDefault)) return []
   if (isGroup(given) && isGroup(byDefault)) {
-    // The other fields of a workload belong to its profile.
+    // If the profile differs, only that is reported, since the other fields depend on it.
     const names = given['profile'] === byDefault['profile'] ? Object.keys(given) : ['profile']
     return names.flatMap((name) =>
       findIgnored(kind, given[name], byDefault[name], path === '' ? name : `${path}.${name}`),

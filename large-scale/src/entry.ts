@@ -25,7 +25,7 @@ import type { ShardContext } from './shard-context.ts'
 import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
 import { writeTag } from './tally.ts'
 
-/** The length of a simulated transfer. */
+/** The encoded length of a simulated transfer in bytes. */
 export const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
 
 /** The validator that clients send to. */
@@ -58,14 +58,14 @@ export class Entry {
   #nextMs: number
   #made = 0
   #checking = 0
-  /** Batches of ours that no executed block has ordered. */
+  /** The number of this validator's batches that no executed block contains yet. */
   #underWay = 0
-  /** The digests of those that are logged. Batches that we made of parcels are not among them. */
+  /** The digests of those batches that are in the log. Batches made of parcels are not included. */
   readonly #logged = new Set<Hash>()
   /** Transactions sent to a proposer on the direct path that await an outcome, by parcel id. */
   readonly #parcels = new Map<number, Uint8Array>()
   #parcelsMade = 0
-  /** Checked transfers that the direct path did not take; they begin our next batch. */
+  /** Verified transfers that the direct path did not take. They go first into the next batch. */
   #returned: { readonly body: Uint8Array; readonly sinceMs: number }[] = []
   #packedForMs = -1
   #wakesAtMs = Infinity
@@ -84,7 +84,7 @@ export class Entry {
     this.#nextMs = Number.MIN_VALUE + this.#arrivals.exponential(this.#pauseMs)
   }
 
-  /** Takes all that has arrived from clients until now, whatever the validator is able to do. */
+  /** Queues every transfer that has arrived from the clients by now, even in overload. */
   receive(): void {
     const { plan, tally } = this.#context
     const { queue, clientDelayMs } = this.#host
@@ -112,7 +112,7 @@ export class Entry {
     this.#wakeAt(this.#host.queue.nowMs)
   }
 
-  /** Sends a parcel at once, and a batch when it is full or old enough, if there is capacity. */
+  /** Packs waiting transfers as capacity allows: a parcel at once, a batch once full or due. */
   tryPack(): void {
     const { plan } = this.#context
     const { queue, clientDelayMs } = this.#host
@@ -201,7 +201,7 @@ export class Entry {
     })
   }
 
-  /** Takes the oldest transfers that wait, and returns their bytes. */
+  /** Dequeues at most `countMax` of the oldest waiting transfers, and returns them encoded. */
   #take(countMax: number): Uint8Array {
     const times = this.#waiting.slice(this.#taken, this.#taken + countMax)
     this.#taken += times.length

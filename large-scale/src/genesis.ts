@@ -31,7 +31,7 @@ export interface LargeScaleGenesis {
   readonly signer: Signer
 }
 
-/** Draws the keys and accounts from the plan's seed. */
+/** Creates the genesis of a simulation, with keys and accounts derived from the plan's seed. */
 export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan): LargeScaleGenesis {
   const random = new Random(seed, 'genesis')
   const networkId = domainHash('shardnet/simulated-network/v1', random.bytes(32))

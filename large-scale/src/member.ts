@@ -85,9 +85,9 @@ export class Member {
   #lastReceiver = -1
   /** All members are honest here, so what they cost is not told apart. */
   readonly #pace: Pace
-  /** `spentMs` when the last block was executed. */
+  /** The value of `spentMs` when the latest block was executed. */
   #spentAtBlockMs = 0
-  /** The one-way delay of its link to the clients. */
+  /** The one-way delay between this validator and the clients, in milliseconds. */
   readonly clientDelayMs: number
 
   constructor(context: ShardContext, { self, entry, processor, queue }: Placement) {
@@ -319,7 +319,7 @@ export class Member {
     return this.uplink.take(readyMs, (bytes * 8) / (this.#context.plan.uplinkMbit * 1_000))
   }
 
-  /** Clients and members are honest, so a parcel is always valid. */
+  /** Simulates verifying a batch or a parcel. A parcel always passes, since everyone is honest. */
   #answerCheck(effect: EffectOf<'checkBatch' | 'checkParcel'>): void {
     const { chain } = this.#context
     const isBatch = effect.kind === 'checkBatch'

@@ -6,8 +6,8 @@ import type { Seat } from '@shardnet/protocol/wire'
 import { MACHINE_TYPES } from './costs.ts'
 
 /**
- * Where validators and clients are, such as in cloud regions. The sites of a link's two ends decide
- * its delay. It is a table rather than a function, because worker threads get a copy.
+ * The sites, such as cloud regions, of validators and clients, and the delays between the sites. It
+ * is a table rather than a function, because worker threads get a copy.
  */
 export interface Sites {
   /** One-way delays in milliseconds, by the indices of the sender's and the receiver's site. */
@@ -39,9 +39,9 @@ export interface LargeScaleChoices {
   readonly batchAgeMs?: number | undefined
   /** The mean one-way network delay. */
   readonly delayMs?: number | undefined
-  /** Gives each link its own delay, the clients' too. It replaces `delayMs`. */
+  /** The sites that give each link its own delay, also to clients. They replace `delayMs`. */
   readonly sites?: Sites | undefined
-  /** How bundles reach another shard, as in a genesis. */
+  /** How cross-shard bundles are routed, as `protocol.routing` of a genesis. */
   readonly routing?: 'direct' | 'xor' | undefined
   readonly machine?: keyof typeof MACHINE_TYPES | undefined
   readonly cores?: number | undefined
@@ -63,17 +63,17 @@ export interface LargeScalePlan extends Chosen {
   readonly timing: Timing
   readonly batchBytesMax: number
   readonly outboxWindow: number
-  /** What the run must show to pass; a rate is that of all shards. */
+  /** The pass criteria of the run. A minimum rate applies to all shards together. */
   readonly criteria: RunRequest['criteria']
 }
 
-/** Transfers a second. */
+/** The highest rate that a simulation accepts, in transfers per second. */
 export const RATE_MAX = 10_000_000
-/** Above so many validators only a sample of the shards is simulated, unless more are asked for. */
+/** The number of validators above which, by default, only a sample of the shards is simulated. */
 export const WHOLE_VALIDATORS_MAX = 2_000
-/** The number of whole shards in such a sample. */
+/** The number of shards that a sampled simulation runs with all their validators. */
 export const SAMPLE_SHARDS = 2
-/** Up to this size a committee has the default block interval, and clients at all seats. */
+/** The largest committee that by default has the usual block interval and clients at all seats. */
 const SMALL_SIZE_MAX = 16
 const ENTRIES_OF_LARGE = 4
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
@@ -87,7 +87,7 @@ const CRITERIA = {
 }
 /** Links differ from the mean delay by up to this share. */
 export const DELAY_SPREAD = 0.2
-/** Running apart pays from this delay on; frames between shards take at least so long. */
+/** The minimum delay between shards. With less, their threads would synchronise too often. */
 export const APART_MS_MIN = 5
 
 /** Turns a user's choices into a complete simulation plan by filling in defaults. */
@@ -128,7 +128,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
   }
 }
 
-/** The default warm-up of a load: a third of it, in whole seconds. */
+/** The default warm-up of a load in milliseconds: a third of it, rounded down to whole seconds. */
 export function warmUpMsOf(loadMs: number): number {
   return 1_000 * Math.floor(loadMs / 3_000)
 }
@@ -172,7 +172,7 @@ export function partnerOf({ wholeShards }: LargeScalePlan, shard: number, other:
   return other < wholeShards ? other : (2 * other - 1 - shard) % wholeShards
 }
 
-/** The one-way delay from one site to another. */
+/** The one-way delay from one site to another, in milliseconds. */
 export function delayBetween(
   sites: Sites,
   from: number | undefined,
@@ -181,7 +181,7 @@ export function delayBetween(
   return must(sites.delaysMs[from ?? -1]?.[to ?? -1], 'each pair of sites has a delay')
 }
 
-/** The delay between a validator and the clients, in either direction; 0 without sites. */
+/** The one-way delay between a validator and the clients in milliseconds; 0 without sites. */
 export function clientDelayMsOf({ sites }: LargeScalePlan, { shard, validator }: Seat): number {
   if (sites === null) return 0
   return delayBetween(sites, sites.ofClients, sites.ofValidators[shard]?.[validator])
@@ -192,14 +192,14 @@ function validatorDelaysOf(sites: Sites): number[] {
   return used.flatMap((from) => used.map((to) => delayBetween(sites, from, to)))
 }
 
-/** The minimum one-way delay of any link between validators. */
+/** The minimum one-way delay of any link between validators, in milliseconds. */
 export function delayMinMsOf({ delayMs, sites }: LargeScalePlan): number {
   return Math.floor(
     sites === null ? delayMs * (1 - DELAY_SPREAD) : Math.min(...validatorDelaysOf(sites)),
   )
 }
 
-/** The least time that a frame takes to another shard: shards run apart for so long. */
+/** The simulated time for which shards run independently: the minimum delay between them, in ms. */
 export function windowMsOf(plan: LargeScalePlan): number {
   return Math.max(APART_MS_MIN, delayMinMsOf(plan))
 }

@@ -33,7 +33,7 @@ export interface RunEnd {
   readonly effort: Effort
 }
 
-/** The ordinary result of a load, and what only a simulation knows about the whole shards. */
+/** A simulation's load result, with the resource use that it saw in the fully simulated shards. */
 export interface LargeScaleResult {
   readonly plan: LargeScalePlan
   readonly load: LoadResult
@@ -118,7 +118,7 @@ export function medianMsOf({ latency }: LoadResult, kind: 'inside' | 'across'): 
   return latency.byKind.find((each) => each.kind === kind)?.summary.p50Ms
 }
 
-/** Gives a sample's result the headline rates and the size of the whole network. */
+/** Scales the offered and committed rates of a sample of shards up to the whole network. */
 function scaledToNetwork(plan: LargeScalePlan, sample: LoadResult): LoadResult {
   const scale = scaleOf(plan)
   const rate = sample.steadyState.committedPerSecond

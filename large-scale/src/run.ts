@@ -8,22 +8,25 @@ import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'
 import { resultOf, type LargeScaleResult } from './result.ts'
 import { Threads } from './threads.ts'
 
-/** A single shard waits for nobody; its windows only report progress. */
+/** The window of a simulation with one shard, in simulated ms. It only paces progress reports. */
 const ALONE_WINDOW_MS = 250
 
-/** What a run may take of this machine, and who hears of its progress. */
+/** The resource limits, abort signal and progress callback of a simulation run. */
 export interface RunOptions {
-  /** Threads; by default one for each core. Nothing of the result depends on it but `effort`. */
+  /** The number of threads, by default one per core. It changes only `effort` in the result. */
   readonly workers?: number
-  /** What the run may take; by default what the machine has free. */
+  /** The memory limit of the run in megabytes; by default the machine's free memory. */
   readonly megabytesMax?: number
   /** Ends the run and its threads at once; the run then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
-  /** Hears of every window: the simulated time, and transfers without a final status. */
+  /** Is called after each window with the simulated time and the number of unfinished transfers. */
   onProgress?(nowMs: number, open: number): void
 }
 
-/** Runs a plan. @throws InputError before it begins, when it would not fit into memory. */
+/**
+ * Runs a simulation on new worker threads.
+ * @throws InputError before it begins, when it would not fit into memory.
+ */
 export async function runLargeScale(
   plan: LargeScalePlan,
   options: RunOptions = {},
@@ -36,13 +39,13 @@ export async function runLargeScale(
   }
 }
 
-/** As `runLargeScale`, on threads that the caller ends. */
+/** Runs a simulation on the given worker threads, which the caller must end. */
 export async function runOn(
   threads: Threads,
   plan: LargeScalePlan,
   options: RunOptions,
 ): Promise<LargeScaleResult> {
-  // Each thread listens to it, and a signal warns of more than ten listeners.
+  // The wait for each thread adds a listener, and Node warns above ten listeners on a signal.
   const signal = AbortSignal.any(options.signal ? [options.signal] : [])
   setMaxListeners(0, signal)
   signal.throwIfAborted()
@@ -83,8 +86,9 @@ export async function runOn(
 }
 
 /**
- * No frame reaches another shard within the window in which it was sent. Frames are handed on in
- * the order of their shards, which does not depend on how the shards are divided.
+ * Advances all shards window by window until the run ends. No frame reaches another shard within
+ * the window in which it was sent. Frames are handed on in the order of their shards, so the result
+ * does not depend on the number of threads.
  */
 async function runWindows(
   plan: LargeScalePlan,
@@ -112,7 +116,7 @@ async function runWindows(
   }
 }
 
-/** @throws what ends the thread, such as the end of its memory. */
+/** Sends an order to a thread and awaits its answer. @throws the error that ends the thread. */
 async function ask<Answer>(
   worker: Worker,
   order: WindowOrder | null,

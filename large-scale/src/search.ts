@@ -18,13 +18,13 @@ import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, runOn } from './run.ts'
 import { Threads } from './threads.ts'
 
-/** A backlog that grows by this part of the offered rate does not do so by chance. */
+/** The backlog growth, as a fraction of the offered rate, that is too fast to be chance. */
 const FAST_GROWTH_SHARE = 0.1
 
-/** The first step from the guessed rate; two bisections then reach a precision of 5 %. */
+/** The factor of the first step from the estimated rate. Two bisections narrow it to 5 %. */
 const FIRST_STEP = 1.21
 const STEP_MAX = 2
-/** A trial waits for its last transfers so many times its latency limit, but at least 5 s. */
+/** The time that a trial waits for its last transfers, as a multiple of its p99 limit. */
 const DRAIN_LIMITS = 1.5
 const DRAIN_MS_MIN = 5_000
 
@@ -37,9 +37,9 @@ type Options = RunOptions & { readonly onTrial?: (trial: Trial) => void }
 export const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
 
 /**
- * Finds the highest rate that meets the objective, beginning with the plan's. It returns the trial
- * at that rate, with `search` filled in and the bottleneck of the lowest rate that was missed.
- * Trials are judged as real ones are, but there is no noise of a machine, so none is repeated.
+ * Searches for the highest rate that meets the objective, starting at the plan's rate. It returns
+ * the trial at that rate, with `search` filled in and the bottleneck of the lowest rate that was
+ * missed. Trials are judged as real ones are, but none is repeated, since they are deterministic.
  */
 export async function searchLargeScale(
   plan: LargeScalePlan,
@@ -88,7 +88,7 @@ async function runTrials(
   return ended(shown, ending, bottleneck)
 }
 
-/** Whatever is still open after the drain has missed the latency limit, so overload ends soon. */
+/** The plan of one trial. A p99 limit shortens its final wait: later commits miss it anyway. */
 function trialPlanOf(
   plan: LargeScalePlan,
   { trialMs, objective }: SearchOptions,
@@ -105,17 +105,17 @@ function figuresOf(run: LargeScaleResult): TrialFigures {
   return {
     ...trialFiguresOf(run.load),
     backlogPerSecond: backlogGrowthOf(run),
-    // With it, a trial of few blocks would be unclear, and this search repeats none.
+    // A block interval would make a trial of few blocks `unclear`, and this search repeats none.
     blockIntervalMs: null,
     overflowed: run.load.counts.failed,
   }
 }
 
 /**
- * The growth of a run's backlog, in transfers a second of the whole network. The count of open
- * transfers rises and falls with every block and with the chance of arrivals, which a short trial
- * mistakes for a trend, so it is believed only if it grows fast. A slow growth shows more surely in
- * latency: if that gains at least g seconds a second, g / (1 + g) of what is offered is left over.
+ * The growth of a run's backlog, in transfers per second of the whole network. The count of
+ * unfinished transfers fluctuates with blocks and arrivals, so its trend is used only if it is
+ * steep. Slow growth is derived from latency: if that rises by g seconds per second, the fraction g
+ * / (1 + g) of the offered transfers is left over.
  */
 function backlogGrowthOf({ plan, load }: LargeScaleResult): number {
   const { series, window, offeredPerSecond, steadyState } = load
@@ -132,7 +132,7 @@ function backlogGrowthOf({ plan, load }: LargeScaleResult): number {
 
 /** The highest rate that was carried and the lowest that was missed; null if there is none. */
 function boundsOf(trials: readonly Tried[]): Record<'carried' | 'missed', number | null> {
-  // Each trial lies between the bounds before it.
+  // Each trial's rate lies between the earlier bounds, so the latest trials are the tightest.
   return {
     carried: trials.findLast(({ outcome }) => outcome === 'met')?.rate ?? null,
     missed: trials.findLast(({ outcome }) => outcome !== 'met')?.rate ?? null,
@@ -150,8 +150,8 @@ function endingOf(trials: readonly Tried[], whyMissed: string): Ending {
 }
 
 /**
- * The rate of the next trial, or null at the end. The search jumps to the `guess`, moves from there
- * in growing steps until a rate that is carried lies next to one that is missed, and then bisects.
+ * The rate of a search's next trial, or null when it is done. The search jumps to `guess`, moves in
+ * growing steps until it has both a carried and a missed rate, and then bisects between them.
  */
 export function nextRateOf(
   trials: readonly Tried[],

@@ -31,7 +31,7 @@ interface Execution {
   readonly input: Input
   /** What it costs each member. */
   readonly costMs: number
-  /** When the report of each member that is done with it reaches the clients. */
+  /** For each member that has executed the block, the time at which its report reaches clients. */
   readonly doneAtMs: number[]
 }
 
@@ -95,8 +95,8 @@ export class ShardChain {
   }
 
   /**
-   * All members are at `nowMs`: reports the blocks that the clients have heard of from f + 1, and
-   * forgets those that all have executed.
+   * Counts the blocks whose reports from f + 1 members have reached the clients, and forgets those
+   * that all members have executed. Call it when all members have advanced to `nowMs`.
    * @throws InvariantViolation when the second ledger differs.
    */
   settle(nowMs: number): void {

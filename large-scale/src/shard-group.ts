@@ -7,7 +7,7 @@ import { createLargeScaleGenesis } from './genesis.ts'
 import type { LargeScalePlan } from './plan.ts'
 import { createTally, openOf } from './tally.ts'
 
-/** What a thread begins a run with. */
+/** The first message to a worker thread: the plan, and the shards that the thread simulates. */
 export interface GroupSetup {
   readonly plan: LargeScalePlan
   readonly shards: readonly number[]

@@ -13,9 +13,9 @@ import { SAMPLE_SHARDS } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
 import { searchLargeScale } from './search.ts'
 
-/** How `simulate` runs. */
+/** The options of `simulate`: an optional search, and what to record in the result. */
 export interface SimulateOptions extends RunOptions {
-  /** The command that repeats the run, for the result. */
+  /** The command line to record in the result. */
   readonly command: string
   /** Facts for the result besides those of the simulation, such as the version. */
   readonly facts?: readonly Fact[]
@@ -29,13 +29,9 @@ export interface SimulateOptions extends RunOptions {
 }
 
 /**
- * Simulates the run that the documents describe. The result of a search is that of its highest
- * carried rate, with `search` filled in.
- *
- * Where `simulated.sampledShards` is below `simulated.shards`, these are still those of the whole
- * network: `offeredPerSecond`, `committedPerSecond`, `steadyState.committedPerSecond`, `search` and
- * `configuration`. Latencies hold for both. Every other count and rate is that of the sample:
- * `counts`, `counting`, `series`, `shards`, and the trends and batches of `steadyState`.
+ * Simulates the run that a Testnet and a LoadTest describe. The result of a search is that of its
+ * highest carried rate, with `search` filled in. If only a sample of the shards is simulated, the
+ * schema of `simulated.sampledShards` says which figures are scaled up to the whole network.
  * @throws InputError before it begins, for what the model would ignore or what does not fit into
  * memory; and the reason of `signal` once that is aborted and the threads have ended.
  */
@@ -54,7 +50,7 @@ function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: 
   const plan = planOfDocuments(documents)
   const regions = regionsOf(documents.testnet.spec.placement)
   const search = searchInRegions(asked, regions)
-  // A trial costs by its transfers, which a search multiplies until every shard is full.
+  // A search saturates every shard and is costly to simulate, so it samples even small networks.
   const canSample = plan.routing === 'direct' && regions?.by !== 'shard'
   const wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards
   const criteria = searchCriteria(plan.criteria, search)

@@ -46,14 +46,14 @@ export interface ReportedBlock {
 }
 
 /**
- * Sums over the transfers to other shards that were sent in the window, from their sending on. The
- * shard that credits them may run in another thread, and does not know these times.
+ * The summed durations of the payer's side of the cross-shard transfers that were sent after the
+ * warm-up. The crediting shard may run in another thread, and does not know these times.
  */
 export interface DebitSums {
   count: number
-  /** Until the time of the payer's block. */
+  /** The sum of the times from sending to the timestamp of the payer's block. */
   proposedMs: number
-  /** Until that block was reported. */
+  /** The sum of the times from sending until f + 1 members had reported the payer's block. */
   executedMs: number
 }
 
@@ -92,7 +92,7 @@ export class ShardTally {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
-        // A parcel that went to several proposers can be ordered twice; its copy ends as stale.
+        // A parcel sent to several proposers can be ordered twice; the second copy is `stale`.
         if (code === resultCode.stale) continue
         if (code === resultCode.ok && tag < 0) {
           this.#onDebited(-tag, blockMs, nowMs)
@@ -120,7 +120,7 @@ export class ShardTally {
           crossShard: true,
           scheduledMs,
           nowMs,
-          // `withDebitLegs` takes the first two legs out of the third.
+          // The first two legs are unknown here; `withDebitLegs` later splits them off the third.
           legEnds: { proposedMs: scheduledMs, executedMs: scheduledMs, relayedMs: blockMs },
         })
       }
@@ -137,7 +137,7 @@ export class ShardTally {
   }
 }
 
-/** Completes the legs across shards, of which the crediting shards knew only the last. */
+/** Fills in the payer's two legs of cross-shard latency, and subtracts them from `relayed`. */
 export function withDebitLegs(
   latency: LoadResult['latency'],
   debits: readonly DebitSums[],

@@ -2,11 +2,11 @@ import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 
 const WORKER = new URL('worker.ts', import.meta.url)
-/** As for the threads that run seeds: a large young space is collected seldom. */
+/** The size of V8's semi-space in each worker. A large one makes garbage collection rare. */
 const HALF_SPACE_MB = 64
-/** The heap may grow to so many times the estimate: garbage is collected less often. */
+/** The heap limit as a multiple of the memory estimate. Slack makes garbage collection rarer. */
 const HEAP_SLACK = 1.2
-/** Threads serve another run whose estimate is at most so many times that of their first. */
+/** Threads are reused for a run whose memory estimate is at most this multiple of their first. */
 const REUSE_SLACK = 1.05
 
 /**
@@ -17,7 +17,7 @@ export class Threads {
   #workers: readonly Worker[] = []
   #megabytes = 0
 
-  /** Returns so many threads for a run that needs `megabytes`, of at most `megabytesMax`. */
+  /** Returns `count` threads with `megabytes` in total, reusing the present ones if they fit. */
   async take(count: number, megabytes: number, megabytesMax: number): Promise<readonly Worker[]> {
     if (count === this.#workers.length && megabytes <= REUSE_SLACK * this.#megabytes)
       return this.#workers

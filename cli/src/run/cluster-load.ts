@@ -59,9 +59,9 @@ export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Pro
 }
 
 /**
- * Creates a LoadTest under a new name, which it returns, and sends its pods the local files of its
- * workload.
- * @throws {InputError} for these files, and {ClusterError} when the cluster refuses.
+ * Creates a LoadTest in a cluster under a generated name, and returns that name. The local files of
+ * its workload go into a ConfigMap for its pods.
+ * @throws {InputError} if these files are invalid, and {ClusterError} when the cluster refuses.
  */
 export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
   const packed = packedInputOf(loadTest)

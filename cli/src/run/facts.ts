@@ -21,7 +21,7 @@ export function factsOf(parameters: object): readonly ResultFact[] {
   return [...versionFacts(), ...facts.map(([name, value]) => ({ name, value }))]
 }
 
-/** The version of shardnet and the commit that it was made of. */
+/** The version of shardnet and its Git commit, as facts for a result. */
 export function versionFacts(): readonly ResultFact[] {
   return [
     { name: 'shardnet', value: softwareVersion() },

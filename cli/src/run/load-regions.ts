@@ -6,14 +6,15 @@ import { refuse } from '../input-error.ts'
 import { regionProblems } from '../load-input.ts'
 import { localPlace } from '../place.ts'
 
-/** What emulated regions add to the options of a run and to its result; nothing without any. */
+/** The run options and result fields of emulated regions. Both are empty without regions. */
 export interface LoadRegions {
   readonly options: Pick<RunOptions, 'openStream'>
   readonly result: Pick<LoadResult, 'regions'>
 }
 
 /**
- * Puts a load into its region, and measures the round trips between the validators.
+ * Sets up the delays between the load generator's region and each validator, and measures the round
+ * trips between the validators.
  * @param status null for a testnet that is known only by its addresses.
  * @throws {InputError} when the testnet lacks the LoadTest's region.
  */

@@ -38,7 +38,7 @@ export function removeReport(folder: string): readonly string[] {
   return removeOwn(folder, REPORT_FILES)
 }
 
-/** A line for each of these files that is there, and neither empty nor written by shardnet. */
+/** An error line for each of these files that exists, is not empty, and shardnet did not write. */
 export function foreignFileProblems(
   files: readonly string[],
   isOwn = isReportHead,

@@ -33,7 +33,7 @@ export function isReport(folder: string): boolean {
   return existsSync(file) && isReportFile(file)
 }
 
-/** The result in a folder; null if there is none, or none that this version can read. */
+/** Reads a folder's `result.json`; null if it is missing or this version cannot parse it. */
 export async function readStoredResult(folder: string): Promise<LoadResult | null> {
   const { LoadResult } = await import('@shardnet/load-generator')
   try {

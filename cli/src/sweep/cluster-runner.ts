@@ -16,19 +16,18 @@ import {
   UserCluster,
 } from '@shardnet/operator/run'
 import { clusterChoiceOf, type ClusterFlags } from '../cluster-flags.ts'
-
 import { flagProblem, refuse } from '../input-error.ts'
 import { packedInputOf } from '../load-input.ts'
 import { createLoadTest } from '../run/cluster-load.ts'
 import type { PlannedRun } from './plan.ts'
 import type { RunContext, Runner } from './runners.ts'
 
-/** Time for a testnet to start and to be checked, beyond that of its load. */
+/** The time that a Testnet's `ttl` allows beyond its load, for its start and its safety check. */
 const TTL_MARGIN_MS = 60 * 60_000
-/** A search has no schedule, and is given as long as this many trials. */
+/** The number of trials that a Testnet's `ttl` allows for a search, whose length is unknown. */
 const TRIALS_ALLOWED = 100
 
-/** Makes each run on a Testnet of its own in the user's namespace, and deletes that afterwards. */
+/** Creates the runner that makes each run on a new Testnet in a cluster, and then deletes it. */
 export function createClusterRunner(flags: ClusterFlags): Runner {
   const cluster = new UserCluster(clusterChoiceOf(flags))
   return {
@@ -87,7 +86,7 @@ async function measure(
   }
 }
 
-/** The documents of a run, with its search, and a `ttl` that cleans up after a killed command. */
+/** A run's documents for a cluster. Their `ttl` removes the Testnet if this command is killed. */
 function documentsForCluster({
   documents: { testnet, loadTest },
   search,

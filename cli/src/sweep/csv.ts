@@ -43,7 +43,7 @@ const RESULT_COLUMNS: readonly Column<LoadResult>[] = [
   ['version', ({ configuration }) => configuration.facts.find(isVersion)?.value],
 ]
 
-/** `sweep.csv` (RFC 4180): a row for each run that has ended. What is unknown is empty. */
+/** The text of `sweep.csv` (RFC 4180): one row per finished run, with unknown values left empty. */
 export function sweepCsv(sweep: Sweep): string {
   const fixed: readonly Column<SweepRun>[] = [
     ['repeat', ({ repeat }) => repeat],
@@ -89,7 +89,7 @@ function substitutedShareOf({ generator: { substitutions }, counts }: LoadResult
   return ratio(substitutions, Math.max(substitutions, counts.scheduled))
 }
 
-/** The processor time of all validators together for one committed transaction. */
+/** The processor time of all validators per committed transaction, in microseconds. */
 function cpuUsPerTransactionOf({ resources, committedPerSecond }: LoadResult): number | null {
   if (resources === null || resources.validators === 0 || resources.validatorsMissing > 0)
     return null
@@ -100,7 +100,8 @@ function cpuUsPerTransactionOf({ resources, committedPerSecond }: LoadResult): n
 function cellText(cell: Cell): string {
   if (typeof cell === 'number')
     return String(Number.isInteger(cell) ? cell : Number(cell.toPrecision(7)))
-  // Spreadsheets evaluate a cell that begins like a formula, and one line is easier to process.
+  // Whitespace is collapsed to keep each row on one line. A leading apostrophe stops spreadsheets
+  // from evaluating a cell that begins like a formula.
   const text = String(cell ?? '')
     .replaceAll(/\s+/g, ' ')
     .trim()

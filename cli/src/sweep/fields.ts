@@ -3,13 +3,13 @@
 import { jsonSchemaOf } from '@shardnet/operator/api'
 
 const KINDS = ['Testnet', 'LoadTest'] as const
-/** Stands for any index of a list, or any key of a map. */
+/** The wildcard in a field's path for any index of a list, or any key of a map. */
 const ANY = '*'
 
 /** A field below the `spec` of a document. */
 export interface Field {
   readonly kind: (typeof KINDS)[number]
-  /** For example `['faults', 0, 'latency']`. */
+  /** The path below `spec`, such as `['faults', 0, 'latency']`. */
   readonly keys: readonly (string | number)[]
   readonly schema: Schema
 }
@@ -38,7 +38,7 @@ function listFields(): readonly Field[] {
   ))
 }
 
-/** The path of every field, as a user would type it. */
+/** The path of every field below a Testnet's or LoadTest's `spec`, as `--vary` takes it. */
 export function fieldPaths(): readonly string[] {
   return listFields().map(({ keys }) => keys.join('.').replaceAll(`.${ANY}`, '[0]'))
 }
@@ -63,8 +63,8 @@ export function findField(path: string): Field | null {
 }
 
 /**
- * A copy of a document in which the field has the typed value. Text that is not of the field's type
- * stays text, so that the document's check says what it expected.
+ * Returns a copy of a document with the field set to `text`, parsed by the field's type. Text that
+ * does not parse stays a string, so that validation reports what it expected.
  */
 export function withField<T extends { readonly kind: string; readonly spec: object }>(
   document: T,

@@ -7,10 +7,13 @@ import type { XAxis } from './x-axis.ts'
 export const WIDTH = 290
 const NOTE_COLUMNS = 60
 
-/** The page replaces these colours in its dark scheme. */
+/** The neutral colours of the plots. `sweep.html` replaces most of them in its dark scheme. */
 export const COLOURS = { paper: '#ffffff', ink: '#000000', faint: '#8c8c8c', grid: '#e0e0e0' }
 
-/** The palette of Okabe and Ito, for colour-blind readers. Shapes and dashes tell lines in grey. */
+/**
+ * The styles of a plot's lines. The colours are those of Okabe and Ito for colour-blind readers;
+ * shapes and dashes tell the lines apart in greyscale.
+ */
 const SERIES = {
   color: ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9', '#666666'],
   shape: ['circle', 'square', 'triangle-up', 'diamond', 'triangle-down', 'cross'],
@@ -38,7 +41,7 @@ const CONFIG = {
   title: { orient: 'bottom', anchor: 'start', fontSize: 10, subtitleFontSize: 10, offset: 12 },
 }
 
-/** One row of a plot's data: a figure of a point, or its absence. */
+/** The data row that plots one measurement of a point. Its figures are null without a `spread`. */
 export function rowOf(point: Point, spread: Spread | null) {
   return {
     mean: spread?.mean ?? null,
@@ -51,7 +54,7 @@ export function rowOf(point: Point, spread: Spread | null) {
   }
 }
 
-/** The channels that tell the lines apart by the field `line`, with one legend for all. */
+/** The Vega-Lite colour, shape and dash encodings for the field `line`, with a shared legend. */
 export function lineChannels(title: string | null, names: readonly string[]) {
   const longest = Math.max(...names.map(({ length }) => length))
   const columns = Math.max(1, Math.min(names.length, Math.floor(WIDTH / (40 + 6 * longest))))
@@ -67,7 +70,7 @@ export function lineChannels(title: string | null, names: readonly string[]) {
   return { color: channel(SERIES.color), shape: channel(SERIES.shape), strokeDash }
 }
 
-/** The layers of a line plot over rows of {@link rowOf} with the fields `x` and `line`. */
+/** The Vega-Lite layers of a line plot. Its data are rows of {@link rowOf} with `x` and `line`. */
 export function lineLayers(
   { mode }: Sweep,
   x: XAxis,
@@ -95,7 +98,7 @@ export function lineLayers(
       mark: { type: 'errorbar', ticks: { size: 6 } },
       encoding: { ...at('min'), y2: { field: 'max' }, color },
     },
-    // Covers the line inside a mark.
+    // A symbol in the background colour hides the line inside each hollow symbol.
     { mark: { ...point, filled: true, color: COLOURS.paper }, encoding: { ...at('mean'), shape } },
     { mark: point, encoding: { ...at('mean'), color, shape } },
     {
@@ -116,8 +119,8 @@ export function lineLayers(
 }
 
 /**
- * A whole specification. Its footnote says where the figures come from and what the signs of these
- * points mean, so that the figure can stand alone.
+ * Completes `view` to a Vega-Lite specification. Its footnote says where the figures come from and
+ * what the signs of these points mean, so that the plot can stand alone.
  */
 export function figureOf(
   sweep: Sweep,
@@ -143,7 +146,7 @@ export function figureOf(
   }
 }
 
-/** The facts about a run that a figure names, if all its runs share them. */
+/** Readers of a run's settings. A plot's footnote names those that all its runs share. */
 const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
   ({ configuration: { shards } }) => `${shards} shard${shards === 1 ? '' : 's'}`,
   ({ configuration }) => `${configuration.validatorsPerShard} validators a shard`,

@@ -24,7 +24,7 @@ import {
 } from './points.ts'
 import type { Sweep, SweepRun } from './sweep.ts'
 
-/** A plot with the SVG that Vega made of it, in which all texts are escaped. */
+/** A rendered plot. Vega has escaped all text in its SVG, so a page can embed it. */
 export interface DrawnPlot {
   readonly name: string
   readonly title: string
@@ -85,7 +85,7 @@ function plotsSection(plots: readonly DrawnPlot[]): Markup {
   return section('plots', 'Plots', content)
 }
 
-/** For each mark, the runs that have it and why. */
+/** The page's section that lists, for each caveat, the runs that have it and why. */
 function marksSection({ axes, mode, repeats }: Sweep, points: readonly Point[]): Markup {
   const caveats = points
     .flatMap(({ runs }) => runs)

@@ -71,11 +71,11 @@ const WITHOUT_EFFECT: readonly (readonly [
 ]
 /** The flags, fields and groups of fields that a sweep refuses to vary where runs ignore them. */
 export const IGNORED_NAMES = [...ONLY_IN_CLUSTER, ...WITHOUT_EFFECT.flatMap(([names]) => names)]
-/** Shorter runs are often judged unsteady by chance. */
+/** The load's duration without a FILE. Shorter runs are often judged unsteady by chance. */
 const DEFAULT_DURATION = '60s'
 const POINTS_MAX = 1_000
 
-/** What `planSweep` plans. */
+/** The parsed command line of a sweep, as input for `planSweep`. */
 export interface SweepRequest {
   readonly file: string | undefined
   readonly flags: RunFlags
@@ -83,24 +83,24 @@ export interface SweepRequest {
   readonly vary: readonly string[]
   readonly repeats: number
   readonly mode: SweepMode
-  /** Throws an error of bad input if the documents cannot run in this mode. */
+  /** Checks a point's documents, and throws a bad-input error if they cannot run in this mode. */
   readonly check: (documents: RunDocuments) => void
 }
 
-/** One repeat of one point, ready to run. */
+/** A run of a sweep with its checked documents: one repeat of one combination of axis values. */
 export interface PlannedRun {
   /** One value for each axis. */
   readonly values: readonly string[]
-  /** For example `shards=4, rate=100`. */
+  /** The point's name in messages, such as `shards=4, rate=100`. */
   readonly label: string
   readonly repeat: number
   readonly documents: RunDocuments
   readonly search: SearchRequest | null
-  /** How the validators run, if they run on this machine. */
+  /** Whether a local run has a process per validator, or is dense. Other sweeps ignore it. */
   readonly localMode: Mode
-  /** A hash of everything that decides the run, by which a sweep recognises its earlier runs. */
+  /** A hash of all inputs of the run, by which a resumed sweep recognises its finished runs. */
   readonly id: string
-  /** Relative to the sweep's folder. */
+  /** The folder for the run's result and report, relative to the sweep's folder. */
   readonly folder: string
 }
 
@@ -116,8 +116,8 @@ interface Point {
 }
 
 /**
- * The axes, and the runs in their order: every point once, then every point again with the next
- * seed, so that a drift of the machine spreads over all points.
+ * Returns the axes of a sweep and its runs in order: every point once, then every point again with
+ * the next seed, so that a drift of the machine spreads over all points.
  * @throws {InputError} with the problems of all points.
  */
 export function planSweep(request: SweepRequest): {
@@ -127,7 +127,7 @@ export function planSweep(request: SweepRequest): {
   const axes = parseAxes(request)
   const points = readPoints(request, axes)
   refuse(axes.flatMap((axis) => problemsOfEffect(axis, points)))
-  // One mode for all points, or the plot would also show the change of mode.
+  // All points run in one mode, or the plot would also show the effect of changing the mode.
   const isDense = points.some(({ documents }) => modeOfNew(documents.testnet) === 'dense')
   const runs = Array.from({ length: request.repeats }, (_, index) =>
     points.map((point) => planRun(point, index + 1, request.mode, isDense)),
@@ -136,7 +136,7 @@ export function planSweep(request: SweepRequest): {
   return { axes, runs }
 }
 
-/** Names the first two runs that are the same. A varied seed can meet the seed of a repeat. */
+/** An error line for the first two identical runs, as when a varied seed meets a repeat's. */
 function problemsOfTwins(runs: readonly PlannedRun[]): readonly string[] {
   const twins = [...Map.groupBy(runs, ({ id }) => id).values()].find(({ length }) => length > 1)
   if (twins === undefined) return []
@@ -146,7 +146,7 @@ function problemsOfTwins(runs: readonly PlannedRun[]): readonly string[] {
   return [flagProblem('--vary', 'points that differ', `the same run at ${one} and ${other}`)]
 }
 
-/** The problem of a name that has no effect at any point, and would give a flat line. */
+/** An error line if the runs of all points ignore the axis, which would give a flat plot. */
 function problemsOfEffect({ name }: Axis, points: readonly Point[]): readonly string[] {
   const path = findField(name)?.keys.join('.') ?? name
   return WITHOUT_EFFECT.filter(
@@ -203,7 +203,7 @@ function flagKey(name: string): string {
   return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase())
 }
 
-/** Reads every combination of the axes' values. A problem that all have is reported once. */
+/** Builds and checks every combination of axis values. An error of all points is reported once. */
 function readPoints(request: SweepRequest, axes: readonly Axis[]): readonly Point[] {
   const combinations = axes.reduce<readonly string[][]>(
     (earlier, { values }) => earlier.flatMap((chosen) => values.map((value) => [...chosen, value])),
@@ -263,7 +263,7 @@ function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonl
   refuse(problemsOfLateFaults(spec.faults, scheduleMs(arrivals)))
   const hasRecordedTimes = arrivals.process === 'recorded'
   const stamps = isLocal ? fileStamps(spec.workload) : []
-  // The overload that may end a search adds nothing to a sweep's figures.
+  // A sweep skips the overload phase at the end of a search, which adds nothing to its figures.
   const plainSearch = search && { ...search, hasOverload: false }
   return { documents, search: plainSearch, typedMode, hasRecordedTimes, stamps }
 }
@@ -308,7 +308,8 @@ function planRun(point: Point, repeat: number, mode: SweepMode, isDense: boolean
 }
 
 /**
- * The size and time of each file of a workload, so that a run is repeated after its file changed.
+ * The size and modification time of each file of a workload. They are part of a run's id, so that a
+ * run is repeated after its file has changed.
  * @throws {InputError} for a pipe, which only the first run could read.
  */
 function fileStamps({ file, files = [] }: RunDocuments['loadTest']['spec']['workload']) {

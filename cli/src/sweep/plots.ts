@@ -24,11 +24,11 @@ export const PLOTS = [
 ] as const
 
 const KIND_NAMES = { inside: 'inside a shard', across: 'across shards', deal: 'deals' } as const
-/** Four lightnesses, so that the legs differ in grey print too. */
+/** The colours of the four legs. They differ in lightness, for greyscale print. */
 const LEG_COLOURS = ['#8fc3e8', '#14568c', '#fde0b0', '#e06c10']
 const LEGS_NOTE =
   'The legs end at the payer’s block, its confirmation, the crediting block, and its confirmation.'
-/** The line of linear scaling is cut off at this multiple of the highest figure. */
+/** The upper limit of a scaling plot's y axis, as a multiple of the highest measured rate. */
 const HEADROOM = 1.5
 
 const offered: Measure = (result) => (isMeasured(result) ? result.offeredPerSecond : null)
@@ -83,7 +83,10 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
   return figureOf(sweep, points, notes, { width: WIDTH - 10, height: 180, layer, data: { values } })
 }
 
-/** A panel for each percentile. The lines are the kinds, or with a second axis each has a row. */
+/**
+ * The latency plot, with a panel for p50 and one for p99. Each kind of transaction is a line or, if
+ * the sweep has a second axis, a row of panels.
+ */
 function latencySpec(sweep: Sweep, points: readonly Point[]): object | null {
   const { first, second } = axesOf(sweep)
   const axis = xAxisOf(first)
@@ -185,7 +188,7 @@ function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
   })
 }
 
-/** Says at which load latencies were taken, and what they leave out. */
+/** The footnotes of a latency plot: the offered rates, and whether transactions were lost. */
 function loadNotes({ isSearch }: Sweep, points: readonly Point[]): readonly string[] {
   const rates = points.flatMap((point) => spreadOf(point, offered)?.mean ?? [])
   if (rates.length === 0) return []
@@ -200,7 +203,7 @@ function loadNotes({ isSearch }: Sweep, points: readonly Point[]): readonly stri
   ]
 }
 
-/** Says what a rate had to meet to count as carried, if all searches asked for the same. */
+/** The footnote that defines the carried rate; none unless all searches had the same limits. */
 function objectiveNotes(points: readonly Point[]): readonly string[] {
   const texts = new Set(
     points

@@ -3,10 +3,10 @@ import { VERDICT_WORDS } from '@shardnet/load-generator/report'
 import { latencyKinds } from '@shardnet/load-generator/schema'
 import type { Sweep, SweepMode, SweepRun } from './sweep.ts'
 
-/** The kinds of transaction whose latencies are kept apart. */
+/** A kind of transaction with its own latency figures: inside a shard, across shards, or deal. */
 export type Kind = (typeof latencyKinds)[number]
 
-/** What a reader must know about a point, with the sign that plots and tables put beside it. */
+/** The caveats that a sweep's point can have, each with its sign in plots and its footnote. */
 export const MARKS = {
   failed: { sign: '†', words: 'a run failed or has no valid result' },
   unsteady: { sign: '*', words: 'a run was not steady, or too short to tell' },
@@ -16,23 +16,23 @@ export const MARKS = {
 } as const
 export type Mark = keyof typeof MARKS
 
-/** A mark of one run, with its reason in words. */
+/** A reason to doubt the figures of one run: its key in `MARKS`, and an explanation. */
 export interface Caveat {
   readonly mark: Mark
   readonly why: string
 }
 
-/** One combination of the axes' values, with those of its repeats that have ended. */
+/** One combination of a sweep's axis values, with its finished runs. */
 export interface Point {
   readonly values: readonly string[]
   readonly runs: readonly SweepRun[]
-  /** Those that are valid. */
+  /** The results of those runs whose verdict is not `invalid`. */
   readonly results: readonly LoadResult[]
-  /** The marks of all its runs together. */
+  /** The caveats that at least one of its runs has. */
   readonly marks: readonly Mark[]
 }
 
-/** A figure over the repeats of a point. */
+/** The mean, minimum and maximum of one measurement over the repeats of a point. */
 export interface Spread {
   readonly mean: number
   readonly min: number
@@ -47,12 +47,12 @@ export function resultOf({ outcome }: SweepRun): LoadResult | null {
   return 'result' in outcome ? outcome.result : null
 }
 
-/** Whether a run took place as written. If not, its figures do not belong to its point. */
+/** Whether a run's verdict is other than `invalid`. Invalid runs are left out of the means. */
 export function isValid({ verdict }: LoadResult): boolean {
   return verdict.kind !== 'invalid'
 }
 
-/** The points of which a run has ended, in the order of the axes' values. */
+/** Groups a sweep's finished runs into points, in the order of the axis values. */
 export function pointsOf({ axes: [first, second], runs, mode }: Sweep): readonly Point[] {
   const all = (first?.values ?? []).flatMap((x) => second?.values.map((y) => [x, y]) ?? [[x]])
   return all.flatMap((values) => {
@@ -66,7 +66,7 @@ export function pointsOf({ axes: [first, second], runs, mode }: Sweep): readonly
   })
 }
 
-/** Each of these marks once, in the order of `MARKS`. */
+/** Removes duplicate marks, and sorts the rest in the order of `MARKS`. */
 export function marksAmong(marks: readonly Mark[]): readonly Mark[] {
   return (Object.keys(MARKS) as Mark[]).filter((mark) => marks.includes(mark))
 }
@@ -76,12 +76,12 @@ export function markText(mark: Mark): string {
   return `${MARKS[mark].sign}: ${MARKS[mark].words}`
 }
 
-/** The signs of these marks, such as `*‡`. */
+/** The footnote signs of these marks as one string, such as `*‡`. */
 export function signsOf(marks: readonly Mark[]): string {
   return marks.map((mark) => MARKS[mark].sign).join('')
 }
 
-/** The mean and range of a figure over the repeats that have it; null if none has. */
+/** The mean and range of a measurement over a point's valid results; null if none has it. */
 export function spreadOf({ results }: Point, measure: Measure): Spread | null {
   const values = results.flatMap((result) => measure(result) ?? [])
   if (values.length === 0) return null
@@ -89,7 +89,7 @@ export function spreadOf({ results }: Point, measure: Measure): Spread | null {
   return { mean, min: Math.min(...values), max: Math.max(...values) }
 }
 
-/** Transactions per second: those committed, or the highest rate that a search found. */
+/** Returns a reader of transactions per second: the committed rate, or a search's highest rate. */
 export function rateMeasure(isSearch: boolean): Measure {
   return (result) => {
     if (isSearch) return result.search?.knee?.value ?? null
@@ -97,7 +97,7 @@ export function rateMeasure(isSearch: boolean): Measure {
   }
 }
 
-/** Why a search missed the lowest rate above the one that it found; null if it missed none. */
+/** Why the lowest trial above a search's highest sustained rate failed; null if none failed. */
 export function missedReasonOf({ search }: LoadResult): string | null {
   const above = (search?.trials ?? [])
     .filter(({ outcome, rate }) => outcome !== 'met' && rate > (search?.knee?.value ?? 0))
@@ -105,18 +105,18 @@ export function missedReasonOf({ search }: LoadResult): string | null {
   return above[0]?.reason ?? null
 }
 
-/** Whether the run lasted beyond its warm-up. The rates of one that did not are 0 in its result. */
+/** Whether a run lasted beyond its warm-up. If not, its result has 0 for all rates. */
 export function isMeasured({ window }: LoadResult): boolean {
   return window.toMs > window.fromMs
 }
 
-/** A percentile of the latency of one kind, in milliseconds. */
+/** Returns a reader of a latency percentile of one kind of transaction, in milliseconds. */
 export function latencyMeasure(kind: Kind, percentile: 'p50' | 'p99'): Measure {
   return ({ latency }) =>
     latency.byKind.find((each) => each.kind === kind)?.summary[`${percentile}Ms`] ?? null
 }
 
-/** The mean of one leg of one kind, in milliseconds. */
+/** Returns a reader of the mean time that one kind of transaction spent in a leg, in ms. */
 export function legMeasure(kind: Kind, leg: string): Measure {
   return ({ latency }) => {
     const legs = latency.byKind.find((each) => each.kind === kind)?.legs
@@ -124,20 +124,20 @@ export function legMeasure(kind: Kind, leg: string): Measure {
   }
 }
 
-/** The kinds of which any transaction committed in any run. */
+/** The kinds of transaction that committed in at least one valid run of these points. */
 export function kindsOf(points: readonly Point[]): readonly Kind[] {
   return latencyKinds.filter((kind) =>
     points.some((point) => spreadOf(point, latencyMeasure(kind, 'p50')) !== null),
   )
 }
 
-/** The verdict of a run as it is shown. */
+/** A run's verdict in words, or "No result" after an error. */
 export function verdictText(run: SweepRun): string {
   const result = resultOf(run)
   return result === null ? 'No result' : VERDICT_WORDS[result.verdict.kind]
 }
 
-/** Why the figures of a run cannot be taken at face value; empty if they can. */
+/** The reasons to doubt a run's figures, such as a failure or a full processor; empty if none. */
 export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Caveat[] {
   if ('error' in outcome) return [{ mark: 'failed', why: outcome.error }]
   const { verdict, steadyState, generator, search, simulated } = outcome.result
@@ -145,7 +145,7 @@ export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Cave
   // The trial of a search is often too short to tell, and the search has judged it by itself.
   const accepted = search === null ? ['steady'] : ['steady', 'unknown']
   const isSteady = accepted.includes(steadyState.kind) && !generator.wasLimit
-  // These verdicts may only repeat that the run was not steady, which has its own mark.
+  // In an unsteady run these verdicts get no `failed` mark, since `unsteady` says the same.
   const isOnlyUnsteady =
     !isSteady && ['notSteady', 'generatorLimited', 'undecided'].includes(verdict.kind)
   const isSample = simulated !== undefined && simulated.sampledShards < simulated.shards
@@ -165,8 +165,9 @@ export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Cave
 }
 
 /**
- * Describes the machine's processor, or the one thread of dense mode, if it was full; false if not.
- * A search reports a trial below its limit, so its load is scaled up to the end of the interval.
+ * Describes each resource shared by all validators that was saturated: the processor, or the
+ * threads of dense mode. Returns false if none was. A search reports a trial below its limit, so
+ * the utilisation is scaled up to the top of the limit's interval.
  */
 function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   const { bottleneck, configuration, search, offeredPerSecond } = result
@@ -181,7 +182,7 @@ function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   return full.length > 0 && [...full.map(({ text }) => text), ...note]
 }
 
-/** The share of the machine's processor that neither the validators nor the generator used. */
+/** The fraction of the machine's processor time that other programs used in a run, if known. */
 export function otherCpuShareOf({ resources }: LoadResult): number | null {
   if (resources === null || resources.validatorsMissing > 0) return null
   const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources

@@ -6,7 +6,7 @@ import { PLOTS } from './plots.ts'
 import { pointsOf } from './points.ts'
 import type { Sweep } from './sweep.ts'
 
-/** Every name that {@link renderSweep} can produce. */
+/** The names of all files that {@link renderSweep} can produce. */
 export const SWEEP_FILES: readonly string[] = [
   'sweep.csv',
   'sweep.html',
@@ -22,7 +22,7 @@ const HEADS: Readonly<Record<string, RegExp>> = {
   '.json': /"usermeta": \{\s*"generator": "shardnet sweep"/,
 }
 
-/** Whether shardnet wrote the file with this name and these first 2 kB. */
+/** Whether a sweep wrote a file, judged by its name and its first 2 kB, `head`. */
 export function isSweepFile(name: string, head: string): boolean {
   return SWEEP_FILES.includes(name) && HEADS[extname(name)]?.test(head) === true
 }
@@ -51,14 +51,14 @@ export async function renderSweep(
   return [...files, { name: 'sweep.html', content: sweepPage(sweep, points, drawn) }]
 }
 
-/** The width of an average character. It leaves room for a wider font than Helvetica. */
+/** The assumed width of a character in ems. It leaves room for a wider font than Helvetica. */
 const CHARACTER_EMS = 0.57
 
 interface TextMetrics {
   width: (item: { readonly fontSize?: number }, text: string | number) => number
 }
 
-/** Vega is loaded on first use, so that other commands do not wait for it. */
+/** Renders a Vega-Lite specification as SVG. Vega loads only here, for a fast start. */
 async function svgOf(spec: TopLevelSpec): Promise<string> {
   const [vega, { compile }] = await Promise.all([import('vega'), import('vega-lite')])
   // Without a canvas, Vega takes 0.8 em for a character, which leaves a third of a figure empty.

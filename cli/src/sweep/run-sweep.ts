@@ -24,11 +24,11 @@ import type { Runner } from './runners.ts'
 import type { RunOutcome, Sweep, SweepRun } from './sweep.ts'
 import { runText, sweepText } from './text.ts'
 
-/** The input of `runSweep`. */
+/** A planned sweep with its output folder and the runner that makes its runs. */
 export interface SweepJob {
   readonly sweep: Omit<Sweep, 'runs'>
   readonly planned: readonly PlannedRun[]
-  /** Absolute. */
+  /** The absolute path of the sweep's output folder. */
   readonly folder: string
   readonly runner: Runner
 }
@@ -47,7 +47,7 @@ interface Timing {
 export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promise<ExitCode> {
   const { planned, folder } = job
   refuseForeignFiles(folder)
-  // The lock has a folder of its own, since it replaces a file of its name.
+  // The lock gets a folder of its own, since claiming a folder could replace a user's file in it.
   const lock = join(folder, 'runs', '.lock')
   if (!isWritableFolder(lock))
     refuse([flagProblem('--out', 'a folder in which runs/ can be written', folder)])
@@ -142,7 +142,7 @@ async function runMissing(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>, 
   }
 }
 
-/** Runs and writes the report; null if Ctrl-C cut the run short, which is then not kept. */
+/** Makes one run and writes its report. Returns null, and keeps nothing, after Ctrl-C. */
 async function runOne(
   { sweep, runner, folder }: SweepJob,
   run: PlannedRun,
@@ -162,9 +162,9 @@ async function runOne(
 }
 
 /**
- * Estimates the wall time of the remaining runs: each takes as long as its point took before, or
- * else as the latest run did. Before the first has ended, only real runs with a schedule have an
- * estimate; null otherwise.
+ * Estimates the wall time of the remaining runs in milliseconds: each takes as long as its point
+ * took before, or else as the latest run did. Before any run has ended, it uses the schedules, and
+ * returns null for searches and simulations.
  */
 export function estimateLeftMs(
   left: readonly PlannedRun[],

@@ -1,4 +1,4 @@
-/** The three places in which a sweep can make its runs. Each loads only what it needs. */
+/** The runners of a sweep: local, simulated and in a cluster. Each imports only what it needs. */
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { RunDocuments } from '@shardnet/operator/api'
@@ -10,26 +10,26 @@ import { trialText } from '../view/search-text.ts'
 import type { PlannedRun } from './plan.ts'
 import type { SweepMode } from './sweep.ts'
 
-/** What a run needs besides its plan. */
+/** The command line, display and abort signal that a runner gets for each run. */
 export interface RunContext {
-  /** The command that the result names. */
+  /** The command line to record in the run's result. */
   readonly command: string
   readonly view: RunView
-  /** Aborted at the first Ctrl-C. */
+  /** The signal that the first Ctrl-C aborts. */
   readonly signal: AbortSignal
 }
 
 /** Makes the runs of a sweep, each on a new testnet. */
 export interface Runner {
-  /** Throws an error of bad input for documents that cannot run here. */
+  /** Checks a point's documents, and throws a bad-input error if this runner cannot run them. */
   readonly check: (documents: RunDocuments) => void
-  /** Throws likewise for runs that the place itself refuses. It changes nothing there. */
+  /** Submits the runs to the cluster as a dry run, and throws if it refuses one. */
   tryOut?(runs: readonly PlannedRun[]): Promise<void>
-  /** Ends the sentence "Sweep of 6 runs". */
+  /** Says where the runs take place, such as "on this machine, in mode dense". */
   place(runs: readonly PlannedRun[]): string
-  /** Null or an interrupted result after Ctrl-C. Throws if the run left no result. */
+  /** Makes one run, and throws if it fails without a result. After Ctrl-C it may return null. */
   run(run: PlannedRun, context: RunContext): Promise<LoadResult | null>
-  /** Replaces the immediate exit at a second Ctrl-C. */
+  /** Handles a second Ctrl-C. Without it, the process exits at once. */
   readonly onSecondInterrupt?: () => void
 }
 
@@ -66,7 +66,7 @@ async function createLocalRunner(): Promise<Runner> {
     // The run in progress kills its validators first, and then exits.
     onSecondInterrupt: () => undefined,
     async run({ documents: { testnet, loadTest }, search, localMode, id }, { command, view }) {
-      // With a name of its own, the files of a run that went wrong outlast the later runs.
+      // Each run's testnet has its own name, so that later runs keep the files of a failed one.
       const name = `sweep-${id}`
       const metadata = { ...testnet.metadata, name }
       const finished = await startRun({

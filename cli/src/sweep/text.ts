@@ -58,7 +58,7 @@ function perSecondText(rate: number | null): string {
   return rate === null ? '–' : `${rateText(rate)}/s`
 }
 
-/** For example `passed`, or `2 passed, 1 not steady`. */
+/** The verdicts of a point's runs in words, such as `passed` or `2 passed, 1 not steady`. */
 function verdictsText({ runs }: Point): string {
   return [...Map.groupBy(runs, (run) => verdictText(run).toLowerCase())]
     .map(([word, same]) => (runs.length === 1 ? word : `${same.length} ${word}`))

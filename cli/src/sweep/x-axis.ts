@@ -1,18 +1,19 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { Axis } from './sweep.ts'
 
-/** Where the values of an axis lie in a plot. */
+/** The x axis of a sweep's plots, which maps the varied values to positions. */
 export interface XAxis {
   readonly isNumeric: boolean
-  /** The position of a value as it was typed. */
+  /** Converts a value of `--vary` to its x coordinate, or to its category. */
   readonly xOf: (value: string) => number | string
   /** The Vega-Lite encoding of the field `x`. */
   readonly encoding: { readonly title: string | null }
 }
 
 /**
- * Numbers, shares and durations lie on a scale from zero, or on a logarithmic one if their ratios
- * are more even than their differences. Other values are categories in the order given.
+ * Chooses the x axis for a sweep's values. Numbers, percentages and durations get a linear scale
+ * from zero, or a logarithmic one if that spaces them more evenly. Other values are categories in
+ * the order given.
  */
 export function xAxisOf({ name, values }: Axis, mayBeLog = true): XAxis {
   const { unit, read } = unitOf(name, values)
@@ -41,7 +42,7 @@ export function xAxisOf({ name, values }: Axis, mayBeLog = true): XAxis {
   return { isNumeric: true, xOf: read, encoding }
 }
 
-/** The unit that all values share, and how to read them in it; NaN stands for a word. */
+/** The unit that all values share, and a parser into that unit, which gives NaN for non-numbers. */
 function unitOf(
   name: string,
   values: readonly string[],

@@ -7,7 +7,7 @@ export function modeLines({ mode }: Pick<TestnetStatus, 'mode'>): readonly strin
   return ['Dense mode: the validators share one process (--mode processes runs one per validator)']
 }
 
-/** The note for a local testnet whose clusters could not be emulated as regions; otherwise none. */
+/** A line that warns that a local testnet emulates no delay between its clusters, if it has any. */
 export function clusterLines({ spec }: Testnet): readonly string[] {
   const names = spec.placement.clusters.map(({ name }) => name)
   if (names.length === 0) return []

@@ -9,7 +9,7 @@ export interface RunView {
   say(text: string): void
   /** Shows the current activity while there are no figures yet. */
   phase(text: string): void
-  /** Like `phase`, for what changes too often for a log: only a terminal shows it. */
+  /** Shows a fast-changing status on a terminal. A log or a pipe does not get it. */
   readonly flash: (text: string) => void
   progress(progress: LoadProgress, totalMs: number): void
   /** Removes the live display and keeps the permanent lines. */
@@ -87,7 +87,7 @@ export function elapsedText(elapsedMs: number, totalMs: number): string {
     : `${done}, waiting ${clockText(waitedMs)} for the last transactions`
 }
 
-/** The percentiles of each kind of transaction, of which there are at most three. */
+/** One text with p50 and p99 for each kind of transaction, so at most three. */
 function latencyTexts({ latencies }: LoadProgress): readonly string[] {
   if (latencies.length === 0) return ['p50 –  p99 –']
   return latencies.map(({ kind, p50Ms, p99Ms }) => {

@@ -1,4 +1,4 @@
-/** The parts of the model, for the simulator's command line, calibration, worlds and tests. */
+/** The internals of the large-scale simulation, exported for the verification packages. */
 export { createChargedCoder } from '../charged-coder.ts'
 export { AGGREGATE_CHECKS, ChargedCrypto } from '../charged-crypto.ts'
 export { COSTS, FACTORS, MACHINE_TYPES } from '../costs.ts'

@@ -6,7 +6,7 @@ import type { Estimate } from '../result/shapes.ts'
 import type { SteadyState } from '../result/steady-state-shape.ts'
 import { estimateOf } from './batch-means.ts'
 
-/** Merges the latencies of what was scheduled in a range of slices. */
+/** Merges the latencies of the transactions scheduled from `firstSlice` up to before `endSlice`. */
 export function mergedLatency(
   { latency }: SliceColumns,
   firstSlice: number,
@@ -17,7 +17,7 @@ export function mergedLatency(
   return merged
 }
 
-/** The figures of each kind in a window, with intervals from the steady state's batches. */
+/** The latency figures of each kind of transaction, with confidence intervals by batch means. */
 export function latencyByKindOf(
   window: KindLatencies,
   columns: SliceColumns,
@@ -45,9 +45,9 @@ export function latencyByKindOf(
 }
 
 /**
- * A quantile over the window, as sure as its batches agree. The centre is the quantile of all,
- * because the mean of the batches' quantiles leans towards the middle (A. F. Seila, "A batching
- * approach to quantile estimation", 1982).
+ * A quantile of the whole window, with a confidence interval from the quantiles of its batches. The
+ * centre is not their mean, which is biased towards the median (A. F. Seila, "A batching approach
+ * to quantile estimation", 1982).
  */
 function quantileEstimate(batches: readonly number[], value: number): Estimate | null {
   const estimate = estimateOf(batches, value)

@@ -1,21 +1,21 @@
 import { latencyKinds, legNames, type LatencyKind, type Legs } from '../result/latency-shape.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 
-/** The moments between a transaction's scheduled time and its commit, on the clock of the run. */
+/** The times at which the legs of a transaction's latency end, in ms on the run's clock. */
 export interface LegEnds {
-  /** The time of the payer's block, by its proposer's clock. */
+  /** The timestamp of the payer's block, by its proposer's clock. */
   readonly proposedMs: number
-  /** When that block was confirmed. Like `relayedMs`, it is read only across shards. */
+  /** When the payer's block was confirmed. Only a cross-shard transfer uses it and `relayedMs`. */
   readonly executedMs: number
-  /** The time of the crediting block, by its proposer's clock. */
+  /** The timestamp of the block that credits the payee, by its proposer's clock. */
   readonly relayedMs: number
 }
 
-/** Sums over the transactions whose legs are known. */
+/** The summed leg durations of the transactions whose block times are known. */
 interface LegSums {
   count: number
   clamped: number
-  /** In the order of `legNames`. */
+  /** The total milliseconds of each leg, in the order of `legNames`. */
   readonly sumsMs: number[]
 }
 
@@ -42,12 +42,12 @@ export class KindLatencies {
     this.#digits = digits
   }
 
-  /** The kinds that have occurred, in the order of `latencyKinds`. */
+  /** The histogram and leg sums of each kind that has committed, in the order of `latencyKinds`. */
   get each(): readonly Counted[] {
     return latencyKinds.flatMap((kind) => this.#counted.get(kind) ?? [])
   }
 
-  /** Records a committed transaction. The way of a deal is not divided into legs. */
+  /** Records a committed transaction's latency and, given `ends`, its legs. Deals have none. */
   onCommitted(kind: LatencyKind, scheduledMs: number, nowMs: number, ends?: LegEnds): void {
     const { histogram, legs } = this.#of(kind)
     histogram.recordMs(nowMs - scheduledMs)
@@ -79,7 +79,7 @@ export class KindLatencies {
     return this.#counted.get(kind)?.histogram.percentileMs(percentile) ?? null
   }
 
-  /** The mean of each leg of one kind; null if no transaction of it came with block times. */
+  /** The mean duration of each leg for one kind of transaction; null without block times. */
   legsOf(kind: LatencyKind): Legs | null {
     const legs = this.#counted.get(kind)?.legs
     if (legs === undefined || legs.count === 0) return null
@@ -105,7 +105,7 @@ export class KindLatencies {
     }))
   }
 
-  /** Merges what another process serialised into this. */
+  /** Adds the latencies that another process serialised with `record`. */
   addRecord(record: KindLatenciesRecord): void {
     for (const { kind, histogram, legs } of record) {
       this.#of(kind).histogram.addRecord(histogram)

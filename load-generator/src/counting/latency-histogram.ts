@@ -50,8 +50,8 @@ export class LatencyHistogram {
   #maxMicroseconds = 0
 
   /**
-   * `digits`: significant decimal digits that are kept. A time series has thousands of histograms
-   * with two, so those also count in 32 bits.
+   * `digits` is the number of significant decimal digits to keep. Histograms with two use 32-bit
+   * counters to save memory, since a time series has thousands of them.
    */
   constructor(digits: 2 | 3 = 3) {
     const bitBucketSize = digits === 2 ? 32 : 64

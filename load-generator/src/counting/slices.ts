@@ -82,7 +82,7 @@ export class Slices {
     bump(slice.offered, this.#stepOf(timeMs))
   }
 
-  /** Counts a committed transaction. `ends` are on this stage's clock, like the other times. */
+  /** Counts a committed transaction. All times, also `ends`, count from the start of the stage. */
   committed(kind: LatencyKind, scheduledMs: number, nowMs: number, ends?: LegEnds): void {
     if (nowMs < this.#endMs) {
       const slice = this.#at(nowMs)

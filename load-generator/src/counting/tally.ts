@@ -15,7 +15,7 @@ export interface Completion {
   readonly isDeal?: boolean
   readonly scheduledMs: number
   readonly nowMs: number
-  /** Absent where the times of blocks are not known. */
+  /** The times at which its legs ended; absent if the driver does not know block times. */
   readonly legEnds?: LegEnds
 }
 

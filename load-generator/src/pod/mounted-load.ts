@@ -8,8 +8,8 @@ import { WorkloadError } from '../workload/workload-error.ts'
 import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
 
 /**
- * What a pod sends and when, with the files of its workload, or a packed load, from the mounted
- * ConfigMap.
+ * Reads a generator pod's workload and arrivals. The workload's files, or their packed form, come
+ * from the mounted ConfigMap.
  * @throws {ConfigError} when a file is missing or invalid, or does not fit the testnet.
  */
 export function mountedLoad(
@@ -31,7 +31,7 @@ export function mountedLoad(
 
 function readKey(folder: string, file: string): Uint8Array {
   try {
-    // A key has no folders.
+    // The keys of a ConfigMap are plain file names, without folders.
     return readFileSync(join(folder, basename(file)))
   } catch {
     const expected = 'a key of the ConfigMap that spec.workloadConfigMap names'

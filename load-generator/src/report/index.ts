@@ -1,4 +1,4 @@
-/** The parts of the report from which other pages in the same look are built. */
+/** The HTML and formatting helpers of the load report, exported for pages in the same style. */
 export { countText, rateText, timeText } from './figures.ts'
 export { markup, type Markup, trusted } from './markup.ts'
 export { pageOf } from './page.ts'

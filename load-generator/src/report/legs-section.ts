@@ -4,7 +4,7 @@ import { percentText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { section } from './tables.ts'
 
-/** Where each kind of transaction spent its time, as stacked bars on one scale. */
+/** The report's section with a stacked bar of mean latency by leg for each transaction kind. */
 export function legsSection({ latency: { byKind } }: LoadResult): Markup {
   const known = byKind.flatMap(({ kind, legs }) => (legs === null ? [] : { kind, legs }))
   if (known.length === 0) return markup``

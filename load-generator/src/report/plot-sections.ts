@@ -125,7 +125,7 @@ function latencyPlot({ series }: LoadResult): Plot {
   }
 }
 
-/** The distribution's columns: the bins of all kinds together, and each kind's count in them. */
+/** The data of the latency histogram plot: shared bins, and each kind of transaction's counts. */
 export function distributionOf({ latency: { bins, byKind } }: LoadResult) {
   const kinds = byKind.map(({ kind, summary, bins: own }) => ({
     kind,

@@ -8,7 +8,7 @@ const MEASURED_NOTE =
   'includes their processing and any fault of that time. A dash means that no two validators were ' +
   'there to answer.'
 
-/** The table's round trips beside the measured ones; empty if the run emulated no regions. */
+/** The report's section with configured and measured round trips; empty without regions. */
 export function regionsSection({ regions, simulated }: LoadResult): Markup {
   if (regions === undefined) return markup``
   const heads = [{ words: 'Round trip' }, 'Table', ...(simulated ? [] : ['Measured'])]

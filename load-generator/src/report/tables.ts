@@ -92,7 +92,7 @@ function scrolling(label: string, table: Markup): Markup {
   </div>`
 }
 
-/** Two cells of a table, the median and the 99th percentile, with a line for each kind. */
+/** Two table cells, for p50 and p99 latency, each with a line for each kind of transaction. */
 export function latencyCells(kinds: readonly KindPercentiles[]): readonly Markup[] {
   return (['p50Ms', 'p99Ms'] as const).map((name) =>
     kinds.length === 0

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { count, Estimate, ms, Summary } from './shapes.ts'
 
-/** The kinds of transaction whose latencies are kept apart, in the order shown. */
+/** The kinds of transaction whose latencies are measured separately, in display order. */
 export const latencyKinds = ['inside', 'across', 'deal'] as const
 /** A transaction inside one shard, a transfer across shards, or a deal. */
 export type LatencyKind = (typeof latencyKinds)[number]
@@ -27,13 +27,13 @@ const Legs = z
       .describe('Share of transactions with a block time that was moved between its neighbours.'),
   })
   .describe('The mean latency divided into legs, which add up to it.')
-/** The mean latency of one kind, divided into legs. */
+/** The mean latency of one kind of transaction, divided into consecutive legs. */
 export type Legs = z.infer<typeof Legs>
 
 const bins = z.array(z.strictObject({ fromMs: ms, toMs: ms, count }))
 const encoded = z.string().describe('HdrHistogram V2, compressed, base64; values in microseconds.')
 
-/** The percentiles of one kind of transaction. */
+/** The latency summary (count, mean and percentiles) of one kind of transaction. */
 export const KindSummary = z.strictObject({
   kind: z
     .enum(latencyKinds)
@@ -42,7 +42,7 @@ export const KindSummary = z.strictObject({
 })
 export type KindSummary = z.infer<typeof KindSummary>
 
-/** The median and the 99th percentile of one kind of transaction. */
+/** The median and the 99th percentile of the latency of one kind of transaction. */
 export const KindPercentiles = z.strictObject({
   kind: KindSummary.shape.kind,
   p50Ms: ms,
@@ -60,7 +60,7 @@ const KindLatency = KindSummary.extend({
 /** Everything that a result says about the latency of one kind of transaction. */
 export type KindLatency = z.infer<typeof KindLatency>
 
-/** The latency of a run. */
+/** The schema of a result's `latency`: by kind of transaction, and for all kinds together. */
 export const Latency = z
   .strictObject({
     byKind: z.array(KindLatency).describe('One entry for each kind of which any committed.'),
@@ -76,12 +76,12 @@ export const Latency = z
 
 const KIND_WORDS = { inside: 'inside a shard', across: 'across shards', deal: 'in a deal' } as const
 
-/** Whether figures need the name of their kind: not if all are inside a shard. */
+/** Whether latency figures need a label for their kind, which is when any is not `inside`. */
 export function areKindsNamed(all: readonly { readonly kind: LatencyKind }[]): boolean {
   return all.some(({ kind }) => kind !== 'inside')
 }
 
-/** Appends the words for a kind to `text`, such as "p50 across shards", if `all` need naming. */
+/** Appends a kind's label, as in "p50 across shards", unless every kind in `all` is `inside`. */
 export function withKindWords(
   text: string,
   kind: LatencyKind,
@@ -96,8 +96,8 @@ export function percentilesOf(kinds: readonly KindSummary[]): KindPercentiles[] 
 }
 
 /**
- * The highest value of a percentile among the kinds, which a limit on latency applies to, with the
- * words to append for its kind. Null if no kind committed.
+ * The highest p50 or p99 among the kinds of transaction, with the label of that kind; null if none
+ * committed. Latency limits apply to this value.
  */
 export function slowestOf(
   kinds: readonly KindPercentiles[],

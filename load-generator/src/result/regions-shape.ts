@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { count, ms } from './shapes.ts'
 
-/** The emulated regions of a run. */
+/** The schema of a result's `regions`: validators per region, and the round trips between them. */
 export const ResultRegions = z
   .strictObject({
     source: z.string().describe('Where the table of round trips comes from.'),
@@ -23,7 +23,7 @@ export const ResultRegions = z
   .describe('The regions that the testnet emulated when the load began; absent without any.')
 export type ResultRegions = z.infer<typeof ResultRegions>
 
-/** Who was in which region, such as `2 validators in lab, 2 in office; the load in lab`. */
+/** Describes a run's placement, such as `2 validators in lab, 2 in office; the load in lab`. */
 export function regionsText({ members, generator }: ResultRegions): string {
   const shares = members.map(
     ({ name, validators }, index) => `${validators}${index === 0 ? ' validators' : ''} in ${name}`,

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { count } from './shapes.ts'
 
-/** What a replay took from its files. */
+/** The counts of the rows that a replay read from its CSV files, used and skipped. */
 export const ReplayFacts = z.strictObject({
   rowsRead: count.describe('Rows that were read, without headers.'),
   transfers: count.describe('Transfers that were taken; a longer load repeats them.'),

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { count } from './shapes.ts'
 
-/** The mark of a simulated result, with the size of its sample. */
+/** The schema of `simulated`, which only simulated results have: total and sampled shards. */
 export const Simulated = z
   .strictObject({
     shards: count.describe('The shards of the whole network.'),
@@ -18,7 +18,7 @@ export const Simulated = z
   )
 type Simulated = z.infer<typeof Simulated>
 
-/** Says which figures are those of a sample; null for a real run or one of all shards. */
+/** The note that a simulation ran only a sample of the shards; null if it ran all, or is real. */
 export function sampleText(simulated: Simulated | undefined): string | null {
   if (simulated === undefined || simulated.sampledShards === simulated.shards) return null
   const { shards, sampledShards } = simulated

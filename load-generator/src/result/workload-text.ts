@@ -4,7 +4,7 @@ type Row = readonly [title: string, text: string]
 
 const countText = (count: number): string => count.toLocaleString('en-US')
 
-/** The rows of a summary that say how a load differs from the workload that was asked for. */
+/** The summary rows on a workload's files, and on payers that the generator had to substitute. */
 export function workloadRows({ configuration, counts, generator }: LoadResult): readonly Row[] {
   const { substitutions } = generator
   const substituted: Row = [
@@ -14,7 +14,7 @@ export function workloadRows({ configuration, counts, generator }: LoadResult): 
   return [...fileRows(configuration, counts.scheduled), ...(substitutions > 0 ? [substituted] : [])]
 }
 
-/** The rows about a workload's files: what a replay took and skipped, or a profile's hash. */
+/** The summary rows on the transfers that a replay took and skipped, or on a profile's hash. */
 export function fileRows(
   { workload: { replay, sha256 }, arrivals }: LoadResult['configuration'],
   scheduled: number,

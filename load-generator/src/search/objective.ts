@@ -23,8 +23,8 @@ export interface TrialFigures {
   readonly generatorReasons: readonly string[]
   readonly lost: number
   /**
-   * Of a simulated trial, whose transfers fail only at a full outbox: how many did. With it the
-   * committed share is not judged, since chance at the window's two ends moves it too much.
+   * The number of transfers that failed at a full outbox; set only in a simulation. It is judged
+   * instead of the committed share, which varies too much by chance at the window's two ends.
    */
   readonly overflowed?: number
   /** Part of what was sent that could not commit at any rate, such as the losers of races. */

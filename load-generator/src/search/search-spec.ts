@@ -10,8 +10,8 @@ const RATE_MAX = 1_000_000
 /** The p99 latency objective of a search that names none. */
 export const P99_MAX = '2s'
 /**
- * In regions that objective is at least so many of their longest round trips. A transfer across
- * shards takes about 6 at light load, and 12 once batches replace the direct path.
+ * The minimum default p99 limit with emulated regions, in multiples of their longest round trip. A
+ * transfer across shards takes about 6 at light load, and 12 once batches replace the direct path.
  */
 const P99_ROUND_TRIPS = 20
 const TRIALS_MAX = 24
@@ -42,7 +42,7 @@ export type SearchSpec = z.infer<typeof SearchSpec>
 /** The settings of a search, with rates per second and times in milliseconds. */
 export interface SearchRequest {
   readonly limits: { readonly p50MaxMs: number | null; readonly p99MaxMs: number | null }
-  /** Set if nobody chose `limits`, so that `searchInRegions` may raise them. */
+  /** Set if `limits` are the defaults, which `searchInRegions` may raise. */
   readonly hasDefaultLimits?: true
   readonly rateMin: number
   readonly rateMax: number
@@ -66,7 +66,7 @@ export function searchRequestOf(spec: SearchSpec): SearchRequest {
   }
 }
 
-/** The search on a testnet whose regions have these round trips: default limits follow them. */
+/** Raises a search's default p99 limit to fit the longest round trip between the regions. */
 export function searchInRegions(
   search: SearchRequest,
   regions: { readonly roundTripsMs: readonly (readonly number[])[] } | undefined,

@@ -3,7 +3,7 @@
 /** An account of the genesis: its shard, and its index in that shard. Both count from 0. */
 export type Account = readonly [shard: number, index: number]
 
-/** What a profile sends. All numbers are whole, and amounts and values are at least 1. */
+/** A transaction from a profile. Numbers are integers; amounts and values are at least 1. */
 export type Transaction =
   | { kind: 'transfer'; from: Account; to: Account; amount: number }
   /** An atomic swap: `from` pays `amount`, and `to` pays `amountBack`. */
@@ -16,20 +16,20 @@ export type Transaction =
 
 /** Random numbers that follow from the seed of the workload. */
 export interface SeededRandom {
-  /** A number from 0 up to, but not including, 1. */
+  /** Returns a number from 0 up to, but not including, 1. */
   float(): number
-  /** A whole number from 0 to `end - 1`. */
+  /** Returns an integer from 0 to `end - 1`. */
   below(end: number): number
-  /** True with a probability from 0 to 1. */
+  /** Returns true with the given probability, which is from 0 to 1. */
   chance(probability: number): boolean
 }
 
-/** What a profile is told about its load. */
+/** The argument of a profile: the testnet's size, seeded random numbers and the user's options. */
 export interface ProfileContext {
   readonly shards: number
   readonly accountsPerShard: number
   readonly random: SeededRandom
-  /** `spec.workload.options` of the LoadTest. */
+  /** The strings in `spec.workload.options` of the LoadTest. */
   readonly options: Readonly<Record<string, string>>
 }
 

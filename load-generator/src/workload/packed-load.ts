@@ -5,14 +5,14 @@ import { type LoadSpec, type PlannedLoad, plannedLoadOf, replayedLoadOf } from '
 import type { Replay } from './profiles/profile.ts'
 import { WorkloadError } from './workload-error.ts'
 
-/** The key of a ConfigMap under which pods find a packed load, in place of the workload's files. */
+/** The ConfigMap key for the output of `packLoad`. Pods prefer it to the workload's files. */
 export const PACKED_LOAD_KEY = 'shardnet-packed-load'
-/** The capacity of a ConfigMap. */
+/** The largest packed load that fits into a ConfigMap of 1 MiB, beside its key. */
 const PACKED_BYTES_MAX = 2 ** 20 - PACKED_LOAD_KEY.length
 const UNPACKED_BYTES_MAX = 256 * 2 ** 20
 
 const PackedReplay = z.strictObject({
-  /** `Replay.pairs` plus 1, with 0 at the first appearance of an account, which compresses well. */
+  /** `Replay.pairs`, encoded to compress well: 0 for a new account, else its number plus 1. */
   accounts: z.array(z.uint32()).min(2),
   homes: z.array(z.uint32()),
   timesMs: z.array(z.number().min(0)).nullable(),
@@ -21,8 +21,8 @@ const PackedReplay = z.strictObject({
 })
 
 /**
- * Packs what pods need of a load's files: the text of a profile, or the account numbers of the
- * transfers that a replay took. Returns null if the workload has no files.
+ * Compresses a workload's files for generator pods: the source of a profile, or the transfers that
+ * a replay took. Returns null if the workload has no files.
  * @throws {WorkloadError} if that does not fit into a ConfigMap.
  */
 export function packLoad({ workload: { module, replay } }: PlannedLoad): Uint8Array | null {
@@ -38,14 +38,14 @@ export function packLoad({ workload: { module, replay } }: PlannedLoad): Uint8Ar
     ])
   }
   const { transfers } = replay.facts
-  // The first transfers have the most new accounts, and so take more than their share.
+  // The estimate has a margin, since early transfers have more new accounts and take more bytes.
   const fitting = Number(((0.8 * transfers * PACKED_BYTES_MAX) / packed.length).toPrecision(2))
   const expected = `about ${fitting} transfers of these files at most ${reason}`
   throw new WorkloadError([{ path: '--rows', expected, got: String(transfers) }])
 }
 
 /**
- * The load that `packLoad` packed for this workload.
+ * Restores a load from its spec and the bytes that `packLoad` returned.
  * @throws {WorkloadError} if the bytes are something else.
  */
 export function unpackLoad(spec: LoadSpec, packed: Uint8Array): PlannedLoad {

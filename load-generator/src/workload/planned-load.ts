@@ -21,8 +21,8 @@ export interface LoadSpec {
 }
 
 /**
- * Converts the workload and arrivals of a LoadTest, and reads the files that the workload names.
- * Recorded times end with the schedule at the latest.
+ * Converts the workload and arrivals of a LoadTest, and reads the files that the workload names. A
+ * replay with recorded send times is cut off at the end of the schedule.
  * @throws {WorkloadError} when the content of a file is invalid, and whatever `open` throws.
  */
 export function plannedLoadOf(spec: LoadSpec, open: OpenFile): PlannedLoad {
@@ -41,7 +41,7 @@ export function plannedLoadOf(spec: LoadSpec, open: OpenFile): PlannedLoad {
   return replayedLoadOf(spec, readReplay({ files, seed, transfersMax, timed }, open))
 }
 
-/** The load of a replay that was read. Its recorded times replace the rates of the schedule. */
+/** Combines a spec with a parsed replay, whose send times, if it has any, replace the schedule. */
 export function replayedLoadOf(spec: LoadSpec, replay: Replay): PlannedLoad {
   const { timesMs } = replay
   return {
@@ -51,7 +51,7 @@ export function replayedLoadOf(spec: LoadSpec, replay: Replay): PlannedLoad {
   }
 }
 
-/** Checks what the files of a workload hold against the shards and accounts of a testnet. */
+/** Checks a workload's replay or profile file against the shards and accounts of a testnet. */
 export function problemsOfFiles(workload: Workload, space: AccountSpace): readonly LoadProblem[] {
   const { replay, module, options = {} } = workload
   if (module !== undefined) return problemsOfModule(options, { ...workload, space })

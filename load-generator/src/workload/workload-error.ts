@@ -1,6 +1,6 @@
 import type { LoadProblem } from '../network.ts'
 
-/** A file of a workload cannot be used. Each problem names a field or a place in a file. */
+/** The error for an unusable replay or profile file. Each problem names a field or a position. */
 export class WorkloadError extends Error {
   override readonly name = 'WorkloadError'
   readonly problems: readonly LoadProblem[]

@@ -163,7 +163,7 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly module?: ProfileModule
 }
 
-/** Converts validated `spec.workload`. `plannedLoadOf` also reads its files. */
+/** Converts validated `spec.workload` without reading its files, which `plannedLoadOf` does. */
 export function workloadOf(spec: WorkloadSpec): Workload {
   const { profile, fee, validityHeights, seed, ...written } = spec
   const fields: Fields = allFields

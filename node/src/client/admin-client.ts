@@ -64,7 +64,7 @@ export class AdminClient {
     await this.#ask('POST', '/v1/pause', { forMs })
   }
 
-  /** Has the validator ping these peers. Returns milliseconds, or null where no answer came. */
+  /** Makes the validator ping these peers. Returns each round trip in ms, or null if unanswered. */
   async ping(peers: readonly Seat[]): Promise<readonly (number | null)[]> {
     const ids = peers.map(({ shard, validator }) => ({ shard, validator }))
     const answer = PingAnswer.safeParse(await this.#ask('POST', '/v1/pings', { peers: ids }))

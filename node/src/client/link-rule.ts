@@ -123,5 +123,5 @@ export const PingOrder = z.strictObject({
   peers: z.array(z.strictObject({ shard: z.int().min(0), validator: z.int().min(0) })).max(64),
 })
 
-/** The answer to a {@link PingOrder}, in its order; null for a peer that did not answer. */
+/** The response of `POST /v1/pings`: each peer's round trip in ms, or null if it did not answer. */
 export const PingAnswer = z.looseObject({ roundTripsMs: z.array(z.number().nullable()) })

@@ -1,4 +1,4 @@
-/** Where the bundled round trips come from, as results and reports name it. */
+/** The citation for the bundled round trips between cloud regions, shown in reports. */
 export const CLOUD_ROUND_TRIPS_SOURCE = 'the Skyplane project, 16 April 2022, Apache-2.0'
 
 /**

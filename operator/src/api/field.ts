@@ -45,13 +45,13 @@ export function resourceName() {
   )
 }
 
-/** The form of a region's name, with the text for a value that fails it. */
+/** The pattern of a region's name, and the `expected` text for a name that does not match. */
 export const REGION_NAME = {
   pattern: /^[A-Za-z0-9][-_.A-Za-z0-9]*$/,
   expected: 'a short name of a region, such as "aws-us-east-1"',
 }
 
-/** The name of an emulated region. */
+/** The schema of an emulated region's name. */
 export function regionName() {
   return textLike(REGION_NAME.pattern, 64, REGION_NAME.expected)
 }

@@ -1,4 +1,4 @@
-/** Emulated regions: their round trips, who is in which, and the timeouts that follow. Pure. */
+/** Derives the round trips, placement of validators and timeouts of emulated regions. Pure. */
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
@@ -12,15 +12,15 @@ type Spec = Pick<Testnet['spec'], 'placement' | 'protocol'>
 /** The regions of a testnet. Other functions name a region by its index in `names`. */
 export interface Regions {
   readonly names: readonly string[]
-  /** The part of a validator's id by which validators take turns in the regions. */
+  /** Whether shards, or the validators of each shard, are assigned to the regions round-robin. */
   readonly by: 'shard' | 'validator'
-  /** The symmetric matrix of round trips between the regions. */
+  /** The symmetric matrix of round trips between the regions, in milliseconds. */
   readonly roundTripsMs: readonly (readonly number[])[]
   /** Where the round trips come from, in words. */
   readonly source: string
 }
 
-/** The round trip inside a region for which a table has no figure. */
+/** The round trip within one region, used if the table gives none. */
 const INSIDE_MS = 2
 
 const CLOUDS: RoundTripTable = {
@@ -32,7 +32,7 @@ const CLOUDS: RoundTripTable = {
   },
 }
 
-/** The regions of a placement that `checkDocument` has accepted; undefined if it names none. */
+/** Resolves the regions and round trips of a validated placement; undefined if it names none. */
 export function regionsOf(placement: Spec['placement']): Regions | undefined {
   const { regions: names = [], roundTrips, spread } = placement
   if (names.length === 0) return undefined
@@ -50,8 +50,9 @@ export function regionsOf(placement: Spec['placement']): Regions | undefined {
 }
 
 /**
- * The regions that a local testnet emulates for a placement's clusters: their names, if the bundled
- * table has them all and their weights are equal, as the turns of regions are. Otherwise undefined.
+ * The regions that a local testnet emulates in place of a placement's clusters: the clusters'
+ * names. It is undefined unless the bundled table has all the names and the weights are equal,
+ * since regions are filled round-robin.
  */
 export function regionsForClusters({ clusters }: Spec['placement']): readonly string[] | undefined {
   const areRegions = clusters.every(
@@ -65,14 +66,15 @@ export function regionOf({ names, by }: Regions, id: Seat): number {
   return id[by] % names.length
 }
 
-/** The delay of a frame from one region to another: half of their round trip. */
+/** The one-way delay between two regions in milliseconds: half of their round trip. */
 export function oneWayMs({ roundTripsMs }: Regions, from: number, to: number): number {
   return must(roundTripsMs[from]?.[to], 'both regions exist') / 2
 }
 
 /**
- * The two timeouts of a Testnet. Unless they are set, Δ is the longest round trip and the view
- * timeout is the idle interval + 10 Δ, but neither is below the default of a genesis.
+ * A Testnet's `networkDelayMs` (Δ) and `viewTimeoutMs`. Unless they are set, Δ is the longest round
+ * trip and the view timeout is the idle interval + 10 Δ, but neither is below the default of a
+ * genesis.
  */
 export function timeoutsOf({ placement, protocol }: Spec): {
   readonly networkDelayMs: number
@@ -86,7 +88,7 @@ export function timeoutsOf({ placement, protocol }: Spec): {
   return { networkDelayMs, viewTimeoutMs }
 }
 
-/** The problems of a Testnet's regions, their table, and a view timeout too short for them. */
+/** Checks a Testnet's regions and round-trip table, and that its view timeout is long enough. */
 export function problemsOfRegions(spec: Spec): readonly FieldProblem[] {
   const problems = problemsOfPlacement(spec.placement)
   if (problems.length > 0) return problems

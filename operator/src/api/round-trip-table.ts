@@ -5,7 +5,7 @@ import { REGION_NAME } from './field.ts'
 /** Round trips between pairs of regions, the same in both directions. */
 export interface RoundTripTable {
   readonly names: readonly string[]
-  /** In milliseconds; undefined if the table lacks the pair. */
+  /** The round trip between two regions in milliseconds; undefined if the table lacks the pair. */
   between(a: string, b: string): number | undefined
 }
 
@@ -47,7 +47,7 @@ export function parseRoundTrips(text: string): RoundTripTable | Omit<Problem, 'p
   return { names, between: (a, b) => pairs.get(`${a},${b}`) }
 }
 
-/** The three names that share the most pairs of adjacent characters with `typed`, best first. */
+/** Suggests the three names most like a mistyped one, by shared character pairs, best first. */
 export function nearestNames(typed: string, names: readonly string[]): readonly string[] {
   const pairsOf = (text: string) =>
     new Set(Array.from(text, (_, index) => text.slice(index, index + 2)))

@@ -18,7 +18,7 @@ export interface Rule {
   readonly bound?: readonly ['at most' | 'more than', string]
   /** The field below `at` that is to blame, such as `.viewTimeoutMs`. */
   readonly field?: string
-  /** Only an API server checks it, because what it refuses works in a local testnet. */
+  /** Set if only an API server enforces the rule, because a local testnet supports what it bans. */
   readonly isClusterOnly?: true
   readonly reason?: 'FieldValueInvalid' | 'FieldValueForbidden' | 'FieldValueRequired'
   /**

@@ -138,8 +138,9 @@ const Reconfiguration = z.strictObject({
 const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap().shape
 
 /**
- * As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts and two timeouts to
- * regions.ts, and that `reconfiguration` stands for `reconfigureEveryMs`.
+ * The schema of a Testnet's `spec.protocol`. It differs from that of a genesis in that `epochBytes`
+ * and the two timeouts are optional (plan/disk-budget.ts and regions.ts derive them), and
+ * `reconfiguration` replaces `reconfigureEveryMs`.
  */
 const TestnetProtocol = z
   .strictObject({

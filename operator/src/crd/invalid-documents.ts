@@ -26,7 +26,7 @@ export interface InvalidDocument {
    * The `message` or `messageExpression` of the broken CEL rule. If set, `says` is the full text.
    */
   readonly rule?: string
-  /** Whether the document is valid in a file, for a local testnet. */
+  /** Whether only an API server refuses the document, while a local testnet accepts it. */
   readonly isClusterOnly?: boolean
 }
 

@@ -94,7 +94,10 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   }
 }
 
-/** @throws {LocalError} `unsupported` for a document that no testnet on this machine can have. */
+/**
+ * Checks that a Testnet can run on this machine in the given mode.
+ * @throws {LocalError} `unsupported` if it cannot.
+ */
 export function refuseDocument(
   document: Testnet,
   mode: LaunchOptions['mode'],

@@ -5,10 +5,10 @@ import type { LocalPlace } from './local-place.ts'
 import { type TestnetFolder, testnetFolder, validatorFiles } from './testnet-folder.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
-/** The first ping may wait for a connection, and any of them for a busy processor. */
+/** Pings per pair of regions. The shortest counts, as one may wait for a connection or the CPU. */
 const PINGS = 3
 
-/** The round trip between two regions, by the table and as validators measured it. */
+/** The configured and the measured round trip between two regions. */
 export interface PingedPair {
   readonly a: string
   readonly b: string
@@ -17,7 +17,7 @@ export interface PingedPair {
   readonly measuredMs: number | null
 }
 
-/** Has one validator of each region ping one of each other region, and another of its own. */
+/** Measures the round trip between each pair of regions, and within each, by validators' pings. */
 export async function pingRegions(
   place: LocalPlace,
   { name, validators }: TestnetStatus,

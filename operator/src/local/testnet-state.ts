@@ -55,7 +55,7 @@ export const Handover = z.strictObject({
 /** The pause, accounts and supply of a resharding's handover. Unobserved figures are null. */
 export type Handover = z.infer<typeof Handover>
 
-/** The stored form of a generation's regions. */
+/** The schema of a generation's emulated regions in the state and status of a local testnet. */
 export const StoredRegions = z.strictObject({
   names: z.array(z.string()).readonly(),
   by: z.enum(['shard', 'validator']),
@@ -65,7 +65,7 @@ export const StoredRegions = z.strictObject({
 
 const GenerationState = z.strictObject({
   network: NetworkOfShard,
-  /** The regions that it was created with, which the document may no longer describe. */
+  /** The regions that the generation was created with; the document may have changed since. */
   regions: StoredRegions.optional(),
   networkId: z.string(),
   /** What its ceremony waits for. Until that is over, `networkId` is the id of the ceremony. */

@@ -35,7 +35,7 @@ export function observedChain(isAllowed: boolean): LoadTestSnapshot['testnet'] {
   return { obstacle, generation: 0, isInherited: false, isResharding: false, outOfReach: [] }
 }
 
-/** Why a LoadTest with the profile `module` waits, unless the operator allows it. */
+/** The reason shown for a LoadTest that waits because the operator forbids the profile `module`. */
 export const OWN_PROFILES_OFF: Cause = {
   reason: 'OwnProfilesOff',
   message:
@@ -167,7 +167,7 @@ export function loadTestState(
   if (reason === CHECKING.reason) return 'Checking safety'
   if (reason === 'Waiting' || reason === 'Starting') return reason
   if (reason !== 'Running') return `Waiting: ${reason}`
-  // Nobody here knows how long a search takes.
+  // The length of a search is not known in advance, so it has no percentage.
   if (spec.search !== undefined) return 'Running'
   const tenths = Math.floor((runsForMs / scheduleMs(arrivalsOf(spec.arrivals))) * 10)
   return `Running ${Math.min(10, tenths) * 10}%`

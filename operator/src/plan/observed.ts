@@ -41,7 +41,7 @@ export interface ObservedGeneration {
   readonly shards: readonly ObservedShard[]
   /** The placement that it was created with. Left out, its sets are those that were observed. */
   readonly placement?: Testnet['spec']['placement'] | undefined
-  /** The regions that it emulates. Only a local testnet has any. */
+  /** The regions that the generation emulates. Only a local testnet has any. */
   readonly regions?: Regions | undefined
   /** A successor's latest attempt to take over the ledger, as `recordAttempt` stored it. */
   readonly attempt?: AttemptRecord | undefined

@@ -34,7 +34,7 @@ export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): 
 }
 
 /**
- * Creates an object under a new name that begins with its own, and returns that name. With
+ * Creates a Testnet or LoadTest under its name plus a generated suffix, and returns that name. With
  * `isDryRun`, the API server checks the object and does not store it.
  * @throws {ClusterError} when the CRDs are missing, or the object is refused.
  */

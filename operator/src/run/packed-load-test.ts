@@ -5,8 +5,8 @@ import { createLoadTest, deleteLoadTest } from './cluster-load.ts'
 import type { UserCluster } from './user-cluster.ts'
 
 /**
- * Creates a LoadTest as `createLoadTest` does, with a ConfigMap of its packed load that is deleted
- * with it. If that fails, neither is left.
+ * Creates a LoadTest under a generated name, which it returns, and a ConfigMap with its packed
+ * workload files. The LoadTest owns the ConfigMap. After a failure it deletes both.
  */
 export async function createPackedLoadTest(
   cluster: UserCluster,

@@ -87,7 +87,7 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
 
 type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'latencyByKind'>
 
-/** The medians over time. The bench's load stays inside its shard, so it has one kind. */
+/** The median latency of each interval. The bench sends only one kind of transaction. */
 const mediansOf = ({ latencyByKind }: Latencies) => latencyByKind[0]?.p50Ms ?? []
 
 /**

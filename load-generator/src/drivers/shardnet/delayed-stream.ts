@@ -2,8 +2,9 @@ import type { Target } from '../../network.ts'
 import type { OpenStream } from './stream.ts'
 
 /**
- * Opens streams whose frames take `oneWayMsTo(target)` in each direction, rounded to a millisecond.
- * Frames keep their order, because Node runs timers of equal length in the order of their creation.
+ * Wraps `open` so that each frame is delayed by `oneWayMsTo(target)` in either direction, rounded
+ * to a millisecond. Frames keep their order, because Node runs timers of equal length in the order
+ * of their creation.
  */
 export function delayedStreams(
   open: OpenStream,

@@ -70,7 +70,7 @@ export class Drafting {
     return ms
   }
 
-  /** The workload with other random numbers, and a replay from the transfer that is next. */
+  /** The workload for a new planner: it has a new seed, and a replay resumes where it stopped. */
   #continued(): Workload {
     const workload = { ...this.#workload, seed: this.#workload.seed + this.#planners }
     const { replay } = workload

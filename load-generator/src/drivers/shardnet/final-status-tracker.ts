@@ -42,7 +42,7 @@ export class FinalStatusTracker {
   readonly #unpaid = new Map<number, FinalStatus>()
   /** The rows of deals whose first lock ended as BUSY. */
   readonly #withoutRoom = new Set<number>()
-  /** The time of the present event's block and of its confirmation, on the clock of the run. */
+  /** The timestamp of the block being processed, and when it was confirmed, on the run's clock. */
   #blockMs = 0
   #confirmedMs = 0
 
@@ -52,8 +52,8 @@ export class FinalStatusTracker {
   }
 
   /**
-   * A confirmed block. Tags that are not in flight (a duplicate, somebody else's) are passed over.
-   * `nowMs` is the clock of the run, and `ageMs` how long ago the block's time was.
+   * Processes a confirmed block, and ignores tags that are not in flight, such as duplicates.
+   * `nowMs` is the time on the run's clock, and `ageMs` the time since the block's timestamp.
    */
   onEvent(event: CommitEvent, nowMs = 0, ageMs = 0): void {
     this.#blockMs = nowMs - ageMs

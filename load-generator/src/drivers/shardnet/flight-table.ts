@@ -68,7 +68,7 @@ export class FlightTable {
   readonly crossShard: Uint8Array
   readonly step: Float64Array
   readonly scheduledMs: Float64Array
-  /** The columns of `LegEnds`, each written when its block is confirmed. */
+  /** The end times of each row's legs (see `LegEnds`), written as its blocks are confirmed. */
   readonly proposedMs: Float64Array
   readonly executedMs: Float64Array
   readonly relayedMs: Float64Array
@@ -228,7 +228,7 @@ export class FlightTable {
     }
   }
 
-  /** When the legs of a committed transaction ended; without meaning for any other, or a deal. */
+  /** The end times of a row's legs; valid only once it has committed, and not for deals. */
   legEndsOf(row: number): LegEnds {
     return {
       proposedMs: this.proposedMs[row] ?? 0,

@@ -30,7 +30,7 @@ export interface PlannerOptions {
   readonly part?: Pick<SchedulePart, 'share' | 'next'>
   /** Returns the scheduled time up to which transactions are planned; no bound by default. */
   readonly horizonMs?: () => number
-  /** The end of the schedule. Drafts from then on only fill the supply, and are not counted. */
+  /** The end of the schedule in ms. Later drafts are never sent, and count as no substitutions. */
   readonly endMs?: number
 }
 

@@ -40,7 +40,7 @@ const options: Field<Options, Options> = {
   resolve: (given) => given,
 }
 
-/** Sends what a user's JavaScript file draws. */
+/** The profile `module`, which sends the transactions that a user's JavaScript file generates. */
 export const moduleProfile = profileOf({
   summary: 'what a JavaScript file of your own draws',
   fields: { file, options },
@@ -51,10 +51,10 @@ export const moduleProfile = profileOf({
 const CHECKED_DRAWS = 10_000
 const CHECK_MS_MAX = 20_000
 
-/** Tries the first draws of a load, and returns the first problem of its profile, if any. */
+/** Checks a user's profile by generating its first transactions, and returns the problems found. */
 export function problemsOfModule(given: Options, context: SourceContext): readonly LoadProblem[] {
   const { file: path, text, arrivals } = must(context.module, 'the file of a profile was read')
-  // An option that only later draws read is at least named in the file.
+  // An option counts as used if the file names it, since only later draws may read it.
   const words = new Set(text.match(/[\w$]+/g))
   const unused = new Set(Object.keys(given).filter((name) => !words.has(name)))
   const watched = new Proxy(
@@ -109,7 +109,10 @@ function moduleSource(given: Options, { seed, space, module }: SourceContext): D
   return { next }
 }
 
-/** Every generator draws the whole schedule, so they must all draw the same. */
+/**
+ * A script that makes `Math.random`, `Date` and other nondeterministic globals throw in a profile.
+ * Every generator draws the whole schedule, so all must draw the same transactions.
+ */
 const DETERMINISM = `
   const refuse = (name) => () => {
     throw new Error(name + ' is not deterministic: use random and timeMs')
@@ -118,11 +121,11 @@ const DETERMINISM = `
   for (const name of ['Date', 'Intl', 'Temporal', 'WeakRef'])
     Object.defineProperty(globalThis, name, { get: refuse(name) })`
 
-/** Runs the file in a context of its own, so that no two sources share the file's variables. */
+/** Returns a profile file's default export. Each call has a new VM context, so none share state. */
 function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
   const body = text.replace(/^[ \t\ufeff]*export +default\b/m, ';exported =')
   if (body === text) throw new SyntaxError('no line begins with "export default"')
-  // All that precedes the body is in its first line, so that errors have the lines of the file.
+  // The wrapper adds no line before the body, so that errors have the file's line numbers.
   const script = `'use strict';(() => {let exported;${body}\n;return exported})()`
   const context = createContext(constants.DONT_CONTEXTIFY)
   runInContext(`{${DETERMINISM}}`, context)
@@ -132,14 +135,14 @@ function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
   return exported as OwnProfile
 }
 
-/** Refuses a promise, and handles its rejection, which would end the process. */
+/** Returns its argument, but throws for a promise, whose rejection it keeps from ending Node. */
 function atOnce<T>(returned: T): T {
   if (!types.isPromise(returned)) return returned
   returned.catch(() => undefined)
   throw new TypeError('a profile cannot be async')
 }
 
-/** Runs code of the user, and turns what it throws into a problem with its line in the file. */
+/** Runs a profile's code, and rethrows its errors as `WorkloadError` with the line in the file. */
 function guarded<T>({ file: name }: ProfileModule, when: string, run: () => T): T {
   try {
     return run()

@@ -40,7 +40,7 @@ export interface Draft {
   readonly step?: number
 }
 
-/** A transfer of amount 1 without payload between two accounts, each as shard and index. */
+/** Drafts a transfer of amount 1 without payload. Each account is given as `[shard, index]`. */
 export function unitTransfer(
   [payerShard, payerIndex]: readonly [number, number],
   [payeeShard, payeeIndex]: readonly [number, number],
@@ -88,16 +88,16 @@ export type Settings<F extends Fields> = {
 
 /** Recorded transfers between accounts that are numbered by their first appearance. */
 export interface Replay {
-  /** The payer and the payee of each transfer, one after the other. */
+  /** The account numbers of the transfers, flattened: payer, payee, payer, payee, and so on. */
   readonly pairs: Uint32Array
-  /** For each account, a number whose remainder by the number of shards is its shard. */
+  /** The placement of each account: this number modulo the number of shards is its shard. */
   readonly homes: Uint32Array
-  /** Milliseconds after the first transfer; null if the files have no times. */
+  /** The send time of each transfer in ms after the first; null if the files have no times. */
   readonly timesMs: Float64Array | null
-  /** The highest shard that the files name, and where; null if they name none. */
+  /** The highest shard number in the files and the cell that has it; null without shard columns. */
   readonly shardMax: { readonly shard: number; readonly path: string } | null
   readonly facts: ReplayFacts
-  /** The transfer to begin with, from 0. */
+  /** The index of the first transfer to send; 0 by default. */
   readonly first?: number
 }
 
@@ -105,9 +105,9 @@ export interface Replay {
 export interface ProfileModule {
   readonly file: string
   readonly text: string
-  /** Of the file's bytes, in hexadecimal digits. */
+  /** The SHA-256 hash of the file, in hexadecimal digits. */
   readonly sha256: string
-  /** The times at which it is tried before a run. */
+  /** The load's arrivals, whose send times are passed to the profile in its check before a run. */
   readonly arrivals: Arrivals
 }
 
@@ -115,9 +115,9 @@ export interface ProfileModule {
 export interface SourceContext {
   readonly seed: number
   readonly space: AccountSpace
-  /** Set for the profile `replay`. */
+  /** The recorded transfers; set only for the profile `replay`. */
   readonly replay?: Replay | undefined
-  /** Set for the profile `module`. */
+  /** The user's JavaScript file; set only for the profile `module`. */
   readonly module?: ProfileModule | undefined
 }
 

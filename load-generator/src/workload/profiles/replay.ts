@@ -26,7 +26,7 @@ const files: Field<readonly string[], readonly string[]> = {
   resolve: (names) => names,
 }
 
-/** Sends recorded transfers in their order, and begins again after the last. */
+/** The profile `replay`, which sends recorded transfers in order and starts over after the last. */
 export const replay = profileOf({
   summary: 'the recorded transfers of CSV files',
   fields: {
@@ -48,7 +48,7 @@ function replaySource({ seed, space, replay: given }: SourceContext): DraftSourc
   let at = 2 * first
   const nextAccount = (): readonly [number, number] => {
     const account = pairs[at++ % pairs.length] ?? 0
-    // Only the shards after a resharding can be too small: `problemsOfReplay` checks the first.
+    // The index wraps only after a resharding: `problemsOfReplay` has checked the initial shards.
     return [(homes[account] ?? 0) % space.shards, (indexes[account] ?? 0) % space.accountsPerShard]
   }
   return { next: () => unitTransfer(nextAccount(), nextAccount(), random.uint32()) }

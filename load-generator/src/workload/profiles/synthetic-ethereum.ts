@@ -3,8 +3,8 @@ import { shareField } from './fields.ts'
 import { profileOf, unitTransfer } from './profile.ts'
 
 /**
- * Random transfers with one hot payer and one hot payee. The default shares are those of 11,392
- * plain transfers in mainnet blocks before the Merge (docs/how-to/load.md).
+ * The profile of random transfers with one hot payer and one hot payee. The default shares are
+ * those of 11,392 plain transfers in mainnet blocks before the Merge (docs/how-to/load.md).
  */
 export const syntheticEthereum = profileOf({
   summary: 'random transfers with a hot payer and a hot payee, as on Ethereum; not recorded data',

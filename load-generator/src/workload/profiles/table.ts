@@ -4,8 +4,8 @@ import { hotAccount } from './hot-account.ts'
 import { payments } from './payments.ts'
 
 /**
- * The profiles that draw by themselves; `mix` chooses among them. A new profile is a
- * file and a line here: document, command line and mixes follow.
+ * The basic workload profiles by name, which `mix` can combine. A profile that is added here also
+ * appears in the LoadTest's schema and on the command line.
  */
 export const simpleProfiles = { payments, 'hot-account': hotAccount, cells, blob } as const
 export type SimpleProfileName = keyof typeof simpleProfiles

@@ -1,7 +1,7 @@
 import { quoted, WorkloadError } from '../workload-error.ts'
 import type { CsvRow } from './csv-rows.ts'
 
-/** The names that XBlock, ethereum-etl, BigQuery and cryo give a column, as `plain` spells them. */
+/** Each column's header names in XBlock, ethereum-etl, BigQuery and cryo, normalised by `plain`. */
 const NAMES = {
   from: ['from', 'fromaddress'],
   to: ['to', 'toaddress'],
@@ -21,16 +21,16 @@ export type Column = keyof typeof NAMES
 /** The position of each column that a file has, from 0. */
 export type Columns = Readonly<Partial<Record<Column, number>>>
 
-/** BlockEmulator's samples have the columns of XBlock, under a blank header or none. */
+/** The column positions in a file with a blank header or none, such as BlockEmulator's samples. */
 const UNNAMED: Columns = { from: 3, to: 4, fromIsContract: 6, toIsContract: 7, value: 8 }
 const UNNAMED_COLUMNS_MIN = 9
 
-/** An address in hexadecimal digits, of any usual length. */
+/** Matches an address of 1 to 64 hexadecimal digits, with or without `0x`. */
 export const ADDRESS = /^(?:0x)?[\da-f]{1,64}$/i
 
 /**
  * Finds the columns from the first row of a file, and tells whether that row is a header.
- * @throws {WorkloadError} if payer or payee has no column, or only one of their shards has.
+ * @throws {WorkloadError} without columns for payer and payee, or with only one shard column.
  */
 export function columnsOf(
   file: string,

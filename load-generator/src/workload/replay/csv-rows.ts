@@ -3,18 +3,18 @@ import { quoted, WorkloadError } from '../workload-error.ts'
 
 /** The cells of one line of a CSV file. */
 export interface CsvRow {
-  /** Counted from 1. */
+  /** The line number, counted from 1. */
   readonly line: number
   readonly cells: readonly string[]
 }
 
-/** The call data of a transaction can fill a cell with a few megabytes. */
+/** The maximum length of a line. The call data of a transaction can take a few megabytes. */
 const LINE_BYTES_MAX = 16 * 2 ** 20
 const NEWLINE = 0x0a
 
 /**
  * Yields the rows of a CSV file while its chunks arrive, without the empty lines.
- * @throws {WorkloadError} for an endless line, or a quote that is not closed in its line.
+ * @throws {WorkloadError} for a line over 16 MiB, or a quote that is not closed in its line.
  */
 export function* csvRows(file: string, chunks: Iterable<Uint8Array>): Generator<CsvRow> {
   let line = 0
@@ -45,7 +45,7 @@ function* linesOf(file: string, chunks: Iterable<Uint8Array>): Generator<string>
   yield rest.toString().trim()
 }
 
-/** The cells of one line of CSV, not always trimmed; null if its quotes are wrong. */
+/** Splits a line of CSV into cells, which may keep their spaces; null if its quoting is invalid. */
 export function csvCells(text: string): readonly string[] | null {
   // Exports have few quotes, and splitting is much faster than the parser.
   if (!text.includes('"')) return text.split(',')

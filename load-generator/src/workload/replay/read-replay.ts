@@ -3,13 +3,13 @@ import type { Replay } from '../profiles/profile.ts'
 import { WorkloadError } from '../workload-error.ts'
 import { type OpenFile, type RecordedTransfer, TransferReader } from './transfer-reader.ts'
 
-/** Which transfers a replay takes. */
+/** The CSV files of a replay, and the limits on how many transfers it takes from them. */
 export interface ReplayRequest {
   readonly files: readonly string[]
-  /** Chooses the shards of addresses, unless the files name them. */
+  /** The seed of the hash that assigns addresses to shards, unless the files have shard columns. */
   readonly seed: number
   readonly transfersMax: number
-  /** With recorded times: the most transfers, and the longest time after the first of them. */
+  /** The limits for files with send times: a number of transfers, and a duration in ms. */
   readonly timed: { readonly transfersMax: number; readonly forMs: number }
 }
 
@@ -53,10 +53,10 @@ export function readReplay(request: ReplayRequest, open: OpenFile): Replay {
   }
 }
 
-/** How many transfers are kept between two sorts, as a multiple of those that are wanted. */
+/** The buffer's size at which it is sorted and cut, as a multiple of the transfers wanted. */
 const KEPT_SHARE_MAX = 1.25
 
-/** Passes transfers on as they come or, if they have an order, the `count` earliest in order. */
+/** Yields the `count` earliest transfers by block and index, or all in file order without these. */
 function* inChainOrder(
   transfers: Iterable<RecordedTransfer>,
   count: number,

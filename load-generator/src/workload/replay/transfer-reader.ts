@@ -6,15 +6,15 @@ import { type CsvRow, csvRows } from './csv-rows.ts'
 /** Opens a file of a workload by the name that the document gives it, and yields its bytes. */
 export type OpenFile = (file: string) => Iterable<Uint8Array>
 
-/** One row that is a plain transfer. What its file has no column for is null. */
+/** A plain transfer from one CSV row. A field is null if the file has no column for it. */
 export interface RecordedTransfer {
-  /** Hexadecimal digits in lower case. */
+  /** The payer's address in lower-case hexadecimal digits, without `0x`; likewise `to`. */
   readonly from: string
   readonly to: string
   readonly fromShard: number | null
   readonly toShard: number | null
   readonly timeMs: number | null
-  /** Ascends with the block, and with the index in the block. */
+  /** The sort key for chain order, made of the block number and the index in the block. */
   readonly order: number | null
 }
 
@@ -39,7 +39,10 @@ export class TransferReader {
   #row: CsvRow = { line: 0, cells: [] }
   #lastMs = 0;
 
-  /** @throws {WorkloadError} for a file without the columns, and at the tenth invalid cell. */
+  /**
+   * Yields the plain transfers of the files, in the order of their rows.
+   * @throws {WorkloadError} for a file that lacks required columns, and at the tenth invalid cell.
+   */
   *read(files: readonly string[], open: OpenFile): Generator<RecordedTransfer> {
     for (const file of files) {
       let isFirst = true
@@ -58,7 +61,7 @@ export class TransferReader {
     if (this.#problems.length > 0) throw new WorkloadError(this.#problems)
   }
 
-  /** Takes the columns of the next file, and returns whether its first row is a header. */
+  /** Detects the columns of the next file, and returns whether its first row is a header. */
   #begin(file: string, row: CsvRow): boolean {
     const { columns, isHeader } = columnsOf(file, row)
     if (this.#file !== '' && optionsOf(columns) !== optionsOf(this.#columns)) {
@@ -127,7 +130,7 @@ export class TransferReader {
     return text === null ? null : Number(text)
   }
 
-  /** The text of a cell; null if the file has no such column, or after noting a problem. */
+  /** A cell's text; null if the column is absent, or the cell is invalid, which is recorded. */
   #checked(column: Column, form: RegExp, expected: string): string | null {
     if (this.#columns[column] === undefined) return null
     const text = this.#cell(column) ?? ''
@@ -157,7 +160,7 @@ export class TransferReader {
   }
 }
 
-/** Whether a file's rows are sorted by block and index. A file with send times keeps its order. */
+/** Whether to sort a file's rows by block and index. A file with send times keeps its order. */
 function isSortable({ block, index, timeMs }: Columns): boolean {
   return block !== undefined && index !== undefined && timeMs === undefined
 }

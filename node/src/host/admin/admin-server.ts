@@ -21,7 +21,7 @@ export interface AdminServerOptions {
   /** False in a process that waits for its holds to end. */
   readonly isRunning: boolean
   readonly logger: Logger
-  /** Returns what carries out `POST /v1/pings`, if the validator can. */
+  /** Returns the pinger for `POST /v1/pings`; undefined unless the validator emulates regions. */
   readonly pings?: () => PeerPings | undefined
   /** Carries out `POST /v1/pause`; `blockThread` by default. */
   readonly pause?: ((forMs: number) => void) | undefined

@@ -24,7 +24,7 @@ function holdsOf({ config }: Setup): Promise<HoldStore> {
  */
 export class FaultApi {
   readonly shaper: RuleLinkShaper
-  /** Set once the validator has a network, if it emulates regions. */
+  /** The pinger for the admin API. It is set once the network exists, and only with regions. */
   pings: PeerPings | undefined
   /** Null while the admin server is closed. */
   readonly #server: AdminServer | null

@@ -12,10 +12,10 @@ const PING = 0
 const PONG = 1
 /** Maximum wait for a peer's answer to a ping. It is below the admin client's timeout of 5 s. */
 const TIMEOUT_MS = 4_000
-/** Each peer's pings that are answered. The measurement before a load sends three. */
+/** The rate limit on answers to each peer's pings. The measurement before a load sends three. */
 const ANSWERS_PER_SECOND = 4
 const ANSWERS_BURST = 8
-/** More peers than this share their rates. A testnet has at most 32 regions, each with a sender. */
+/** The number of pinging peers above which they share a total rate; 32 regions need 32. */
 const PEERS_MAX = 32
 
 /** Measures round trips to peers with frames that pass the same shapers and queues as others. */
@@ -31,7 +31,7 @@ export class PeerPings {
     this.#nowMs = nowMs
   }
 
-  /** The time of one ping in milliseconds; null if the peer did not answer. */
+  /** Pings a peer once, and returns the round trip in milliseconds; null if it did not answer. */
   measure(peer: Seat): Promise<number | null> {
     const number = this.#nextNumber++ >>> 0
     const key = `${seatName(peer)} ${number}`
@@ -48,7 +48,7 @@ export class PeerPings {
     })
   }
 
-  /** Answers a ping within its sender's budget, or takes an answer; false for any other frame. */
+  /** Answers a ping within its sender's rate limit, or takes an answer; false for other frames. */
   onFrame(from: Seat, frame: Uint8Array): boolean {
     if (frame.length !== FRAME_BYTES || frame[0] !== 0) return false
     const number = new DataView(frame.buffer, frame.byteOffset).getUint32(2)

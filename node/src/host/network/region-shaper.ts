@@ -4,12 +4,13 @@ import type { NodeConfig } from '../../config/node-config.ts'
 import { DelayLine } from './delay-line.ts'
 import type { LinkShaper, LinkVerdict, ShapedFrame } from './link-shaper.ts'
 
-/** Maximum bytes of frames on their way to all regions together. */
+/** The maximum total bytes of frames being delayed. Further outbound frames are refused. */
 const TRAVELLING_BYTES_MAX = 134_217_728
 
 /**
- * Delays each outbound frame by the distance to its peer's region, after the faults have shaped it.
- * It is a stage of its own because a change of the faults releases all frames that they hold.
+ * Delays each outbound frame by the one-way delay to its peer's region, after network faults have
+ * been applied. It is separate from the faults, because changing those releases all frames that
+ * they hold.
  */
 export class RegionShaper implements LinkShaper {
   readonly #faults: LinkShaper

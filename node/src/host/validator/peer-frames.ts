@@ -47,7 +47,7 @@ export interface FramePorts {
 export interface Peers {
   readonly network: Transport
   readonly finder: FinderHost
-  /** Only a validator that emulates regions sends and answers pings. */
+  /** The sender and answerer of pings; present only if the validator emulates regions. */
   readonly pings?: PeerPings | undefined
 }
 

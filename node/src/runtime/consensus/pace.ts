@@ -11,19 +11,19 @@ const PAUSE_MS_MAX = 300
  * batches miss their block.
  */
 const NEWEST = 0.05
-/** The part of a machine's cores that its validators use at light load, together. */
+/** The fraction of a machine's cores that all its validators together may use at light load. */
 const MACHINE_SHARE = 0.62
 /** The most cores that a validator's process is assumed to use, since it mostly has one thread. */
 const PROCESS_CORES_MAX = 0.8
-/** Validators for each core above which a machine is crowded. */
+/** The number of validators per core above which a machine counts as crowded. */
 const CROWDED_PER_CORE = 4
 
-/** The cores that a process may use at light load, if `cores` are its share of the machine. */
+/** The CPU budget of a process at light load, in cores, if its even share is `cores`. */
 export function lightCoresOf(cores: number): number {
   return Math.min(PROCESS_CORES_MAX, MACHINE_SHARE * cores)
 }
 
-/** Whether a machine is crowded on which each validator has this share of the cores. */
+/** Whether a machine has too many validators per core, given the cores available to each. */
 export function isCrowdedAt(coresEach: number): boolean {
   return coresEach < 1 / CROWDED_PER_CORE
 }

@@ -24,7 +24,7 @@ const ResultJson = z.object({
   counts: z.object({ scheduled: z.number(), sent: z.number(), committed: z.number() }),
   latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }).nullable() }),
   generator: z.object({ lateness: z.object({ p99Ms: z.number() }).nullable() }),
-  // A baseline's result may have one column for all kinds.
+  // The version that is compared against may report one series of medians for all kinds.
   series: z
     .object({ timeMs: z.array(z.number()) })
     .and(Medians.or(z.object({ latencyByKind: z.array(Medians) }))),

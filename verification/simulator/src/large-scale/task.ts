@@ -80,7 +80,7 @@ function run(task: LargeScaleTask, changes: Partial<LargeScalePlan>) {
   return runLargeScale({ ...task.plan, ...changes }, optionsOf(task))
 }
 
-/** Latency is no criterion of this search. */
+/** Searches for the highest rate that the simulated network carries, without a latency limit. */
 async function search(task: LargeScaleTask, log: Log): Promise<Performed> {
   const limits = { p50MaxMs: null, p99MaxMs: null }
   const request = {
