@@ -75,16 +75,38 @@ export class Resharding {
     for (const machine of down) machine.crash('power')
     if (mayStand) runFor(random.between(0, 1_000))
     this.owner.pursue('open')
-    this.#demand(() => (drains.isDecided || this.owner.isSettled ? null : 'no cancel succeeds'))
+    const others = [...machines.keys()].filter((shard) => shard !== standing)
+    const isExcused = () => others.some((shard) => this.#lacksQuorum(shard, down, frozen))
+    const isSettled = () => drains.isDecided || this.owner.isSettled
+    this.#demand(() => (isSettled() ? null : 'no cancel succeeds'), isExcused)
     if (!drains.isDecided) {
-      this.#demandResumed([...machines.keys()].filter((shard) => shard !== standing))
+      this.#demandResumed(others, isExcused)
       counts.add(`reshard: resumed ${mayStand ? 'beside a standing shard' : 'after the faults'}`)
     }
     for (const machine of down) machine.start()
   }
 
+  /**
+   * Whether a draw has given machines that are `down` so many seats in this shard that it has more
+   * than f faulty members. The fault budget cannot foresee that.
+   */
+  #lacksQuorum(shard: number, down: readonly Machine[], frozen: ReadonlySet<Machine>): boolean {
+    const { checkers, machines, plan, faultyMax } = this.#world
+    const { configurations } = checkers.moves
+    return [checkers.moves.configurationOf(shard), configurations.newest].some((number) => {
+      const members = Array.from({ length: plan.size }, (_, validator) => {
+        const id = configurations.idAt({ shard, validator }, number)
+        return machines[id.shard]?.find((machine) => machine.id.validator === id.validator)
+      })
+      const faulty = members.filter(
+        (each) => !each || down.includes(each) || frozen.has(each) || checkers.isImpaired(each),
+      )
+      return faulty.length > faultyMax && down.some((machine) => members.includes(machine))
+    })
+  }
+
   /** Each shard takes what shard 0 has sent by now, is open then, and executes a transaction. */
-  #demandResumed(shards: readonly number[]): void {
+  #demandResumed(shards: readonly number[], isExcused: () => boolean): void {
     const { checkers, genesis } = this.#world
     const { drains, reExecution } = checkers
     const sent = genesis.committees.map((_, shard) => reExecution.transit(0, shard).sent)
@@ -94,13 +116,13 @@ export class Resharding {
           reExecution.transit(0, shard).taken < (sent[shard] ?? 0) || isStopped(drains.of(shard)),
       )
       return late === undefined ? null : `shard ${late} has not resumed after a cancel`
-    })
+    }, isExcused)
     const before = genesis.committees.map((_, shard) => drains.admittedOf(shard))
     const withClients = shards.filter((shard) => genesis.accounts[shard]?.length)
     this.#demand(() => {
       const idle = withClients.find((shard) => drains.admittedOf(shard) === before[shard])
       return idle === undefined ? null : `shard ${idle} executes no transaction after a cancel`
-    })
+    }, isExcused)
   }
 
   #missingSnapshot(frozen: ReadonlySet<Machine>): string | null {
@@ -113,13 +135,13 @@ export class Resharding {
     return without === undefined ? null : `${without.name} has no snapshot of the decision`
   }
 
-  #demand(unmet: () => string | null): void {
+  #demand(unmet: () => string | null, isExcused = () => false): void {
     const { checkers, queue } = this.#world
     const heightMax = checkers.agreement.heightOf(0) + BLOCKS_MAX
     const isOver = () => unmet() === null || checkers.agreement.heightOf(0) > heightMax
     this.#world.runUntil(queue.nowMs + WAIT_MS_MAX, isOver)
     const left = unmet()
-    if (left !== null) this.#fail(`${left}, long after the faults`)
+    if (left !== null && !isExcused()) this.#fail(`${left}, long after the faults`)
   }
 
   #fail(message: string): void {
