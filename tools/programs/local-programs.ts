@@ -12,6 +12,7 @@ export const PROGRAMS = [
   'cli/src/main.ts',
   'cli/src/prepare.ts',
   'operator/src/local/main.ts',
+  'rpc-node/src/main.ts',
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
   VALIDATOR,

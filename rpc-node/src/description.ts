@@ -1,0 +1,69 @@
+import { z } from 'zod'
+import { FAULT_ACTIONS } from '@shardnet/node/config'
+
+const whole = z.int().min(0)
+
+const NetworkDescription = z.object({
+  generation: whole,
+  networkId: z.string().regex(/^[0-9a-f]{64}$/),
+  shards: whole.min(1),
+  validatorsPerShard: whole.min(1),
+  /**
+   * The `host:port` of each validator's HTTP port, by the shard and the index of its id; null for
+   * one that cannot be reached. In place of a shard's list, a template with `{validator}` serves.
+   */
+  addresses: z.array(z.union([z.string(), z.array(z.string().nullable())])),
+})
+/** One generation of a testnet whose validators run, with their addresses. */
+export type NetworkDescription = z.infer<typeof NetworkDescription>
+
+const FaultDescription = z.object({
+  /** The id or name by which the user knows it. */
+  id: z.string(),
+  action: z.enum(FAULT_ACTIONS),
+  /** A short label, such as `delay 100ms for 10s`. */
+  text: z.string(),
+  /** The ids of the validators that it has hit, as far as they are known. */
+  targets: z.array(z.object({ shard: whole, validator: whole })),
+  startedAtMs: z.number(),
+  /** When it ended, or else when it is due to end. */
+  endsAtMs: z.number(),
+})
+/** A fault that has begun. Times are Unix milliseconds. */
+export type FaultDescription = z.infer<typeof FaultDescription>
+
+/** Schema of the file by which a supervisor or an operator describes a testnet to its RPC node. */
+export const TestnetDescription = z.object({
+  name: z.string(),
+  /** The origins of web pages that may call the JSON-RPC, or `*` for all. */
+  corsOrigins: z.array(z.string()),
+  /** The generation that serves; null before it has a genesis. */
+  serving: whole.nullable(),
+  /** The serving generation, and a successor or predecessor while its validators run. */
+  networks: z.array(NetworkDescription),
+  /** The active faults, and any that ended recently. The RPC node remembers those that go. */
+  faults: z.array(FaultDescription),
+  /** The resharding that is under way, if any. */
+  resharding: z
+    .object({
+      /** The number of shards that it leads to. */
+      shards: whole,
+      /** Whether no generation accepts transactions at present. */
+      isPaused: z.boolean(),
+      /** A sentence that says what it waits for, or why it is stalled. */
+      message: z.string(),
+    })
+    .nullable(),
+})
+/** What an RPC node is told about its testnet. It reads the file again whenever it changes. */
+export type TestnetDescription = z.infer<typeof TestnetDescription>
+
+/** The `host:port` of the validator with this id; null if the description has none. */
+export function addressOfValidator(
+  { addresses, validatorsPerShard }: NetworkDescription,
+  { shard, validator }: { readonly shard: number; readonly validator: number },
+): string | null {
+  const ofShard = validator < validatorsPerShard ? addresses[shard] : undefined
+  if (typeof ofShard === 'string') return ofShard.replace('{validator}', String(validator))
+  return ofShard?.[validator] ?? null
+}

@@ -1,0 +1,170 @@
+/** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
+
+/** The answer to `GET /api/overview`: the whole testnet at one moment. */
+export interface Overview {
+  readonly name: string
+  /** The RPC node's clock. */
+  readonly nowMs: number
+  /** The overall state, in the words of `shardnet status` and `kubectl get`. */
+  readonly state: 'Available' | 'Degraded' | 'Unavailable' | 'Unknown' | 'Starting' | 'Resharding'
+  /** The state in one or two sentences. */
+  readonly sentence: string
+  /** The serving generation; null before it has a genesis. */
+  readonly network: {
+    readonly generation: number
+    readonly networkId: string
+    readonly shards: number
+    readonly validatorsPerShard: number
+  } | null
+  /** The figures of the last ten seconds. Each is null if nothing was seen that gives it. */
+  readonly figures: {
+    /** Transactions that were executed with the result OK, per second. */
+    readonly executedPerSecond: number | null
+    /** Median time from the proposal of a transaction's block until f + 1 validators confirm it. */
+    readonly insideMs: number | null
+    /** Median time from the same proposal until they confirm the credit in the payee's shard. */
+    readonly acrossMs: number | null
+    /** Messages between shards, mostly transfers, that were sent and are not yet executed. */
+    readonly inFlight: number | null
+  }
+  /** A row for each shard; empty for a testnet that is too large to follow. */
+  readonly shards: readonly ShardRow[]
+  /** One entry for each whole second of the last ten minutes, in columns, oldest first. */
+  readonly series: {
+    readonly timesMs: readonly number[]
+    readonly executed: readonly (number | null)[]
+    readonly insideMs: readonly (number | null)[]
+    readonly acrossMs: readonly (number | null)[]
+  }
+  /** The faults and reshardings of the last ten minutes, oldest first. */
+  readonly periods: readonly Period[]
+}
+
+/** One shard of the serving generation. */
+export interface ShardRow {
+  readonly shard: number
+  /** `paused` is the pause of a resharding. */
+  readonly state: 'committing' | 'noQuorum' | 'stalled' | 'unknown' | 'starting' | 'paused'
+  /** The height of the newest confirmed block; null before the first. */
+  readonly height: number | null
+  /** Its members, by seat. */
+  readonly validators: readonly ValidatorMark[]
+  /** The blocks of the last 30 seconds, oldest first. Above 16 shards there are at most 8. */
+  readonly blocks: readonly BlockMark[]
+}
+
+/** One member of a shard's committee. */
+export interface ValidatorMark {
+  /** Its id as commands take it, such as `0/1`. */
+  readonly name: string
+  /** `down` does not answer, and `unknown` was not asked or has no address. */
+  readonly state: 'ready' | 'notReady' | 'cutOff' | 'down' | 'unknown'
+  /** Why it is not ready, or which fault affects it; null if there is nothing to say. */
+  readonly note: string | null
+}
+
+/** One confirmed block. */
+export interface BlockMark {
+  readonly height: number
+  /** When it was proposed, by its proposer's clock. */
+  readonly timeMs: number
+  /** The number of transactions that it executed, whatever their result. */
+  readonly transactions: number
+  /** The number of messages from other shards that it executed. */
+  readonly credits: number
+  /** The number of views since the block before that ended without a block. */
+  readonly skippedViews: number
+}
+
+/** A fault or a resharding on the time axis. */
+export interface Period {
+  readonly kind: 'fault' | 'resharding'
+  /** Such as `f1: kill 0/1` or `2 → 4 shards`. */
+  readonly label: string
+  readonly fromMs: number
+  /** Null while it lasts. */
+  readonly untilMs: number | null
+}
+
+/** The answer to `GET /api/search?q=TEXT`, where the text is an id, an address or a height. */
+export type SearchResult =
+  /** The id of a transaction, or of a deal, which finds the lock of its first payer. */
+  | { readonly kind: 'transaction'; readonly transaction: TransactionView }
+  | {
+      readonly kind: 'address'
+      readonly address: string
+      readonly shard: number
+      /** In decimal digits, as one validator reports it; null if none reports an account. */
+      readonly balance: string | null
+      /** At most 20 that it paid or received, newest first. */
+      readonly transactions: readonly TransactionSummary[]
+    }
+  /** The block of that height in each shard of the serving generation that the index has. */
+  | { readonly kind: 'blocks'; readonly height: number; readonly blocks: readonly BlockView[] }
+  /** Nothing was found. `coverage` says in sentences what the index covers. */
+  | { readonly kind: 'unknown'; readonly coverage: string }
+  /** The text has the wrong form. `expected` completes "Expected …". */
+  | { readonly kind: 'invalid'; readonly expected: string }
+
+/** A payer or a payee. */
+export interface PartyView {
+  readonly address: string
+  readonly shard: number
+  readonly amount: number
+}
+
+/** What a list shows of a transaction. */
+export interface TransactionSummary {
+  readonly id: string
+  /** `transfer`, `put`, `compareAndSet`, `get`, `lock`, `reshard` or `register`. */
+  readonly kind: string
+  /** The signer, with the sum that it pays beside the fee. */
+  readonly payer: PartyView
+  readonly payees: readonly PartyView[]
+  /** `OK` or another result; null while no block has it. */
+  readonly result: string | null
+  /** The block of the payer's shard that executed it; null while there is none. */
+  readonly height: number | null
+  /** When that block was proposed, or else when the RPC node received the transaction. */
+  readonly timeMs: number
+}
+
+/** All that the RPC node knows of one transaction. */
+export interface TransactionView extends TransactionSummary {
+  /** The generation for which it was signed. Shards and heights are those of that generation. */
+  readonly generation: number
+  readonly fee: number
+  /** `unknown`: it was executed, and the index may have missed its credit or decision. */
+  readonly state: 'waiting' | 'done' | 'failed' | 'unknown'
+  /** The state in a sentence or two: the outcome, or what it waits for and why. */
+  readonly sentence: string
+  /** The deal of a lock; null for every other kind. */
+  readonly deal: { readonly id: string; readonly decision: string | null } | null
+  /** The legs that were timed, in order. Those of several payees' shards run side by side. */
+  readonly legs: readonly Leg[]
+}
+
+/** One leg of a transaction's way, named as in the report. */
+export interface Leg {
+  /**
+   * `proposed` runs from its arrival at the RPC node to the proposal of its block, and is absent if
+   * it was sent to a validator directly. `executed` ends when f + 1 validators confirm that block,
+   * `decided` when they confirm a deal's decision, `relayed` when the payee's shard proposes the
+   * credit, and `credited` when f + 1 validators there confirm it.
+   */
+  readonly name: 'proposed' | 'executed' | 'decided' | 'relayed' | 'credited'
+  readonly shard: number
+  /** The block with which it ends; null while it lasts. */
+  readonly height: number | null
+  readonly fromMs: number
+  /** Null while it lasts. */
+  readonly untilMs: number | null
+}
+
+/** One confirmed block in a search by height. */
+export interface BlockView extends BlockMark {
+  readonly shard: number
+  readonly hash: string
+  /** Its first indexed transactions, at most 20. */
+  readonly indexed: readonly TransactionSummary[]
+}
