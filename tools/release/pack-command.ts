@@ -18,7 +18,6 @@ const READ_AT_RUN_TIME = [
   'load-generator/src/report/*.{css,js}',
   'native/addon/linux-x64.node',
   'native/kernel.wasm',
-  'node/src/host/live/*.{css,html,js,svg}',
 ]
 
 const LAUNCHER =

@@ -91,7 +91,6 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     client: { files: ['node/test/client/testnet'], atOnce: CORES },
     transport: { files: ['node/test/network/slow-links.test.ts'] },
-    'live-page': e2e('live-page', 'chromium'),
   },
   chaos: {
     faults: { command: 'npm run chaos -- --seed 1 --for 1m' },

@@ -52,9 +52,6 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
         'app/node/src/host/main.js',
         'app/node/src/host/crypto/signature-worker.js',
         'app/native/kernel.wasm',
-        'app/node/src/host/live/page.html',
-        'app/node/src/host/live/page.css',
-        'app/node/src/host/live/page.js',
       ])
         assert.ok(paths.includes(path), path)
       const superfluous =

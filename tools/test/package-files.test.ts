@@ -51,7 +51,6 @@ const COMPUTING = [
   'cli/src/run/facts.ts',
   'cli/src/run/machine-checks.ts',
   'node/src/config/program-file.ts',
-  'node/src/host/live/live-page.ts',
   'operator/src/api/broken-rules.ts',
 ]
 

@@ -45,7 +45,7 @@ const INDEPENDENT = [
  */
 const HOST_LEVELS: readonly (readonly string[])[] = [
   ['common', 'crypto', 'metrics'],
-  ['storage', 'network', 'live'],
+  ['storage', 'network'],
   ['admin', 'membership', 'snapshot'],
   ['chain'],
   ['rpc'],

@@ -6,15 +6,7 @@ import { startServer } from './fixture.ts'
 
 const APP = 'https://app.example.com'
 const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'shardnet_status' })
-const REQUESTS = [
-  'OPTIONS /',
-  'POST /',
-  'GET /',
-  'GET /metrics',
-  'GET /data',
-  'OPTIONS /data',
-  'GET /live/data.json',
-]
+const REQUESTS = ['OPTIONS /', 'POST /', 'GET /', 'GET /metrics', 'GET /data', 'OPTIONS /data']
 
 /** The requests whose answer a browser would show to a page of that origin. */
 async function sharedWith(address: string, origin: string): Promise<string[]> {

@@ -4,8 +4,6 @@ import { DEFAULT_PROTOCOL } from '../../src/config/protocol-checks.ts'
 import { domainHash, hashOfBytes, hexOf, sha256, type Hash } from '@shardnet/protocol/primitives'
 import { catalogue, type NodeCatalogue } from '../../src/host/metrics/catalogue.ts'
 import { createMetrics, type Metrics } from '../../src/host/metrics/create-metrics.ts'
-import { LiveStats } from '../../src/host/live/live-stats.ts'
-import type { LiveReading } from '../../src/host/live/live-reading.ts'
 import { CommitteeCalls } from '../../src/host/rpc/committee-calls.ts'
 import { CommitRing, RING_RULES } from '../../src/host/rpc/commit-ring.ts'
 import { RpcServer, type RpcServerOptions } from '../../src/host/rpc/rpc-server.ts'
@@ -121,20 +119,6 @@ export class FakeApi implements ValidatorApi {
         lastError: null,
       },
     ]
-  }
-
-  live(): LiveReading {
-    const { identity } = this
-    const record = new LiveStats(() => 0).record
-    return {
-      stallAfterMs: 13_000,
-      identity,
-      status: this.status(),
-      timeMs: 0,
-      record,
-      peers: this.peers(),
-      outboxes: [],
-    }
   }
 
   eventFrom(height: number): CommitNotice | null {

@@ -5,17 +5,14 @@ const FRESH_MS = 250
 /** A value that is computed on demand and cached for 250 ms, however many clients ask. */
 export class CachedValue<T> {
   readonly #make: () => T
-  readonly #nowMs: () => number
   #made: { readonly value: T; readonly atMs: number } | null = null
 
-  /** @param nowMs monotonic milliseconds. */
-  constructor(make: () => T, nowMs: () => number = () => performance.now()) {
+  constructor(make: () => T) {
     this.#make = make
-    this.#nowMs = nowMs
   }
 
   get(): T {
-    const nowMs = this.#nowMs()
+    const nowMs = performance.now()
     if (this.#made === null || nowMs - this.#made.atMs >= FRESH_MS)
       this.#made = { value: this.#make(), atMs: nowMs }
     return this.#made.value

@@ -1,6 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { DATA_PATH } from '../../client/data-copy.ts'
-import { LIVE_PATHS, type LivePage } from '../live/live-page.ts'
 import type { DataExport } from './data-export.ts'
 import type { RpcReply } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
@@ -11,7 +10,6 @@ export interface HttpParts {
   readonly api: ValidatorApi
   /** Answers the body of a JSON-RPC request. */
   readonly answer: (body: Uint8Array) => Promise<RpcReply>
-  readonly live: LivePage
   readonly data: DataExport | undefined
   readonly limits: RpcLimits
   readonly corsOrigins: readonly string[]
@@ -28,8 +26,7 @@ const JSON_TYPES = new Set(['application/json', 'application/json-rpc', 'applica
 const PREFLIGHT_SECONDS = 600
 const TEXT = 'text/plain; charset=utf-8'
 const METRICS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
-const NOT_FOUND =
-  'not found; GET / is a page, POST / speaks JSON-RPC 2.0, GET /livez /readyz /metrics\n'
+const USAGE = 'a shardnet validator: POST / speaks JSON-RPC 2.0; GET /livez /readyz /metrics'
 
 type Reader = (
   parts: HttpParts,
@@ -39,10 +36,7 @@ type Reader = (
 
 /** The handlers of GET and HEAD, by path. */
 const READERS = new Map<string, Reader>([
-  ...LIVE_PATHS.map((path): [string, Reader] => [
-    path,
-    ({ live }, request, response) => live.serve(path, request, response),
-  ]),
+  ['/', (_parts, _request, response) => sendText(response, 200, `${USAGE}\n`)],
   ['/livez', (_parts, _request, response) => sendText(response, 200, 'ok\n')],
   ['/readyz', ({ api }, _request, response) => serveReadiness(api, response)],
   [
@@ -73,7 +67,7 @@ export async function serveHttp(
   if (isShared && request.method === 'OPTIONS') return void response.writeHead(204).end()
   if (path === '/' && request.method === 'POST') return serveRpc(parts, request, response)
   const serve = READERS.get(path)
-  if (serve === undefined) return sendText(response, 404, NOT_FOUND)
+  if (serve === undefined) return sendText(response, 404, `not found; this is ${USAGE}\n`)
   if (!isRead) return refuseMethod(response, path === '/' ? 'GET, POST' : 'GET')
   return serve(parts, request, response)
 }

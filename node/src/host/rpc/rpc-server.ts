@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { LivePage } from '../live/live-page.ts'
 import type { NodeCatalogue } from '../metrics/catalogue.ts'
 import type { Metrics } from '../metrics/create-metrics.ts'
 import { FairScheduler } from '../common/fair-scheduler.ts'
@@ -63,7 +62,6 @@ export class RpcServer {
   readonly #messages = new FairScheduler(MESSAGES)
   readonly #lookups = new FairScheduler(LOOKUPS, LOOKUPS_AT_ONCE_MAX)
   readonly #notices = new FairScheduler(NOTICES)
-  readonly #live: LivePage
   readonly #scrape: CachedValue<Promise<string>>
   readonly #http: Server
   readonly #connections: Connections
@@ -76,7 +74,6 @@ export class RpcServer {
     const limits = limitsOf(options.limits)
     this.#limits = limits
     this.#meter = rpcMeterOf(options.metrics)
-    this.#live = new LivePage(() => this.#api.live())
     this.#scrape = new CachedValue(() => options.metrics.render())
     this.#connections = new Connections(limits, (socket) => {
       this.#meter.disconnected('tooMany')
@@ -168,7 +165,6 @@ export class RpcServer {
     }
     const parts = {
       api: this.#api,
-      live: this.#live,
       data: this.#options.data,
       corsOrigins: this.#options.corsOrigins ?? [],
       limits: this.#limits,

@@ -2,7 +2,6 @@ import type { ReadParams, RpcMethod, WrittenNotice, WrittenResult } from '@shard
 import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
-import type { LiveReading } from '../live/live-reading.ts'
 
 /**
  * The methods that only read. They return a result that is in memory at once. For one that has to
@@ -39,8 +38,6 @@ export interface ValidatorApi {
   /** Resolves when `shardnet_fetchState` has a snapshot for this successor, or after `waitMs`. */
   awaitOffer(successor: string, waitMs: number): Promise<void>
   readonly lookups: Lookups
-  /** What the live page shows. */
-  live(): LiveReading
   /** The first notice from a height on that is still in memory; there is no gap after it. */
   eventFrom(height: number): CommitNotice | null
   event(height: number): CommitNotice | null

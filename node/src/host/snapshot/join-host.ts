@@ -35,7 +35,7 @@ export class JoinHost {
     return this.#join.progress
   }
 
-  /** For `/readyz` and the live page. */
+  /** For `/readyz`. */
   get sentence(): string {
     return `joining: ${Math.floor(100 * this.#join.progress)} % of the state`
   }

@@ -1,16 +1,13 @@
-import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import type { Moved } from '@shardnet/protocol/wire'
 import type { Runtime } from '../../runtime/runtime.ts'
 import type { OpenedChain } from '../chain/opened-chain.ts'
-import type { LiveStats } from '../live/live-stats.ts'
 import { configurationStatusOf } from '../rpc/configuration-lookups.ts'
 import type { Transport } from '../network/transport.ts'
 import { drainView } from '../rpc/drain-status.ts'
 import { CachedValue } from '../common/cached-value.ts'
 import { type LookupSources, lookupsOf, lowestResultHeightOf } from '../rpc/lookups.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
-import type { LiveReading } from '../live/live-reading.ts'
 import type { Lookups, PreparedNotice, Unsubscribe, ValidatorApi } from '../rpc/validator-api.ts'
 import type { PeerAnswer, ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
 import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
@@ -22,7 +19,6 @@ import type { SnapshotHost } from './snapshot-host.ts'
 export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 'configurations'> {
   readonly replica: Replica
   readonly network: Transport
-  readonly live: LiveStats
   readonly runtime: Runtime
   readonly chain: OpenedChain
   readonly snapshots: SnapshotHost
@@ -115,25 +111,6 @@ export class LocalApi implements ValidatorApi {
 
   submit(submission: Submission): SubmitAnswer {
     return this.#parts.runtime.submit(submission)
-  }
-
-  live(): LiveReading {
-    const { identity, ledger, live } = this.#parts
-    this.keepAwake()
-    const others = Array.from({ length: identity.shards }, (_, shard) => shard).filter(
-      (shard) => shard !== identity.shard,
-    )
-    const { timing, size, configurations } = this.#parts.replica.parameters
-    return {
-      identity,
-      status: this.status(),
-      timeMs: Date.now(),
-      stallAfterMs: stallAfterMsOf(timing, size),
-      record: live.record,
-      peers: this.#peers.get(),
-      configurations,
-      outboxes: others.map((shard) => ({ shard, inFlight: ledger.unacknowledgedOf(shard) })),
-    }
   }
 
   eventFrom(height: number): CommitNotice | null {

@@ -1,10 +1,8 @@
 import { randomInt } from 'node:crypto'
-import { performance } from 'node:perf_hooks'
 import { type LogRecord, encodeLogRecord, type Moved } from '@shardnet/protocol/wire'
 import { type NodeSetup, formRulesOf } from '../../config/node-setup.ts'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { CommitEffect } from '../../runtime/chain/final-block.ts'
-import { secondsSinceArrival } from '../../runtime/consensus/arrival.ts'
 import type { TransportPort } from '../../runtime/ports.ts'
 import { Runtime, type RuntimeListener } from '../../runtime/runtime.ts'
 import { BufferCollector } from './buffer-collector.ts'
@@ -15,7 +13,6 @@ import { openChain, type OpenedChain } from '../chain/opened-chain.ts'
 import { PeerAnswers } from '../chain/peer-answers.ts'
 import { ReceiptCache } from '../chain/receipt-cache.ts'
 import { RelayHost } from './relay-host.ts'
-import { LiveStats } from '../live/live-stats.ts'
 import { LocalApi } from './local-api.ts'
 import type { SeatedShard } from '../membership/mover.ts'
 import type { ProcessServices } from './process-services.ts'
@@ -44,7 +41,6 @@ export class ShardHost {
   readonly #services: ProcessServices
   readonly #chain: OpenedChain
   readonly #ring = new CommitRing(RING_RULES)
-  readonly #live = new LiveStats()
   readonly #buffers = new BufferCollector()
   readonly #decisions = new DecisionCache()
   readonly #headers = new CertifiedHeaders()
@@ -109,7 +105,6 @@ export class ShardHost {
       decisions: this.#decisions,
       headers: this.#headers,
       ring: this.#ring,
-      live: this.#live,
       chain,
       ...storage,
       move: () => this.#move,
@@ -254,10 +249,7 @@ export class ShardHost {
       onPacked: (count) => metrics.onPacked(count),
       onBatchChecked: (answer) => metrics.onChecked(answer),
       onTransactionsChecked: (valid, invalid) => metrics.onSignatures(valid + invalid, invalid),
-      onOwnBatchExecuted: (ageMs) => {
-        metrics.onOwnBatchOrdered(ageMs)
-        this.#live.onOwnBatch(ageMs)
-      },
+      onOwnBatchExecuted: (ageMs) => metrics.onOwnBatchOrdered(ageMs),
     }
   }
 
@@ -271,7 +263,6 @@ export class ShardHost {
   #onCommitted(effect: CommitEffect): void {
     const { metrics, signatures } = this.#services
     metrics.onCommitted(effect)
-    this.#live.onCommitted(secondsSinceArrival(this.#chain.replica, effect.hash, performance.now()))
     signatures.warmUp()
   }
 
@@ -290,7 +281,6 @@ export class ShardHost {
     this.#snapshots.onExecuted(proposal)
     if (!this.#isRunning) return
     this.api.onExecuted()
-    this.#live.onExecuted(execution)
     this.#relay.onExecuted(execution)
   }
 
