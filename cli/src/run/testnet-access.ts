@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { LoadNetwork, Target } from '@shardnet/load-generator'
-import { ensureAccountTable, type ProtocolParameters } from '@shardnet/node/config'
+import { ensureAccountTable, type ProtocolParameters, SHARDS_MAX } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { InputError, refuse } from '../input-error.ts'
 import { type LoadPlace } from '../load-input.ts'
@@ -50,8 +50,9 @@ export async function accessOfUrls(
   signal: AbortSignal,
 ): Promise<TestnetAccess> {
   const problems: string[] = []
-  const given = parseTargets(urls, problems)
+  const typed = parseTargets(urls, problems)
   refuse(problems)
+  const given = (await Promise.all(typed.map((url) => validatorsBehind(url, signal)))).flat()
   const addresses = [...new Set([...given, ...(await missingAddresses(given, signal))])]
   const { discoverNetwork } = await import('@shardnet/load-generator')
   const { SignatureKernel } = await import('@shardnet/node/signatures')
@@ -65,6 +66,24 @@ export async function accessOfUrls(
     throw new InputError(found.problems.map((problem) => `--target: ${problem}`))
   const { httpAddress } = must(found.targets[0], 'a validator has described the network')
   return { ...found, keys: await keysAt(httpAddress, signal) }
+}
+
+/** The validators that an RPC node names, since a load bypasses it. Any other address stays. */
+async function validatorsBehind(address: string, signal: AbortSignal): Promise<string[]> {
+  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
+  const client = new RpcClient(address)
+  const found: string[] = []
+  try {
+    for (let shard = 0; shard < SHARDS_MAX; shard++) {
+      const reply = await client.call('shardnet_getEndpoints', { shard }, { signal })
+      if (reply.shard !== null) return [address]
+      if (reply.addresses.length === 0) break
+      found.push(...reply.addresses.flatMap((each) => normalisedAddress(each ?? '') ?? []))
+    }
+  } catch (error) {
+    if (!(error instanceof RpcCallError)) throw error
+  }
+  return found.length === 0 ? [address] : found
 }
 
 async function keysAt(address: string, signal: AbortSignal): Promise<TestnetAccess['keys']> {

@@ -46,7 +46,7 @@ function transactionStateText(state: TransactionState, unseen: string): string {
   if (status === 'signed' || status === 'accepted' || status === 'paused')
     return `PENDING in shard ${shard}; ${PENDING_WORDS[status]}`
   if (status === 'refused' || status === 'dropped') return `${result}; ${status} without effect`
-  const place = `${result} in block ${height} of shard ${shard}`
+  const place = `${result} in ${height === null ? '' : `block ${height} of `}shard ${shard}`
   if (status === 'inconclusive')
     return `${place} for one copy of the transaction; another copy may have had an effect`
   return `${place}${read === null ? '' : `, read ${cellValueText(read)}`}${creditsText(credits, unseen)}`

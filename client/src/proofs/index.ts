@@ -9,6 +9,7 @@ export {
 export {
   fetchGenesis,
   followConfigurations,
+  followPredecessor,
   type ProofSource,
   type Proved,
   verifyAccount,

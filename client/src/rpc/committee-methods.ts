@@ -39,8 +39,8 @@ export const committeeMethods = {
     result: z.lazy(() =>
       z.object({
         networkId: hash,
-        shard: whole.describe("the shard in this validator's id"),
-        validator: whole,
+        shard: whole.nullable().describe("the shard in this validator's id; null from an RPC node"),
+        validator: whole.nullable(),
         addresses: z
           .array(address.nullable())
           .max(VALIDATORS_PER_SHARD_MAX)

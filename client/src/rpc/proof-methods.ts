@@ -2,12 +2,14 @@ import * as z from 'zod'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { GenesisCommittee, GenesisDocument } from '../genesis/genesis-document.ts'
 import { ShardNumber, VALIDATORS_PER_SHARD_MAX } from '../genesis/shapes.ts'
-import { bytes32, hash, hex } from './rpc-shapes.ts'
+import { bytes32, hash, hex, whole } from './rpc-shapes.ts'
 
 /** Maximum `earlierRoots` in a call: several times the blocks by which headers lag execution. */
 export const EARLIER_ROOTS_MAX = 32
 /** Maximum seats in one answer of `shardnet_getGenesis`: 100 KB, and at least one committee. */
 export const SEATS_PER_PAGE_MAX = VALIDATORS_PER_SHARD_MAX
+/** Maximum batches in one call of `shardnet_getReceipts`. */
+export const RECEIPTS_PER_CALL_MAX = 64
 /** Maximum hexadecimal digits of a state proof. One with all 256 branches has 9 KB. */
 const PROOF_DIGITS_MAX = 20_000
 
@@ -58,6 +60,30 @@ export const proofMethods = {
         })
         .nullable()
         .describe('null when the key is of another shard'),
+    ),
+  },
+  shardnet_getReceipts: {
+    text:
+      'The [transaction proofs](wire-format.md#results-and-receipts) of whole batches, all under ' +
+      'one certified header. It ends early after 512 KiB of transactions.',
+    example: '{"batches":[{"height":5,"index":0}]}',
+    params: z.strictObject({
+      batches: z
+        .array(z.strictObject({ height: whole, index: whole }))
+        .max(RECEIPTS_PER_CALL_MAX)
+        .describe(
+          `at most ${RECEIPTS_PER_CALL_MAX}, each by its block and its index in that block`,
+        ),
+    }),
+    result: z.lazy(() =>
+      z.object({
+        receipts: z
+          .array(hex.nullable())
+          .max(RECEIPTS_PER_CALL_MAX)
+          .describe(
+            'in the order asked for; null for a batch that is absent or pruned, that no header shows yet, or that is far above the lowest one',
+          ),
+      }),
     ),
   },
   shardnet_getNewestHeader: {

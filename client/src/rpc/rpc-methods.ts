@@ -93,6 +93,12 @@ const methods = {
           .describe('unless it is `ample`, transactions are refused with DISK_LOW'),
         notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
         ...reshardingStatus(),
+        messages: z
+          .object({ sent: whole, imported: whole })
+          .optional()
+          .describe(
+            'how many messages its shard has sent to all others and executed from them; absent without a state',
+          ),
       }),
     ),
   },

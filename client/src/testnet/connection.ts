@@ -2,7 +2,7 @@ import { bytesOfHex, decodeWith, type Hash } from '@shardnet/protocol/primitives
 import { readEpochLink, type Trust } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
 import { hasConfigurations } from '../genesis/network-id.ts'
-import { createTrust, isSuccession } from '../proofs/commit-proof.ts'
+import { createTrust, type GenesisTrust, isSuccession } from '../proofs/commit-proof.ts'
 import { fetchGenesis, followConfigurations, followPredecessor } from '../proofs/light-client.ts'
 import { RpcCallError, RpcClient } from '../rpc/rpc-client.ts'
 import type { RpcReply } from '../rpc/rpc-methods.ts'
@@ -34,6 +34,8 @@ export interface ConnectionOptions {
 export class Connection {
   readonly #options: ConnectionOptions
   readonly #predecessors = new Set<string>()
+  /** Those of the caller's URLs that have answered as an RPC node. */
+  readonly #rpcNodes = new Set<string>()
   #network: Network
 
   private constructor(options: ConnectionOptions, genesis: Genesis) {
@@ -56,6 +58,7 @@ export class Connection {
           throw new ClientError(code, `${url}: ${found.reason}`)
         }
         const connection = new Connection(options, found.genesis)
+        connection.#noteRpcNode(url, reply)
         connection.network.directory.note(url, 0, reply)
         return connection
       })
@@ -66,6 +69,17 @@ export class Connection {
 
   get network(): Network {
     return this.#network
+  }
+
+  /** For each RPC node among the caller's URLs, what makes its client for a network. */
+  rpcNodes(): ((networkId: string) => RpcClient)[] {
+    return [...this.#rpcNodes].map((url) => (networkId) => this.#clientOf(url, networkId))
+  }
+
+  /** Creates what verifies the certificates of a network, with the caller's BLS if there is one. */
+  trustOf(genesis: Genesis): GenesisTrust {
+    const { bls } = this.#options
+    return bls ? createTrust(genesis, bls) : trustOf(genesis)
   }
 
   /** Whether this client has seen that network hand its ledger on. */
@@ -82,8 +96,9 @@ export class Connection {
     network.lookedAtMs.set(shard, performance.now())
     return network.directory.informants().map(async (url) => {
       try {
-        const client = new RpcClient(url, this.#options)
+        const client = this.#clientOf(url, network.id)
         const reply = await endpointsAt(client, shard, signal)
+        this.#noteRpcNode(url, reply)
         if (reply.networkId !== network.id) return await this.#succeed(network, url, reply, signal)
         network.directory.note(url, shard, reply)
         if (!hasConfigurations(network.genesis)) return true
@@ -119,7 +134,7 @@ export class Connection {
     if (link.kind === 'malformed') return false
     const { executed, configuration } = link.value.header
     const { drain } = executed.roots
-    const client = new RpcClient(url, this.#options)
+    const client = this.#clientOf(url, reply.networkId)
     if ((await followPredecessor(old.trust, { client, signal }, configuration)) !== null)
       return false
     if (drain === undefined || !isSuccession(link.value, reply.networkId, old.trust)) return false
@@ -132,11 +147,24 @@ export class Connection {
   }
 
   #networkOf(genesis: Genesis, entryPoints: readonly string[] = []): Network {
-    const { urls, mapAddress, bls } = this.#options
-    return new Network(genesis, bls ? createTrust(genesis, bls) : trustOf(genesis), {
+    const { urls, mapAddress } = this.#options
+    const trust = this.trustOf(genesis)
+    return new Network(genesis, trust, {
       directory: new Directory([...new Set([...entryPoints, ...urls])], mapAddress),
-      clientOf: (url) => new RpcClient(url, this.#options),
+      clientOf: (url) => this.#clientOf(url, trust.networkId),
     })
+  }
+
+  #noteRpcNode(url: string, { shard }: Endpoints): void {
+    if (shard === null && this.#options.urls.includes(url)) this.#rpcNodes.add(url)
+  }
+
+  /** An RPC node serves several networks of a testnet, and is told which one is meant. */
+  #clientOf(url: string, networkId: string): RpcClient {
+    if (!this.#rpcNodes.has(url)) return new RpcClient(url, this.#options)
+    const named = new URL(url)
+    named.searchParams.set('network', networkId)
+    return new RpcClient(named.href, this.#options)
   }
 }
 

@@ -10,7 +10,8 @@ type Endpoints = RpcReply<'shardnet_getEndpoints'>
 
 /** What the validator at one URL has said. */
 interface Claims {
-  readonly self: Seat
+  /** Its id; null for an RPC node. */
+  readonly self: Seat | null
   readonly urlsByShard: Map<number, readonly (string | null)[]>
   readonly entryPoints: readonly string[]
 }
@@ -49,7 +50,10 @@ export class Directory {
     const urlsByShard = this.#claims.get(url)?.urlsByShard ?? new Map<number, (string | null)[]>()
     urlsByShard.set(shard, reply.addresses.map(urlOf))
     const entryPoints = reply.entryPoints.flatMap((address) => urlOf(address) ?? [])
-    const self = { shard: reply.shard, validator: reply.validator }
+    const self =
+      reply.shard === null || reply.validator === null
+        ? null
+        : { shard: reply.shard, validator: reply.validator }
     this.#silent.delete(url)
     this.#claims.delete(url)
     this.#claims.set(url, { self, urlsByShard, entryPoints })
@@ -67,17 +71,21 @@ export class Directory {
     if (this.#claims.has(url)) this.#silent.add(url)
   }
 
-  /** The URLs that are said to be a validator's own, then some that could forward to it. */
+  /**
+   * An RPC node among the caller's URLs, then the URLs that are said to be a validator's own, then
+   * some that could forward to it.
+   */
   routesTo({ shard, validator }: Seat): string[] {
     const claims = [...this.#claims]
     const own = claims.filter(
-      ([, { self }]) => self.shard === shard && self.validator === validator,
+      ([, { self }]) => self?.shard === shard && self.validator === validator,
     )
     const named = claims.flatMap(([, { urlsByShard }]) => urlsByShard.get(shard)?.[validator] ?? [])
     const forwarders = [...this.#claims.keys()].filter((url) => !this.#silent.has(url))
-    const groups = [own.map(([url]) => url), named, forwarders]
     // One validator under many names can fill every draw, but not the list of the caller.
     const given = forwarders.filter((url) => this.#given.includes(url))
+    const rpcNodes = given.filter((url) => this.#claims.get(url)?.self === null)
+    const groups = [rpcNodes, own.map(([url]) => url), named, forwarders]
     return [...new Set([...groups.flatMap((urls) => drawn(urls)), ...drawn(given, STRANGERS_MAX)])]
   }
 

@@ -1,17 +1,24 @@
-import type { Hash } from '@shardnet/protocol/primitives'
+import * as z from 'zod'
+import { type Hash, hexOf } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
   offsetOf,
   PAYEE_BYTES,
+  shardOfKey,
   transactionKind,
   transactionTagOf,
 } from '@shardnet/protocol/wire'
-import type { ProofProblem } from '../proofs/commit-proof.ts'
-import { creditsOf, follow, type Report } from './following.ts'
+import { invalid, type ProofProblem } from '../proofs/commit-proof.ts'
+import { fetchGenesis, verifyTransaction } from '../proofs/light-client.ts'
+import { RpcCallError, type RpcClient } from '../rpc/rpc-client.ts'
+import { afterResharding, complete, creditsOf, follow, type Report } from './following.ts'
 import type { Context } from './poll.ts'
 import { proveTransaction } from './proving.ts'
 import { signedState } from './sending.ts'
 import type { TransactionState } from './states.ts'
+
+/** What an RPC node says of its index when that lacks an id. */
+const Coverage = z.object({ fromMs: z.int().min(0).max(8.64e15), missed: z.int().min(0) })
 
 /**
  * Follows a transaction from its id alone. Its receipt supplies the shard, the tag and the payees.
@@ -22,12 +29,80 @@ export async function find(
   report: Report,
 ): Promise<TransactionState | ProofProblem> {
   const proved = await proveTransaction(context, id, undefined)
-  if (proved.kind === 'invalid') return proved
+  if (proved.kind === 'invalid') return (await findInIndex(context, id, report)) ?? proved
   const { network } = context.connection
   const { header, transaction } = proved
   const tag = transactionTagOf(transaction)
   const credits = creditsOf(network, header.shard, payeesOf(transaction))
   return follow(context, { ...signedState(id, network.id, header.shard), tag, credits }, report)
+}
+
+/**
+ * Asks the RPC nodes for a transaction that the validators do not have. Returns what an index
+ * covers if it lacks the id, and null if no RPC node says anything of use.
+ */
+async function findInIndex(
+  context: Context,
+  id: Hash,
+  report: Report,
+): Promise<TransactionState | ProofProblem | null> {
+  const { connection, signal } = context
+  const { network } = connection
+  for (const clientFor of connection.rpcNodes()) {
+    try {
+      const params = { id, receipt: false }
+      const known = await clientFor(network.id).call('shardnet_getTransaction', params, { signal })
+      const found = known && (await proveInLineage(context, clientFor, id))
+      if (found === null) continue
+      if (found.networkId !== network.id || found.status !== 'executed') return found
+      return await complete(context, network, found, report)
+    } catch (error) {
+      if (!(error instanceof RpcCallError)) throw error
+      const coverage = error.failure.kind === 'rpc' ? Coverage.safeParse(error.failure.data) : null
+      if (coverage?.success) return invalid('noProof', coverageText(coverage.data))
+    }
+  }
+  return null
+}
+
+/**
+ * Verifies an RPC node's receipt under the serving network or one of its predecessors. Each genesis
+ * names the hash of the one before, so the RPC node is not trusted.
+ */
+async function proveInLineage(
+  { connection, signal }: Context,
+  clientFor: (networkId: string) => RpcClient,
+  id: Hash,
+): Promise<TransactionState | null> {
+  let { genesis, trust } = connection.network
+  for (;;) {
+    const { networkId } = trust
+    const proved = await verifyTransaction(id, trust, { client: clientFor(networkId), signal })
+    if (proved.kind === 'proved') {
+      const { header, transaction, result, read, isConclusive } = proved
+      const paid = result === 'OK' ? payeesOf(transaction) : []
+      const layout = { shardOf: (key: Uint8Array) => shardOfKey(key, genesis.shards) }
+      const credits = creditsOf(layout, header.shard, paid)
+      return {
+        ...signedState(id, networkId, header.shard),
+        ...{ tag: transactionTagOf(transaction), result, read: read && hexOf(read) },
+        status: isConclusive ? 'executed' : 'inconclusive',
+        credits: networkId === connection.network.id ? credits : credits.map(afterResharding),
+      }
+    }
+    const earlier = genesis.predecessor as Hash | undefined
+    if (earlier === undefined) return null
+    const fetched = await fetchGenesis(earlier, { client: clientFor(earlier), signal })
+    if (fetched.kind === 'invalid') return null
+    genesis = fetched.genesis
+    trust = connection.trustOf(genesis)
+  }
+}
+
+function coverageText({ fromMs, missed }: z.infer<typeof Coverage>): string {
+  const gaps = missed === 0 ? '' : `, except for at least ${missed} transactions that it missed`
+  const since = new Date(fromMs).toISOString()
+  return `no validator knows this id, nor does the RPC node, whose index covers the time since ${since}${gaps}`
 }
 
 function payeesOf(transaction: Uint8Array): { readonly address: Uint8Array }[] {

@@ -18,7 +18,7 @@ export type Report = (state: TransactionState) => void
 
 /** The credits that a payment from `shard` to these addresses causes. */
 export function creditsOf(
-  network: Network,
+  network: Pick<Network, 'shardOf'>,
   shard: number,
   payees: readonly { readonly address: Uint8Array }[],
 ): Credit[] {
@@ -95,7 +95,8 @@ function arrivalOf(height: number, forfeited: number) {
   return { status: forfeited === 0 ? 'credited' : 'forfeited', height } as const
 }
 
-function afterResharding(credit: Credit): Credit {
+/** The status of a credit whose network has handed its ledger on. */
+export function afterResharding(credit: Credit): Credit {
   return credit.status === 'pending' ? { ...credit, ...DELIVERED } : credit
 }
 

@@ -57,7 +57,10 @@ export interface TransactionState {
   readonly status: TransactionStatus
   /** `OK`, another result such as `INSUFFICIENT`, or a refusal; null while there is none. */
   readonly result: string | null
-  /** The height of the block that executed it; null until then. */
+  /**
+   * The height of the block that executed it. It is null until then, and if only an RPC node had
+   * the transaction, because a receipt does not prove a height.
+   */
   readonly height: number | null
   readonly blockHash: string | null
   /**

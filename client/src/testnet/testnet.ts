@@ -188,8 +188,8 @@ export class Testnet {
   }
 
   /**
-   * Finds an executed transaction by its id alone, and waits for its credits. If no validator has a
-   * proof of it, the answer says why.
+   * Finds an executed transaction by its id alone, and waits for its credits. An RPC node also
+   * has those from before a resharding. If nobody has a proof of it, the answer says why.
    */
   find(id: Key, options: SendOptions = {}): Promise<TransactionState | ProofProblem> {
     return this.#run(options, (context) =>

@@ -57,6 +57,7 @@ const questions: Readonly<Record<Method, Question | null>> = {
   shardnet_getGenesis: null,
   shardnet_getProof: null,
   shardnet_getNewestHeader: null,
+  shardnet_getReceipts: null,
   shardnet_sendTransaction: null,
   shardnet_fetchState: null,
   shardnet_getEndpoints: null,

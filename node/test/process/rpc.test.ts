@@ -230,6 +230,7 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getGenesis: {},
     shardnet_getProof: { kind: 'cell', key: hexOf(cell()) },
     shardnet_getNewestHeader: {},
+    shardnet_getReceipts: { batches: [{ height, index: 0 }] },
     shardnet_sendTransaction: { transaction: hexOf(transaction) },
     shardnet_getTransaction: { id: lock, fromHeight: height },
     shardnet_getDeal: { id: deal, fromHeight: height },

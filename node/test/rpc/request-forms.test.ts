@@ -22,6 +22,7 @@ const given: { readonly [M in RpcMethod]: Required<RpcParams<M>> } & Record<stri
   shardnet_getGenesis: { fromShard: 3 },
   shardnet_getProof: { kind: 'cell', key: KEY, earlierRoots: [KEY] },
   shardnet_getNewestHeader: {},
+  shardnet_getReceipts: { batches: [{ height: 5, index: 1 }] },
   shardnet_sendTransaction: { transaction: '01' },
   shardnet_getTransaction: { id: KEY, receipt: false, fromHeight: 7 },
   shardnet_getDeal: { id: KEY, fromHeight: 7 },

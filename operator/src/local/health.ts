@@ -1,7 +1,7 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
-import { commitStateOf, reachedByAThird, stallsAtMs } from '../plan/commit-state.ts'
+import { commitStateOf, reachedByAThird, stallsAtMs } from '@shardnet/node/commit-state'
 import { networkPlanOf } from '../plan/network-plan.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'

@@ -1,6 +1,6 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { PORTS, validatorHost } from '../objects/names.ts'
-import { commitStateOf } from '../plan/commit-state.ts'
+import { commitStateOf } from '@shardnet/node/commit-state'
 import {
   type CommitWatch,
   commitWatchAfter,

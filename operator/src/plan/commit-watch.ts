@@ -1,4 +1,4 @@
-import { reachedByAThird, RISES_KEPT, type ShardObservation } from './commit-state.ts'
+import { reachedByAThird, RISES_KEPT, type ShardObservation } from '@shardnet/node/commit-state'
 
 /** The committed heights that some validators of a set gave at one time. */
 export interface Heights {

@@ -1,6 +1,6 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
-import { commitStateOf } from './commit-state.ts'
+import { commitStateOf } from '@shardnet/node/commit-state'
 import { isSilent, observationOfWatch } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
 import { hasMoves, type NetworkPlan } from './network-plan.ts'

@@ -1,9 +1,9 @@
 import type { ServerFrame } from '@shardnet/node/client'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
-import { LoadError, type LoadNetwork, type Target } from '../../network.ts'
+import { LoadError, type Target } from '../../network.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
-import { Seating } from './seating.ts'
+import { type NetworkLayout, Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
 import type { OpenStream } from './stream.ts'
 import { ValidatorLink } from './validator-link.ts'
@@ -27,7 +27,7 @@ export type ValidatorAnswer = Extract<ServerFrame, { kind: 'refused' | 'acknowle
 /** The connections to all validators of a testnet, and the confirmed chain of each shard. */
 export class ConnectionPool {
   readonly seating: Seating
-  readonly #network: LoadNetwork
+  readonly #network: NetworkLayout
   readonly #listener: PoolListener
   /** The link to each validator, by the number of its id. */
   readonly #links: readonly ValidatorLink[]
@@ -36,13 +36,13 @@ export class ConnectionPool {
   readonly #openStream: OpenStream
   /** Links to addresses whose validators have not identified themselves yet. */
   readonly #unplaced: ValidatorLink[] = []
-  #feeds: readonly ShardFeed[] = []
+  #feeds: ShardFeed[] = []
   #onWelcome: () => void = () => undefined
   #wrongNetwork: string | null = null
   connectionsLost = 0
 
   constructor(
-    network: LoadNetwork,
+    network: NetworkLayout,
     targets: readonly Target[],
     openStream: OpenStream,
     listener: PoolListener,
@@ -149,13 +149,33 @@ export class ConnectionPool {
     return this.#feeds.filter(({ height }) => height === 0).map(({ shard }) => shard)
   }
 
+  /**
+   * Confirms a shard's blocks above `height` from now on, whether or not its validators answer yet.
+   * The first call for each shard has to come in the order of the shards.
+   */
+  followFrom(shard: number, height: number): void {
+    const membersOf = (configuration: number) => this.seating.membersOf(shard, configuration)
+    const feed = new ShardFeed(shard, membersOf, height)
+    feed.sight.given = this.#committees[shard]?.filter(hasAddress).length ?? 0
+    this.#feeds[shard] = feed
+    for (const link of this.#links)
+      if (link.isReady && link.seat.shard === shard) this.#subscribe(link)
+  }
+
+  /**
+   * The heights that f + 1 connected members of a shard had reached when they connected, and that
+   * they have named since; null while fewer are connected.
+   */
+  reachedBy(shard: number): { readonly atWelcome: number; readonly now: number } | null {
+    const welcomes = this.#welcomesOf(shard)
+    if (!hasEnough(welcomes, this.#committees[shard] ?? [])) return null
+    const claims = this.#membersOf(shard).map((each) => this.#feeds[shard]?.claimedBy(each) ?? 0)
+    const now = claims.sort((a, b) => b - a)[faultyMaxOf(claims.length)] ?? 0
+    return { atWelcome: this.#startHeightOf(shard), now }
+  }
+
   #follow(): void {
-    this.#feeds = this.#committees.map((_, shard) => {
-      const membersOf = (configuration: number) => this.seating.membersOf(shard, configuration)
-      return new ShardFeed(shard, membersOf, this.#startHeightOf(shard))
-    })
-    this.#seat()
-    for (const link of this.#links) if (link.isReady) this.#subscribe(link)
+    for (const shard of this.#committees.keys()) this.followFrom(shard, this.#startHeightOf(shard))
   }
 
   #membersOf(shard: number): readonly number[] {

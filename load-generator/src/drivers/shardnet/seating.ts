@@ -5,6 +5,9 @@ import { must } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { NetworkFacts } from '../../network.ts'
 
+/** What has to be known of a network to follow its blocks. */
+export type NetworkLayout = Pick<NetworkFacts, 'networkId' | 'shards' | 'validatorsPerShard'>
+
 /** The wait before another validator is asked, while the first has not answered. */
 const STAGGER_MS = 250
 /** The wait before a validator that did not prove its claim is asked again. */
@@ -15,7 +18,7 @@ const ASK_AGAIN_MS = 1_000
  * until a validator names a configuration that is not known, or a first seat that is not its id.
  */
 export class Seating {
-  readonly #network: NetworkFacts
+  readonly #network: NetworkLayout
   readonly #onLearned: () => void
   readonly #stop = new AbortController()
   /** By address, the configuration that it has named; the one that was asked last comes last. */
@@ -26,7 +29,7 @@ export class Seating {
   #newest = 0
   #timer: NodeJS.Timeout | undefined
 
-  constructor(network: NetworkFacts, onLearned: () => void) {
+  constructor(network: NetworkLayout, onLearned: () => void) {
     this.#network = network
     this.#onLearned = onLearned
   }

@@ -47,6 +47,11 @@ export class ShardFeed {
     return this.#tracker.height
   }
 
+  /** The highest height that a validator has named on its present connection. */
+  claimedBy(validator: number): number {
+    return this.#tracker.claimed.get(validator) ?? 0
+  }
+
   get contradictions(): number {
     return this.#tracker.contradictions.size
   }

@@ -58,7 +58,8 @@ export class ValidatorLink {
   #queueBytes = 0
   #nextReference = 0
   #queueReference = 0
-  readonly #rowOfReference = new Int32Array(REFERENCES).fill(NO_ROW)
+  /** Each row plus one, so that a link that sends nothing never touches this memory. */
+  readonly #rowOfReference = new Int32Array(REFERENCES)
   readonly #generationOfReference = new Uint32Array(REFERENCES)
 
   constructor(target: Target, openStream: OpenStream, listener: LinkListener) {
@@ -136,7 +137,7 @@ export class ValidatorLink {
     if (this.#queueBytes + bytes.length > this.#frame.length) this.#growFrame(bytes.length)
     if (this.#queueBytes === 0) this.#queueReference = this.#nextReference
     const slot = this.#nextReference % REFERENCES
-    this.#rowOfReference[slot] = row
+    this.#rowOfReference[slot] = row + 1
     this.#generationOfReference[slot] = generation
     this.#nextReference = (this.#nextReference + 1) >>> 0
     this.#frame.set(bytes, this.#queueBytes)
@@ -158,7 +159,7 @@ export class ValidatorLink {
   rowOf(reference: number, generations: ArrayLike<number>): number {
     const age = (this.#nextReference - reference) >>> 0
     const slot = reference % REFERENCES
-    const row = age === 0 || age > REFERENCES ? NO_ROW : (this.#rowOfReference[slot] ?? NO_ROW)
+    const row = age === 0 || age > REFERENCES ? NO_ROW : (this.#rowOfReference[slot] ?? 0) - 1
     return row !== NO_ROW && generations[row] === this.#generationOfReference[slot] ? row : NO_ROW
   }
 

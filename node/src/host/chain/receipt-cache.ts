@@ -25,6 +25,8 @@ import { TransactionIndex, type TransactionPlace } from './transaction-index.ts'
 const INDEX_POWER = Math.log2(TRANSACTIONS_MAX) + 1
 /** Maximum heights above a result that are searched for the header which shows it. */
 const LATER_HEIGHTS_MAX = 64
+/** The size of batches after which `receiptsOf` reads no further one. */
+const RECEIPTS_BYTES_MAX = 512 * 1_024
 
 /** The final status of an executed transaction. */
 export interface TransactionStatus {
@@ -115,7 +117,9 @@ export class ReceiptCache {
     const transaction = record && transactionAt(record.body, place.position)
     if (record === null || transaction === null) return null
     if (transactionIdOf(this.#networkId, transaction) !== id) return null
-    const exposure = withReceipt ? await this.#unlessPruned(height, this.#exposureOf(height)) : null
+    const exposure = withReceipt
+      ? await this.#unlessPruned(height, this.#exposureOf(height, 'first'))
+      : null
     const blockHash = this.#reader.index.hashAt(height)
     // A receipt needs the blocks above its own, which are forgotten after it.
     if (blockHash === undefined || height < this.#history.lowestHeight) return null
@@ -127,18 +131,46 @@ export class ReceiptCache {
       result: place.result as ResultCode,
       read: readAt(batch.reads, place.position),
       deal: isLock ? dealIdOf(this.#networkId, decodeLock(transaction).terms) : null,
-      receipt: exposure && this.#receiptOf(block, place.batch, record, exposure),
+      receipt: exposure && this.#receiptsUnder(exposure)(block, place.batch, record),
     }
   }
 
   /**
-   * The first header with a commit certificate of its own that shows the results of a height; null
-   * while the log has none. A header lags a few heights at most, so few are read.
+   * The receipts of whole batches, all under one header, so that one certificate check covers them.
+   * The list ends early once they are large. An entry is null if this header cannot prove it.
    */
-  async #exposureOf(height: number): Promise<CertifiedHeader | null> {
+  async receiptsOf(
+    batches: readonly { readonly height: number; readonly index: number }[],
+  ): Promise<(TransactionProof | null)[]> {
+    const heights = batches.map(({ height }) => height)
+    const lowest = Math.min(...heights.filter((height) => height >= this.lowestHeight))
+    const exposure = await this.#unlessPruned(lowest, this.#exposureOf(lowest, 'last'))
+    if (exposure === null) return batches.map(() => null)
+    const receiptOf = this.#receiptsUnder(exposure)
+    const receipts: (TransactionProof | null)[] = []
+    let bytes = 0
+    for (const { height, index } of batches) {
+      if (bytes >= RECEIPTS_BYTES_MAX) break
+      const isShown = height >= lowest && height <= exposure.header.executed.height
+      const block = isShown ? this.#history.at(height) : null
+      const batch = block?.batches[index]
+      const record = batch && (await this.#unlessPruned(height, this.#reader.batch(batch.digest)))
+      const isKept = height >= this.#history.lowestHeight
+      receipts.push(block && record && isKept ? receiptOf(block, index, record) : null)
+      bytes += batch?.length ?? 0
+    }
+    return receipts
+  }
+
+  /**
+   * The first or the last nearby header with a commit certificate of its own that shows the results
+   * of a height; null while the log has none. A header lags a few heights at most, so few are read.
+   */
+  async #exposureOf(height: number, which: 'first' | 'last'): Promise<CertifiedHeader | null> {
     const { index } = this.#reader
     const last = Math.min(this.#executed.height, height + LATER_HEIGHTS_MAX)
-    for (let at = height + 1; at <= last; at++) {
+    for (let step = 0; step < last - height; step++) {
+      const at = which === 'first' ? height + 1 + step : last - step
       const hash = index.hashAt(at)
       if (hash === undefined || index.commitCertificateAt(hash) === undefined) continue
       const header = (await this.#reader.proposal(hash))?.header
@@ -149,24 +181,32 @@ export class ReceiptCache {
     return null
   }
 
-  #receiptOf(
-    block: BlockResults,
-    batchIndex: number,
-    record: BatchRecord,
-    exposure: CertifiedHeader,
-  ): TransactionProof {
-    const { digest, results, reads } = must(block.batches[batchIndex], 'an indexed batch')
-    const path = proveResult(leavesOf(block), batchIndex)
-    const later: Hash[] = []
-    for (let at = block.height + 1; at <= exposure.header.executed.height; at++) {
-      const root = batchesRootOf(leavesOf(this.#history.at(at)))
-      if (root !== null) later.push(root)
+  /** Returns the function that makes a batch's receipt under this header. */
+  #receiptsUnder(exposure: CertifiedHeader) {
+    // The receipts of one call need the trees of the same blocks.
+    const trees = new Map<number, { leaves: Hash[]; root: Hash | null }>()
+    const treeAt = (height: number) => {
+      const known = trees.get(height)
+      if (known !== undefined) return known
+      const leaves = leavesOf(this.#history.at(height))
+      const tree = { leaves, root: batchesRootOf(leaves) }
+      trees.set(height, tree)
+      return tree
     }
-    return {
-      ...exposure,
-      receipt: { digest, results, reads, batchIndex, path, previous: block.previous, later },
-      batchHeader: record.signed.header,
-      batchBody: record.body,
+    return (block: BlockResults, batchIndex: number, record: BatchRecord): TransactionProof => {
+      const { digest, results, reads } = must(block.batches[batchIndex], 'an indexed batch')
+      const path = proveResult(treeAt(block.height).leaves, batchIndex)
+      const later: Hash[] = []
+      for (let at = block.height + 1; at <= exposure.header.executed.height; at++) {
+        const { root } = treeAt(at)
+        if (root !== null) later.push(root)
+      }
+      return {
+        ...exposure,
+        receipt: { digest, results, reads, batchIndex, path, previous: block.previous, later },
+        batchHeader: record.signed.header,
+        batchBody: record.body,
+      }
     }
   }
 

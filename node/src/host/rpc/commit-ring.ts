@@ -60,10 +60,6 @@ export class CommitRing {
     return oldest === undefined ? null : (this.#notices[height - oldest.height] ?? null)
   }
 
-  get hasListeners(): boolean {
-    return this.#listeners.size > 0
-  }
-
   subscribe(listener: (notice: CommitNotice) => void): Unsubscribe {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)

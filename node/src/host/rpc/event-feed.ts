@@ -14,6 +14,8 @@ export interface EventFeedParts {
   readonly reads: FairScheduler
   /** 0: from now on. Any other must not have left the ring. */
   readonly fromHeight: number
+  /** Whether the feed lets an idle shard sleep. */
+  readonly isPassive?: boolean
   readonly encode: (notice: CommitNotice) => Outgoing
 }
 
@@ -33,7 +35,7 @@ export class EventFeed {
     this.#parts = parts
     const { api, fromHeight } = parts
     this.#nextHeight = fromHeight === 0 ? api.status().executedHeight + 1 : fromHeight
-    this.#unsubscribe = api.subscribeCommits(() => this.#askForTurn())
+    this.#unsubscribe = api.subscribeCommits(() => this.#askForTurn(), parts.isPassive)
     this.#askForTurn()
   }
 

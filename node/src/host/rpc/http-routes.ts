@@ -17,6 +17,8 @@ export interface HttpParts {
   readonly renderMetrics: () => Promise<string>
 }
 
+type RpcRouteParts = Pick<HttpParts, 'answer' | 'limits' | 'corsOrigins'>
+
 type Body =
   | { readonly kind: 'body'; readonly bytes: Uint8Array }
   | { readonly kind: 'tooLarge' }
@@ -61,15 +63,27 @@ export async function serveHttp(
 ): Promise<void> {
   const path = pathOf(request)
   const isRead = request.method === 'GET' || request.method === 'HEAD'
-  // Only JSON-RPC: no page of another origin reads metrics or files.
-  const isShared = path === '/' && !isRead && isAllowedOrigin(request, parts.corsOrigins)
-  if (isShared) shareWithOrigin(request, response)
-  if (isShared && request.method === 'OPTIONS') return void response.writeHead(204).end()
-  if (path === '/' && request.method === 'POST') return serveRpc(parts, request, response)
+  if (path === '/' && !isRead) return serveRpcRoute(parts, request, response)
   const serve = READERS.get(path)
   if (serve === undefined) return sendText(response, 404, `not found; this is ${USAGE}\n`)
-  if (!isRead) return refuseMethod(response, path === '/' ? 'GET, POST' : 'GET')
+  if (!isRead) return refuseMethod(response, 'GET')
   return serve(parts, request, response)
+}
+
+/**
+ * Answers a request to `/` that is no GET or HEAD: JSON-RPC, or its CORS preflight. No other route
+ * answers CORS, so no page of another origin reads metrics or files.
+ */
+export async function serveRpcRoute(
+  parts: RpcRouteParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const isShared = isAllowedOrigin(request, parts.corsOrigins)
+  if (isShared) shareWithOrigin(request, response)
+  if (isShared && request.method === 'OPTIONS') return void response.writeHead(204).end()
+  if (request.method === 'POST') return serveRpc(parts, request, response)
+  refuseMethod(response, 'GET, POST')
 }
 
 /** Path of a request's target, without its query. */
@@ -113,7 +127,7 @@ async function serveData(
 }
 
 async function serveRpc(
-  parts: HttpParts,
+  parts: RpcRouteParts,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -162,7 +176,13 @@ function refuseMethod(response: ServerResponse, allowed: string): void {
   sendText(response, 405, `only ${allowed}\n`)
 }
 
-function sendText(response: ServerResponse, status: number, text: string, type = TEXT): void {
+/** Sends a whole response that no cache keeps. */
+export function sendText(
+  response: ServerResponse,
+  status: number,
+  text: string | Uint8Array,
+  type = TEXT,
+): void {
   response.writeHead(status, {
     'content-type': type,
     'content-length': Buffer.byteLength(text),

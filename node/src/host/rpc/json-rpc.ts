@@ -24,6 +24,8 @@ export const rpcErrorCode = {
   pruned: -32_009,
   /** A signed call is for another validator, which did not answer or has no address here. */
   notForwarded: -32_010,
+  /** The RPC node's index lacks the transaction; `data` says what the index covers. */
+  notIndexed: -32_011,
 } as const
 
 export type RpcErrorCode = (typeof rpcErrorCode)[keyof typeof rpcErrorCode]

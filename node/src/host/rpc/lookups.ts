@@ -57,7 +57,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
   const parameters = { protocol, accounts, seed, instance, predecessor, snapshots }
   const inherited = inheritedChainOf(sources.chain?.inherited?.configurations)
   return {
-    shardnet_status: () => ({ ...identity, ...status() }),
+    shardnet_status: () => ({ ...identity, ...status(), ...messageCountsOf(ledger) }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
     shardnet_getPeers: peers,
     shardnet_getConfigurations: ({ from, ofPredecessor = false }) =>
@@ -74,6 +74,14 @@ export function lookupsOf(sources: LookupSources): Lookups {
       return () => ({ networkId, shard, validator, state: bytes && encodeBytes(bytes, 'base64') })
     },
   }
+}
+
+function messageCountsOf(ledger: Ledger): Pick<WrittenResult<'shardnet_status'>, 'messages'> {
+  const pairs = ledger.pairsAt(ledger.height)
+  if (pairs === null) return {}
+  const sent = pairs.reduce((sum, pair) => sum + (pair?.outSequence ?? 0), 0)
+  const imported = pairs.reduce((sum, pair) => sum + (pair?.inNext ?? 0), 0)
+  return { messages: { sent, imported } }
 }
 
 /** Accounts and cells of the executed state. */
@@ -134,6 +142,12 @@ function transactionLookups(sources: ResultSources) {
         read: read && hexOf(read),
         deal: deal && { id: hexOf(deal), decision: decisions.find(deal)?.decision ?? null },
         receipt: receipt && encodeBytes(encodeTransactionProof(receipt), 'hex'),
+      })
+    },
+    shardnet_getReceipts: async ({ batches }) => {
+      const proofs = await receipts.receiptsOf(batches)
+      return () => ({
+        receipts: proofs.map((proof) => proof && encodeBytes(encodeTransactionProof(proof), 'hex')),
       })
     },
   } satisfies Partial<Lookups>

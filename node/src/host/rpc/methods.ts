@@ -72,7 +72,8 @@ export function createDispatch(context: MethodContext, client: ClientConnection)
   return dispatch
 }
 
-function isMethod(name: string): name is RpcMethod {
+/** Whether a validator has a method of this name over HTTP. */
+export function isMethod(name: string): name is RpcMethod {
   return Object.hasOwn(rpcMethods, name)
 }
 
@@ -193,11 +194,13 @@ function refused(code: RefusalName): RpcResult {
   return fault(rpcErrorCode.refused, `the transaction was refused: ${code}`, { code })
 }
 
-function ok(value: WrittenResult<RpcMethod>): RpcResult {
+/** The result of a call that succeeded. */
+export function ok(value: WrittenResult<RpcMethod>): RpcResult {
   return { kind: 'ok', json: JSON.stringify(value) }
 }
 
-function fault(
+/** The result of a call that ended with a JSON-RPC error. */
+export function fault(
   code: Extract<RpcResult, { kind: 'error' }>['code'],
   message: string,
   data?: Json,

@@ -8,17 +8,8 @@ import type { Lookups } from './validator-api.ts'
 
 /** The answers for light clients. None waits, reads the disk or keeps anything. */
 export function proofLookups(genesis: Genesis, ledger: Ledger, headers: CertifiedHeaders) {
-  const shardsPerPage = Math.floor(SEATS_PER_PAGE_MAX / genesis.validatorsPerShard)
   return {
-    shardnet_getGenesis: ({ fromShard }) => {
-      const first = Math.min(fromShard, genesis.shards - 1)
-      const page = genesis.committees.slice(first, first + shardsPerPage)
-      const committees = page.map(({ shard, members }) => ({
-        shard,
-        members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
-      }))
-      return { ...genesis, committees }
-    },
+    shardnet_getGenesis: ({ fromShard }) => genesisPageOf(genesis, fromShard),
     shardnet_getProof: ({ kind, key, earlierRoots = [] }) => {
       const proof =
         kind === 'account'
@@ -33,4 +24,16 @@ export function proofLookups(genesis: Genesis, ledger: Ledger, headers: Certifie
       commit: canonicalText(headers.newest, writeCertifiedHeader),
     }),
   } satisfies Partial<Lookups>
+}
+
+/** The answer to `shardnet_getGenesis`: the genesis with the committees from `fromShard` on. */
+export function genesisPageOf(genesis: Genesis, fromShard: number) {
+  const shardsPerPage = Math.floor(SEATS_PER_PAGE_MAX / genesis.validatorsPerShard)
+  const first = Math.min(fromShard, genesis.shards - 1)
+  const page = genesis.committees.slice(first, first + shardsPerPage)
+  const committees = page.map(({ shard, members }) => ({
+    shard,
+    members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
+  }))
+  return { ...genesis, committees }
 }

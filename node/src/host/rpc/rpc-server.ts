@@ -1,5 +1,5 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo, Socket } from 'node:net'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { NodeCatalogue } from '../metrics/catalogue.ts'
 import type { Metrics } from '../metrics/create-metrics.ts'
@@ -9,9 +9,9 @@ import { Connections } from './connections.ts'
 import { CachedValue } from '../common/cached-value.ts'
 import type { DataExport } from './data-export.ts'
 import { serveHttp } from './http-routes.ts'
+import { createHttpServer, listen } from './http-server.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { createDispatch } from './methods.ts'
-import { RpcError } from './rpc-error.ts'
 import { limitsOf, type RpcLimits } from './rpc-limits.ts'
 import { rpcMeterOf, type RpcMeter } from './rpc-meter.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
@@ -37,7 +37,6 @@ export interface RpcServerOptions {
   readonly onError: (error: unknown) => void
 }
 
-const CONNECTIONS_CHECK_MS = 1000
 const LOOPBACK = '127.0.0.1'
 /**
  * Parts of the thread's time: for messages from clients, for lookups, and for block events.
@@ -94,12 +93,7 @@ export class RpcServer {
   /** @throws RpcError when the port cannot be bound. */
   start(): Promise<void> {
     const { host = LOOPBACK, port } = this.#options.listen
-    return new Promise((resolve, reject) => {
-      this.#http.once('error', (error: NodeJS.ErrnoException) =>
-        reject(listenError(`${host}:${port}`, error)),
-      )
-      this.#http.listen({ host, port }, resolve)
-    })
+    return listen(this.#http, host, port)
   }
 
   /** Serves another API on the same port. WebSockets are closed: their events would have a gap. */
@@ -138,17 +132,7 @@ export class RpcServer {
   }
 
   #createHttp(): Server {
-    const limits = this.#limits
-    const http = createServer({
-      maxHeaderSize: limits.headerBytesMax,
-      headersTimeout: limits.headersTimeoutMs,
-      requestTimeout: limits.requestTimeoutMs,
-      keepAliveTimeout: limits.idleTimeoutMs,
-      connectionsCheckingInterval: CONNECTIONS_CHECK_MS,
-      noDelay: true,
-    })
-    http.setTimeout(limits.idleTimeoutMs)
-    http.on('connection', (socket: Socket) => this.#connections.open(socket))
+    const http = createHttpServer(this.#limits, this.#connections)
     http.on('request', (request, response) => this.#onRequest(request, response))
     http.on('upgrade', (request, socket, head) => this.#onUpgrade(request, socket, head))
     return http
@@ -239,15 +223,4 @@ function outcomeLabelOf(result: RpcResult): 'ok' | 'error' | 'refused' | 'full' 
   if (result.kind === 'ok') return 'ok'
   if (result.code === rpcErrorCode.refused) return 'refused'
   return result.code === rpcErrorCode.busy ? 'full' : 'error'
-}
-
-function listenError(address: string, error: NodeJS.ErrnoException): RpcError {
-  if (error.code === 'EADDRINUSE') {
-    return new RpcError('addressInUse', `the HTTP port ${address} is in use by another process`, {
-      cause: error,
-    })
-  }
-  return new RpcError('cannotListen', `cannot listen on ${address}: ${error.message}`, {
-    cause: error,
-  })
 }

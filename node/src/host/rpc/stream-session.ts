@@ -21,6 +21,8 @@ export interface StreamSessionParts {
   readonly api: ValidatorApi
   readonly meter: RpcMeter
   readonly reads: FairScheduler
+  /** Whether its subscription lets an idle shard sleep. */
+  readonly isPassive: boolean
 }
 
 /** One client on the binary stream. Anything that is not the protocol ends the connection. */
@@ -31,13 +33,15 @@ export class StreamSession {
   readonly #reads: FairScheduler
   readonly #replies: ReplyCollector
   readonly #listener: SubmitListener
+  readonly #isPassive: boolean
   #feed: EventFeed | null = null
 
-  constructor({ guard, api, meter, reads }: StreamSessionParts) {
+  constructor({ guard, api, meter, reads, isPassive }: StreamSessionParts) {
     this.#guard = guard
     this.#api = api
     this.#meter = meter
     this.#reads = reads
+    this.#isPassive = isPassive
     this.#replies = new ReplyCollector((frame) => guard.send(frame))
     this.#listener = {
       onRefused: (reference, code) => this.#refuse(reference, code),
@@ -80,7 +84,14 @@ export class StreamSession {
     const isPruned = height !== 0 && height < lowestHeight
     if (isPruned) guard.send(encodeServerFrame({ kind: 'eventMissing', height, lowestHeight }))
     const fromHeight = isPruned ? lowestHeight : height
-    this.#feed = new EventFeed({ guard, api, reads, fromHeight, encode })
+    this.#feed = new EventFeed({
+      guard,
+      api,
+      reads,
+      fromHeight,
+      encode,
+      isPassive: this.#isPassive,
+    })
   }
 
   #submit(firstReference: number, transactions: Uint8Array): void {

@@ -41,7 +41,7 @@ export interface ValidatorApi {
   /** The first notice from a height on that is still in memory; there is no gap after it. */
   eventFrom(height: number): CommitNotice | null
   event(height: number): CommitNotice | null
-  /** In order of height, without a gap. */
-  subscribeCommits(listener: (notice: CommitNotice) => void): Unsubscribe
+  /** In order of height, without a gap. Unless it is passive, it keeps an idle shard awake. */
+  subscribeCommits(listener: (notice: CommitNotice) => void, isPassive?: boolean): Unsubscribe
   subscribePrepared(listener: (notice: PreparedNotice) => void): Unsubscribe
 }

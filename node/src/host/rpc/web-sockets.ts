@@ -67,7 +67,8 @@ export class WebSockets {
       endpoint.places.take(guard, connection.owner)
       client.once('close', () => endpoint.places.leave(guard))
       const { limits, dispatchFor } = this.#parts
-      if (endpoint === this.#streams) return new StreamSession({ ...this.#parts, guard })
+      const isPassive = request.url === `${STREAM_PATH}?passive`
+      if (endpoint === this.#streams) return new StreamSession({ ...this.#parts, guard, isPassive })
       const dispatch = dispatchFor(guard)
       return new SubscribeSession({ ...this.#parts, guard, limits, dispatch, texts: this.#texts })
     })

@@ -39,6 +39,8 @@ export class LocalApi implements ValidatorApi {
   /** The cached list of peers. There may be thousands, and anybody may ask for it. */
   readonly #peers: CachedValue<readonly PeerAnswer[]>
   readonly #preparedListeners = new Set<(notice: PreparedNotice) => void>()
+  /** The subscribers to commits that keep the shard awake. */
+  readonly #activeListeners = new Set<object>()
   #commitTimesMs: number[] = []
 
   constructor(parts: LocalApiParts) {
@@ -121,9 +123,15 @@ export class LocalApi implements ValidatorApi {
     return this.#parts.ring.at(height)
   }
 
-  subscribeCommits(listener: (notice: CommitNotice) => void): Unsubscribe {
+  subscribeCommits(listener: (notice: CommitNotice) => void, isPassive = false): Unsubscribe {
+    const unsubscribe = this.#parts.ring.subscribe(listener)
+    if (isPassive) return unsubscribe
     this.keepAwake()
-    return this.#parts.ring.subscribe(listener)
+    this.#activeListeners.add(listener)
+    return () => {
+      this.#activeListeners.delete(listener)
+      unsubscribe()
+    }
   }
 
   subscribePrepared(listener: (notice: PreparedNotice) => void): Unsubscribe {
@@ -135,7 +143,7 @@ export class LocalApi implements ValidatorApi {
   /** A block is executed. Subscribers need the next one too. */
   onExecuted(): void {
     this.#commitTimesMs = [Date.now(), ...this.#commitTimesMs].slice(0, COMMIT_TIMES_KEPT)
-    if (this.#parts.ring.hasListeners || this.#preparedListeners.size > 0) this.keepAwake()
+    if (this.#activeListeners.size + this.#preparedListeners.size > 0) this.keepAwake()
   }
 
   /** A block got its prepare certificate. */
