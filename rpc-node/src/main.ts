@@ -1,1 +1,54 @@
-throw new Error('usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT')
+import { parseArgs } from 'node:util'
+import { RpcError } from '@shardnet/node/rpc'
+import { FolderInUseError } from './index/segments.ts'
+import { RpcNode } from './rpc-node.ts'
+
+const USAGE = 'usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT'
+const EXIT_CODE = { defect: 1, badInput: 2, inUse: 3 }
+/** Maximum wait for the last write of the index, or for a report to reach the supervisor. */
+const EXIT_WITHIN_MS = 3_000
+
+function fail(message: string, code: number): void {
+  process.stderr.write(`${message}\n`)
+  const exit = (): never => process.exit(code)
+  if (process.connected) process.send?.({ kind: 'failed', message: message.split('\n')[0] }, exit)
+  else exit()
+  setTimeout(exit, EXIT_WITHIN_MS)
+}
+
+function parseOptions() {
+  const text = { type: 'string' } as const
+  const { values } = parseArgs({
+    options: { testnet: text, data: text, listen: text },
+    strict: false,
+  })
+  const { testnet, data, listen } = values
+  const [, host, port] = /^\[?(.+?)\]?:(\d{1,5})$/.exec(String(listen)) ?? []
+  if (typeof testnet !== 'string' || typeof data !== 'string' || host === undefined) return null
+  return { descriptionFile: testnet, dataFolder: data, host, port: Number(port) }
+}
+
+// This listens from the first moment, because the parent may exit before we are ready.
+const stopped = new Promise((resolve) => {
+  for (const event of ['SIGINT', 'SIGTERM', 'disconnect']) process.once(event, resolve)
+})
+// The log lies on a disk that may be full, which is no reason to exit.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
+process.on('uncaughtException', (error) => {
+  const isInUse = error instanceof RpcError || error instanceof FolderInUseError
+  if (isInUse) fail(error.message, EXIT_CODE.inUse)
+  else fail(error.stack ?? error.message, EXIT_CODE.defect)
+})
+
+const options = parseOptions()
+if (options === null) fail(USAGE, EXIT_CODE.badInput)
+else {
+  const log = (line: string) => console.log(`${new Date().toISOString()} ${line}`)
+  const node = await RpcNode.start({ ...options, log })
+  log(`The RPC node listens on port ${node.port} of ${options.host}.`)
+  if (process.connected) process.send?.({ kind: 'ready' }, () => undefined)
+  await stopped
+  setTimeout(() => process.exit(0), EXIT_WITHIN_MS)
+  await node.stop()
+  process.exit(0)
+}

@@ -1,0 +1,144 @@
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Genesis, networkIdOf } from '@shardnet/client/genesis'
+import {
+  fetchGenesis,
+  followPredecessor,
+  type GenesisTrust,
+  isSuccession,
+} from '@shardnet/client/proofs'
+import { RpcCallError, type RpcClient } from '@shardnet/client/rpc'
+import { nativeTrustOf } from '@shardnet/node/client'
+import { configurationPageOf } from '@shardnet/node/rpc'
+import { bytesOfHex, decodeWith } from '@shardnet/protocol/primitives'
+import { readEpochLink } from '@shardnet/protocol/wire'
+import type { Network } from './follow/network.ts'
+
+/** How many generations are kept. A client that was idle for more has to connect again. */
+const NETWORKS_MAX = 32
+/** Minimum time between two attempts to learn something of one network. */
+const RETRY_MS = 500
+
+/** One generation, as its file in the archive has it. All of it was verified. */
+export interface ArchivedNetwork {
+  readonly generation: number
+  /** When it was first seen, in Unix milliseconds. */
+  readonly seenAtMs: number
+  readonly genesis: Genesis
+  /** Set once it has handed its ledger on. */
+  readonly end?: {
+    readonly successor: string
+    /** The epoch link in which its shard 0 decided for the successor, as hexadecimal text. */
+    readonly succession: string
+    /** The proofs of its configurations from 1 on, as hexadecimal text. */
+    readonly configurations: readonly string[]
+  }
+}
+
+/**
+ * The genesis of each generation, and the proof that leads from one to the next. With them a client
+ * crosses any number of reshardings, and verifies receipts of networks that are gone.
+ */
+export class Archive {
+  readonly #folder: string
+  readonly #log: (line: string) => void
+  readonly #networks = new Map<string, ArchivedNetwork>()
+  readonly #trusts = new Map<string, GenesisTrust>()
+  /** By network, the earliest time for the next attempt; infinite while one is under way. */
+  readonly #notBeforeMs = new WeakMap<Network, number>()
+
+  /** Loads the folder's files. A damaged one is left out. */
+  constructor(folder: string, log: (line: string) => void) {
+    this.#folder = folder
+    this.#log = log
+    mkdirSync(folder, { recursive: true })
+    for (const name of readdirSync(folder).filter((each) => each.endsWith('.json'))) {
+      try {
+        const network = JSON.parse(readFileSync(join(folder, name), 'utf8')) as ArchivedNetwork
+        this.#networks.set(networkIdOf(network.genesis), network)
+      } catch (error) {
+        log(`${name} in ${folder} is damaged, and is ignored: ${String(error)}`)
+      }
+    }
+  }
+
+  get(networkId: string | undefined): ArchivedNetwork | undefined {
+    return this.#networks.get(networkId ?? '')
+  }
+
+  genesisOf(networkId: string): Genesis | undefined {
+    return this.get(networkId)?.genesis
+  }
+
+  /** The archived network whose id begins with this text, with its whole id. */
+  find(prefix: string): (ArchivedNetwork & { readonly id: string }) | undefined {
+    const found = this.#networks.entries().find(([id]) => id.startsWith(prefix))
+    return found && { ...found[1], id: found[0] }
+  }
+
+  /** What verifies a network's certificates; undefined while its genesis is unknown. */
+  trustOf(networkId: string): GenesisTrust | undefined {
+    const genesis = this.genesisOf(networkId)
+    const trust = this.#trusts.get(networkId) ?? (genesis && nativeTrustOf(genesis))
+    if (trust !== undefined) this.#trusts.set(networkId, trust)
+    return trust
+  }
+
+  /** Asks a running network for its genesis and its predecessor's end, until both are here. */
+  learnFrom(network: Network): void {
+    const known = this.get(network.id)
+    const predecessor = this.get(known?.genesis.predecessor)
+    if (known !== undefined && (predecessor === undefined || predecessor.end !== undefined)) return
+    if (performance.now() < (this.#notBeforeMs.get(network) ?? 0)) return
+    const client = network.anyClientOf(Math.floor(Math.random() * network.description.shards))
+    if (client === null) return
+    this.#notBeforeMs.set(network, Infinity)
+    void (
+      known === undefined ? this.#learnGenesis(network, client) : this.#learnEnd(network, client)
+    )
+      .catch((error: unknown) => {
+        if (!(error instanceof RpcCallError)) throw error
+      })
+      .finally(() => this.#notBeforeMs.set(network, performance.now() + RETRY_MS))
+  }
+
+  async #learnGenesis({ id, description }: Network, client: RpcClient): Promise<void> {
+    const found = await fetchGenesis(id, { client, timeoutMs: 10_000 })
+    if (found.kind === 'invalid') return
+    const { generation } = description
+    this.#save(id, { generation, seenAtMs: Date.now(), genesis: found.genesis })
+    const oldest = [...this.#networks].sort(([, a], [, b]) => b.seenAtMs - a.seenAtMs)
+    for (const [old] of oldest.slice(NETWORKS_MAX)) {
+      this.#networks.delete(old)
+      this.#trusts.delete(old)
+      rmSync(join(this.#folder, `${old}.json`), { force: true })
+    }
+  }
+
+  async #learnEnd({ id: successor }: Network, client: RpcClient): Promise<void> {
+    const id = this.genesisOf(successor)?.predecessor ?? ''
+    const { succession } = await client.call('shardnet_getEndpoints', {})
+    const link = succession === null ? null : decodeWith(bytesOfHex(succession), readEpochLink)
+    const [known, trust] = [this.get(id), this.trustOf(id)]
+    if (succession === null || link?.kind !== 'value' || !known || !trust) return
+    const problem = await followPredecessor(trust, { client }, link.value.header.configuration)
+    if (problem !== null || !isSuccession(link.value, successor, trust)) return
+    const configurations: string[] = []
+    while (configurations.length < trust.configurations.newest) {
+      const page = configurationPageOf(trust.configurations, configurations.length + 1)
+      configurations.push(...page.configurations.map(({ proof }) => proof))
+    }
+    this.#save(id, { ...known, end: { successor, succession, configurations } })
+  }
+
+  #save(id: string, network: ArchivedNetwork): void {
+    this.#networks.set(id, network)
+    const file = join(this.#folder, `${id}.json`)
+    try {
+      writeFileSync(`${file}.new`, JSON.stringify(network), { flush: true })
+      renameSync(`${file}.new`, file)
+    } catch (error) {
+      this.#log(`${file} cannot be written, so a restart forgets that network: ${String(error)}`)
+    }
+  }
+}

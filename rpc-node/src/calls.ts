@@ -1,0 +1,228 @@
+import { z } from 'zod'
+import { REFUSAL_NAMES, type RpcMethod, rpcMethods, SIGNED_CALLS_MAX } from '@shardnet/client/rpc'
+import {
+  answerRpc,
+  configurationPageOf,
+  fault,
+  Forwarder,
+  genesisPageOf,
+  inheritedChainOf,
+  isMethod,
+  ok,
+  rpcErrorCode,
+  type RpcResult,
+  withParams,
+} from '@shardnet/node/rpc'
+import { offsetOf, shardOfKey } from '@shardnet/protocol/wire'
+import type { Archive } from './archive.ts'
+import type { Network } from './follow/network.ts'
+import type { Search } from './index/search.ts'
+import type { Submission, Submissions } from './index/submissions.ts'
+import type { Testnet } from './testnet.ts'
+
+/** Who calls, and what the query of the request's URL says. */
+export interface Caller {
+  /** The client's IP address, by which scarce places are shared. */
+  readonly owner: string
+  /** The network that is meant; null for the one that serves. */
+  readonly networkId: string | null
+  /** The shard for a call whose parameters name none; null if the query has none. */
+  readonly shard: number | null
+  /** Does work that takes the thread's time when it is this client's turn. */
+  inTurn<T>(work: () => T | Promise<T>): Promise<T>
+}
+
+interface CallsParts {
+  readonly testnet: Testnet
+  readonly archive: Archive
+  readonly submissions: Submissions
+  readonly search: Search
+}
+
+/** How many members of a shard are tried for a call that any of them can answer. */
+const TRIES_MAX = 3
+const Answer = z.union([
+  z.object({ error: z.object({ code: z.int(), message: z.string(), data: z.json().optional() }) }),
+  z.object({ result: z.unknown() }),
+])
+const REFUSAL = new RegExp(`"code\\\\?":\\\\?"(${REFUSAL_NAMES.join('|')})`)
+
+/**
+ * The RPC node's JSON-RPC. It answers for networks that are gone and from its index, and forwards
+ * everything else. It signs nothing, so a client has to verify what it says.
+ */
+export class Calls {
+  readonly #parts: CallsParts
+  readonly #forwarder = new Forwarder()
+
+  constructor(parts: CallsParts) {
+    this.#parts = parts
+  }
+
+  /** Carries out one call of a client. */
+  async call(method: string, raw: unknown, caller: Caller): Promise<RpcResult> {
+    if (!isMethod(method) || method === 'shardnet_fetchState')
+      return fault(
+        rpcErrorCode.methodNotFound,
+        `the RPC node has no method ${JSON.stringify(method)}`,
+      )
+    const { testnet, archive, search, submissions } = this.#parts
+    const id = caller.networkId ?? testnet.serving?.id ?? ''
+    const network = testnet.networks.find((each) => each.id === id)
+    const archived = archive.get(id)
+    const forward = (key?: Uint8Array) => this.#forward(network, { method, raw, key }, caller)
+    switch (method as string) {
+      case 'shardnet_getEndpoints':
+        return withParams(rpcMethods.shardnet_getEndpoints.params, raw, ({ shard }) =>
+          this.#endpoints(archived?.end?.successor ?? id, shard),
+        )
+      case 'shardnet_getGenesis':
+        return withParams(rpcMethods.shardnet_getGenesis.params, raw, ({ fromShard }) =>
+          archived ? ok(genesisPageOf(archived.genesis, fromShard)) : forward(),
+        )
+      case 'shardnet_getConfigurations':
+        return withParams(rpcMethods.shardnet_getConfigurations.params, raw, (params) => {
+          const { end } =
+            (params.ofPredecessor ? archive.get(archived?.genesis.predecessor) : archived) ?? {}
+          return end
+            ? ok(configurationPageOf(inheritedChainOf(end.configurations), params.from))
+            : forward()
+        })
+      case 'shardnet_getTransaction':
+        if (caller.shard !== null) return forward()
+        return withParams(rpcMethods.shardnet_getTransaction.params, raw, async (params) => {
+          const found = await caller.inTurn(() => search.resultOf(params.id))
+          if (found !== null)
+            return ok({ ...found, receipt: params.receipt ? found.receipt : null })
+          if (submissions.get(params.id) !== undefined) return ok(null)
+          return fault(
+            rpcErrorCode.notIndexed,
+            'the index has no such transaction',
+            search.coverage,
+          )
+        })
+      case 'shardnet_callSigned':
+        return withParams(rpcMethods.shardnet_callSigned.params, raw, async (params) => {
+          if (network === undefined) return NO_NETWORK
+          const sent = await this.#submissionsIn(params.request, network, caller)
+          // A gateway of the shard can reach a validator in another cluster.
+          const isMember = params.shard < network.description.shards
+          const others = isMember ? network.addressesOf(params.shard).slice(0, 1) : []
+          const own = network.addressOf(params)
+          return noteRefusal(sent, await this.#post(own ? [own] : others, method, params, caller))
+        })
+      case 'shardnet_sendTransaction':
+        return withParams(rpcMethods.shardnet_sendTransaction.params, raw, async (params) => {
+          const sent = network && submissions.add(id, params.transaction, caller.owner)
+          const slot = params.transaction.subarray(offsetOf.payerSlot)
+          return noteRefusal(sent ? [sent] : [], await forward(slot))
+        })
+      default:
+        return withParams(rpcMethods[method].params, raw, (params) =>
+          forward(keyIn(method, params)),
+        )
+    }
+  }
+
+  stop(): void {
+    this.#forwarder.stop()
+  }
+
+  /** A client of a network that has a successor gets the answer of that one, with the proof. */
+  #endpoints(networkId: string, shard: number): RpcResult {
+    const { testnet, archive } = this.#parts
+    const network = testnet.networks.find(({ id }) => id === networkId)
+    const archived = archive.get(networkId)
+    if (network === undefined && archived?.end === undefined)
+      return testnet.serving ? this.#endpoints(testnet.serving.id, shard) : NO_NETWORK
+    const { shards = 0, validatorsPerShard = 0 } = network?.description ?? {}
+    const { end } = archive.get(archived?.genesis.predecessor) ?? {}
+    return ok({
+      ...{ networkId, shard: null, validator: null, entryPoints: [] },
+      addresses: Array.from(
+        { length: shard < shards ? validatorsPerShard : 0 },
+        (_, validator) => network?.addressOf({ shard, validator }) ?? null,
+      ),
+      newestConfiguration: network?.configuration ?? archived?.end?.configurations.length ?? 0,
+      succession: end?.successor === networkId ? end.succession : null,
+    })
+  }
+
+  /** Remembers the transactions that a signed request submits. */
+  async #submissionsIn(request: string, { id }: Network, { owner }: Caller): Promise<Submission[]> {
+    const found: Submission[] = []
+    if (!request.includes('shardnet_sendTransaction')) return found
+    await answerRpc(Buffer.from(request), SIGNED_CALLS_MAX, (_, raw) =>
+      withParams(rpcMethods.shardnet_sendTransaction.params, raw, ({ transaction }) => {
+        const submission = this.#parts.submissions.add(id, transaction, owner)
+        if (submission !== null) found.push(submission)
+        return ok(null)
+      }),
+    )
+    return found
+  }
+
+  /** Forwards a call to the shard that owns `key`, or else to the one that the URL names. */
+  #forward(
+    network: Network | undefined,
+    { method, raw, key }: { method: RpcMethod; raw: unknown; key: Uint8Array | undefined },
+    caller: Caller,
+  ): RpcResult | Promise<RpcResult> {
+    if (network === undefined) return NO_NETWORK
+    const { shards } = network.description
+    const shard =
+      key !== undefined && key.length >= 2 ? shardOfKey(key, shards) : (caller.shard ?? 0)
+    if (!(shard >= 0 && shard < shards))
+      return fault(rpcErrorCode.invalidParams, `shard in the URL: expected 0 to ${shards - 1}`)
+    return this.#post(network.addressesOf(shard).slice(0, TRIES_MAX), method, raw, caller)
+  }
+
+  async #post(
+    addresses: readonly string[],
+    method: RpcMethod,
+    params: unknown,
+    caller: Caller,
+  ): Promise<RpcResult> {
+    const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
+    let result = fault(rpcErrorCode.notForwarded, 'the RPC node reaches no validator for this call')
+    for (const address of addresses) {
+      const body = await this.#forwarder.post(address, request, caller.owner)
+      const answer = body && (await caller.inTurn(() => resultIn(body)))
+      result = answer ?? result
+      if (answer && (answer.kind === 'ok' || answer.code !== rpcErrorCode.joining)) break
+    }
+    return result
+  }
+}
+
+const NO_NETWORK = fault(rpcErrorCode.notForwarded, 'the validators of this network do not run')
+
+/** The address, cell key or deal id among a method's parameters, which names a shard. */
+function keyIn(method: RpcMethod, params: object): Uint8Array | undefined {
+  const name = method === 'shardnet_getDeal' ? 'id' : 'address' in params ? 'address' : 'key'
+  const key: unknown = Reflect.get(params, name)
+  return key instanceof Uint8Array ? key : undefined
+}
+
+/** A validator's answer as the result of the client's call; null if it is no JSON-RPC. */
+function resultIn(body: Buffer): RpcResult | null {
+  try {
+    const answer = Answer.parse(JSON.parse(body.toString()))
+    if ('result' in answer) return { kind: 'ok', json: JSON.stringify(answer.result ?? null) }
+    const { code, message, data } = answer.error
+    return fault(code as typeof rpcErrorCode.internal, message, data)
+  } catch {
+    // It is malformed, or nested too deeply to be written again.
+    return null
+  }
+}
+
+/** Records whether the answer, signed or plain, is a refusal of these transactions. */
+function noteRefusal(sent: readonly Submission[], result: RpcResult): RpcResult {
+  const text = result.kind === 'ok' ? result.json : JSON.stringify(result.data ?? null)
+  const code = sent.length === 1 ? (REFUSAL.exec(text)?.[1] ?? null) : null
+  // After these the client goes on waiting, or tries another validator.
+  const isPassing = code === 'NONCE_TAKEN' || code === 'NOT_VOTING' || code === 'RESHARDING'
+  for (const submission of sent) submission.refusal = isPassing ? null : code
+  return result
+}

@@ -1,0 +1,161 @@
+import { type CommitEvent, resultCode, TAG_BYTES } from '@shardnet/protocol/wire'
+import type { BlockMark, Overview } from '../views.ts'
+
+/** The length of the chart's series, and of the list of faults and reshardings. */
+export const HISTORY_MS = 600_000
+const FIGURE_SECONDS = 10
+const BLOCKS_MS = 30_000
+const BLOCKS_MAX = 1_024
+/** The transactions of one block whose credits are timed, and the bound for all blocks together. */
+const TIMED_PER_BLOCK = 32
+const TIMED_MAX = 32_768
+
+/** A latency in milliseconds, and the number of transactions that it stands for. */
+type Sample = readonly [ms: number, weight: number]
+
+interface Second {
+  executed: number
+  inside: Sample[]
+  across: Sample[]
+  /** The medians, once the second has left the window of the figures and lost its samples. */
+  medians?: { readonly inside: number | null; readonly across: number | null }
+}
+
+/** What was seen of one shard's recent blocks. */
+export interface ShardActivity {
+  readonly height: number
+  /** When its last blocks were confirmed, newest first. */
+  readonly riseTimesMs: readonly number[]
+  /** Its blocks of the last 30 seconds, or else its newest one; oldest first. */
+  readonly blocks: readonly BlockMark[]
+}
+
+/** Rates and latencies of a testnet by the second, from its confirmed blocks. It has no clock. */
+export class Activity {
+  /** By Unix second, in ascending order. A second in which nothing could be seen has no entry. */
+  readonly #seconds = new Map<number, Second>()
+  readonly #shards = new Map<string, ShardActivity & { readonly view: number }>()
+  /** By the tag of a sampled transaction, when its block was proposed. */
+  readonly #proposedAtMs = new Map<number, number>()
+
+  /** Records that blocks would be seen at this moment, so that a second without any counts as 0. */
+  observe(nowMs: number): void {
+    this.#secondAt(nowMs)
+  }
+
+  /** @param confirmedAtMs null for an earlier block, which counts in no rate or latency. */
+  add(networkId: string, event: CommitEvent, confirmedAtMs: number | null): void {
+    const { shard, height, view, timeMs } = event
+    const before = this.#shards.get(`${networkId}/${shard}`)
+    const skippedViews = before?.height === height - 1 ? Math.max(0, view - before.view - 1) : 0
+    const earlier = before?.blocks.filter((block) => block.timeMs > timeMs - BLOCKS_MS) ?? []
+    this.#shards.set(`${networkId}/${shard}`, {
+      ...{ height, view },
+      riseTimesMs: [confirmedAtMs ?? timeMs, ...(before?.riseTimesMs ?? [])].slice(0, 5),
+      blocks: [...earlier.slice(1 - BLOCKS_MAX), { ...blockMarkOf(event), skippedViews }],
+    })
+    if (confirmedAtMs !== null) this.#measure(event, confirmedAtMs)
+  }
+
+  /** Undefined before the shard's first confirmed block. */
+  shardOf(networkId: string, shard: number): ShardActivity | undefined {
+    return this.#shards.get(`${networkId}/${shard}`)
+  }
+
+  /** Drops the blocks of a network that is gone. */
+  forget(networkId: string): void {
+    for (const key of this.#shards.keys()) if (key.startsWith(networkId)) this.#shards.delete(key)
+  }
+
+  /** The rate and the latencies of the last ten whole seconds. */
+  figuresAt(nowMs: number): Omit<Overview['figures'], 'inFlight'> {
+    const seconds = this.#wholeSeconds(nowMs, FIGURE_SECONDS).flatMap(([, second]) => second ?? [])
+    const executed = seconds.reduce((sum, second) => sum + second.executed, 0)
+    return {
+      executedPerSecond: seconds.length === 0 ? null : executed / seconds.length,
+      insideMs: medianOf(seconds.flatMap(({ inside }) => inside)),
+      acrossMs: medianOf(seconds.flatMap(({ across }) => across)),
+    }
+  }
+
+  /** The chart's series, from the first second that was observed. */
+  seriesAt(nowMs: number): Overview['series'] {
+    const [first = Infinity] = this.#seconds.keys()
+    const rows = this.#wholeSeconds(nowMs, HISTORY_MS / 1_000).filter(([at]) => at >= first)
+    const medians = rows.map(([, second]) => second && (second.medians ?? mediansOf(second)))
+    return {
+      timesMs: rows.map(([at]) => at * 1_000),
+      executed: rows.map(([, second]) => second?.executed ?? null),
+      insideMs: medians.map((each) => each?.inside ?? null),
+      acrossMs: medians.map((each) => each?.across ?? null),
+    }
+  }
+
+  #wholeSeconds(nowMs: number, count: number): (readonly [number, Second | undefined])[] {
+    const first = Math.floor(nowMs / 1_000) - count
+    return Array.from({ length: count }, (_, at) => [first + at, this.#seconds.get(first + at)])
+  }
+
+  #secondAt(nowMs: number): Second {
+    const now = Math.floor(nowMs / 1_000)
+    const known = this.#seconds.get(now)
+    if (known !== undefined) return known
+    for (const [at, old] of this.#seconds) {
+      if (Math.abs(now - at) > HISTORY_MS / 1_000) this.#seconds.delete(at)
+      else if (now - at > FIGURE_SECONDS && old.medians === undefined)
+        Object.assign(old, { medians: mediansOf(old), inside: [], across: [] })
+    }
+    const second = { executed: 0, inside: [], across: [] }
+    this.#seconds.set(now, second)
+    return second
+  }
+
+  #measure({ batches, credits, timeMs }: CommitEvent, confirmedAtMs: number): void {
+    const second = this.#secondAt(confirmedAtMs)
+    let executed = 0
+    for (const { tags, results } of batches) {
+      for (let at = 0; at < results.length; at++) {
+        if (results[at] !== resultCode.ok) continue
+        if (executed++ < TIMED_PER_BLOCK) this.#proposedAtMs.set(tagKeyAt(tags, at), timeMs)
+      }
+    }
+    second.executed += executed
+    if (executed > 0) second.inside.push([confirmedAtMs - timeMs, executed])
+    for (const { tags, count } of credits) {
+      for (let at = 0; at < count; at++) {
+        const proposedAtMs = this.#proposedAtMs.get(tagKeyAt(tags, at))
+        if (proposedAtMs !== undefined) second.across.push([confirmedAtMs - proposedAtMs, 1])
+      }
+    }
+    if (this.#proposedAtMs.size <= TIMED_MAX) return
+    const oldest = [...this.#proposedAtMs.keys().take(TIMED_MAX / 4)]
+    for (const key of oldest) this.#proposedAtMs.delete(key)
+  }
+}
+
+/** The height, time and counts of a block. */
+export function blockMarkOf({ height, timeMs, batches, credits }: CommitEvent): BlockMark {
+  const countOf = (list: readonly { readonly count: number }[]) =>
+    list.reduce((sum, { count }) => sum + count, 0)
+  const counts = { transactions: countOf(batches), credits: countOf(credits) }
+  return { height, timeMs, ...counts, skippedViews: 0 }
+}
+
+/** The first 48 bits of a tag in a list of tags, as a key that needs no string. */
+export function tagKeyAt(tags: Uint8Array, index: number): number {
+  let key = 0
+  for (let at = index * TAG_BYTES, end = at + 6; at < end; at++) key = key * 256 + (tags[at] ?? 0)
+  return key
+}
+
+function mediansOf({ inside, across }: Second) {
+  return { inside: medianOf(inside), across: medianOf(across) }
+}
+
+/** The weighted median, which clocks that disagree cannot make negative; null without samples. */
+function medianOf(samples: readonly Sample[]): number | null {
+  let left = samples.reduce((sum, [, weight]) => sum + weight, 0) / 2
+  for (const [ms, weight] of samples.toSorted(([a], [b]) => a - b))
+    if ((left -= weight) <= 0) return Math.max(0, ms)
+  return null
+}

@@ -1,0 +1,57 @@
+import { seatName } from '@shardnet/protocol/wire'
+import type { FaultDescription, TestnetDescription } from '../description.ts'
+import type { Period } from '../views.ts'
+import { HISTORY_MS } from './activity.ts'
+
+const PERIODS_MAX = 200
+const RESHARDING = 'resharding'
+
+/** The recent faults and reshardings, including those that the description no longer has. */
+export class Periods {
+  /** By key. An end in the future is the time at which it is due. */
+  readonly #known = new Map<string, Period & { readonly untilMs: number }>()
+  #reshardings = 0
+
+  /** Takes a new description. What it no longer has ends now. */
+  update({ faults, resharding, networks, serving }: TestnetDescription, nowMs: number): void {
+    const present = new Set<string>()
+    for (const fault of faults) {
+      const [key, fromMs, untilMs] = [
+        `${fault.id} ${fault.startedAtMs}`,
+        fault.startedAtMs,
+        fault.endsAtMs,
+      ]
+      present.add(key)
+      this.#known.set(key, { kind: 'fault', label: labelOf(fault), fromMs, untilMs })
+    }
+    const key = `${RESHARDING} ${this.#reshardings}`
+    if (resharding === null) this.#reshardings++
+    else present.add(key)
+    if (resharding !== null && !this.#known.has(key)) {
+      const before = networks.find(({ generation }) => generation === serving)?.shards
+      const from = before === undefined || before === resharding.shards ? '' : `${before} `
+      const label = `${from}→ ${resharding.shards} ${resharding.shards === 1 ? 'shard' : 'shards'}`
+      this.#known.set(key, { kind: RESHARDING, label, fromMs: nowMs, untilMs: Infinity })
+    }
+    for (const [each, period] of this.#known) {
+      if (period.untilMs < nowMs - HISTORY_MS) this.#known.delete(each)
+      else if (period.untilMs > nowMs && !present.has(each))
+        this.#known.set(each, { ...period, untilMs: nowMs })
+    }
+  }
+
+  /** The periods that reach into the last ten minutes, oldest first. */
+  at(nowMs: number): Period[] {
+    return [...this.#known.values()]
+      .filter(({ untilMs }) => untilMs >= nowMs - HISTORY_MS)
+      .map((period) => ({ ...period, untilMs: period.untilMs > nowMs ? null : period.untilMs }))
+      .sort((a, b) => a.fromMs - b.fromMs)
+      .slice(-PERIODS_MAX)
+  }
+}
+
+function labelOf({ id, action, targets }: FaultDescription): string {
+  const whom =
+    targets.length > 2 ? `${targets.length} validators` : targets.map(seatName).join(', ')
+  return `${id}: ${action} ${whom}`.trim()
+}

@@ -1,0 +1,212 @@
+import { decodeTransactionProof } from '@shardnet/client/proofs'
+import { RpcCallError, type WrittenResult } from '@shardnet/client/rpc'
+import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
+import { isWithoutTrace, readAt, resultNameOf, shardOfKey } from '@shardnet/protocol/wire'
+import type { Archive } from '../archive.ts'
+import type { Testnet } from '../testnet.ts'
+import type { BlockView, SearchResult, TransactionSummary, TransactionView } from '../views.ts'
+import type { Indexer } from './indexer.ts'
+import { type BatchPlace, keyOf, type Place, placeIn, type StoredBlock } from './keys.ts'
+import type { Segments } from './segments.ts'
+import { idsOf, type Submissions } from './submissions.ts'
+import { transactionFieldsOf, transactionsIn } from './transaction-fields.ts'
+import {
+  summaryOf,
+  type TagMention,
+  type TransactionFacts,
+  transactionViewOf,
+} from './transaction-view.ts'
+
+const LISTED_MAX = 20
+/** The most copies of one transaction that are read, and the most mentions of one tag. */
+const COPIES_MAX = 16
+const MENTIONS_MAX = 64
+/** A search by height lists transactions for this many shards. */
+const LISTED_SHARDS_MAX = 16
+
+interface SearchParts {
+  readonly archive: Archive
+  readonly submissions: Submissions
+  readonly indexer: Indexer
+  readonly testnet: Testnet
+}
+
+/** Answers questions from the index. Each reads a bounded number of its entries. */
+export class Search {
+  readonly #segments: Segments
+  readonly #parts: SearchParts
+
+  constructor(segments: Segments, parts: SearchParts) {
+    this.#segments = segments
+    this.#parts = parts
+  }
+
+  /** Since when the index is kept, in Unix milliseconds, and how many transactions it missed. */
+  get coverage(): { readonly fromMs: number; readonly missed: number } {
+    return { fromMs: this.#segments.fromMs, missed: this.#parts.indexer.missed }
+  }
+
+  /** Finds a transaction or deal by its id, an account by its address, or blocks by height. */
+  async find(typed: string): Promise<SearchResult> {
+    const text = typed.trim().toLowerCase().replace(/^0x/, '')
+    if (/^\d{1,15}$/.test(text)) return this.#blocksAt(Number(text)) ?? this.#unknown()
+    if (!/^[0-9a-f]{64}$/.test(text))
+      return {
+        kind: 'invalid',
+        expected: 'an id or an address of 64 hexadecimal digits, or a height',
+      }
+    const transaction = await this.#viewOf(text)
+    if (transaction !== null) return { kind: 'transaction', transaction }
+    return (await this.#accountOf(text)) ?? this.#unknown()
+  }
+
+  /** The answer to `shardnet_getTransaction`; null if the index lacks the id. */
+  async resultOf(id: string): Promise<WrittenResult<'shardnet_getTransaction'>> {
+    const found = await this.#indexed(id)
+    if (found?.fields.id !== id) return null
+    const { fields, execution, read, receipt } = found
+    const { block, result } = execution
+    return {
+      ...{ status: 'executed', height: block.height, blockHash: block.hash, result },
+      read: read && hexOf(read),
+      deal: fields.deal && { id: fields.deal.id, decision: null },
+      receipt: receipt.toString('hex'),
+    }
+  }
+
+  #unknown(): SearchResult {
+    const { fromMs, missed } = this.coverage
+    const { serving } = this.#parts.testnet
+    const since = `${new Date(fromMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+    const hasGap = serving?.shards.some((each) => this.#parts.indexer.gapAtMs(serving.id, each) > 0)
+    const sentences = [
+      serving?.isFollowed === false
+        ? 'This testnet is too large for the index.'
+        : `The index covers the blocks since ${since}, up to a second ago.`,
+      missed > 0
+        ? `Under heavy load it has left out ${missed.toLocaleString('en')} transactions.`
+        : [],
+      missed === 0 && hasGap === true ? 'It has missed some blocks or credits in that time.' : [],
+    ]
+    return { kind: 'unknown', coverage: sentences.flat().join(' ') }
+  }
+
+  async #viewOf(id: string): Promise<TransactionView | null> {
+    const { archive, submissions, indexer, testnet } = this.#parts
+    const [indexed, submission] = [await this.#indexed(id), submissions.get(id)]
+    const networkId = indexed?.networkId ?? submission?.networkId ?? ''
+    const archived = archive.get(networkId)
+    if (archived === undefined) return null
+    const network = { generation: archived.generation, shards: archived.genesis.shards }
+    const facts: TransactionFacts | undefined =
+      indexed ?? (submission && { ...submission, fields: submission, network, execution: null })
+    if (facts === undefined) return null
+    const { deal, tag } = facts.fields
+    // The decision and the credits of a deal have the tag of its first lock.
+    const first = deal === null || deal.isFirst ? tag : (await this.#indexed(deal.id))?.fields.tag
+    await testnet.refresh()
+    return transactionViewOf(facts, {
+      mentions: first === undefined ? [] : await this.#mentionsOf(networkId, first),
+      submission,
+      isResharded: archived.end !== undefined,
+      hasGap: (shard, sinceMs) => indexer.gapAtMs(networkId, shard) >= sinceMs,
+      problemOf: (shard) => testnet.healthOf(networkId, shard)?.problem ?? null,
+    })
+  }
+
+  /** The copy of a transaction that had an effect, or else any. */
+  async #indexed(id: string) {
+    const copies = (await this.#segments.scan(keyOf.id(id), COPIES_MAX)).flatMap(([key, value]) => {
+      const found = this.#read(placeIn(key))
+      const receivedAtMs = value.length === 0 ? null : Number(value.toString())
+      return found !== null && idsOf(found.fields).includes(id) ? [{ ...found, receivedAtMs }] : []
+    })
+    return copies.find(({ hadEffect }) => hadEffect) ?? copies[0] ?? null
+  }
+
+  async #mentionsOf(networkId: string, tag: string): Promise<TagMention[]> {
+    const entries = await this.#segments.scan(keyOf.tag(networkId, tag), MENTIONS_MAX)
+    return entries.flatMap(([key]) => {
+      const [kind = '', shard, height, detail = ''] = key.split('/').slice(-4)
+      const block = this.#blockOf(networkId, Number(shard), Number(height))
+      return block === null ? [] : [{ kind, shard: Number(shard), block, detail }]
+    })
+  }
+
+  async #accountOf(address: string): Promise<SearchResult | null> {
+    const { serving } = this.#parts.testnet
+    if (serving === undefined) return null
+    const shard = shardOfKey(bytesOfHex(address), serving.description.shards)
+    const entries = await this.#segments.scan(keyOf.address(address), LISTED_MAX)
+    const transactions = entries
+      .flatMap(([key]) => this.#summaryAt(placeIn(key)))
+      .filter(({ payer, payees }) => [payer, ...payees].some((each) => each.address === address))
+    let balance: string | null = null
+    for (const client of [serving.anyClientOf(shard), serving.anyClientOf(shard)]) {
+      try {
+        const account = await client?.account(address, { timeoutMs: 1_000, answerBytesMax: 4_096 })
+        balance = account?.balance.toString() ?? null
+        break
+      } catch (error) {
+        if (!(error instanceof RpcCallError)) throw error
+      }
+    }
+    if (balance === null && transactions.length === 0) return null
+    return { kind: 'address', address, shard, balance, transactions }
+  }
+
+  #blocksAt(height: number): SearchResult | null {
+    const { serving } = this.#parts.testnet
+    const blocks = (serving?.isFollowed ? serving.shards : []).flatMap((shard): BlockView[] => {
+      const network = serving?.id ?? ''
+      const stored = this.#blockOf(network, shard, height)
+      if (stored === null) return []
+      const { confirmedAtMs: _, batches, ...block } = stored
+      const indexed: TransactionSummary[] = []
+      const count = shard < LISTED_SHARDS_MAX ? Math.min(batches, LISTED_MAX) : 0
+      for (let index = 0; index < count && indexed.length < LISTED_MAX; index++) {
+        const place = { network, shard, height, index }
+        const batch = this.#batchAt(place)
+        for (const position of batch?.transactions.slice(0, LISTED_MAX - indexed.length).keys() ??
+          [])
+          indexed.push(...this.#summaryAt({ ...place, position }, batch))
+      }
+      return [{ ...block, shard, indexed }]
+    })
+    return blocks.length === 0 ? null : { kind: 'blocks', height, blocks }
+  }
+
+  #summaryAt(place: Place, batch = this.#batchAt(place)): TransactionSummary[] {
+    const found = this.#read(place, batch)
+    return found === null ? [] : [summaryOf({ ...found, receivedAtMs: null })]
+  }
+
+  /** Null if the index has dropped the transaction's block or network. */
+  #read(place: Place, batch = this.#batchAt(place)) {
+    const archived = this.#parts.archive.find(place.network)
+    const block = this.#blockOf(place.network, place.shard, place.height)
+    const [bytes, code] = [batch?.transactions[place.position], batch?.results[place.position]]
+    const fields = archived && bytes && transactionFieldsOf(archived.id, bytes)
+    if (!archived || !batch || !block || !fields || code === undefined) return null
+    return {
+      ...{ fields, networkId: archived.id, receipt: batch.receipt },
+      network: { generation: archived.generation, shards: archived.genesis.shards },
+      execution: { result: resultNameOf(code), block },
+      hadEffect: !isWithoutTrace(code),
+      read: readAt(batch.reads, place.position),
+    }
+  }
+
+  #batchAt(place: BatchPlace) {
+    const receipt = this.#segments.get(keyOf.receipt(place))
+    const proof = receipt && decodeTransactionProof(receipt)
+    if (receipt === undefined || proof?.kind !== 'value') return null
+    const { results, reads } = proof.value.receipt
+    return { receipt, results, reads, transactions: transactionsIn(proof.value.batchBody) }
+  }
+
+  #blockOf(network: string, shard: number, height: number): StoredBlock | null {
+    const stored = this.#segments.get(keyOf.block(network, shard, height))
+    return stored === undefined ? null : (JSON.parse(stored.toString()) as StoredBlock)
+  }
+}

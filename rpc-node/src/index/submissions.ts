@@ -1,0 +1,71 @@
+import { FairSlots } from '@shardnet/node/rpc'
+import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { tagKeyAt } from '../follow/activity.ts'
+import { type TransactionFields, transactionFieldsOf } from './transaction-fields.ts'
+
+const SUBMISSIONS_MAX = 4_096
+
+/** A transaction that a client sent through the RPC node. Its signature is not checked. */
+export interface Submission extends TransactionFields {
+  readonly networkId: string
+  /** When it first arrived, in Unix milliseconds. */
+  readonly receivedAtMs: number
+  /** The code with which the last validator refused it; null if that one did not. */
+  refusal: string | null
+  /** The height of a confirmed block that has its tag; null while there is none. */
+  taggedAtHeight: number | null
+}
+
+/**
+ * The transactions that were last forwarded. The page can show one before any block has it, and the
+ * indexer prefers them under heavy load. The client that has sent most loses its oldest first.
+ */
+export class Submissions {
+  readonly #byId = new Map<string, Submission>()
+  readonly #byTag = new Map<number, Submission>()
+  readonly #slots = new FairSlots<Submission>(SUBMISSIONS_MAX, (old) => {
+    for (const id of idsOf(old)) if (this.#byId.get(id) === old) this.#byId.delete(id)
+    if (this.#byTag.get(tagKeyOf(old)) === old) this.#byTag.delete(tagKeyOf(old))
+  })
+
+  /**
+   * Remembers a transaction, unless it is malformed.
+   * @param owner the client's address.
+   */
+  add(networkId: string, bytes: Uint8Array, owner: string): Submission | null {
+    const fields = transactionFieldsOf(networkId, bytes)
+    if (fields === null) return null
+    const known = this.#byId.get(fields.id)
+    if (known?.tag === fields.tag) return known
+    const receivedAtMs = Date.now()
+    const submission = { ...fields, networkId, receivedAtMs, refusal: null, taggedAtHeight: null }
+    for (const id of idsOf(submission)) if (!this.#byId.has(id)) this.#byId.set(id, submission)
+    if (!this.#byTag.has(tagKeyOf(fields))) this.#byTag.set(tagKeyOf(fields), submission)
+    this.#slots.take(submission, owner)
+    return submission
+  }
+
+  /** The submission with this id, or the first lock of the deal with this id. */
+  get(id: string): Submission | undefined {
+    return this.#byId.get(id)
+  }
+
+  /** The submissions that have one of these tags of a commit event. */
+  among(tags: Uint8Array, count: number): Submission[] {
+    const found: Submission[] = []
+    for (let at = 0; at < count && this.#byTag.size > 0; at++) {
+      const submission = this.#byTag.get(tagKeyAt(tags, at))
+      if (submission !== undefined) found.push(submission)
+    }
+    return found
+  }
+}
+
+/** The ids by which a transaction is found: its own, and for a first lock that of its deal. */
+export function idsOf({ id, deal }: TransactionFields): string[] {
+  return deal?.isFirst === true ? [id, deal.id] : [id]
+}
+
+function tagKeyOf({ tag }: TransactionFields): number {
+  return tagKeyAt(bytesOfHex(tag), 0)
+}

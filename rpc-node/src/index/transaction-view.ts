@@ -1,0 +1,181 @@
+/** A transaction's way through the shards, from what the index has of it. It has no clock. */
+import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { shardOfKey } from '@shardnet/protocol/wire'
+import type { Leg, PartyView, TransactionSummary, TransactionView } from '../views.ts'
+import type { StoredBlock } from './keys.ts'
+import type { Party, TransactionFields } from './transaction-fields.ts'
+
+/** A block that names a transaction's tag after its execution. */
+export interface TagMention {
+  readonly kind: string
+  readonly shard: number
+  readonly block: StoredBlock
+  /** For a decision, its name. */
+  readonly detail: string
+}
+
+/** What is known of a transaction. Times are Unix milliseconds. */
+export interface TransactionFacts {
+  readonly fields: TransactionFields
+  readonly network: { readonly generation: number; readonly shards: number }
+  /** When the RPC node forwarded it; null if it did not. */
+  readonly receivedAtMs: number | null
+  /** Null while no indexed block has it. */
+  readonly execution: { readonly result: string; readonly block: StoredBlock } | null
+}
+
+/** What explains a transaction that is not complete. */
+export interface WaitContext {
+  /** The credits, forfeits and decisions with its tag; for a lock, with that of the first lock. */
+  readonly mentions: readonly TagMention[]
+  /** Of a transaction that no indexed block has, what the RPC node saw while it forwarded it. */
+  readonly submission?: { refusal: string | null; taggedAtHeight: number | null } | undefined
+  /** Whether its network has handed the ledger on. */
+  readonly isResharded: boolean
+  /** Whether the index has left out something of this shard since that time. */
+  hasGap(shard: number, sinceMs: number): boolean
+  /** Why a shard does not commit, as a sentence; null if it does, or if that is unknown. */
+  problemOf(shard: number): string | null
+}
+
+type Way = Pick<TransactionView, 'state' | 'sentence' | 'legs'>
+
+/** What a list shows of a transaction. */
+export function summaryOf(facts: TransactionFacts): TransactionSummary {
+  const { fields, network, execution, receivedAtMs } = facts
+  const viewOf = (party: Party): PartyView => {
+    return { ...party, shard: shardOfKey(bytesOfHex(party.address), network.shards) }
+  }
+  return {
+    ...{ id: fields.id, kind: fields.kind, payer: viewOf(fields.payer) },
+    payees: fields.payees.map(viewOf),
+    result: execution?.result ?? null,
+    height: execution?.block.height ?? null,
+    timeMs: execution?.block.timeMs ?? receivedAtMs ?? 0,
+  }
+}
+
+/** A transaction with its legs, and with its outcome or what it waits for. */
+export function transactionViewOf(facts: TransactionFacts, context: WaitContext): TransactionView {
+  const { fields, network, execution, receivedAtMs } = facts
+  const summary = summaryOf(facts)
+  const { shard } = summary.payer
+  const decision = context.mentions.find(({ kind }) => kind === 'decision')
+  const deal = fields.deal && { id: fields.deal.id, decision: decision?.detail ?? null }
+  const view = { ...summary, generation: network.generation, fee: fields.fee, deal }
+  if (execution === null) return { ...view, ...beforeExecution(shard, summary.timeMs, context) }
+  const { result, block } = execution
+  const legs = [
+    ...legOf('proposed', { shard, block }, receivedAtMs, block.timeMs),
+    ...legOf('executed', { shard, block }, block.timeMs, block.confirmedAtMs),
+  ]
+  const sentence = `Block ${block.height} of shard ${shard} executed it with the result ${result}.`
+  const isGood = result === 'OK' || result === 'LOCKED'
+  if (!isGood) return { ...view, state: 'failed', sentence, legs }
+  const payees = summary.payees.map((payee) => payee.shard)
+  const rest =
+    deal === null
+      ? afterDebit({ shard, block }, payees, context)
+      : afterLock(
+          { shard: shardOfKey(bytesOfHex(deal.id), network.shards), block },
+          payees,
+          context,
+        )
+  const whole = `${sentence} ${rest.sentence}`.trim()
+  return { ...view, state: rest.state, sentence: whole, legs: [...legs, ...rest.legs] }
+}
+
+type Step = Pick<TagMention, 'shard' | 'block'>
+
+function beforeExecution(shard: number, fromMs: number, context: WaitContext): Way {
+  const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
+  if (taggedAtHeight === null && refusal !== null) {
+    const sentence = `No block has it, and the last validator refused it with ${refusal}.`
+    return { state: 'failed', sentence, legs: [] }
+  }
+  if (context.isResharded) {
+    const sentence = 'Its network was resharded, and the index has no block with it.'
+    return { state: 'unknown', sentence, legs: [] }
+  }
+  const awaited =
+    taggedAtHeight === null
+      ? `a block of shard ${shard}`
+      : `a later block of shard ${shard}, which proves its result in block ${taggedAtHeight}`
+  return waiting({ name: 'proposed', shard, fromMs }, awaited, context)
+}
+
+function afterLock(lock: Step, payees: readonly number[], context: WaitContext): Way {
+  const { shard } = lock
+  const decision = context.mentions.find(({ kind }) => kind === 'decision')
+  if (decision === undefined)
+    return outstanding('decided', lock, `the decision of its deal in shard ${shard}`, context)
+  const { block, detail } = decision
+  const legs = legOf('decided', decision, endOf(lock.block), block.confirmedAtMs)
+  const sentence = `Its deal ended as ${detail} in block ${block.height} of shard ${shard}.`
+  if (detail !== 'SETTLED') return { state: 'failed', sentence, legs }
+  const rest = afterDebit(decision, payees, context)
+  const whole = `${sentence} ${rest.sentence}`.trim()
+  return { state: rest.state, sentence: whole, legs: [...legs, ...rest.legs] }
+}
+
+/** @param payees the shard of each payee. */
+function afterDebit(debit: Step, payees: readonly number[], context: WaitContext): Way {
+  const ways = [...new Set(payees)].flatMap((shard): Way[] => {
+    const own = context.mentions.filter((mention) => mention.shard === shard)
+    const isForfeited = own.some(({ kind }) => kind === 'forfeit')
+    const full = `Shard ${shard} is full, so its fee account got the money of a new payee.`
+    if (shard === debit.shard)
+      return isForfeited ? [{ state: 'failed', sentence: full, legs: [] }] : []
+    const credits = own.filter(({ kind }) => kind === 'credit')
+    const [last] = credits.toSorted((a, b) => b.block.height - a.block.height)
+    if (last === undefined || credits.length < payees.filter((each) => each === shard).length)
+      return [outstanding('relayed', { ...debit, shard }, `its credit in shard ${shard}`, context)]
+    const { block } = last
+    const legs = [
+      ...legOf('relayed', last, endOf(debit.block), block.timeMs),
+      ...legOf('credited', last, block.timeMs, block.confirmedAtMs),
+    ]
+    if (isForfeited) return [{ state: 'failed', sentence: full, legs }]
+    return [
+      { state: 'done', sentence: `Block ${block.height} of shard ${shard} credited it.`, legs },
+    ]
+  })
+  const order = ['waiting', 'failed', 'unknown'] as const
+  return {
+    state: order.find((state) => ways.some((way) => way.state === state)) ?? 'done',
+    sentence: ways.map(({ sentence }) => sentence).join(' '),
+    legs: ways.flatMap(({ legs }) => legs),
+  }
+}
+
+/** A step that the index lacks. It is still to come, unless the index may have missed it. */
+function outstanding(name: Leg['name'], after: Step, what: string, context: WaitContext): Way {
+  const { shard, block } = after
+  if (!context.isResharded && !context.hasGap(shard, block.timeMs))
+    return waiting({ name, shard, fromMs: endOf(block) }, what, context)
+  const sentence = context.isResharded
+    ? `The index lacks ${what}, which the resharding has waited for.`
+    : `The index lacks ${what}, and may have missed it under heavy load.`
+  return { state: 'unknown', sentence, legs: [] }
+}
+
+function waiting(leg: Omit<Leg, 'height' | 'untilMs'>, what: string, context: WaitContext): Way {
+  const sentence = `It waits for ${what}. ${context.problemOf(leg.shard) ?? ''}`.trim()
+  return { state: 'waiting', sentence, legs: [{ ...leg, height: null, untilMs: null }] }
+}
+
+function endOf({ confirmedAtMs, timeMs }: StoredBlock): number {
+  return confirmedAtMs ?? timeMs
+}
+
+/** No leg if one of its times is unknown. Clocks that disagree give an empty one. */
+function legOf(
+  name: Leg['name'],
+  step: Step,
+  fromMs: number | null,
+  untilMs: number | null,
+): Leg[] {
+  if (fromMs === null || untilMs === null) return []
+  const { shard, block } = step
+  return [{ name, shard, height: block.height, fromMs, untilMs: Math.max(fromMs, untilMs) }]
+}

@@ -1,0 +1,82 @@
+import { join } from 'node:path'
+import { Archive } from './archive.ts'
+import { Calls } from './calls.ts'
+import { DescriptionFile } from './description-file.ts'
+import { Indexer } from './index/indexer.ts'
+import { Search } from './index/search.ts'
+import { Segments } from './index/segments.ts'
+import { Submissions } from './index/submissions.ts'
+import { Server } from './server.ts'
+import { Testnet } from './testnet.ts'
+
+/** Options of {@link RpcNode}. */
+export interface RpcNodeOptions {
+  /** The JSON file with the `TestnetDescription`. It may appear later, and it may change. */
+  readonly descriptionFile: string
+  /** The folder of the index and the archive. It is created if it is missing. */
+  readonly dataFolder: string
+  readonly host: string
+  /** Port 0 takes a free one. */
+  readonly port: number
+  readonly log: (line: string) => void
+}
+
+const TICK_MS = 250
+
+/**
+ * The lasting address of a testnet: it forwards clients' calls to the validators, follows and
+ * indexes their blocks, and serves the testnet's page.
+ */
+export class RpcNode {
+  readonly #segments: Segments
+  readonly #indexer: Indexer
+  readonly #testnet: Testnet
+  readonly #server: Server
+  readonly #tick: () => void
+  #timer: NodeJS.Timeout | undefined
+
+  private constructor({ descriptionFile, dataFolder, log }: RpcNodeOptions, segments: Segments) {
+    const file = new DescriptionFile(descriptionFile, log)
+    const archive = new Archive(join(dataFolder, 'networks'), log)
+    const submissions = new Submissions()
+    const indexer = new Indexer(segments, { archive, submissions, log })
+    const testnet = new Testnet(archive, indexer)
+    const search = new Search(segments, { archive, submissions, indexer, testnet })
+    const calls = new Calls({ testnet, archive, submissions, search })
+    this.#segments = segments
+    this.#indexer = indexer
+    this.#testnet = testnet
+    this.#server = new Server({ testnet, calls, search, log })
+    this.#tick = () => {
+      testnet.tick(file.read())
+      for (const network of testnet.networks) archive.learnFrom(network)
+      indexer.tick(testnet.networks)
+    }
+  }
+
+  /**
+   * Opens the data folder and binds the port.
+   * @throws RpcError or FolderInUseError if another process has one of them.
+   */
+  static async start(options: RpcNodeOptions): Promise<RpcNode> {
+    const node = new RpcNode(options, await Segments.open(join(options.dataFolder, 'index')))
+    await node.#server.listen(options.host, options.port)
+    node.#tick()
+    node.#timer = setInterval(node.#tick, TICK_MS)
+    return node
+  }
+
+  /** The port on which it listens. */
+  get port(): number {
+    return this.#server.port
+  }
+
+  /** Closes all connections, and writes what the index still holds in memory. */
+  async stop(): Promise<void> {
+    clearInterval(this.#timer)
+    this.#server.stop()
+    this.#testnet.stop()
+    await this.#indexer.stop()
+    await this.#segments.close()
+  }
+}

@@ -1,0 +1,133 @@
+import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import {
+  answerRpc,
+  CachedValue,
+  Connections,
+  createHttpServer,
+  FairScheduler,
+  fault,
+  type HttpClient,
+  limitsOf,
+  listen,
+  pathOf,
+  rpcErrorCode,
+  sendText,
+  serveRpcRoute,
+} from '@shardnet/node/rpc'
+import type { Caller, Calls } from './calls.ts'
+import type { Search } from './index/search.ts'
+import { pageFiles } from './page/files.ts'
+import type { Testnet } from './testnet.ts'
+
+interface ServerParts {
+  readonly testnet: Testnet
+  readonly calls: Calls
+  readonly search: Search
+  readonly log: (line: string) => void
+}
+
+/** The validator's limits, with all connections for HTTP, since there are no WebSockets. */
+const LIMITS = limitsOf({ subscribersMax: 0, streamsMax: 0, bufferBytesMax: 64 * 2 ** 20 })
+/** The share of the thread's time for all clients. The rest is for following the blocks. */
+const CLIENTS = { share: { least: 0.6, most: 0.6 }, burstMs: 200 }
+const SEARCHES = { share: { least: 0.2, most: 0.2 }, burstMs: 200 }
+const SEARCHES_AT_ONCE_MAX = 16
+const JSON_TYPE = 'application/json'
+const PAGE_POLICY = "default-src 'self'; base-uri 'none'; form-action 'self'"
+
+/** The RPC node's port: JSON-RPC, the page with its data, and probes. No route changes anything. */
+export class Server {
+  readonly #parts: ServerParts
+  readonly #connections = new Connections(LIMITS, (socket) => socket.destroy())
+  readonly #http: HttpServer = createHttpServer(LIMITS, this.#connections)
+  readonly #turns = new FairScheduler(CLIENTS)
+  readonly #searches = new FairScheduler(SEARCHES, SEARCHES_AT_ONCE_MAX)
+  readonly #files = pageFiles()
+  readonly #overview: CachedValue<Buffer>
+
+  constructor(parts: ServerParts) {
+    this.#parts = parts
+    this.#overview = new CachedValue(() => Buffer.from(JSON.stringify(parts.testnet.overview())))
+    this.#http.on('request', (request, response) => this.#onRequest(request, response))
+  }
+
+  get port(): number {
+    // Only a server on a pipe has another kind of address.
+    return (this.#http.address() as AddressInfo).port
+  }
+
+  /** @throws RpcError when the port cannot be bound. */
+  listen(host: string, port: number): Promise<void> {
+    return listen(this.#http, host, port)
+  }
+
+  stop(): void {
+    this.#parts.calls.stop()
+    this.#http.close()
+    this.#http.closeAllConnections()
+    this.#connections.stop()
+  }
+
+  #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    const client = this.#connections.onRequest(request.socket, response)
+    // A connection may have one request at a time, which bounds its memory.
+    if (client === null) return void request.socket.destroy()
+    this.#turns
+      .run(client, () => (client.isOpen ? this.#serve(client, request, response) : undefined))
+      .catch((error: unknown) => {
+        this.#logFailure(error)
+        request.socket.destroy()
+      })
+  }
+
+  async #serve(client: HttpClient, request: IncomingMessage, response: ServerResponse) {
+    const { testnet, search } = this.#parts
+    const path = pathOf(request)
+    const query = new URLSearchParams(request.url?.slice(path.length))
+    if (request.method !== 'GET' && request.method !== 'HEAD') {
+      if (path !== '/') return sendText(response, 404, 'not found; POST / speaks JSON-RPC 2.0\n')
+      const answer = (body: Uint8Array) => this.#answer(client, query, body)
+      const route = { answer, limits: LIMITS, corsOrigins: testnet.corsOrigins }
+      return serveRpcRoute(route, request, response)
+    }
+    if (path === '/livez' || path === '/readyz') return sendText(response, 200, 'ok\n')
+    if (path === '/api/overview') {
+      await testnet.refresh()
+      return this.#turns.run(client, () => sendText(response, 200, this.#overview.get(), JSON_TYPE))
+    }
+    if (path === '/api/search') {
+      const find = () => (client.isOpen ? search.find(query.get('q') ?? '') : null)
+      const found = await this.#searches.run(client, find)
+      return sendText(response, 200, JSON.stringify(found), JSON_TYPE)
+    }
+    const file = this.#files.get(path)
+    if (file === undefined) return sendText(response, 404, 'not found; GET / is the page\n')
+    response.setHeader('content-security-policy', PAGE_POLICY)
+    sendText(response, 200, file.body, file.type)
+  }
+
+  #answer(client: HttpClient, query: URLSearchParams, body: Uint8Array) {
+    const shard = query.get('shard')
+    const caller: Caller = {
+      owner: client.owner,
+      networkId: query.get('network'),
+      shard: shard === null ? null : /^\d{1,5}$/.test(shard) ? Number(shard) : -1,
+      inTurn: (work) => this.#turns.run(client, work),
+    }
+    const dispatch = (method: string, params: unknown) =>
+      this.#parts.calls.call(method, params, caller).catch((error: unknown) => {
+        this.#logFailure(error)
+        return fault(rpcErrorCode.internal, 'internal error')
+      })
+    return this.#turns.run(client, () =>
+      client.isOpen
+        ? answerRpc(body, LIMITS.batchCallsMax, dispatch)
+        : { body: null, retryAfterMs: null },
+    )
+  }
+
+  #logFailure(error: unknown): void {
+    this.#parts.log(`A request failed: ${error instanceof Error ? error.stack : String(error)}`)
+  }
+}
