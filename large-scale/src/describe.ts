@@ -28,7 +28,7 @@ const wholeOf = ({ wholeShards }: LargeScalePlan) =>
 
 /** The figures of a run, for people; `layout` names the machines of its price. */
 export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
-  const { latency, steadyState, counting, counts, safety, cost } = result.load
+  const { latency, steadyState, counts, safety, cost } = result.load
   const scale = scaleOf(result.plan)
   const ofSample = scale > 1 ? ` in the ${wholeOf(result.plan)}` : ''
   const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
@@ -45,11 +45,7 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
     ),
     fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
     fact('limit', result.load.bottleneck.text),
-    fact(
-      '2018-style',
-      `${whole(scale * (counting.style2018?.perSecond ?? 0))}/s: not a throughput`,
-    ),
-    fact('price', priceText(cost, layout)),
+    ...(cost?.estimate ? [fact('price', priceText(cost.estimate, cost.pricesAsOf, layout))] : []),
     fact(
       'transfers',
       `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a final status${ofSample}`,
@@ -62,6 +58,12 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
     ),
     ...detailsOf(result),
   ].map(lineOf)
+}
+
+/** The rate of the whole network as the testnet of 2018 counted it. */
+export function describeAs2018({ plan, load }: LargeScaleResult): Fact {
+  const perSecond = scaleOf(plan) * (load.counting.style2018?.perSecond ?? 0)
+  return fact('2018-style', `${whole(perSecond)}/s: not a throughput`)
 }
 
 /** Formats the network's committed transfers per second, with the confidence interval. */
@@ -142,12 +144,14 @@ function detailsOf(result: LargeScaleResult): Fact[] {
   ]
 }
 
-function priceText(cost: LoadResult['cost'], layout: string | null): string {
-  if (cost === null || cost.estimate === null) return 'unknown: --layout names the machines'
-  const { perHour, perMillionCommitted } = cost.estimate
+function priceText(
+  { perHour, perMillionCommitted }: NonNullable<NonNullable<LoadResult['cost']>['estimate']>,
+  pricesAsOf: string,
+  layout: string | null,
+): string {
   const each =
     perMillionCommitted === null ? '' : `, $${short(perMillionCommitted)} a million committed`
-  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${cost.pricesAsOf}, bursts not charged`
+  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${pricesAsOf}, bursts not charged`
 }
 
 function useOf({ validator, plan }: LargeScaleResult): string {

@@ -2,7 +2,14 @@
 export { createChargedCoder } from '../charged-coder.ts'
 export { AGGREGATE_CHECKS, ChargedCrypto } from '../charged-crypto.ts'
 export { COSTS, FACTORS, MACHINE_TYPES } from '../costs.ts'
-export { describePlan, describeResult, type Fact, lineOf, withFacts } from '../describe.ts'
+export {
+  describeAs2018,
+  describePlan,
+  describeResult,
+  type Fact,
+  lineOf,
+  withFacts,
+} from '../describe.ts'
 export {
   ACCOUNTS_PER_SHARD,
   BALANCE,

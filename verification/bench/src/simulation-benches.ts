@@ -77,7 +77,15 @@ export async function measureCalibration({ log, tables, warn }: BenchContext): P
 async function simulate(mode: LargeScaleTask['mode'], { log, signal, warn }: BenchContext) {
   const plan = planLargeScale(LARGE)
   const workers = mode === 'run' ? 1 : null
-  const task = { mode, plan, workers, layout: null, command: 'npm run bench', signal }
+  const task = {
+    mode,
+    plan,
+    workers,
+    layout: null,
+    isAs2018: true,
+    command: 'npm run bench',
+    signal,
+  }
   const result = await performLargeScale(task, log)
   for (const finding of result.load.safety.findings) warn(finding)
   return result

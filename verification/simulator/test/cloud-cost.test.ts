@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { planLargeScale } from '@shardnet/large-scale/parts'
+import { renderReport } from '@shardnet/load-generator'
 import { loadMachines, priceOf } from '../src/large-scale/cloud-cost.ts'
 import { performLargeScale } from '../src/large-scale/task.ts'
+import { parseOptions } from '../src/run/options.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'shardnet-layout-'))
 after(() => rmSync(folder, { recursive: true }))
@@ -31,6 +33,18 @@ test('a run is priced on the machines of its layout, by what it committed', asyn
   const perMillion = 5e6 / (3_600 * committedPerSecond)
   assert.ok(Math.abs((price.perMillionCommitted ?? 0) - perMillion) < 1e-6)
   assert.match(lines.join('\n'), /price +\$5\.00 an hour, \$[\d.]+ a million committed: ten/)
+})
+
+test('a price and the figure of 2018 appear only when they are asked for', async () => {
+  const outputOf = async (flags: string) => {
+    const { task } = parseOptions(`--size 2x4 --rate 50 --for 2s --workers 1${flags}`.split(' '))
+    assert.ok(task.kind === 'largeScale')
+    const lines: string[] = []
+    const { load } = await performLargeScale(task, (line) => lines.push(line))
+    return [lines.join('\n'), renderReport(load).replaceAll(/<script>.*?<\/script>/gs, '')]
+  }
+  for (const text of await outputOf('')) assert.doesNotMatch(text, /2018-style|\$\d/)
+  for (const text of await outputOf(' --historical')) assert.match(text, /\$\d[^]*2018-style/)
 })
 
 test('without a layout each validator has a t3.micro, and other machines have no price', () => {

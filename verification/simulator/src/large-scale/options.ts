@@ -38,6 +38,7 @@ export interface LargeScaleOptions extends Pick<
   readonly uplink?: number
   readonly shared?: number
   readonly layout?: string
+  readonly historical?: true
   readonly workers?: number
 }
 
@@ -69,7 +70,16 @@ export function largeScaleOptions(): readonly Option[] {
     new Option(
       '--calibrate',
       "replay one member's inputs into a real validator, and compare their CPU time",
-    ).conflicts(['search', 'compare', 'whole', 'routing', 'layout', 'workers', 'drain']),
+    ).conflicts([
+      'search',
+      'compare',
+      'whole',
+      'routing',
+      'layout',
+      'historical',
+      'workers',
+      'drain',
+    ]),
     option('--rate <n>', integerIn(1, RATE_MAX), 'transfers a second (default 250 a shard)'),
     option('--cross <share>', share, 'transfers to another shard (default 50%, 0% for one shard)'),
     option('--for <time>', seconds(1), 'simulated duration of the load (default 60s)'),
@@ -106,11 +116,8 @@ export function largeScaleOptions(): readonly Option[] {
       'cores',
       'machine',
     ]),
-    option(
-      '--layout <file>',
-      parseText,
-      'estimate the cost on the machines of this Layout (default a t3.micro each in us-east-1)',
-    ),
+    option('--layout <file>', parseText, 'estimate the cost on the machines of this Layout'),
+    new Option('--historical', 'add the rate as counted in 2018, and the cost of a t3.micro each'),
     option(
       '--workers <n>',
       integerIn(1, 64),
@@ -163,7 +170,8 @@ export function largeScaleTaskOf(
   ].find((line) => line !== false)
   if (problem !== undefined) throw new InputError([problem])
   const mode = MODES.find((name) => options[name]) ?? 'run'
-  return { mode, plan, workers: options.workers ?? null, layout: options.layout ?? null, command }
+  const { workers = null, layout = null, historical: isAs2018 = false } = options
+  return { mode, plan, workers, layout, isAs2018, command }
 }
 
 function parseShape(text: string): Shape {

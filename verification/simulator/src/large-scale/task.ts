@@ -1,4 +1,5 @@
 import {
+  describeAs2018,
   describePlan,
   describeResult,
   type Fact,
@@ -28,6 +29,8 @@ export interface LargeScaleTask {
   readonly workers: number | null
   /** File of the Layout on whose machines the cost is estimated. */
   readonly layout: string | null
+  /** Adds the figure of 2018, and without a layout the price of that testnet's machines. */
+  readonly isAs2018?: boolean
   /** The command that repeats the run. */
   readonly command: string
   /** Aborts the task, which then rejects with the signal's reason. */
@@ -42,11 +45,13 @@ type Log = (line: string) => void
  * @throws InputError as `runLargeScale` and `loadMachines` do.
  */
 export async function performLargeScale(task: LargeScaleTask, log: Log): Promise<LargeScaleResult> {
-  const machines = loadMachines(task.plan, task.layout)
+  const { layout, isAs2018 = false } = task
+  const machines = layout !== null || isAs2018 ? loadMachines(task.plan, layout) : null
   for (const line of describePlan(task.plan)) log(line)
   const { commit, isDirty } = readCheckout()
   const value = commit === null ? 'unknown' : commit.slice(0, 8) + (isDirty ? '-dirty' : '')
-  const { result, findings } = await MODES[task.mode](task, log)
+  const { result, findings: found } = await MODES[task.mode](task, log)
+  const findings = isAs2018 ? [...found, describeAs2018(result)] : found
   const { plan } = result
   const cost = machines && priceOf(plan, machines, result.load.committedPerSecond)
   const { load } = withFacts(result, findings, task.command)
