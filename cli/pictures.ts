@@ -11,7 +11,7 @@ import { type Browser, chromium } from 'playwright-core'
 const MAIN = programFile('cli/src/main.ts')
 const NAME = 'readme-demo'
 const WIDTH = 1200
-const HEIGHT = 1260
+const HEIGHT = 800
 const SCHEMES = [
   { name: 'report', colorScheme: 'light' },
   { name: 'report-dark', colorScheme: 'dark' },
@@ -126,9 +126,9 @@ async function pictureOfResharding(browser: Browser, out: string): Promise<Pictu
   ])
   const page = await browser.newPage({ viewport: { width: WIDTH, height: HEIGHT } })
   await page.goto(pathToFileURL(join(out, 'report.html')).href)
-  // Down to the plot that shows the pause.
-  const plot = await page.locator('#throughput-section').boundingBox()
-  const height = Math.ceil(plot === null ? HEIGHT : plot.y + plot.height)
+  // Down to the tables of stages and pauses.
+  const stages = await page.locator('#resharding').boundingBox()
+  const height = Math.ceil(stages === null ? HEIGHT : stages.y + stages.height)
   const clip = { x: 0, y: 0, width: WIDTH, height }
   return pictureOf('reshard-report', await page.screenshot({ fullPage: true, clip }))
 }

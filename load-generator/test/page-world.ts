@@ -1,4 +1,5 @@
 import { createContext, runInContext } from 'node:vm'
+import type { Chart } from '../src/report/chart.ts'
 
 /**
  * What the scripts of a page drew: how often each canvas method was called, and every text that was
@@ -11,6 +12,14 @@ export interface Drawing {
   readonly elements: Map<string, FakeElement>
 }
 
+/** The data of a report's charts, in their order. */
+export function chartsOf(page: string): Chart[] {
+  const entities: Record<string, string> = { quot: '"', lt: '<', gt: '>', amp: '&', '#39': "'" }
+  return [...page.matchAll(/data-chart="([^"]+)"/g)].map(([, text = '']) =>
+    JSON.parse(text.replaceAll(/&([#\w]+);/g, (_, name: string) => entities[name] ?? '')),
+  )
+}
+
 /**
  * Runs the scripts of a report with just enough of a browser for the real uPlot: elements that
  * remember, a canvas that counts. Not a browser: layout and looks are checked in a real one.
@@ -18,18 +27,14 @@ export interface Drawing {
 export function runPage(page: string): Drawing {
   const drawing: Drawing = { calls: new Map(), texts: [], elements: new Map() }
   const scripts = [...page.matchAll(/<script>([^]*?)<\/script>/g)].map((match) => match[1] ?? '')
-  const json =
-    /<script type="application\/json" id="result">([^]*?)<\/script>/.exec(page)?.[1] ?? ''
-  const ids = [...page.matchAll(/<div\s+class="plot"\s+id="([^"]+)"/g)].map(
-    (match) => match[1] ?? '',
-  )
-  for (const id of ids) drawing.elements.set(id, new FakeElement(drawing))
-  const result = new FakeElement(drawing)
-  result.textContent = json
-  drawing.elements.set('result', result)
+  for (const chart of chartsOf(page)) {
+    const element = new FakeElement(drawing)
+    element.dataset.chart = JSON.stringify(chart)
+    drawing.elements.set(chart.id, element)
+  }
   const document = {
-    getElementById: (id: string) => drawing.elements.get(id) ?? null,
-    querySelectorAll: () => ids.map((id) => drawing.elements.get(id)),
+    getElementById: () => new FakeElement(drawing),
+    querySelectorAll: () => drawing.elements.values(),
     createElement: () => new FakeElement(drawing),
     documentElement: new FakeElement(drawing),
     body: new FakeElement(drawing),
@@ -65,6 +70,7 @@ export function runPage(page: string): Drawing {
 
 class FakeElement {
   textContent = ''
+  readonly dataset = { chart: '' }
   style: Record<string, unknown> = {}
   readonly #handlers = new Map<string, (event: unknown) => void>()
   clientWidth = 960
@@ -131,10 +137,6 @@ class FakeElement {
 
   remove(): void {
     this.parentElement = null
-  }
-
-  blur(): void {
-    this.dispatch('blur', {})
   }
 }
 

@@ -1,15 +1,30 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { renderReport } from '../src/report/render-report.ts'
+import type { LoadResult } from '../src/result/result.ts'
+import { withSafety } from '../src/result/verdict.ts'
 import { exampleResult } from './example-result.ts'
 import { searchSection } from './example-sections.ts'
-import { runPage } from './page-world.ts'
+import { chartsOf, runPage } from './page-world.ts'
+import { resultOf } from './scripted-run.ts'
+
+const textOf = (html: string): string =>
+  html.replaceAll(/<(script|style)>.*?<\/\1>|<[^>]+>/gs, ' ').replaceAll(/\s+/g, ' ')
+
+function firstScreenOf(result: LoadResult): string {
+  const page = renderReport(result)
+  return textOf(page.slice(page.indexOf('<h1>'), page.indexOf('</dl>')))
+}
+
+function openFoldsOf(result: LoadResult): readonly string[] {
+  return renderReport(result).match(/(?<=class="fold" id=")[^"]+(?=" open)/g) ?? []
+}
 
 test('a report refers to nothing outside of itself', () => {
   const page = renderReport(exampleResult())
   for (const pattern of [
     /\ssrc\s*=/i,
-    /\shref\s*=\s*"(?!#)/i,
+    /\shref\s*=\s*"(?!#|data:text\/csv)/i,
     /url\s*\(/i,
     /@import/i,
     /<link/i,
@@ -50,48 +65,83 @@ test('no text of a result becomes markup or script', () => {
     },
   })
   const page = renderReport(result)
-  assert.equal(page.match(/<script/g)?.length, 3, 'our data and our two scripts')
-  assert.equal(page.match(/<\/script>/g)?.length, 3)
+  assert.equal(page.match(/<script/g)?.length, 2, 'our two scripts')
+  assert.equal(page.match(/<\/script>/g)?.length, 2)
   assert.doesNotMatch(page, /<img|alert\(1\)<\/script>/)
-  const json = /id="result">([^]*?)<\/script>/.exec(page)?.[1] ?? ''
-  assert.deepEqual(JSON.parse(json).marks, result.marks, 'the plots still get the text as it is')
+  assert.ok(attack.startsWith(chartsOf(page)[0]?.rules?.[0]?.name?.slice(0, -1) ?? 'none'))
 })
 
-test('the verdict comes first, then the figures, and every final status has a number', () => {
-  const page = renderReport(exampleResult({ search: searchSection }))
-  const order = [
-    'Passed</p>',
-    'Committed per second</dt>',
-    ...[
-      'Criteria',
-      'Highest steady rate',
-      'Throughput',
-      'Latency over time',
-      'Latency distribution',
-      'Latency by leg',
-      'Backlog',
-      'What happened',
-      'Steady state',
-      'What was counted',
-      'Bottleneck',
-      'Shards side by side',
-      'Transactions',
-      'Safety check',
-      'Load generator',
-      'Cost',
-      'Run it again',
-      'Configuration',
-      'How this was counted',
-    ].map((heading) => `-title">${heading}</h2>`),
-  ]
-  const places = order.map((text) => page.indexOf(text, page.indexOf('<body>')))
-  assert.ok(!places.includes(-1), `${order[places.indexOf(-1)]} is missing`)
-  assert.deepEqual(
-    places,
-    places.toSorted((a, b) => a - b),
+test('the first screen has the run, one sentence and four figures, and the details follow', () => {
+  const result = exampleResult({ search: null })
+  assert.equal(
+    firstScreenOf(result).trim(),
+    [
+      'Payments at 500/s on 2 shards × 4 validators, with 1 fault',
+      'Passed: 499 committed a second, steady, safety not checked.',
+      'Committed per second 499 of 500 offered; 498 to 501 (95 %)',
+      'Median latency inside a shard 118 ms 99 % within 1.88 s',
+      'Median latency across shards 240 ms 99 % within 2.01 s',
+      'Committed 99.8 % of 15,000 sent, 16 failed',
+    ].join(' '),
   )
-  assert.ok(/Failed: INSUFFICIENT<\/th>\s*<td>16</.test(page), 'failures by code')
+  const page = renderReport(result)
+  assert.match(
+    page,
+    /id="rate"[^]*id="latency"[^]*id="kinds"[^]*id="legs"[^]*id="shards"[^]*id="events"/,
+  )
+  assert.match(textOf(page), /Failed: INSUFFICIENT 16 /)
   assert.ok(page.includes('npm start -- --rate 500 --seed 1'))
+})
+
+test('a rate and latencies that did not settle are marked, although the run passed', () => {
+  const { steadyState, generator } = exampleResult()
+  for (const [mark, changes] of [
+    ['not steady', { steadyState: { ...steadyState, kind: 'notSteady' } }],
+    ['perhaps not steady', { steadyState: { ...steadyState, kind: 'unknown' } }],
+    ['generator fell behind', { generator: { ...generator, wasLimit: true } }],
+  ] as const) {
+    const pattern = `a second, ${mark}, .* 499 ${mark} .* 118 ms ${mark} .* 240 ms ${mark} `
+    assert.match(firstScreenOf(exampleResult(changes)), new RegExp(pattern))
+  }
+})
+
+test('only what is unusual is open', () => {
+  assert.deepEqual(openFoldsOf(resultOf({})), [])
+  const stalled = resultOf({ withoutBlocks: [20, 60], ends: [{ kind: 'lost' }] })
+  assert.deepEqual(openFoldsOf(stalled), ['criteria', 'transactions', 'heights-section'])
+  assert.match(firstScreenOf(stalled), /Failed: Shard 1 made no block from 20.0 s on/)
+  const unsafe = withSafety(resultOf({}), { kind: 'failed', findings: ['a fork'], facts: [] })
+  assert.deepEqual(openFoldsOf(unsafe), ['criteria', 'safety'])
+  assert.match(firstScreenOf(unsafe), /Failed: [^.]*a fork/)
+})
+
+test('each fault has its lowest rate and its time to recover', () => {
+  const { series } = exampleResult()
+  const effectOf = (changes: Partial<LoadResult>) =>
+    /partition of shard-1-2 16.0 s 18.0 s (.*?) Restart/.exec(
+      textOf(renderReport(exampleResult(changes))),
+    )?.[1]
+  assert.equal(effectOf({}), '0/s after 3.00 s')
+  // The backlog of the last row drains only because the schedule has ended.
+  const backlog = series.backlog.map((count, i) => (i >= 16 && i < 30 ? 5_000 : count))
+  assert.equal(effectOf({ series: { ...series, backlog } }), '0/s not under load')
+  assert.match(
+    effectOf({ series: { ...series, backlog: backlog.map(() => 9) } }) ?? '',
+    /no backlog/,
+  )
+})
+
+test('each chart offers its data as CSV', () => {
+  const page = renderReport(exampleResult({ search: searchSection }))
+  const links = [...page.matchAll(/download="(\w+)\.csv"[^>]*href="[^,]*,([^"]*)"/g)]
+  const files = new Map(links.map(([, id, text = '']) => [id, decodeURI(text).split('\n')]))
+  assert.deepEqual(
+    [...files.keys()],
+    chartsOf(page).map(({ id }) => id),
+  )
+  const rate = files.get('rate') ?? []
+  assert.deepEqual([rate[0], rate[18]], ['Time (s),Offered/s,Committed/s,Failed/s', '17,500,0,0'])
+  assert.match(files.get('latency')?.[0] ?? '', /^Time \(s\),Median inside a shard \(ms\),p99/)
 })
 
 test('the report shows the label of each verdict', () => {
@@ -108,7 +158,7 @@ test('the report shows the label of each verdict', () => {
     const page = renderReport(
       exampleResult({ verdict: { kind, reasons: ['why'], notes: [], criteria: [] } }),
     )
-    assert.ok(page.includes(`<p class="word">${word}</p>`))
+    assert.ok(page.includes(`<strong>${word}:</strong>`))
   }
 })
 
@@ -117,12 +167,11 @@ test('the page has one title, headings in order, landmarks, and links that lead 
   const levels = [...page.matchAll(/<h([1-6])[\s>]/g)].map(([, level]) => Number(level))
   assert.equal(levels.filter((level) => level === 1).length, 1)
   levels.forEach((level, i) => assert.ok(level <= (levels[i - 1] ?? 0) + 1, `heading ${i}`))
-  for (const landmark of [/<header>/, /<nav aria-label="Contents">/, /<main id="main"/])
+  for (const landmark of [/<header>/, /<main id="main"/])
     assert.equal(page.match(new RegExp(landmark, 'g'))?.length, 1)
   const ids = [...page.matchAll(/\sid="([^"]+)"/g)].map(([, id]) => id)
   assert.equal(new Set(ids).size, ids.length, 'an id is given once')
   const links = [...page.matchAll(/href="#([^"]+)"/g)].map(([, id]) => id)
-  assert.ok(links.length > 15)
   for (const id of links) assert.ok(ids.includes(id), `#${id}`)
   for (const [, id] of page.matchAll(/aria-(?:labelledby|describedby)="([^"]+)"/g))
     assert.ok(ids.includes(id), `${id} names something`)
@@ -144,7 +193,7 @@ test('everything that takes the keyboard has a name, every head of a table a sco
   assert.match(page, /@media print/)
 })
 
-test('the report omits cost, search, metrics and the 2018 figure when the result has none', () => {
+test('the report omits cost, search and metrics when the result has none, and always the 2018 figure', () => {
   const { counting } = exampleResult()
   const page = renderReport(
     exampleResult({
@@ -152,13 +201,12 @@ test('the report omits cost, search, metrics and the 2018 figure when the result
       search: null,
       resources: null,
       marks: [],
-      counting: { ...counting, style2018: null, cores: null, perCorePerSecond: null },
+      counting: { ...counting, cores: null, perCorePerSecond: null },
     }),
   )
-  for (const heading of ['Cost', 'Highest steady rate', 'What happened'])
+  for (const heading of ['Cost', 'Highest steady rate', 'Faults and events'])
     assert.ok(!page.includes(`>${heading}</h2>`), heading)
-  const shown = page.slice(page.indexOf('<main'), page.indexOf('</main>'))
-  assert.doesNotMatch(shown, /2018-style figure|null|NaN|undefined/)
+  assert.doesNotMatch(textOf(page), /2018|\$|null|NaN|undefined/)
   assert.match(page, /not measured/)
 })
 
@@ -171,7 +219,7 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
       }),
     ),
   )
-  for (const id of ['throughput', 'latency', 'distribution', 'heights', 'backlog', 'knee']) {
+  for (const id of ['rate', 'latency', 'distribution', 'heights', 'backlog', 'knee']) {
     assert.equal(elements.get(id)?.children.length, 1, `${id} has a plot`)
   }
   assert.ok((calls.get('lineTo') ?? 0) > 100)
@@ -181,12 +229,12 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
     'the median of each kind is named',
   )
   assert.ok(
-    texts.includes('Fault') && texts.includes('Knee 6,250/s'),
+    texts.includes('kill') && texts.includes('Knee 6,250/s'),
     'marks and the knee are named',
   )
   for (const tick of ['100 ms', '200 ms', '500 ms', '1 s', '2 s'])
     assert.ok(texts.includes(tick), `${tick} along the distribution`)
-  const plot = elements.get('throughput')
+  const plot = elements.get('rate')
   let prevented = 0
   for (const key of ['ArrowRight', 'End', 'ArrowLeft', 'Home', 'x'])
     plot?.dispatch('keydown', { key, preventDefault: () => (prevented += 1) })
@@ -195,7 +243,10 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
 
 test('latency over time and the trials of a search show the kinds apart', () => {
   const page = renderReport(exampleResult({ search: searchSection }))
-  assert.match(page, /Median inside a shard\s*<\/th>[^]*99th percentile across shards\s*<\/th>/)
+  assert.deepEqual(
+    chartsOf(page)[1]?.lines.map(({ label }) => label),
+    ['Median inside a shard', 'p99 inside a shard', 'Median across shards', 'p99 across shards'],
+  )
   assert.match(page, /<div>140 ms inside<\/div><div>400 ms across<\/div>/)
 })
 
@@ -217,7 +268,9 @@ test('a run in which nothing committed still has a report', () => {
     },
   })
   const page = renderReport(nothing)
-  assert.match(page, /Nothing was committed/)
-  const { elements } = runPage(page)
-  assert.equal(elements.get('distribution')?.children.length, 0)
+  assert.match(
+    textOf(page),
+    /Latency, median – not measured .* The run has too little data to plot/,
+  )
+  assert.equal(runPage(page).elements.size, 0)
 })

@@ -12,6 +12,7 @@ import { progressOf } from '../src/result/progress.ts'
 import { comparisonNotes } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { END, REQUEST } from './example-result.ts'
+import { chartsOf } from './page-world.ts'
 import { resultOf } from './scripted-run.ts'
 
 /** Metrics of one validator of a stage, which uses one core for each number of the stage. */
@@ -132,13 +133,10 @@ test('report and comparison name the stage of each figure', () => {
   )
   assert.match(headline, /Stage 1: 2 shards[^]*100\/s[^]*Stage 2: 4 shards[^]*200\/s[^]*4.00 s/)
   assert.doesNotMatch(headline, /Committed per second/)
-  assert.match(
-    page,
-    /Steady state<\/h2><p class="quiet">This section covers stage 2 \(4 shards × 7 validators\)/,
-  )
-  const plotted = JSON.parse(/id="result">([^]*?)<\/script>/.exec(page)?.[1] ?? '')
-  assert.equal(plotted.windows.length, 2)
-  assert.partialDeepStrictEqual(plotted.marks, [{ kind: 'pause', atMs: 12_000, untilMs: 16_000 }])
+  assert.match(page, /Steady state <small class="quiet">in stage 2 \(4 shards × 7 validators\)/)
+  const [rate] = chartsOf(page)
+  assert.equal(rate?.windows?.length, 2)
+  assert.partialDeepStrictEqual(rate.rules, [{ from: 12, to: 16, name: 'Resharding 2 → 4 shards' }])
   const side = [{ name: 'run', result }]
   assert.match(compare(side, side).warnings.join('\n'), /run: .* stage 2 of 2 is compared/)
 })

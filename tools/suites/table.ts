@@ -133,6 +133,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       files: ['load-generator/test/search', 'load-generator/test/analysis'],
       atOnce: CORES,
     },
+    report: e2e('report', 'chromium'),
   },
   chains: {
     tests: {

@@ -40,7 +40,6 @@ const STYLES = trusted(`
 #plots :is([fill='${COLOURS.ink}'], [fill='#000'], [fill='black']) { fill: var(--ink); }
 #plots [stroke='${COLOURS.ink}'] { stroke: var(--ink); }
 #plots [stroke='${COLOURS.grid}'] { stroke: var(--rule); }
-#again .command { white-space: pre-wrap; overflow-wrap: anywhere; }
 #marks li { overflow-wrap: anywhere; }`)
 
 /** `sweep.html`: the plots, the reasons for their marks, and the runs with links to reports. */

@@ -1,7 +1,7 @@
 import type { LoadResult } from '../result/result.ts'
 import { bytesText, countText, percentText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
+import { bar, figureTable, fold, pairTable, type Row } from './tables.ts'
 
 type Load = LoadResult['bottleneck']['loads'][number]
 
@@ -18,7 +18,7 @@ const RESOURCE_WORDS: Readonly<Record<Load['kind'], string>> = {
   baseFee: 'Base fee',
 }
 
-/** What held the rate down, resource by resource. */
+/** What held the rate down, resource by resource; open if a resource was full. */
 export function bottleneckSection({ bottleneck, resources }: LoadResult): Markup {
   const rows = bottleneck.loads.map((load) => [
     RESOURCE_WORDS[load.kind],
@@ -35,10 +35,9 @@ export function bottleneckSection({ bottleneck, resources }: LoadResult): Markup
           ['Resource', { words: 'Load' }, '', 'Full from', { words: 'Measured' }],
           rows,
         )
-  return section(
-    'bottleneck',
-    'Bottleneck',
-    markup`<p>${bottleneck.text}</p>`,
+  return fold(
+    { id: 'bottleneck', title: 'Bottleneck', gist: bottleneck.text },
+    bottleneck.loads.some(({ load, limit }) => load !== null && load >= limit),
     table,
     resourceDetails(resources),
   )

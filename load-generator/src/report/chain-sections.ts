@@ -2,39 +2,14 @@ import { amountText } from '../chain/amount.ts'
 import type { ChainResult } from '../result/chain-shape.ts'
 import { chainRows } from '../result/chain-text.ts'
 import type { LoadResult } from '../result/result.ts'
-import { bottleneckSection } from './bottleneck-section.ts'
-import { costSection } from './cost-section.ts'
-import {
-  commandSection,
-  configurationSection,
-  generatorSection,
-  marksSection,
-} from './detail-sections.ts'
+import { transactionsFold } from './detail-sections.ts'
 import { countText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { plotsSection } from './plot-sections.ts'
-import { searchSection } from './search-section.ts'
-import { steadySection } from './steady-section.ts'
-import { criteriaSection } from './summary-sections.ts'
-import { pairTable, type Row, section } from './tables.ts'
+import { fold, pairTable, type Row } from './tables.ts'
 
-/** The sections of a report on a chain that is not shardnet's. */
-export function chainSectionsOf(result: LoadResult, chain: ChainResult): readonly Markup[] {
-  return [
-    criteriaSection(result),
-    searchSection(result),
-    chainSection(result, chain),
-    plotsSection(result),
-    marksSection(result),
-    steadySection(result),
-    bottleneckSection(result),
-    chainTransactionsSection(result, chain),
-    generatorSection(result),
-    costSection(result),
-    commandSection(result),
-    configurationSection(result),
-    chainMethodSection(),
-  ].filter(({ text }) => text !== '')
+/** The sections that only the report on a chain other than shardnet's has. */
+export function chainSections(result: LoadResult, chain: ChainResult): readonly Markup[] {
+  return [chainSection(result, chain), chainTransactionsSection(result, chain)]
 }
 
 function chainSection(
@@ -48,7 +23,7 @@ function chainSection(
     rows.push(['Senders', `${countText(accounts)}, signing with ${signer}; ${each}`])
   }
   rows.push(...endpoints.map(({ name, client }): Row => [name, client]))
-  return section('chain', 'The chain', pairTable('The chain', rows))
+  return fold({ id: 'chain', title: 'The chain' }, true, pairTable('The chain', rows))
 }
 
 function chainTransactionsSection({ counts, admission }: LoadResult, chain: ChainResult): Markup {
@@ -72,26 +47,11 @@ function chainTransactionsSection({ counts, admission }: LoadResult, chain: Chai
     }),
     ...rowsOf(admission.refusalsByCode, 'Error: '),
   ]
-  return section(
-    'transactions',
-    'Transactions',
+  return transactionsFold(
+    counts,
     markup`<div class="columns">
       <div><h3>By final status</h3>${pairTable('Transactions by final status', statuses)}</div>
       <div><h3>At the endpoints</h3>${pairTable('Answers of the endpoints', answers)}</div>
     </div>`,
-  )
-}
-
-function chainMethodSection(): Markup {
-  return section(
-    'method',
-    'How this was counted',
-    markup`<p class="prose">
-      A transaction counts once, when a quorum of the endpoints shows a block that holds its hash
-      with a successful result. Latency runs on the generator’s clock, from the scheduled sending
-      until that block was seen. A reorganisation reverts its transactions. A transaction that is in
-      no block at its timeout is lost if blocks could be read, and not observed if they could not.
-      Agreement compares the hashes that endpoints report; it verifies none.
-    </p>`,
   )
 }

@@ -1,19 +1,19 @@
 import type { LoadResult } from '../result/result.ts'
 import { bytesText, countText, dollarText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { figureTable, section } from './tables.ts'
+import { figureTable, fold } from './tables.ts'
 
 type Cost = NonNullable<LoadResult['cost']>
 type Figures = NonNullable<Cost['actual']>
 
-/** What the run costs by the dated price table; nothing when nothing of it has a price. */
+/** What the run costs by the dated price table; empty unless a price was asked for. */
 export function costSection({ cost, search }: LoadResult): Markup {
   if (cost === null) return markup``
   const scope = search === null ? '' : ' The cost is that of one trial, not of the whole search.'
   const notes = cost.notes.map((note) => markup`<li>${note}</li>`)
-  return section(
-    'cost',
-    'Cost',
+  return fold(
+    { id: 'cost', title: 'Cost' },
+    true,
     markup`<p class="quiet">In US dollars, at the prices of ${cost.pricesAsOf}.${scope}${budgetText(cost)}</p>`,
     figuresTable(cost),
     machineTable(cost),

@@ -5,7 +5,7 @@ import type { LoadResult } from '../result/result.ts'
 import { fileRows } from '../result/workload-text.ts'
 import { countText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
+import { bar, figureTable, fold, pairTable, section, type Row } from './tables.ts'
 
 /** Rows that mean nothing on another chain. */
 const OF_SHARDNET = /^(?:Shards|.* per shard|Mode|Fee|Valid for|Network id|Payers substituted.*)$/
@@ -37,16 +37,14 @@ export function transactionsSection(result: LoadResult): Markup {
     ['Not observed', countText(counts.unobserved)],
   ]
   const answers: Row[] = [
-    ['Acknowledged as durable', countText(api.acknowledged)],
     ['Sent again', countText(api.resent)],
     ['Queue full (BUSY)', countText(api.busy)],
     ...byCode('Single refusals', api.refusalsByCode),
     ['Connections lost', countText(api.connectionsLost)],
     ['Validators that contradicted themselves', countText(api.contradictions)],
   ]
-  return section(
-    'transactions',
-    'Transactions',
+  return transactionsFold(
+    counts,
     markup`<div class="columns">
       <div>
         <h3>By final status</h3>
@@ -55,14 +53,26 @@ export function transactionsSection(result: LoadResult): Markup {
       <div>
         <h3>At the validators’ APIs</h3>
         ${pairTable('Answers of the validators', answers)}
+        <p class="quiet">A single refusal is no final status: a validator also refuses a copy of a
+          transaction that has committed.</p>
       </div>
     </div>`,
     ...planned,
   )
 }
 
+/** The section on final statuses; open unless every scheduled transaction committed. */
+export function transactionsFold(counts: LoadResult['counts'], ...content: Markup[]): Markup {
+  const gist = `${countText(counts.committed)} of ${countText(counts.scheduled)} scheduled transactions committed.`
+  const heading = { id: 'transactions', title: 'Transactions', gist }
+  return fold(heading, counts.committed < counts.scheduled, ...content)
+}
+
 /** Shards side by side; bars compare what each committed. */
-export function shardsSection({ shards, elapsedMs, resharding }: LoadResult): Markup {
+export function shardsSection(result: LoadResult): Markup {
+  const { shards, resharding, search, series } = result
+  // The heights of a search are those of one trial.
+  const elapsedMs = search ? series.timeMs.length * series.intervalMs : result.elapsedMs
   const { fromMs = 0, toMs = elapsedMs } = resharding?.stages[resharding.mainStage] ?? {}
   const most = Math.max(1, ...shards.map(({ committed }) => committed))
   const rows = shards.map((shard) => {
@@ -75,88 +85,44 @@ export function shardsSection({ shards, elapsedMs, resharding }: LoadResult): Ma
       countText(shard.sent),
       countText(blocks),
       rateText(perSecond),
-      countText(shard.heightLast),
     ]
   })
-  const heads = ['Shard', { words: '' }, 'Committed', 'Sent', 'Blocks', 'Blocks/s', 'Last height']
-  return section('shards', 'Shards side by side', figureTable('Shards', heads, rows))
-}
-
-const SAFETY_WORDS = {
-  passed: 'The safety check found no violation in the validators’ files that it read.',
-  failed: 'The safety check found violations in the validators’ files:',
-  notChecked: 'The validators’ files were not checked in this run.',
-} as const
-
-/** The report's section with the findings of the audit of the validators' files. */
-export function safetySection({ safety }: LoadResult): Markup {
-  const findings = safety.findings.map((finding) => markup`<li>${finding}</li>`)
-  const list =
-    findings.length > 0
-      ? markup`<ul class="findings">
-          ${findings}
-        </ul>`
-      : markup``
-  const facts = safety.facts.map((fact): Row => [fact.name, fact.value])
-  const table = facts.length > 0 ? pairTable('Safety check', facts) : markup``
-  const text =
-    safety.reason === undefined
-      ? `${SAFETY_WORDS[safety.kind]} ${safety.advice ?? ''}`
-      : `The safety check gave no result: ${safety.reason}`
-  const words = markup`<p>${text}</p>`
-  return section('safety', 'Safety check', words, list, table)
+  const heads = ['Shard', { words: '' }, 'Committed', 'Sent', 'Blocks', 'Blocks/s']
+  return section(
+    'shards',
+    'Shards',
+    markup`<p class="quiet">Transactions count in their payer’s shard, with those of the warm-up.</p>
+      <div class="tall">${figureTable('Shards', heads, rows)}</div>`,
+  )
 }
 
 /** The report's section on whether the generator kept its schedule. */
 export function generatorSection({ generator, chain }: LoadResult): Markup {
-  const { lateness, clockJumps } = generator
+  const { lateness, clockJumps, wasLimit, reasons } = generator
   const jumps = clockJumps.map(({ atMs, byMs }): Row => [
     'Clock jumped',
     `by ${signedTime(byMs)} at ${timeText(atMs)}`,
   ])
   const rows: Row[] = [
-    ['Kept up with the schedule', generator.wasLimit ? generator.reasons.join('; ') : 'yes'],
     ['Lateness, median', timeText(lateness?.p50Ms ?? null)],
     ['Lateness, 99th percentile', timeText(lateness?.p99Ms ?? null)],
     ['Lateness, longest', timeText(lateness?.maxMs ?? null)],
     ['Payers substituted (64 in flight)', countText(generator.substitutions)],
     ...(jumps.length > 0 ? jumps : [['Clock', 'did not jump'] satisfies Row]),
   ]
-  return section('generator', 'Load generator', pairTable('Load generator', rowsFor(chain, rows)))
+  const gist = wasLimit ? `It fell behind: ${reasons.join('; ')}.` : 'It kept its schedule.'
+  return fold(
+    { id: 'generator', title: 'Load generator', gist },
+    wasLimit || jumps.length > 0,
+    pairTable('Load generator', rowsFor(chain, rows)),
+  )
 }
 
 function signedTime(ms: number): string {
   return `${ms < 0 ? '−' : '+'}${timeText(Math.abs(ms))}`
 }
 
-const MARK_WORDS: Readonly<Record<LoadResult['marks'][number]['kind'], string>> = {
-  fault: 'Fault',
-  restart: 'Restart',
-  pause: 'Pause',
-  epoch: 'Epoch',
-  reconfiguration: 'Reconfiguration',
-  connection: 'Connection',
-  phase: 'Phase',
-  clock: 'Clock',
-  note: 'Note',
-}
-
-/** What happened while the load ran, in order; the plots have the same marks. */
-export function marksSection({ marks }: LoadResult): Markup {
-  if (marks.length === 0) return markup``
-  const rows = marks
-    .toSorted((a, b) => a.atMs - b.atMs)
-    .map((mark) => [
-      markup`<span class="mark ${mark.kind}">${MARK_WORDS[mark.kind]}</span>`,
-      timeText(mark.atMs),
-      mark.untilMs === undefined ? '' : timeText(mark.untilMs),
-      mark.text,
-    ])
-  const heads = ['Event', 'At', 'Until', { words: 'What' }]
-  return section('events', 'What happened', figureTable('Events of the run', heads, rows))
-}
-
-/** What was run, and how to run it again. */
+/** The report's section with the settings of the testnet and the load. */
 export function configurationSection(result: LoadResult): Markup {
   const { configuration, window } = result
   const { workload, arrivals, criteria } = configuration
@@ -190,9 +156,9 @@ export function configurationSection(result: LoadResult): Markup {
     ...configuration.facts.map((fact): Row => [fact.name, fact.value]),
     ['Network id', configuration.networkId],
   ]
-  return section(
-    'configuration',
-    'Configuration',
+  return fold(
+    { id: 'configuration', title: 'Configuration' },
+    false,
     pairTable('Configuration', rowsFor(result.chain, rows)),
   )
 }
@@ -200,9 +166,9 @@ export function configurationSection(result: LoadResult): Markup {
 /** The report's section with the command that repeats the run. */
 export function commandSection({ configuration: { command } }: LoadResult): Markup {
   if (command === null) return markup``
-  return section(
-    'again',
-    'Run it again',
+  return fold(
+    { id: 'again', title: 'Run it again' },
+    false,
     markup`<pre class="command" tabindex="0"><code>${command}</code></pre>`,
   )
 }
@@ -219,20 +185,22 @@ function phaseText({ rate, forMs, toRate, steps, burst }: Phase): string {
   return `${countText(rate)}/s${ramp}${stairs} for ${durationText(forMs)}${bursts}`
 }
 
+const METHOD = `A transaction counts once, when f + 1 validators of every shard it touches reported the same
+  block with it: its debit in the payer’s shard and its credit in the payee’s. Latency runs from
+  the scheduled moment of sending, so a slow answer never hides the wait of those behind it. A
+  transaction without an outcome a minute after the last send is lost if its shards could be seen,
+  and not observed if they could not. Rate is counted inside the measured window by
+  the moment of commit; latency over the transactions scheduled in it.`
+const CHAIN_METHOD = `A transaction counts once, when a quorum of the endpoints shows a block that holds its hash
+  with a successful result. Latency runs on the generator’s clock, from the scheduled sending
+  until that block was seen. A reorganisation reverts its transactions. A transaction that is in
+  no block at its timeout is lost if blocks could be read, and not observed if they could not.
+  Agreement compares the hashes that endpoints report; it verifies none.`
+
 /** The report's section that explains how transactions were counted. */
-export function methodSection(): Markup {
-  return section(
-    'method',
-    'How this was counted',
-    markup`<p class="prose">
-      A transaction counts once, when f + 1 validators of every shard it touches reported the same
-      block with it: its debit in the payer’s shard and its credit in the payee’s. Latency runs from
-      the scheduled moment of sending, so a slow answer never hides the wait of those behind it. A
-      transaction without an outcome a minute after the last send is lost if its shards could be seen,
-      and not observed if they could not. Rate is counted inside the measured window by
-      the moment of commit; latency over the transactions scheduled in it.
-    </p>`,
-  )
+export function methodSection({ chain }: LoadResult): Markup {
+  const text = markup`<p class="prose">${chain ? CHAIN_METHOD : METHOD}</p>`
+  return fold({ id: 'method', title: 'How this was counted' }, false, text)
 }
 
 function settingText(value: unknown): string {

@@ -31,16 +31,6 @@ export function trusted(text: string): Markup {
   return { text }
 }
 
-/** Data for a script of the page: JSON that cannot end its element, whatever texts it holds. */
-export function jsonForScript(value: unknown): Markup {
-  return {
-    text: JSON.stringify(value)
-      .replaceAll('<', '\\u003c')
-      .replaceAll('\u2028', '\\u2028')
-      .replaceAll('\u2029', '\\u2029'),
-  }
-}
-
 function escapedHtmlOf(part: Part): string {
   if (typeof part === 'string')
     return part.replaceAll(/[&<>"']/g, (character) => ESCAPES[character] ?? '')

@@ -1,386 +1,182 @@
 /* global document, getComputedStyle, matchMedia, uPlot, window */
-// Runs in the page of a report, after uPlot. Reads the numbers that the page carries; asks nobody for anything.
+// Runs in the page of a report, after uPlot. It draws the `Chart` (chart.ts) of each plot element.
 ;(() => {
-  const data = JSON.parse(document.getElementById('result').textContent)
-  const { series, windows, marks, shards, bins, kinds, knee, trials } = data
-  const { latencyLines, trialLines } = data
-  const HEIGHT = 280
-  const seconds = series.timeMs.map((ms) => ms / 1000)
-  const perSecond = (counts) => counts.map((count) => (count * 1000) / series.intervalMs)
+  const NAME_ROW = 15
+  const NAME_ROWS = [0, 1]
+  /** Latencies that span more than this factor get a logarithmic axis. */
+  const LINEAR_SPAN_MAX = 30
 
   const color = (name) =>
     getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim()
-  const isAbsent = (value) => value === null || value === undefined
-  const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
-  const rate = (value) => (isAbsent(value) ? '–' : number.format(value))
-  const time = (ms) => {
-    if (isAbsent(ms)) return '–'
-    if (ms >= 1000) return `${Number((ms / 1000).toPrecision(3))} s`
-    return `${Number(ms.toPrecision(3))} ms`
+  const digits = (value, count) => Number(value.toPrecision(count))
+  const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 })
+  const FORMATS = {
+    count: (value) => number.format(value),
+    s: (value) => `${digits(value, 6)} s`,
+    ms: (ms) => (ms >= 1000 ? `${digits(ms / 1000, 3)} s` : `${digits(ms, 3)} ms`),
   }
-  const atSecond = (value) => (isAbsent(value) ? '–' : `${Number(value.toPrecision(6))} s`)
+  const isAbsent = (value) => value === null || value === undefined
 
-  function axes(xText, yText) {
-    const common = {
+  /** The ticks of a logarithmic axis: 1, 2, 5, 10 and so on, or powers of ten over a wide range. */
+  function ladder(low, high) {
+    const steps = []
+    for (let decade = 10 ** Math.floor(Math.log10(low)); decade <= high; decade *= 10)
+      for (const step of high / low > 100 ? [1] : [1, 2, 5]) steps.push(step * decade)
+    return steps.filter((step) => step >= low && step <= high)
+  }
+
+  function axisOf(unit, isLogarithmic, options) {
+    return {
       stroke: color('quiet'),
       font: '12px system-ui, sans-serif',
       grid: { stroke: color('grid'), width: 1 },
       ticks: { show: false },
-    }
-    return [
-      {
-        ...common,
-        grid: { show: false },
-        values: (_, splits) => splits.map((split) => (isAbsent(split) ? '' : xText(split))),
-        size: 32,
-      },
-      {
-        ...common,
-        values: (_, splits) => splits.map((split) => (isAbsent(split) ? '' : yText(split))),
-        size: 64,
-      },
-    ]
-  }
-
-  const MARK_COLORS = {
-    fault: 'bad',
-    restart: 'orange',
-    epoch: 'good',
-    clock: 'open',
-    pause: 'open',
-    reconfiguration: 'orange',
-  }
-  const MARK_NAMES = {
-    fault: 'Fault',
-    restart: 'Restart',
-    epoch: 'Epoch',
-    clock: 'Clock',
-    pause: 'Pause',
-    reconfiguration: 'Seats',
-  }
-
-  /** Shades what the figures leave out, and draws what happened: a band while it lasted, else a line. */
-  function drawTime(plot) {
-    const { ctx, bbox } = plot
-    const right = bbox.left + bbox.width
-    const x = (ms) => Math.min(right, Math.max(bbox.left, plot.valToPos(ms / 1000, 'x', true)))
-    ctx.save()
-    ctx.fillStyle = color('shade')
-    let from = bbox.left
-    for (const { fromMs, toMs } of windows) {
-      ctx.fillRect(from, bbox.top, x(fromMs) - from, bbox.height)
-      from = x(toMs)
-    }
-    ctx.fillRect(from, bbox.top, right - from, bbox.height)
-    for (const mark of marks) {
-      const at = x(mark.atMs)
-      const stroke = color(MARK_COLORS[mark.kind] ?? 'grey')
-      ctx.strokeStyle = stroke
-      ctx.fillStyle = stroke
-      if (mark.untilMs !== undefined) {
-        ctx.globalAlpha = 0.12
-        ctx.fillRect(at, bbox.top, Math.max(2, x(mark.untilMs) - at), bbox.height)
-        ctx.globalAlpha = 1
-      }
-      ctx.beginPath()
-      ctx.moveTo(at, bbox.top)
-      ctx.lineTo(at, bbox.top + bbox.height)
-      ctx.stroke()
-    }
-    ctx.restore()
-  }
-
-  /** The names of the marks, over the grid; only where the others leave space. */
-  function drawNames(plot) {
-    const { ctx, bbox } = plot
-    const right = bbox.left + bbox.width
-    const space = 56 * window.devicePixelRatio
-    ctx.save()
-    ctx.font = `${11 * window.devicePixelRatio}px system-ui, sans-serif`
-    const named = []
-    // Epochs come last: one ends just before each reconfiguration, and would take its space.
-    const rank = (mark) => Number(mark.kind === 'epoch')
-    for (const mark of marks.toSorted((a, b) => rank(a) - rank(b))) {
-      const name = MARK_NAMES[mark.kind]
-      const at = plot.valToPos(mark.atMs / 1000, 'x', true)
-      if (name === undefined || at > right) continue
-      if (named.some((other) => Math.abs(at - other) < space)) continue
-      const isAtRight = right - at < space
-      ctx.fillStyle = color(MARK_COLORS[mark.kind])
-      ctx.textAlign = isAtRight ? 'right' : 'left'
-      ctx.fillText(name, at + (isAtRight ? -4 : 4), bbox.top + 11 * window.devicePixelRatio)
-      named.push(at)
-    }
-    ctx.restore()
-  }
-
-  function line(label, stroke, value, options) {
-    return {
-      label,
-      stroke,
-      width: 2,
-      points: { show: false },
-      value: (_, raw) => value(raw),
+      values: (_, splits) => splits.map((split) => (isAbsent(split) ? '' : FORMATS[unit](split))),
+      ...(isLogarithmic && {
+        splits: (_, __, low, high) => ladder(low, high),
+        filter: (_, splits) => splits,
+      }),
       ...options,
     }
   }
 
-  function timePlot(lines, values, yText) {
-    return {
-      options: {
-        scales: {
-          x: { time: false },
-          y: { range: (_, low, high) => [0, Math.max(isAbsent(high) ? 1 : high * 1.08, 1)] },
-        },
-        axes: axes(atSecond, yText),
-        series: [{ label: 'Time', value: (_, raw) => atSecond(raw) }, ...lines],
-        hooks: { drawClear: [drawTime], draw: [drawNames] },
-      },
-      values: [seconds, ...values],
-    }
+  function seriesOf({ label, summary = '' }, unit) {
+    const format = (value) => (isAbsent(value) ? '–' : FORMATS[unit](value))
+    return { label, value: (_, value, __, index) => (isAbsent(index) ? summary : format(value)) }
   }
 
-  const SHARD_COLORS = ['blue', 'orange', 'good', 'bad', 'open', 'grey']
-
-  const plots = {
-    throughput: () =>
-      timePlot(
-        [
-          line('Offered/s', color('grey'), rate, { dash: [6, 4] }),
-          line('Committed/s', color('blue'), rate),
-          line('Failed/s', color('bad'), rate),
-        ],
-        [perSecond(series.offered), perSecond(series.committed), perSecond(series.failed)],
-        rate,
-      ),
-    latency: () =>
-      timePlot(
-        latencyLines.map(latencyLine),
-        latencyLines.map(({ values }) => values),
-        time,
-      ),
-    distribution: () => (bins.length === 0 ? null : distribution()),
-    heights: () =>
-      timePlot(
-        shards.map((shard, i) =>
-          line(
-            data.isChain ? 'Height' : `Shard ${shard}`,
-            color(SHARD_COLORS[i % SHARD_COLORS.length]),
-            rate,
-          ),
-        ),
-        shards.map((_, i) => series.heights.map((heights) => heights[i] ?? null)),
-        rate,
-      ),
-    backlog: () =>
-      timePlot(
-        [line('Backlog', color('blue'), rate), line('In flight', color('grey'), rate)],
-        [series.backlog, series.inFlight],
-        rate,
-      ),
-    knee: () => (trialLines.length === 0 ? null : kneePlot()),
+  function lineOf(line, { unit, isHistogram }) {
+    const stroke = color(line.color)
+    const shape = isHistogram
+      ? // The bars are translucent, because the kinds overlap.
+        { width: 0, fill: `${stroke}a0`, paths: uPlot.paths.bars({ size: [0.9, 100] }) }
+      : { width: line.isDashed ? 1.25 : 2, dash: line.isDashed ? [5, 4] : undefined }
+    // Without a point, a value between two gaps would be invisible.
+    const points = { show: !isHistogram && line.values.includes(null), size: 3, fill: stroke }
+    return { ...seriesOf(line, unit), stroke, points, ...shape }
   }
 
-  const KIND_COLORS = { inside: 'blue', across: 'orange', deal: 'good' }
-
-  function latencyLine({ kind, label, isMedian }) {
-    return line(label, color(KIND_COLORS[kind]), time, isMedian ? {} : { dash: [6, 4], width: 1.5 })
+  function xOf(plot, value) {
+    const { left, width } = plot.bbox
+    return Math.min(left + width, Math.max(left, plot.valToPos(value, 'x', true)))
   }
 
-  function distribution() {
-    const middle = bins.map((bin) => Math.sqrt(Math.max(bin.fromMs, 0.001) * bin.toMs))
-    const drawMedians = (plot) => {
-      const { ctx, bbox } = plot
-      ctx.save()
-      ctx.font = `${12 * window.devicePixelRatio}px system-ui, sans-serif`
-      for (const [i, { kind, p50Ms: ms }] of kinds.entries()) {
-        ctx.strokeStyle = ctx.fillStyle = color(KIND_COLORS[kind])
-        const x = Math.round(plot.valToPos(ms, 'x', true))
-        ctx.beginPath()
-        ctx.moveTo(x, bbox.top)
-        ctx.lineTo(x, bbox.top + bbox.height)
-        ctx.stroke()
-        const isLeft = x < bbox.left + bbox.width / 2
-        const y = bbox.top + 14 * (i + 1) * window.devicePixelRatio
-        ctx.textAlign = isLeft ? 'left' : 'right'
-        ctx.fillText(`median ${time(ms)}`, x + (isLeft ? 6 : -6), y)
-      }
-      ctx.restore()
-    }
-    const first = bins[0].fromMs
-    const last = bins[bins.length - 1].toMs
-    const [xAxis, yAxis] = axes(time, rate)
-    return {
-      options: {
-        scales: {
-          x: { time: false, distr: 3, range: () => [Math.max(first, 0.001) / 1.1, last * 1.1] },
-          y: { range: (_, low, high) => [0, high * 1.25] },
-        },
-        axes: [
-          {
-            ...xAxis,
-            splits: (_, __, low, high) => ladder(low, high),
-            filter: (_, splits) => splits,
-          },
-          yAxis,
-        ],
-        series: [
-          { label: 'Latency', value: (_, raw) => time(raw) },
-          ...kinds.map(({ kind, label }) =>
-            line(label, color(KIND_COLORS[kind]), rate, {
-              width: 0,
-              // Translucent, because the kinds overlap.
-              fill: `${color(KIND_COLORS[kind])}a0`,
-              paths: uPlot.paths.bars({ size: [0.9, 100] }),
-            }),
-          ),
-        ],
-        hooks: { draw: [drawMedians] },
-      },
-      values: [middle, ...kinds.map(({ counts }) => counts)],
-    }
-  }
-
-  const OUTCOME_COLORS = { met: 'good', missed: 'bad' }
-
-  function drawKnee(plot) {
-    if (knee === null) return
+  /** Shades what the figures leave out, and draws the rules. */
+  function drawBackground(plot, { windows, rules = [] }) {
     const { ctx, bbox } = plot
-    const x = (value) => plot.valToPos(value, 'x', true)
+    const fill = (from, to) => ctx.fillRect(from, bbox.top, to - from, bbox.height)
     ctx.save()
-    ctx.fillStyle = color('good')
-    ctx.strokeStyle = color('good')
-    ctx.globalAlpha = 0.15
-    ctx.fillRect(x(knee.low), bbox.top, Math.max(2, x(knee.high) - x(knee.low)), bbox.height)
-    ctx.globalAlpha = 1
-    ctx.beginPath()
-    ctx.moveTo(x(knee.value), bbox.top)
-    ctx.lineTo(x(knee.value), bbox.top + bbox.height)
-    ctx.stroke()
-    ctx.font = `${12 * window.devicePixelRatio}px system-ui, sans-serif`
-    ctx.textAlign = 'right'
-    ctx.fillText(
-      `Knee ${rate(knee.value)}/s`,
-      x(knee.low) - 6,
-      bbox.top + 14 * window.devicePixelRatio,
-    )
+    ctx.fillStyle = color('shade')
+    let from = bbox.left
+    for (const [start, end] of windows ?? []) {
+      fill(from, xOf(plot, start))
+      from = xOf(plot, end)
+    }
+    if (windows !== undefined) fill(from, bbox.left + bbox.width)
+    for (const rule of rules) {
+      const at = xOf(plot, rule.from)
+      ctx.fillStyle = color(rule.color)
+      ctx.globalAlpha = 0.12
+      fill(at, xOf(plot, rule.to ?? rule.from))
+      ctx.globalAlpha = 1
+      fill(at, at + window.devicePixelRatio)
+    }
     ctx.restore()
   }
 
-  function drawTrials(plot) {
-    const { ctx } = plot
+  /** Draws the dots, and writes each rule's name above the plot in the first row that has room. */
+  function drawForeground(plot, { rules = [], dots = [] }) {
+    const { ctx, bbox } = plot
+    const scale = window.devicePixelRatio
     ctx.save()
-    for (const [i, trial] of trials.entries()) {
-      const slowestMs = Math.max(0, ...trialLines.map(({ values }) => values[i] ?? 0))
-      if (slowestMs === 0) continue
-      ctx.fillStyle = color(OUTCOME_COLORS[trial.outcome] ?? 'open')
+    for (const dot of dots) {
+      ctx.fillStyle = color(dot.color)
       ctx.beginPath()
-      ctx.arc(
-        plot.valToPos(trial.rate, 'x', true),
-        plot.valToPos(slowestMs, 'y', true),
-        5 * window.devicePixelRatio,
-        0,
-        2 * Math.PI,
-      )
+      ctx.arc(xOf(plot, dot.x), plot.valToPos(dot.y, 'y', true), 5 * scale, 0, 2 * Math.PI)
       ctx.fill()
     }
+    ctx.font = `${12 * scale}px system-ui, sans-serif`
+    ctx.textAlign = 'left'
+    ctx.textBaseline = 'bottom'
+    const taken = []
+    for (const rule of rules.filter(({ name }) => name !== undefined)) {
+      const width = ctx.measureText(rule.name).width + 8 * scale
+      const from = Math.max(0, Math.min(xOf(plot, rule.from), bbox.left + bbox.width - width))
+      const overlaps = (other) => other.from < from + width && from < other.to
+      const row = NAME_ROWS.find((i) => !taken.some((other) => other.row === i && overlaps(other)))
+      if (row === undefined) continue
+      taken.push({ row, from, to: from + width })
+      ctx.fillStyle = color(rule.color)
+      ctx.fillText(rule.name, from, bbox.top - (2 + row * NAME_ROW) * scale)
+    }
     ctx.restore()
   }
 
-  /** Latency against the rate that was asked for; the knee with its interval, each trial in the colour of its outcome. */
-  function kneePlot() {
-    const rates = trials.map((trial) => trial.rate)
-    const last = rates[rates.length - 1]
-    const times = trialLines.flatMap(({ values }) => values).filter((ms) => !isAbsent(ms))
-    const [xAxis, yAxis] = axes((value) => `${rate(value)}/s`, time)
+  function optionsOf(chart) {
+    const { x, unit, lines, isHistogram, sharesAxis, rules = [] } = chart
+    const values = lines.flatMap((line) => line.values).filter((value) => value > 0)
+    const low = values.reduce((a, b) => Math.min(a, b), Infinity)
+    const high = values.reduce((a, b) => Math.max(a, b), 1)
+    const isLogarithmic = unit === 'ms' && high / low > LINEAR_SPAN_MAX
+    const [first, last] = [x.values[0], x.values.at(-1)]
+    const names = rules.filter(({ name }) => name !== undefined).length
+    const top = 8 + NAME_ROW * Math.min(names, NAME_ROWS.length)
+    const bottom = sharesAxis ? 8 : 28
     return {
-      options: {
-        scales: {
-          x: { time: false, range: () => [0, last * 1.05] },
-          y: { distr: 3, range: () => [Math.min(...times) / 1.5, Math.max(...times) * 1.5] },
-        },
-        axes: [
-          xAxis,
-          {
-            ...yAxis,
-            splits: (_, __, low, high) => ladder(low, high),
-            filter: (_, splits) => splits,
-          },
-        ],
-        series: [
-          { label: 'Rate', value: (_, raw) => (isAbsent(raw) ? '–' : `${rate(raw)}/s`) },
-          ...trialLines.map(latencyLine),
-        ],
-        hooks: { drawClear: [drawKnee], draw: [drawTrials] },
+      width: document.getElementById('main').clientWidth,
+      height: top + 165 + bottom,
+      padding: [top, 20, 0, 0],
+      legend: { markers: { dash: (_, i) => (lines[i - 1]?.isDashed ? 'dotted' : 'solid') } },
+      cursor: { y: false, drag: { x: false }, sync: { key: x.label } },
+      scales: {
+        x: isHistogram
+          ? { time: false, distr: 3, range: () => [first / 1.2, last * 1.2] }
+          : { time: false, range: () => [0, Math.max(1, last * (x.unit === 's' ? 1 : 1.05))] },
+        y: isLogarithmic
+          ? { distr: 3, range: () => [low / 1.3, high * 1.3] }
+          : { range: () => [0, high * 1.08] },
       },
-      values: [rates, ...trialLines.map(({ values }) => values)],
+      axes: [
+        axisOf(x.unit, isHistogram, {
+          size: bottom,
+          grid: { show: false },
+          ...(sharesAxis && { values: () => [] }),
+        }),
+        axisOf(unit, isLogarithmic, { size: 60 }),
+      ],
+      series: [seriesOf(x, x.unit), ...lines.map((line) => lineOf(line, chart))],
+      hooks: {
+        drawClear: [(plot) => drawBackground(plot, chart)],
+        draw: [(plot) => drawForeground(plot, chart)],
+      },
     }
   }
 
-  /** 1, 2, 5, 10, 20, 50 … between two values: what people expect along a logarithmic axis. */
-  function ladder(low, high) {
-    const steps = []
-    for (let decade = 10 ** Math.floor(Math.log10(low)); decade <= high; decade *= 10) {
-      for (const step of [1, 2, 5])
-        if (step * decade >= low && step * decade <= high) steps.push(step * decade)
-    }
-    return steps
-  }
-
-  const drawn = new Map()
-
-  /** Left and right move the cursor as the mouse does; the legend under the plot says the values. */
-  function steer(id, element) {
+  /** Draws an element's chart. Arrow keys move the cursor as the mouse does. */
+  function mount(element) {
+    const chart = JSON.parse(element.dataset.chart)
+    const columns = [chart.x, ...chart.lines].map(({ values }) => values)
+    let plot
     let at = -1
-    const show = (index) => {
-      const plot = drawn.get(id)
-      if (plot === undefined) return
-      at = Math.max(0, Math.min(plot.data[0].length - 1, index))
-      plot.setCursor({
-        left: plot.valToPos(plot.data[0][at], 'x'),
-        top: plot.over.clientHeight / 2,
-      })
-    }
-    const steps = {
-      ArrowLeft: () => show(at - 1),
-      ArrowRight: () => show(at + 1),
-      Home: () => show(0),
-      End: () => show(Number.MAX_SAFE_INTEGER),
-      Escape: () => element.blur(),
+    const draw = () => {
+      plot?.destroy()
+      plot = new uPlot(optionsOf(chart), columns, element)
     }
     element.addEventListener('keydown', (event) => {
-      if (!Object.hasOwn(steps, event.key)) return
+      const index = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: Infinity }[event.key]
+      if (index === undefined) return
       event.preventDefault()
-      steps[event.key]()
+      at = Math.max(0, Math.min(columns[0].length - 1, index))
+      plot.setCursor({ left: plot.valToPos(columns[0][at], 'x'), top: 0 })
     })
-    element.addEventListener('blur', () => drawn.get(id)?.setCursor({ left: -10, top: -10 }))
+    element.addEventListener('blur', () => plot.setCursor({ left: -10, top: -10 }))
+    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw)
+    window.addEventListener('resize', draw)
+    draw()
   }
 
-  function draw(id, make) {
-    const element = document.getElementById(id)
-    const content = make()
-    if (element === null || content === null) return
-    const base = {
-      width: element.clientWidth || 960,
-      height: HEIGHT,
-      padding: [12, 20, 0, 0],
-      cursor: { y: false, drag: { x: false, y: false } },
-    }
-    drawn.get(id)?.destroy()
-    drawn.set(id, new uPlot({ ...base, ...content.options }, content.values, element))
-  }
-
-  function drawAll() {
-    for (const [id, make] of Object.entries(plots)) draw(id, make)
-  }
-
-  // An empty plot takes no space (without scripts): give it some before it is measured.
-  for (const element of document.querySelectorAll('.plot')) element.style.display = 'block'
-  drawAll()
-  for (const id of drawn.keys()) steer(id, document.getElementById(id))
-  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll)
-  window.addEventListener('resize', () => {
-    for (const plot of drawn.values())
-      plot.setSize({ width: plot.root.parentElement.clientWidth, height: HEIGHT })
+  for (const element of document.querySelectorAll('.plot')) mount(element)
+  window.addEventListener('beforeprint', () => {
+    for (const details of document.querySelectorAll('details')) details.open = true
   })
 })()

@@ -3,15 +3,15 @@ import { captureText, longestPauseMsOf, reconfiguredText } from '../result/recon
 import type { LoadResult } from '../result/result.ts'
 import { countText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { figureTable, section } from './tables.ts'
+import { figureTable, fold } from './tables.ts'
 
 /** Each change of the committees with its cost; empty if the run met none and missed none. */
 export function reconfigurationSection(result: LoadResult): Markup {
   const { reconfigurations: all = [], configuration, series } = result
   const text = reconfiguredText(result)
   if (text === null) return markup``
-  if (all.length === 0)
-    return section('reconfigurations', 'Reconfigurations', markup`<p>There was ${text}.</p>`)
+  const heading = { id: 'reconfigurations', title: 'Reconfigurations' }
+  if (all.length === 0) return fold(heading, true, markup`<p>There was ${text}.</p>`)
   const heads = ['Configuration', 'At', { words: 'Randomness' }, 'Moved', 'Longest pause']
   const rows = all.map((one) => [
     countText(one.configuration),
@@ -27,11 +27,11 @@ export function reconfigurationSection(result: LoadResult): Markup {
     [...heads, 'Shards measured', '99th percentile'],
     rows,
   )
-  return section(
-    'reconfigurations',
-    'Reconfigurations',
+  return fold(
+    { ...heading, gist: `The testnet reconfigured ${text}.` },
+    false,
     markup`<p class="quiet">
-      The testnet reconfigured ${text}. A shard's pause lasts from its last block
+      A shard's pause lasts from its last block
       with transactions before the change to its first one after it, so at a low rate it is mostly the
       wait for an arrival. The percentile is the highest of the latency plot around that time.
       A validator that is drawn into its own shard stays, so a configuration may move nobody.

@@ -1,7 +1,7 @@
 import { regionsText } from '../result/regions-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { markup, type Markup } from './markup.ts'
-import { figureTable, section } from './tables.ts'
+import { figureTable, fold } from './tables.ts'
 
 const MEASURED_NOTE =
   'A measured figure is the shortest of three pings between two validators before the load, so it ' +
@@ -20,11 +20,10 @@ export function regionsSection({ regions, simulated }: LoadResult): Markup {
   const opening = simulated
     ? 'The simulation had regions'
     : 'The testnet emulated regions on one machine'
-  return section(
-    'regions',
-    'Regions',
-    markup`<p>${opening}, with ${regionsText(regions)}.</p>
-    <div class="tall">${figureTable('Round trips', heads, rows)}</div>
+  return fold(
+    { id: 'regions', title: 'Regions', gist: `${opening}, with ${regionsText(regions)}.` },
+    false,
+    markup`<div class="tall">${figureTable('Round trips', heads, rows)}</div>
     <p class="quiet">The table is from ${regions.source}. ${simulated ? '' : MEASURED_NOTE}</p>`,
   )
 }

@@ -1,9 +1,10 @@
-import { areKindsNamed } from '../result/latency-shape.ts'
+import { areKindsNamed, slowestOf } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { trialLatenciesOf } from '../result/search-shape.ts'
 import { countText, intervalText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { plotBlock } from './plot-sections.ts'
+import { chartFigure } from './chart.ts'
+import { latencyLinesOf } from './latency-sections.ts'
 import { figureTable, latencyCells, pairTable, section, type Row } from './tables.ts'
 
 type Search = NonNullable<LoadResult['search']>
@@ -36,13 +37,33 @@ export function searchSection({ search, simulated }: LoadResult): Markup {
     'knee-section',
     'Highest steady rate',
     markup`<p>${kneeSentence(search, simulated !== undefined)} ${search.endedBecause}</p>`,
-    plotBlock({ id: 'knee', title: 'Latency by rate' }),
+    kneeChart(search),
     figureTable('Trials of the search', heads, rows),
     overloadPart(search),
   )
 }
 
-function outcomeClass(outcome: Search['trials'][number]['outcome']): string {
+/** Latency against the offered rate. Each trial has a dot in the colour of its outcome. */
+function kneeChart({ knee, trials: measured }: Search): Markup {
+  const trials = measured.toSorted((a, b) => a.rate - b.rate)
+  const dots = trials.flatMap(({ rate, outcome, latencyByKind }) => {
+    const slowest = slowestOf(latencyByKind, 'p99Ms')
+    const color = ({ met: 'good', missed: 'bad', unknown: 'open' } as const)[outcomeClass(outcome)]
+    return slowest === null ? [] : { x: rate, y: slowest.ms, color }
+  })
+  const name = `Knee ${rateText(knee?.value ?? 0)}/s`
+  return chartFigure({
+    id: 'knee',
+    title: 'Latency by rate',
+    x: { label: 'Offered/s', unit: 'count', values: trials.map(({ rate }) => rate) },
+    unit: 'ms',
+    lines: latencyLinesOf(trialLatenciesOf(trials)),
+    rules: knee === null ? [] : [{ from: knee.low, to: knee.high, color: 'good', name }],
+    dots,
+  })
+}
+
+function outcomeClass(outcome: Search['trials'][number]['outcome']) {
   return outcome === 'met' || outcome === 'missed' ? outcome : 'unknown'
 }
 

@@ -2,7 +2,7 @@ import { areBlocksSlow } from '../analysis/block-average.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, intervalText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
-import { figureTable, pairTable, section, type Row } from './tables.ts'
+import { figureTable, fold, pairTable, type Row } from './tables.ts'
 import { withKindWords } from '../result/latency-shape.ts'
 
 type SteadyState = LoadResult['steadyState']
@@ -21,10 +21,10 @@ export const STEADY_WORDS: Readonly<Record<SteadyState['kind'], string>> = {
 export function steadySection({ steadyState, latency }: LoadResult): Markup {
   const reasons = steadyState.reasons.map((reason) => markup`<li>${reason}</li>`)
   const list = reasons.length === 0 ? markup`` : markup`<ul class="reasons">${reasons}</ul>`
-  return section(
-    'steady-state',
-    'Steady state',
-    markup`<p><strong>${STEADY_WORDS[steadyState.kind]}.</strong> ${steadyState.method}</p>
+  return fold(
+    { id: 'steady-state', title: 'Steady state', gist: `${STEADY_WORDS[steadyState.kind]}.` },
+    steadyState.kind === 'notSteady',
+    markup`<p class="quiet">${steadyState.method}</p>
       ${list}
       <div class="columns">
         ${pairTable('Tests of the steady state', testRows(steadyState))}

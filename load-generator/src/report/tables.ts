@@ -40,19 +40,15 @@ export function figureTable(
 ): Markup {
   const kindOf = (column: number): string =>
     typeof heads[column] === 'object' ? 'words' : 'number'
+  const names = heads.map((each) => (typeof each === 'object' ? each.words : each))
   const body = rows.map(
     ([name = '', ...cells]) =>
       markup`<tr>
         <th scope="row">${name}</th>
-        ${cells.map((cell, i) => markup`<td class="${kindOf(i + 1)}">${cell}</td>`)}
+        ${cells.map((cell, i) => markup`<td class="${kindOf(i + 1)}" data-head="${names[i + 1] ?? ''}">${cell}</td>`)}
       </tr>`,
   )
-  const head = heads.map(
-    (each, i) =>
-      markup`<th scope="col" class="${kindOf(i)}">
-        ${typeof each === 'object' ? each.words : each}
-      </th>`,
-  )
+  const head = names.map((name, i) => markup`<th scope="col" class="${kindOf(i)}">${name}</th>`)
   return scrolling(
     label,
     markup`<table class="numbers">
@@ -68,12 +64,24 @@ export function figureTable(
   )
 }
 
-/** A part of the page with a heading that the contents lead to. */
+/** A part of the page with a heading. */
 export function section(id: string, title: string, ...content: readonly Markup[]): Markup {
   return markup`<section id="${id}" aria-labelledby="${id}-title">
     <h2 id="${id}-title">${title}</h2>
     ${content}
   </section>`
+}
+
+/** A part of the page of which only the title and the gist show, unless it is open. */
+export function fold(
+  { id, title, gist = '' }: { readonly id: string; readonly title: string; readonly gist?: string },
+  isOpen: boolean,
+  ...content: readonly Markup[]
+): Markup {
+  return markup`<details class="fold" id="${id}"${isOpen ? ' open' : ''}>
+    <summary><h2>${title}</h2> <span class="quiet">${gist}</span></summary>
+    ${content}
+  </details>`
 }
 
 /**

@@ -1,0 +1,58 @@
+import { markup, type Markup } from './markup.ts'
+
+/** The name of a colour variable of the style sheet. */
+export type Color = 'ink' | 'grey' | 'blue' | 'orange' | 'good' | 'bad' | 'open'
+
+/** One column of a chart's data. */
+interface Column {
+  readonly label: string
+  readonly values: readonly (number | null)[]
+  /** What the legend shows while the cursor is outside the chart. */
+  readonly summary?: string
+}
+
+/** A column that is drawn as a line or as bars. */
+export interface Line extends Column {
+  readonly color: Color
+  readonly isDashed?: boolean
+}
+
+type Unit = 'count' | 's' | 'ms'
+
+/** Everything that `plots.js` needs to draw one chart. Positions are in the units of the axes. */
+export interface Chart {
+  readonly id: string
+  readonly title: string
+  readonly x: Column & { readonly unit: Unit }
+  readonly unit: Unit
+  readonly lines: readonly Line[]
+  /** Draws bars over a logarithmic x axis instead of lines. */
+  readonly isHistogram?: boolean
+  /** Leaves out the labels of the x axis, because the chart below has the same ones. */
+  readonly sharesAxis?: boolean
+  /** The ranges of x that are measured. The rest is shaded. */
+  readonly windows?: readonly (readonly [from: number, to: number])[]
+  /** Vertical lines or bands. Where their names do not all fit, the earlier ones are written. */
+  readonly rules?: readonly { from: number; to?: number; color: Color; name?: string }[]
+  readonly dots?: readonly { x: number; y: number; color: Color }[]
+}
+
+/** A chart with a link to its data as CSV, which needs no script; empty if it has no data. */
+export function chartFigure(chart: Chart): Markup {
+  const { id, title, x, lines } = chart
+  if (x.values.length === 0 || lines.length === 0) return markup``
+  const address = `data:text/csv;charset=utf-8,${encodeURI(csvOf(chart))}`
+  return markup`<figure class="chart">
+    <a class="csv" download="${id}.csv" aria-label="${title} as CSV" href="${address}">CSV</a>
+    <div class="plot" id="${id}" tabindex="0" role="img"
+      aria-label="${title}. Arrow keys move along the chart." data-chart="${JSON.stringify(chart)}"></div>
+  </figure>`
+}
+
+/** Labels are the report's own words, so none of them needs quotes. */
+function csvOf({ x, unit, lines }: Chart): string {
+  const headOf = (label: string, of: Unit) => (of === 'count' ? label : `${label} (${of})`)
+  const heads = [headOf(x.label, x.unit), ...lines.map(({ label }) => headOf(label, unit))]
+  const rows = x.values.map((at, i) => [at, ...lines.map(({ values }) => values[i])])
+  return [heads, ...rows].map((row) => `${row.join(',')}\n`).join('')
+}

@@ -1,0 +1,65 @@
+import type { LoadResult } from '../result/result.ts'
+import type { CriterionOutcome } from '../result/verdict-shape.ts'
+import { markup, type Markup } from './markup.ts'
+import { figureTable, fold, pairTable, type Row } from './tables.ts'
+
+const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
+  safety: 'Safety check',
+  agreement: 'Agreement of the endpoints',
+  failed: 'Unplanned failures',
+  lost: 'Lost transactions',
+  progress: 'Progress',
+  invariant: 'Invariant of the scenario',
+  committedPerSecond: 'Committed per second',
+  p99: 'Latency, 99th percentile',
+  generator: 'Load generator',
+  steady: 'Steady state',
+  knee: 'Search',
+  goodputOverload: 'Goodput during overload',
+  goodputAfter: 'Goodput after overload',
+}
+
+/** The checks that a run may pass without. */
+const OPTIONAL = new Set(['safety', 'agreement'])
+
+/** Each criterion with what was asked and what was seen; open if one is missed or undecided. */
+export function criteriaSection({ verdict: { criteria } }: LoadResult): Markup {
+  const rows = criteria.map(({ name, expected, measured, outcome }) => [
+    CRITERION_WORDS[name],
+    markup`<span class="outcome ${outcome}">${outcome}</span>`,
+    expected,
+    measured,
+  ])
+  const heads = ['Criterion', ...['Outcome', 'Expected', 'Measured'].map((words) => ({ words }))]
+  const met = criteria.filter(({ outcome }) => outcome === 'met').length
+  return fold(
+    { id: 'criteria', title: 'Criteria', gist: `${met} of ${criteria.length} are met.` },
+    criteria.some(
+      ({ name, outcome }) => outcome === 'missed' || (outcome !== 'met' && !OPTIONAL.has(name)),
+    ),
+    figureTable('Criteria', heads, rows),
+  )
+}
+
+const SAFETY_WORDS = {
+  passed: 'It found no violation in the validators’ files that it read.',
+  failed: 'It found violations in the validators’ files.',
+  notChecked: 'The validators’ files were not checked in this run.',
+} as const
+
+/** The findings of the audit of the validators' files; open if it failed or gave no result. */
+export function safetySection({ safety }: LoadResult): Markup {
+  const { kind, findings, facts, reason, advice = '' } = safety
+  const gist = reason === undefined ? SAFETY_WORDS[kind] : 'It gave no result.'
+  const rows = facts.map(({ name, value }): Row => [name, value])
+  const counted = markup`${pairTable('Safety check', rows)}
+    <p class="quiet">The check counts what the blocks hold, which can be more than this load sent:
+      duplicates, which have no effect, both locks of a deal, and other clients’ transactions.</p>`
+  return fold(
+    { id: 'safety', title: 'Safety check', gist },
+    kind === 'failed' || reason !== undefined,
+    markup`<p>${reason ?? advice}</p>
+      <ul class="findings">${findings.map((finding) => markup`<li>${finding}</li>`)}</ul>`,
+    rows.length > 0 ? counted : markup``,
+  )
+}

@@ -1,0 +1,188 @@
+import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
+import { modeSentences } from '../result/mode.ts'
+import { progressOf } from '../result/progress.ts'
+import type { Resharding, Stage } from '../result/resharding-shape.ts'
+import { layoutText } from '../result/resharding-text.ts'
+import type { LoadResult } from '../result/result.ts'
+import { countText, intervalText, momentText, percentText, rateText, timeText } from './figures.ts'
+import { markup, type Markup } from './markup.ts'
+import { section } from './tables.ts'
+import { VERDICT_WORDS, verdictClass } from './verdict-words.ts'
+
+const STEADINESS = { steady: '', notSteady: 'not steady', unknown: 'perhaps not steady' }
+/** Above this ratio to the offered rate, a committed rate is explained. */
+const CATCHING_UP_RATIO = 1.05
+
+/** Describes a run, such as `Payments at 500/s on 2 shards × 4 validators, with 1 fault`. */
+export function titleOf(result: LoadResult): string {
+  const { configuration, resharding, chain, search, marks, regions } = result
+  const { shards, validatorsPerShard, workload, arrivals } = configuration
+  const network = chain
+    ? `${chain.kind === 'evm' ? 'EVM' : 'CometBFT'} chain ${chain.chainId}`
+    : (resharding?.stages.map(layoutText).join(' → ') ??
+      `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`)
+  const places = new Set(regions?.pairs.flatMap(({ a, b }) => [a, b])).size
+  const place = places > 1 ? `${network} in ${places} regions` : network
+  const profile = chain?.profile ?? workload.profile
+  if (search !== null) return `Highest rate of ${profile} on ${place}`
+  const rates = arrivals.schedule.flatMap(({ rate, toRate = rate }) => [rate, toRate])
+  const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))
+  const pace = rates.length === 0 ? '' : ` at ${[...range].join(' to ')}/s`
+  const faults = marks.filter(({ kind }) => kind === 'fault').length
+  const trouble = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`
+  return `${profile.charAt(0).toUpperCase()}${profile.slice(1)}${pace} on ${place}${trouble}`
+}
+
+/** The report's header: what was run, and the verdict in one sentence. */
+export function headerOf(result: LoadResult): Markup {
+  const { verdict, chain, simulated, configuration } = result
+  const facts = [
+    'shardnet load report',
+    chain?.endpoints[0]?.client ?? result.name,
+    momentText(result.startedAt),
+    `${timeText(result.elapsedMs)}${result.interrupted ? ', interrupted' : ''}`,
+  ]
+  const dense = configuration.mode === 'dense' ? 'dense mode' : ''
+  const why = verdict.kind === 'passed' ? passedText(result) : mainReasonOf(result)
+  return markup`<header>
+    <p class="eyebrow">${facts.join(' · ')} ${badge(simulated ? 'simulated, not measured' : dense)}</p>
+    <h1>${titleOf(result)}</h1>
+    <p class="verdict ${verdictClass(verdict.kind)}"><strong>${VERDICT_WORDS[verdict.kind]}:</strong> ${why.replace(/\.?$/, '.')}</p>
+  </header>`
+}
+
+/** The first reason, except that a stalled shard comes before the losses that it causes. */
+function mainReasonOf(result: LoadResult): string {
+  const { reasons } = result.verdict
+  const stalls = result.safety.kind === 'failed' ? [] : progressOf(result).map(({ text }) => text)
+  return reasons.find((reason) => stalls.includes(reason)) ?? reasons[0] ?? ''
+}
+
+function passedText(result: LoadResult): string {
+  const { search, resharding, verdict, chain } = result
+  const stages = resharding?.stages ?? [result]
+  const rates = stages.map((stage) =>
+    isMeasured(stage) ? rateText(stage.committedPerSecond) : '–',
+  )
+  const doubt = stages.map((stage) => doubtOf(stage, result)).find((text) => text !== '')
+  const rate = search?.knee
+    ? `${rateText(search.knee.value)} a second met the objective`
+    : `${rates.join(', then ')} committed a second, ${doubt ?? 'steady'}`
+  const check = chain ? 'agreement' : 'safety'
+  const isChecked = verdict.criteria.some((each) => each.name === check && each.outcome === 'met')
+  return `${rate}, ${check} ${isChecked ? 'checked' : 'not checked'}`
+}
+
+function isMeasured({ window }: Pick<Stage, 'window'>): boolean {
+  return window.toMs > window.fromMs
+}
+
+/** Why the rate and latency of a stage should not be quoted; empty if they can be. */
+function doubtOf(stage: Pick<Stage, 'steadyState'>, { generator }: LoadResult): string {
+  if (generator.clockJumps.length > 0) return 'clock jumped'
+  return generator.wasLimit ? 'generator fell behind' : STEADINESS[stage.steadyState.kind]
+}
+
+/** The reasons that the header has no room for, and the notes; empty if there are none. */
+export function notesSection(result: LoadResult): Markup {
+  const { verdict, configuration } = result
+  const main = mainReasonOf(result)
+  const sentences = [
+    // The reasons of a run that passed only repeat its events.
+    ...(verdict.kind === 'passed' ? [] : verdict.reasons.filter((reason) => reason !== main)),
+    ...verdict.notes,
+    ...(configuration.mode === 'dense' ? [`Mode ${modeSentences(configuration).join(' ')}`] : []),
+  ]
+  if (sentences.length === 0) return markup``
+  const items = sentences.map((sentence) => markup`<li>${sentence.replace(/\.?$/, '.')}</li>`)
+  return section('notes', 'Notes on this run', markup`<ul class="reasons">${items}</ul>`)
+}
+
+/** The report's four key figures. Each one that did not settle is marked. */
+export function figuresSection(result: LoadResult): Markup {
+  const { resharding } = result
+  const figures =
+    resharding !== null && resharding.stages.length > 1
+      ? stageFigures(resharding, result)
+      : [rateFigure(result), ...latencyFigures(result)]
+  return markup`<section aria-label="Key figures"><dl class="figures">${figures}${outcomeFigure(result)}</dl></section>`
+}
+
+function rateFigure(result: LoadResult): Markup {
+  const { search, steadyState, committedPerSecond: rate, offeredPerSecond: offered } = result
+  if (search !== null) {
+    const { knee, limit, trials } = search
+    const doubt = knee === null || limit === 'testnet' ? '' : 'limit not found'
+    const value = knee === null ? '–' : `${rateText(knee.value)}/s`
+    return keyFigure('Highest steady rate', value, `after ${trials.length} trials`, doubt)
+  }
+  const name = 'Committed per second'
+  if (rate === 0) return keyFigure(name, offered > 0 ? '0' : '–', `of ${rateText(offered)} offered`)
+  const doubt = doubtOf(result, result)
+  const interval = doubt === '' ? steadyState.committedPerSecond : null
+  const within = interval === null ? '' : `; ${intervalText(interval, rateText)}`
+  const more = rate > CATCHING_UP_RATIO * offered ? ', plus earlier backlog' : within
+  return keyFigure(name, rateText(rate), `of ${rateText(offered)} offered${more}`, doubt)
+}
+
+/** The medians of the first two kinds, or two percentiles if there is only one kind. */
+function latencyFigures(result: LoadResult): readonly Markup[] {
+  const { byKind } = result.latency
+  const [only] = byKind
+  const doubt = only === undefined ? '' : doubtOf(result, result)
+  if (byKind.length > 1)
+    return byKind.slice(0, 2).map(({ kind, summary: { p50Ms, p99Ms } }) => {
+      const name = withKindWords('Median latency', kind, byKind)
+      return keyFigure(name, timeText(p50Ms), `99 % within ${timeText(p99Ms)}`, doubt)
+    })
+  const { p50Ms = null, p99Ms = null, maxMs = null } = only?.summary ?? {}
+  const scope = only ? withKindWords('until committed', only.kind, byKind) : 'not measured'
+  const longest = only ? `longest ${timeText(maxMs)}` : scope
+  return [
+    keyFigure('Latency, median', timeText(p50Ms), scope, doubt),
+    keyFigure('Latency, 99th percentile', timeText(p99Ms), longest, doubt),
+  ]
+}
+
+/** The figures of the first and the last stage of a resharded run, and its longest pause. */
+function stageFigures({ stages, pauses }: Resharding, result: LoadResult): readonly Markup[] {
+  const figures = stages.map((stage, index) => {
+    const { shards, latencyByKind: kinds } = stage
+    const name = `Stage ${index + 1}: ${shards.length} ${shards.length === 1 ? 'shard' : 'shards'}`
+    if (kinds.length === 0) return keyFigure(name, '–', 'not measured')
+    const medians = kinds.map(
+      ({ kind, summary }) => `${timeText(summary.p50Ms)}${areKindsNamed(kinds) ? ` ${kind}` : ''}`,
+    )
+    const rate = `${rateText(stage.committedPerSecond)}/s`
+    return keyFigure(name, rate, `median ${medians.join(', ')}`, doubtOf(stage, result))
+  })
+  const longestMs = Math.max(...pauses.map(({ fromMs, untilMs }) => untilMs - fromMs))
+  const name = pauses.length === 1 ? 'Pause' : `Longest of ${pauses.length} pauses`
+  return [
+    ...figures.toSpliced(1, figures.length - 2),
+    keyFigure(name, timeText(longestMs), 'between commits'),
+  ]
+}
+
+function outcomeFigure({ counts, chain }: LoadResult): Markup {
+  const { sent, committed, failed, refused, expired, lost, unobserved } = counts
+  const others = Object.entries({ failed, refused, expired, lost, 'not observed': unobserved })
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `, ${countText(count)} ${name}`)
+  // Rounded down, so that 100 % means all.
+  const share = sent === 0 ? '–' : percentText(Math.floor((1_000 * committed) / sent) / 1_000)
+  const name = chain?.isFinal === false ? 'Included, not final' : 'Committed'
+  return keyFigure(name, share, `of ${countText(sent)} sent${others.join('')}`)
+}
+
+function keyFigure(name: string, value: string, note: string, doubt = ''): Markup {
+  return markup`<div>
+    <dt>${name}</dt>
+    <dd><span class="value">${value}</span> ${badge(doubt)}</dd>
+    <dd class="quiet">${note}</dd>
+  </div>`
+}
+
+function badge(text: string): Markup {
+  return text === '' ? markup`` : markup`<span class="badge">${text}</span>`
+}
