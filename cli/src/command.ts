@@ -58,6 +58,14 @@ export function withModeFlag(command: Command): Command {
   )
 }
 
+/** Declares where the RPC node of a testnet on this machine listens. */
+export function withListenFlag(command: Command): Command {
+  return command.option(
+    '--listen <HOST:PORT>',
+    'address of the page and JSON-RPC, such as 0.0.0.0:7400 in a container (default: as before, or 127.0.0.1:7400, or the next free port)',
+  )
+}
+
 /** Declares what a change that needs another network does. */
 export function withReshardFlag(command: Command): Command {
   return command.option(

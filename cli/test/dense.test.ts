@@ -86,7 +86,7 @@ test('the other validators of a dense process continue when one is killed, pause
   )
   await run('scale 2')
   assert.match(await run('logs 1/2 --lines 1000'), /ledger inherited/)
-  assert.match(await run('down --check'), /\b2 processes/)
+  assert.match(await run('down --check'), /\b3 processes/)
   assert.doesNotMatch(await run('up --detach --mode processes'), /Dense mode/)
 })
 

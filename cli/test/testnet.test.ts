@@ -180,7 +180,7 @@ describe('in steps', () => {
     await until('a snapshot', () => globSync(snapshots).length > 0)
     const down = await testnet.run(['down', 'steps', '--check'])
     assert.equal(down.code, 0, down.output)
-    assert.match(down.output, /9 processes stopped/)
+    assert.match(down.output, /10 processes stopped/)
     assert.match(down.output, /Safety check passed/)
     assert.deepEqual(processes.filter(isAlive), [])
     const folder = join(testnet.home, 'testnets', 'steps')

@@ -36,6 +36,8 @@ function healthy(): Observation {
     ...{ genesisFile: '', accountsFile: '', validators, handover: null, otherValidators: [] },
     ...{
       mode: 'processes',
+      url: null,
+      rpcNode: null,
       generations: [],
       resharding: null,
       steps: [],

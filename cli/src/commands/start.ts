@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import {
+  withListenFlag,
   withLoadFlags,
   withModeFlag,
   withOutputFlags,
@@ -16,10 +17,12 @@ import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
 import { folderBytes } from '../folder-size.ts'
+import { checkListen, refuseUnavailableListen } from '../typed-listen.ts'
 import { parseMode } from '../typed-mode.ts'
 
 interface StartFlags extends DocumentFlags, PriceFlags {
   readonly mode?: string
+  readonly listen?: string
   readonly simulate?: true
   readonly out?: string
   readonly json?: string
@@ -32,7 +35,8 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
     .option('--simulate', 'simulate the run, with a modelled machine for each validator')
-  withOutputFlags(withPriceFlags(withLoadFlags(withModeFlag(withTestnetFlags(command))))).action(
+  withListenFlag(withModeFlag(withTestnetFlags(command)))
+  withOutputFlags(withPriceFlags(withLoadFlags(command))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )
 }
@@ -41,9 +45,11 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const stream = textStream(flags.json)
   const problems: string[] = []
   const mode = parseMode(flags.mode, problems)
+  checkListen(flags.listen, problems)
   if (flags.simulate)
     for (const [flag, got] of [
       ['--mode', flags.mode],
+      ['--listen', flags.listen],
       ['--price-per-hour', flags.pricePerHour],
       ['--budget', flags.budget],
     ] as const)
@@ -56,6 +62,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const { testnet, loadTest } = documents
   refuse(faultProblems(loadTest.spec.faults, testnet.spec))
   const prices = parsePrices(flags)
+  await refuseUnavailableListen(flags.listen)
   const { shards, validatorsPerShard } = testnet.spec
   stream.write(
     `shardnet ${softwareVersion()}: ${shardsText(shards)} x ${validatorsPerShard} validators\n`,
@@ -72,6 +79,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     prices,
     isNamed: flags.name !== undefined || file !== undefined,
     mode,
+    listen: flags.listen,
     startMs: 0,
     command: commandText(process.argv.slice(2)),
     reportFolder: files.folder,

@@ -1,10 +1,17 @@
 import type { Command } from 'commander'
 import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet, ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
-import { jsonOption, withModeFlag, withReshardFlag, withTestnetFlags } from '../command.ts'
+import {
+  jsonOption,
+  withListenFlag,
+  withModeFlag,
+  withReshardFlag,
+  withTestnetFlags,
+} from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { readChange, readRun } from '../flags.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
+import { checkListen, refuseUnavailableListen } from '../typed-listen.ts'
 import { parseMode } from '../typed-mode.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import type { ChangeOutcome } from '../run/follow-change.ts'
@@ -13,6 +20,7 @@ import type { OriginFlags } from '../run/origin.ts'
 
 interface UpFlags extends OriginFlags {
   readonly mode?: string
+  readonly listen?: string
   readonly detach?: boolean
   readonly monitor?: boolean
   readonly json?: string
@@ -27,7 +35,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
       'YAML file with a Testnet, or a testnet to resume (default: the existing testnet, or else a new one)',
     )
     .description('launch a testnet and keep it running, or change a running one')
-  withReshardFlag(withModeFlag(withTestnetFlags(command)))
+  withReshardFlag(withListenFlag(withModeFlag(withTestnetFlags(command))))
     .option('--detach', 'exit once every shard commits, and leave the testnet running')
     .option(
       '--snapshot <FILE...>',
@@ -42,6 +50,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
 async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const problems: string[] = []
   const mode = parseMode(flags.mode, problems)
+  checkListen(flags.listen, problems)
   if (flags.monitor === true && flags.detach === true)
     problems.push(
       flagProblem(
@@ -64,12 +73,14 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const place = localPlace()
   if (seeded === null && isSupervised(place, testnet.metadata.name)) {
     const { changeTestnet } = await import('../run/change-testnet.ts')
-    return changeTestnet(testnet, { json: flags.json, mode })
+    return changeTestnet(testnet, { json: flags.json, mode, listen: flags.listen })
   }
+  await refuseUnavailableListen(flags.listen)
   const launched = launchTestnet(place, {
     document: testnet,
     isEphemeral: false,
     mode,
+    listen: flags.listen,
     origin: seeded?.origin,
   })
   if (seeded !== null) textStream(flags.json).write(`${seeded.summary}\n`)
@@ -105,7 +116,7 @@ function meantAmong(names: readonly string[]): string {
   throw new InputError([flagProblem('--name', expected, 'nothing')])
 }
 
-/** Waits for the validators, and for a resharding that the document asks for or that was begun. */
+/** Waits for the validators, the RPC node, and a resharding that is asked for or was begun. */
 async function bringUp(
   launched: LaunchedTestnet,
   signal: AbortSignal,
@@ -113,6 +124,8 @@ async function bringUp(
 ): Promise<ChangeOutcome> {
   const { tellCeremony } = await import('../view/ceremony-text.ts')
   const first = await launched.waitUntilReady(signal, tellCeremony(say))
+  if (first.rpcNode?.note) say(first.rpcNode.note)
+  await launched.waitForRpcNode(signal)
   if (first.resharding === null && first.steps.length === 0) return { isDone: true, status: first }
   const { followChange } = await import('../run/follow-change.ts')
   const read = async () => (await launched.status()) ?? first

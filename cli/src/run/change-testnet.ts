@@ -28,6 +28,8 @@ export interface ChangeOptions {
   readonly json?: string | undefined
   /** Must be the one that the testnet runs in. */
   readonly mode?: Mode | 'bySize'
+  /** Must be the `host:port` on which its RPC node listens. */
+  readonly listen?: string | undefined
   readonly drainTimeoutMs?: number | null
 }
 
@@ -42,7 +44,7 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
   const stream = textStream(json)
   const say = (text: string) => void stream.write(`${text}\n`)
   const before = await statusOf(localPlace(), name)
-  mustKeepMode(before, options)
+  mustKeepLaunchFlags(before, options)
   if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
   const interrupt = watchInterrupts(() =>
     say(`The change continues in the background; see: ${commandsFor(name).status}`),
@@ -87,10 +89,15 @@ function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet
     : `Resharding testnet ${name}, ${change}.`
 }
 
-function mustKeepMode({ name, mode }: TestnetStatus, { mode: wanted }: ChangeOptions): void {
-  if (wanted === undefined || wanted === 'bySize' || wanted === mode) return
-  const expected = `${mode} while testnet ${name} runs: stop it first with ${commandsFor(name).down}`
-  throw new InputError([flagProblem('--mode', expected, wanted)])
+function mustKeepLaunchFlags({ name, mode, rpcNode }: TestnetStatus, options: ChangeOptions): void {
+  for (const [flag, present, wanted] of [
+    ['--mode', mode, options.mode === 'bySize' ? undefined : options.mode],
+    ['--listen', rpcNode?.listen, options.listen],
+  ] as const) {
+    if (wanted === undefined || present === undefined || wanted === present) continue
+    const expected = `${present} while testnet ${name} runs: stop it first with ${commandsFor(name).down}`
+    throw new InputError([flagProblem(flag, expected, wanted)])
+  }
 }
 
 /**

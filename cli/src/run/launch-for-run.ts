@@ -13,6 +13,7 @@ export interface RunLaunch {
   readonly documents: RunDocuments
   readonly isNamed: boolean
   readonly mode: LaunchOptions['mode']
+  readonly listen?: LaunchOptions['listen']
 }
 
 const RUNS_MAX = 100
@@ -24,7 +25,7 @@ const RUNS_MAX = 100
  */
 export function launchForRun(
   place: LocalPlace,
-  { documents, isNamed, mode }: RunLaunch,
+  { documents, isNamed, mode, listen }: RunLaunch,
 ): LaunchedTestnet {
   const { testnet } = documents
   const base = testnet.metadata.name
@@ -34,7 +35,7 @@ export function launchForRun(
     const isLast = isNamed || turn === RUNS_MAX
     if (!isLast && isSupervised(place, name)) continue
     try {
-      return launchTestnet(place, { document, isEphemeral: true, mode })
+      return launchTestnet(place, { document, isEphemeral: true, mode, listen })
     } catch (error) {
       // Another launcher took the name meanwhile, or it is a testnet with data to keep.
       if (isLast || !(error instanceof LocalError && error.code === 'alreadyRunning')) throw error

@@ -34,6 +34,7 @@ export interface StartRequest {
   /** Whether the name was chosen; a default name gives way to a run that has it already. */
   readonly isNamed: boolean
   readonly mode: LaunchOptions['mode']
+  readonly listen?: LaunchOptions['listen']
   /** When the run began, on the clock that begins with the process. */
   readonly startMs: number
   /** What to type to do this again. */
@@ -83,6 +84,7 @@ async function loadAndCheck(
     signal,
     tellCeremony((text) => view.phase(text)),
   )
+  if (status.rpcNode?.note) view.say(status.rpcNode.note)
   for (const line of await addressLines(status, request.reportFolder)) view.say(line)
   await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)

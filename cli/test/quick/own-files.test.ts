@@ -59,6 +59,7 @@ const WRITERS = {
   'operator/src/local/local-backend.ts': 'moves a generation aside, to a new name',
   'operator/src/local/own-files.ts': 'removes by the names that shardnet writes',
   'operator/src/local/root-secret.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/rpc-node-process.ts': 'a fixed name in the folder of a testnet',
   'operator/src/local/supervisor.ts': 'link-rules.json in the folder of a validator',
   'operator/src/local/take-down.ts': 'the socket of a testnet',
   'operator/src/local/testnet-state.ts': 'a fixed name in the folder of a testnet',

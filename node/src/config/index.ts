@@ -74,6 +74,7 @@ export {
   type NodeConfigInput,
   type PeerAddress,
 } from './node-config.ts'
+export { Address, type HostPort, splitAddress } from './address.ts'
 export { programFile } from './program-file.ts'
 export {
   denseEnvironment,

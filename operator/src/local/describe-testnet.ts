@@ -23,7 +23,7 @@ export function stoppedStatus(folder: TestnetFolder, state: TestnetState): Testn
   const described = describeTestnet({ folder, state, backend, plan })
   const message = 'The change continues when the testnet is started again.'
   const resharding = described.resharding && { ...described.resharding, message }
-  const idle = { supervisor: null, problem: null, steps: [], faults: [] }
+  const idle = { supervisor: null, url: null, rpcNode: null, problem: null, steps: [], faults: [] }
   return { ...described, ...idle, resharding, state: 'stopped' }
 }
 

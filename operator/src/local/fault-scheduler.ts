@@ -1,5 +1,7 @@
+import type { FaultDescription } from '@shardnet/rpc-node/description'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FaultPlan } from '../api/fault.ts'
+import { faultText } from '../api/fault-text.ts'
 import {
   type FaultStep,
   type ObservedCommittee,
@@ -39,6 +41,8 @@ const RETRY_MS = 250
 const OBSERVE_MS_MAX = 5_000
 /** Maximum time that `add` waits for immediate faults to begin. */
 const BEGIN_MS_MAX = 3_000
+/** How long after its end a fault is still described, for an RPC node that restarts meanwhile. */
+const DESCRIBED_AFTER_END_MS = 600_000
 
 /**
  * Schedules the faults of a local testnet: injects each at its time, retries unreachable
@@ -47,9 +51,12 @@ const BEGIN_MS_MAX = 3_000
 export class FaultScheduler {
   readonly #ports: FaultPorts
   readonly #entries = new Map<string, Entry>()
+  readonly #onChange: () => void
   #count = 0
 
-  constructor(ports: FaultPorts) {
+  /** @param onChange is called when a fault hits a validator, and when it ends. */
+  constructor(ports: FaultPorts, onChange: () => void = () => undefined) {
+    this.#onChange = onChange
     this.#ports = ports
   }
 
@@ -75,6 +82,17 @@ export class FaultScheduler {
 
   list(): readonly FaultStatus[] {
     return [...this.#entries.values()].map(({ status }) => status)
+  }
+
+  /** The faults that are active or ended recently, with the ids of the validators that they hit. */
+  describe(): FaultDescription[] {
+    return [...this.#entries.values()].flatMap(({ status, done }) => {
+      const { id, fault, appliedAtMs: startedAtMs } = status
+      const endsAtMs = status.endedAtMs ?? status.endsAtMs
+      if (startedAtMs === null || endsAtMs < Date.now() - DESCRIBED_AFTER_END_MS) return []
+      const targets = done.map(({ target: { shard, validator } }) => ({ shard, validator }))
+      return { id, action: fault.action, text: faultText(fault), targets, startedAtMs, endsAtMs }
+    })
   }
 
   /**
@@ -208,6 +226,7 @@ export class FaultScheduler {
     console.log(
       `${new Date().toISOString()} fault ${status.id}: ${status.fault.action} ${this.#ports.nameOf(step.target)}`,
     )
+    this.#onChange()
   }
 
   async #end(entry: Entry, state: 'over' | 'cleared' | 'failed'): Promise<void> {
@@ -218,6 +237,7 @@ export class FaultScheduler {
     entry.status = { ...status, state, endedAtMs: Date.now() }
     over.abort()
     console.log(`${new Date().toISOString()} fault ${status.id}: ${state}`)
+    this.#onChange()
     await Promise.all(entry.done.map((step) => this.#undo(status, step)))
   }
 

@@ -48,6 +48,7 @@ export interface Health {
     | 'Resharding'
     | 'ReshardingStalled'
     | 'NoAnswer'
+    | 'RpcNodeFails'
     | 'SupervisorFails'
     | 'SupervisorSilent'
     | 'SupervisorDied'
@@ -96,7 +97,11 @@ export function healthOf(seen: Observation): Health {
   if (state === 'Starting') summary = `Starting ${ready}/${shards * validatorsPerShard}`
   if (state === 'Resharding')
     summary = `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim()
-  const message = [finding.message, ...faults.map((each) => faultSentence(each, seen.nowMs))]
+  const message = [
+    finding.message,
+    ...rpcNodeSentences(seen),
+    ...faults.map((each) => faultSentence(each, seen.nowMs)),
+  ]
   const reconfiguration = reconfigurationOf(seen, shardFinding(seen, 0)?.commits !== false)
   return { ...finding, summary, message: message.join(' '), ready, reconfiguration }
 }
@@ -322,6 +327,7 @@ function committingFinding(seen: Observation): Finding {
   if (faults.length > 0) return degraded('FaultActive')
   if (ready < validators.length) return degraded('ValidatorsNotReady')
   if (validators.some((each) => isShortOfSpace(seen, each))) return degraded('DiskLow')
+  if (rpcNodeSentences(seen).length > 0) return degraded('RpcNodeFails')
   return { state: 'Available', reason: null, message, commits: true }
 }
 
@@ -342,6 +348,12 @@ function diskSentences(seen: Observation, members: readonly ValidatorStatus[]): 
     `Transactions are refused for lack of disk space by ${namesText(names)}.`,
     `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
   ]
+}
+
+function rpcNodeSentences({ status: { rpcNode, url } }: Observation): readonly string[] {
+  if (!rpcNode?.lastEnd || rpcNode.state === 'running') return []
+  const { lastEnd, logFile } = rpcNode
+  return [`${url} does not answer: the RPC node exited (${lastEnd}; see ${logFile}) and restarts.`]
 }
 
 function reshardingSentences({ status: { resharding } }: Observation): readonly string[] {

@@ -24,6 +24,7 @@ export { createScratchFolder, type OwnFiles, removeOwn } from './own-files.ts'
 export { pingRegions } from './ping-regions.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
 export { replaceValidators } from './replace-validator.ts'
+export { listenProblemOf } from './rpc-address.ts'
 export {
   applyTo,
   documentOf,

@@ -48,6 +48,11 @@ export interface LaunchOptions {
    * at this size, and otherwise the one that suits this machine.
    */
   readonly mode?: Mode | 'bySize' | undefined
+  /**
+   * The `host:port` that its RPC node tries first, before the following ports. By default it is
+   * the one that a resumed testnet had, and otherwise 127.0.0.1:7400.
+   */
+  readonly listen?: string | undefined
   /** Verified snapshot files, one for each shard, from which a new testnet takes its ledger. */
   readonly origin?: (Origin & { readonly files: readonly Uint8Array[] }) | undefined
 }
@@ -59,6 +64,7 @@ const OBSERVE_EVERY_MS = 100
 const STALLS_AT_LAUNCH_MAX = 10
 /** How long a testnet that commits is given for its last validators to become ready. */
 const STRAGGLERS_MS = 5_000
+const RPC_NODE_START_MS_MAX = 60_000
 
 const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() })
 
@@ -86,7 +92,9 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   try {
     const known = loadState(folder.stateFile)
     const mode = modeOf(known, options)
-    saveState(folder.stateFile, { ...preparedState(folder, known, options), mode })
+    const state = preparedState(folder, known, options)
+    const rpcNode = { ...state.rpcNode, listen: options.listen ?? state.rpcNode.listen }
+    saveState(folder.stateFile, { ...state, mode, rpcNode })
     return startSupervisor(place, folder)
   } catch (error) {
     releaseClaim(folder.root)
@@ -289,6 +297,21 @@ export class LaunchedTestnet {
     }
   }
 
+  /**
+   * Waits until the RPC node answers at the testnet's URL, keeps failing, or has taken a minute.
+   * The returned status tells which. Call it after `waitUntilReady`.
+   */
+  async waitForRpcNode(signal: AbortSignal): Promise<TestnetStatus> {
+    const limitMs = performance.now() + RPC_NODE_START_MS_MAX
+    for (; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
+      const status = await this.status()
+      if (!status?.rpcNode) continue
+      const { state, deathsInRow } = status.rpcNode
+      if (state === 'running' || deathsInRow >= CRASH_LOOP_DEATHS) return status
+      if (performance.now() >= limitMs) return status
+    }
+  }
+
   /** Lets the testnet outlive this process. */
   async detach(): Promise<void> {
     await askSupervisor(this.folder.controlSocket, { kind: 'detach' })
@@ -303,7 +326,7 @@ export class LaunchedTestnet {
     await killTestnet(this.folder)
   }
 
-  /** Kills the supervisor and all validators with SIGKILL. */
+  /** Kills the supervisor and all of its children with SIGKILL. */
   async kill(): Promise<void> {
     await killTestnet(this.folder)
   }

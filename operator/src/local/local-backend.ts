@@ -1,4 +1,5 @@
 import { initialise } from '@shardnet/node/activation'
+import { splitAddress } from '@shardnet/node/config'
 import { rename } from 'node:fs/promises'
 import { must } from '@shardnet/protocol/primitives'
 import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
@@ -259,7 +260,8 @@ export class LocalBackend {
   }
 
   #newPorts(count: number): Promise<number[]> {
-    const taken = new Set(portsIn(this.#state))
+    const rpcPort = splitAddress(this.#state.rpcNode.listen)?.port ?? 0
+    const taken = new Set([...portsIn(this.#state), rpcPort])
     return findFreePorts(count, this.#options.folder.root, taken)
   }
 

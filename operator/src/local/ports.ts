@@ -49,16 +49,15 @@ export async function mustBeFree(ports: readonly number[]): Promise<void> {
   }
 }
 
-function isFree(port: number): Promise<boolean> {
+/** Whether a TCP port can be bound now. It rejects for a host that is not this machine's. */
+export function isFree(port: number, host = LOCAL_HOST): Promise<boolean> {
   const { promise, resolve, reject } = Promise.withResolvers<boolean>()
   const server = createServer()
   server.once('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EADDRINUSE' || error.code === 'EACCES') resolve(false)
     else reject(error)
   })
-  server.listen({ port, host: LOCAL_HOST, exclusive: true }, () =>
-    server.close(() => resolve(true)),
-  )
+  server.listen({ port, host, exclusive: true }, () => server.close(() => resolve(true)))
   return promise
 }
 

@@ -17,6 +17,8 @@ import { endProcesses, ownIdentity } from './process-identity.ts'
 import { refuseChange, refuseSharedProcess, refuseSmallDisks } from './refuse-change.ts'
 import { replaceableIn, spareOf } from './replace-validator.ts'
 import { hasOwnerKey } from './root-secret.ts'
+import { descriptionOf, servingLedgerOf } from './rpc-description.ts'
+import { RpcNodeProcess } from './rpc-node-process.ts'
 import { PROBE_EVERY_MS } from './status-probe.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
 import { processesIn, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
@@ -40,7 +42,7 @@ const STEPS_MAX = 32
 const ORPHAN_GRACE_MS = 5_000
 const TIMER_MS_MAX = 2_147_483_647
 
-/** The controller of one local testnet, and the parent process of its validators. */
+/** The controller of one local testnet, and the parent process of its validators and RPC node. */
 export class Supervisor {
   readonly #options: SupervisorOptions
   readonly #state: TestnetState
@@ -54,6 +56,7 @@ export class Supervisor {
   #timer: NodeJS.Timeout | undefined
   #problem: string | null = null
   readonly #faults: FaultScheduler
+  readonly #rpcNode: RpcNodeProcess
 
   constructor(options: SupervisorOptions, state: TestnetState) {
     this.#options = options
@@ -64,7 +67,9 @@ export class Supervisor {
         options.folder,
         () => this.#backend.find(this.#planned().plan.serving)?.sets ?? [],
       ),
+      () => this.reconcile(),
     )
+    this.#rpcNode = new RpcNodeProcess(options.folder, state)
   }
 
   /**
@@ -74,6 +79,7 @@ export class Supervisor {
   async start(): Promise<void> {
     await endProcesses(processesIn(this.#state), ORPHAN_GRACE_MS)
     await mustBeFree(portsIn(this.#state))
+    await this.#rpcNode.reserveAddress()
     // An earlier supervisor's faults could be neither shown nor cleared, so they end here.
     for (const set of this.#backend.generations.flatMap(({ sets }) => sets))
       for (const { validator } of set.state.validators)
@@ -131,7 +137,7 @@ export class Supervisor {
     this.#running ??= this.#loop().finally(() => (this.#running = null))
   }
 
-  /** Stops all validators, then calls `onEnded`. */
+  /** Stops all validators and then the RPC node, and calls `onEnded`. */
   end(): void {
     if (this.#isEnding) return
     this.#isEnding = true
@@ -141,6 +147,7 @@ export class Supervisor {
       .stop()
       .then(() => this.#running)
       .then(() => this.#backend.stop())
+      .then(() => this.#rpcNode.stop())
       .then(this.#options.onEnded)
   }
 
@@ -161,6 +168,7 @@ export class Supervisor {
     const state = resharding === null ? (isUp ? 'running' : 'starting') : 'resharding'
     return {
       ...described,
+      ...this.#rpcNode.status(),
       state: this.#isEnding ? 'ending' : state,
       supervisor: ownIdentity(),
       steps: this.#steps,
@@ -198,6 +206,7 @@ export class Supervisor {
     this.#backend.noteServing(plan.serving)
     if (plan.serving.generation !== this.#serving) void this.#faults.endActive()
     this.#serving = plan.serving.generation
+    this.#directRpcNode(planned)
     const isWatching = this.#backend.watch(plan.resharding)
     if (plan.actions.length > 0) return this.#carryOut(plan.actions)
     if (plan.ending !== null) {
@@ -217,6 +226,15 @@ export class Supervisor {
       delays.push(wakeAtMs - performance.now(), this.#ttlLeftMs())
     }
     this.#wakeAfter(Math.min(...delays))
+  }
+
+  #directRpcNode(planned: PlannedTestnet): void {
+    const sets = this.#backend.find(planned.plan.serving)?.sets ?? []
+    this.#rpcNode.follow({
+      description: descriptionOf(planned, this.#faults.describe()),
+      ledger: servingLedgerOf(planned),
+      areValidatorsUp: sets.length > 0 && sets.every((set) => !set.isStarting),
+    })
   }
 
   /** Carries out all actions. Validators are restarted even if one fails, such as a successor's. */

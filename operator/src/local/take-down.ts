@@ -58,7 +58,7 @@ async function endAll(folder: TestnetFolder): Promise<number> {
   return before.length + (supervisor === null ? 0 : 1)
 }
 
-/** Kills the supervisor and all validators of a testnet with SIGKILL. */
+/** Kills the supervisor, the validators and the RPC node of a testnet with SIGKILL. */
 export async function killTestnet(folder: TestnetFolder): Promise<void> {
   const supervisor = holderOf(folder.root)
   if (supervisor !== null) signal(supervisor, 'SIGKILL')

@@ -7,6 +7,18 @@ function withTemporaryNames(names: RegExp): RegExp {
 
 const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
 
+const LEVEL_DB = {
+  files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
+} as const satisfies OwnFiles
+
+/** The data folder of the RPC node. */
+export const RPC_NODE_FILES: OwnFiles = {
+  folders: [
+    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
+    [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
+  ],
+}
+
 const CHAIN = {
   files: withTemporaryNames(
     /join|configurations|halted|inheritance|inherited\.json|link-rules\.json|validator\.key/,
@@ -21,7 +33,7 @@ const CHAIN = {
       },
     ],
     [/^snapshot$/, { files: /^(?:\d{8,}\.state|new)$/ }],
-    [/^state$/, { files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/ }],
+    [/^state$/, LEVEL_DB],
   ],
 } as const satisfies OwnFiles
 
@@ -76,12 +88,13 @@ const MONITOR: OwnFiles = {
   ],
 }
 
-/** What a testnet's folder has of its ledger: all generations, and their logs. */
+/** What a testnet's folder has of its ledger: all generations, the RPC node's index, and logs. */
 export const LEDGER_FILES = {
   folders: [
     [/^generation-\d+(?:\.kept-\d+)?$/, GENERATION_FILES],
     [/^origin$/, { files: withTemporaryNames(/shard-\d+\.snapshot/) }],
-    [/^logs$/, { files: /^generation-\d+-shard-\d+-validator-\d+\.log$/ }],
+    [/^rpc-node$/, RPC_NODE_FILES],
+    [/^logs$/, { files: /^(?:generation-\d+-shard-\d+-validator-\d+|rpc-node)\.log$/ }],
   ],
 } as const satisfies OwnFiles
 
@@ -89,7 +102,7 @@ export const LEDGER_FILES = {
 export const TESTNET_FILES: OwnFiles = {
   files: withTemporaryNames(
     new RegExp(
-      String.raw`${CLAIM.source}|admin\.secret|root\.secret|supervisor\.log|testnet\.json`,
+      String.raw`${CLAIM.source}|admin\.secret|root\.secret|rpc-node\.json|supervisor\.log|testnet\.json`,
     ),
   ),
   folders: [

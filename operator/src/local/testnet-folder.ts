@@ -18,6 +18,11 @@ export interface TestnetFolder {
   readonly originDirectory: string
   readonly supervisorLog: string
   readonly logs: string
+  /** The file by which the supervisor describes the testnet to its RPC node. */
+  readonly descriptionFile: string
+  /** The folder of the RPC node's index. */
+  readonly rpcNodeDirectory: string
+  readonly rpcNodeLog: string
   /** The path of the Unix socket on which the supervisor takes commands. */
   readonly controlSocket: string
 }
@@ -34,6 +39,9 @@ export function testnetFolder(home: string, name: string): TestnetFolder {
     originDirectory: join(root, 'origin'),
     supervisorLog: join(root, 'supervisor.log'),
     logs: join(root, 'logs'),
+    descriptionFile: join(root, 'rpc-node.json'),
+    rpcNodeDirectory: join(root, 'rpc-node'),
+    rpcNodeLog: join(root, 'logs', 'rpc-node.log'),
     controlSocket: socketPath(root),
   }
 }

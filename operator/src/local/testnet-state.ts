@@ -1,3 +1,4 @@
+import { Address } from '@shardnet/node/config'
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -10,6 +11,7 @@ import { LocalError } from './local-error.ts'
 import { Mode } from './mode.ts'
 import { hasCode } from './own-files.ts'
 import { ProcessIdentity } from './process-identity.ts'
+import { DEFAULT_LISTEN } from './rpc-address.ts'
 
 const Port = z.int().min(1).max(65_535)
 
@@ -99,6 +101,15 @@ const Origin = z.strictObject({
 /** The snapshots of another network that generation 1 begins with. */
 export type Origin = z.infer<typeof Origin>
 
+const RpcNodeState = z.strictObject({
+  /** The `host:port` of its latest launch, which the next one tries first. */
+  listen: Address.default(DEFAULT_LISTEN),
+  /** The first generation of the ledger that its data folder belongs to. */
+  ledger: z.int().nullable().default(null),
+  /** The last process that ran it, alive or not. */
+  process: ProcessIdentity.nullable().default(null),
+})
+
 const TestnetState = z.strictObject({
   format: z.literal(1),
   /** What is wanted. */
@@ -117,6 +128,7 @@ const TestnetState = z.strictObject({
   /** The highest generation number so far, so that no validator's or log's name is reused. */
   lastGeneration: z.int().min(0).default(0),
   generations: z.array(GenerationState),
+  rpcNode: RpcNodeState.prefault({}),
   /** Removed generations whose ledger lives on, oldest first. Their folders stay. */
   predecessors: z.array(GenerationState.pick({ network: true, networkId: true })).default(() => []),
 })
@@ -187,9 +199,7 @@ export function saveState(file: string, state: TestnetState): void {
 
 /** Every process that the state remembers, once, whether it runs or not. */
 export function processesIn(state: TestnetState): readonly ProcessIdentity[] {
-  const all = state.generations
-    .flatMap((generation) => generation.sets)
-    .flatMap((set) => set.validators)
-    .flatMap(({ process }) => (process === null ? [] : [process]))
+  const validators = state.generations.flatMap(({ sets }) => sets).flatMap((set) => set.validators)
+  const all = [...validators, state.rpcNode].flatMap(({ process }) => process ?? [])
   return [...new Map(all.map((each) => [`${each.pid} ${each.startTime}`, each])).values()]
 }

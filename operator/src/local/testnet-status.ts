@@ -59,6 +59,21 @@ const ReshardingStatus = z.strictObject({
 /** The phase and progress of a local testnet's pending or running change to a new generation. */
 export type ReshardingStatus = z.infer<typeof ReshardingStatus>
 
+const RpcNodeStatus = z.strictObject({
+  /** In `running` it answers at the URL. In `waiting` it has exited and will be restarted. */
+  state: z.enum(['starting', 'running', 'waiting']),
+  /** The `host:port` on which it listens. */
+  listen: z.string(),
+  /** A sentence for the user if the default or remembered address was not available, else null. */
+  note: z.string().nullable(),
+  pid: z.number().nullable(),
+  /** The number of consecutive exits soon after a start. */
+  deathsInRow: z.number(),
+  /** How its last process exited, as text for the user; null if none has. */
+  lastEnd: z.string().nullable(),
+  logFile: z.string(),
+})
+
 const GenerationFiles = z.strictObject({
   network: NetworkOfShard,
   networkId: z.string(),
@@ -85,6 +100,10 @@ export const TestnetStatus = z.strictObject({
   /** The time of its latest launch, in Unix milliseconds; `ttl` counts from then. */
   createdAtMs: z.number(),
   supervisor: ProcessIdentity.nullable(),
+  /** The URL of its page and JSON-RPC, such as `http://127.0.0.1:7400`; null when stopped. */
+  url: z.string().nullable(),
+  /** The process that serves `url`; null while the testnet is stopped. */
+  rpcNode: RpcNodeStatus.nullable(),
   document: Testnet,
   /**
    * The generation that serves; null before its genesis exists. In a resharding it is the

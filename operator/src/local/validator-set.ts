@@ -80,6 +80,13 @@ export class ValidatorSet {
     return this.#seats.filter(isUp).length
   }
 
+  /** Whether one of its validators is still in its first start since the launch. */
+  get isStarting(): boolean {
+    return this.#seats.some(
+      (seat) => !isUp(seat) && seat.lastEnd === null && seat.process?.registration === undefined,
+    )
+  }
+
   /**
    * Asks its validators for their status: all, or only those of a successor that are not known to
    * have a state. Returns whether there is any to ask.

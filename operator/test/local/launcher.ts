@@ -11,4 +11,5 @@ const Order = z.object({
 const { place, document } = Order.parse(JSON.parse(process.argv[2] ?? ''))
 const launched = launchTestnet(place, { document, isEphemeral: true })
 await launched.waitUntilReady(AbortSignal.timeout(600_000))
+await launched.waitForRpcNode(AbortSignal.timeout(600_000))
 process.send?.('ready')

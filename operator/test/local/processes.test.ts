@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -31,8 +31,14 @@ function launch(place: LocalPlace, name: string): LaunchedTestnet {
   return launchTestnet(place, { document: smallTestnet(name), isEphemeral: false })
 }
 
-function identitiesOf(status: TestnetStatus): ProcessIdentity[] {
-  return status.validators.flatMap(({ pid }) => {
+async function untilAllRun(launched: LaunchedTestnet): Promise<TestnetStatus> {
+  await launched.waitUntilReady(soon())
+  return launched.waitForRpcNode(soon())
+}
+
+/** The running children of a supervisor: the validators, and then the RPC node. */
+function identitiesOf({ validators, rpcNode }: TestnetStatus): ProcessIdentity[] {
+  return [...validators, rpcNode ?? { pid: null }].flatMap(({ pid }) => {
     const identity = pid === null ? null : identityOf(pid)
     return identity === null ? [] : [identity]
   })
@@ -41,14 +47,14 @@ function identitiesOf(status: TestnetStatus): ProcessIdentity[] {
 test('a testnet comes up, is told by status, and goes down to the last process', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'one')
-  const status = await launched.waitUntilReady(soon())
+  const status = await untilAllRun(launched)
   assert.equal(status.validators.length, 4)
   assert.deepEqual(
     status.validators.map(({ name }) => name),
     ['one-g1-shard-0-0', 'one-g1-shard-0-1', 'one-g1-shard-0-2', 'one-g1-shard-0-3'],
   )
   const running = [...identitiesOf(status), launched.supervisor]
-  assert.equal(running.filter(isRunning).length, 5)
+  assert.equal(running.filter(isRunning).length, 6)
   assert.equal(statSync(join(status.folder, 'root.secret')).mode & 0o777, 0o600)
   await launched.stop()
   assert.deepEqual(running.filter(isRunning), [])
@@ -114,66 +120,62 @@ test('when the launcher is killed, nothing of its testnet goes on', async (conte
   await once(launcher, 'message')
   const status = await statusOf(place, 'orphan')
   const all = [...identitiesOf(status), ...(status.supervisor === null ? [] : [status.supervisor])]
-  assert.equal(all.length, 5)
+  assert.equal(all.length, 6)
   launcher.kill('SIGKILL')
   assert.ok(await waitForEnd(all, 600_000), 'all have ended by themselves')
 })
 
-test('when the supervisor is killed, its validators end, and down finds nothing left', async (context) => {
+test('when the supervisor is killed, its children end, and down finds nothing left', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'headless')
-  const status = await launched.waitUntilReady(soon())
+  const status = await untilAllRun(launched)
   await launched.detach()
-  const validators = identitiesOf(status)
+  const children = identitiesOf(status)
   process.kill(launched.supervisor.pid, 'SIGKILL')
-  assert.ok(await waitForEnd(validators, 600_000), 'the validators have ended by themselves')
+  assert.ok(await waitForEnd(children, 600_000), 'its children have ended by themselves')
   assert.deepEqual(await takeDown(place, 'headless', false), { processes: 0, kept: [] })
   assert.equal((await statusOf(place, 'headless')).state, 'stopped')
 })
 
-test('down ends a validator that could not notice the death of its supervisor, and no unrelated process with an old id', async (context) => {
+test('down ends children that could not notice the death of their supervisor, and no unrelated process with an old id', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'stuck')
-  const status = await launched.waitUntilReady(soon())
+  const status = await untilAllRun(launched)
   await launched.detach()
-  const validators = identitiesOf(status)
+  const children = identitiesOf(status)
   // Whatever becomes of this test, nothing that is stopped stays behind.
-  context.after(() =>
-    validators.filter(isRunning).forEach(({ pid }) => process.kill(pid, 'SIGKILL')),
-  )
-  for (const { pid } of validators) process.kill(pid, 'SIGSTOP')
+  context.after(() => children.filter(isRunning).forEach(({ pid }) => process.kill(pid, 'SIGKILL')))
+  for (const { pid } of children) process.kill(pid, 'SIGSTOP')
   process.kill(launched.supervisor.pid, 'SIGKILL')
   await waitForEnd([launched.supervisor], 600_000)
   // One of the ids in the state now belongs to an unrelated process: this very process.
   const file = join(status.folder, 'testnet.json')
-  const [first] = validators
+  const [first] = children
   assert.ok(first)
   writeFileSync(
     file,
     readFileSync(file, 'utf8').replace(`"pid": ${first.pid}`, `"pid": ${process.pid}`),
   )
-  assert.deepEqual(await takeDown(place, 'stuck', false), { processes: 3, kept: [] })
-  assert.deepEqual(validators.filter(isRunning), [first])
+  assert.deepEqual(await takeDown(place, 'stuck', false), { processes: 4, kept: [] })
+  assert.deepEqual(children.filter(isRunning), [first])
 })
 
 test('a detached testnet outlives its launcher and goes down by name, others stay', async (context) => {
   const place = await createPlace(context)
   const [left, right] = [launch(place, 'left'), launch(place, 'right')]
-  const [leftStatus, rightStatus] = await Promise.all([
-    left.waitUntilReady(soon()),
-    right.waitUntilReady(soon()),
-  ])
+  const [leftStatus, rightStatus] = await Promise.all([untilAllRun(left), untilAllRun(right)])
   await Promise.all([left.detach(), right.detach()])
   const ports = [...leftStatus.validators, ...rightStatus.validators].flatMap((each) => [
     each.httpAddress,
     each.p2pAddress,
   ])
   assert.equal(new Set(ports).size, 16)
-  assert.deepEqual(await takeDown(place, 'left', true), { processes: 5, kept: [] })
+  assert.notEqual(leftStatus.url, rightStatus.url)
+  assert.deepEqual(await takeDown(place, 'left', true), { processes: 6, kept: [] })
   assert.deepEqual(identitiesOf(leftStatus).filter(isRunning), [])
-  assert.equal(identitiesOf(rightStatus).filter(isRunning).length, 4)
+  assert.equal(identitiesOf(rightStatus).filter(isRunning).length, 5)
   assert.equal((await statusOf(place, 'right')).state, 'running')
-  assert.equal((await takeDown(place, 'right', true)).processes, 5)
+  assert.equal((await takeDown(place, 'right', true)).processes, 6)
 })
 
 test('a name that is running is refused', async (context) => {
@@ -241,8 +243,10 @@ test('a new run replaces the data of an earlier run, but not a kept ledger or ot
 test('more shards are refused under Never, and a new generation under Recreate: the old one goes when it is ready', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'grow')
-  const before = await launched.waitUntilReady(soon())
+  const before = await untilAllRun(launched)
   const old = identitiesOf(before)
+  const oldIndexFile = join(launched.folder.rpcNodeDirectory, 'networks', `${'0'.repeat(64)}.json`)
+  writeFileSync(oldIndexFile, '')
   const wider = { shards: 2, genesis: { accountsPerShard: 4 } }
   await assert.rejects(applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Never' })), {
     code: 'unsupported',
@@ -250,7 +254,9 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   })
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
   await until('the old generation is gone', () => !old.some(isRunning))
-  const after = await launched.waitUntilReady(soon())
+  const after = await untilAllRun(launched)
+  assert.deepEqual([after.url, after.rpcNode?.lastEnd], [before.url, null])
+  assert.ok(!existsSync(oldIndexFile), 'the index goes with its ledger')
   assert.equal(after.network?.generation, 2)
   assert.equal(after.validators.length, 8)
   assert.notEqual(after.networkId, before.networkId)
@@ -267,7 +273,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
 test('a testnet ends itself when its time to live is over', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'mayfly')
-  const { createdAtMs } = await launched.waitUntilReady(soon())
+  const { createdAtMs } = await untilAllRun(launched)
   await launched.detach()
   // Given only now, so that it cannot be over before a slow machine has started the validators.
   const ttl = `${Math.ceil((Date.now() - createdAtMs) / 1_000) + 2}s`
@@ -275,4 +281,5 @@ test('a testnet ends itself when its time to live is over', async (context) => {
   assert.ok(await waitForEnd([launched.supervisor], 600_000))
   const status = await statusOf(place, 'mayfly')
   assert.deepEqual([status.state, status.validators], ['stopped', []])
+  assert.ok(!existsSync(launched.folder.rpcNodeDirectory), 'the index goes with its ledger')
 })

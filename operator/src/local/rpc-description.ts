@@ -1,0 +1,66 @@
+import type {
+  FaultDescription,
+  NetworkDescription,
+  TestnetDescription,
+} from '@shardnet/rpc-node/description'
+import { type PlannedTestnet, reshardingOf } from './describe-testnet.ts'
+import { PAUSED_PHASES } from './health.ts'
+import { LOCAL_HOST } from './ports.ts'
+import type { GenerationState, TestnetState } from './testnet-state.ts'
+
+/** The number of the generation with which the serving ledger began; null without a ledger. */
+export function servingLedgerOf({ state, backend, plan }: PlannedTestnet): number | null {
+  const serving = backend.find(plan.serving)
+  return serving === undefined ? null : firstGenerationOf(state, serving.state.network)
+}
+
+/** What the RPC node is told about a local testnet. It is told of the serving ledger alone. */
+export function descriptionOf(
+  testnet: PlannedTestnet,
+  faults: FaultDescription[],
+): TestnetDescription {
+  const { state, plan } = testnet
+  const { metadata, spec } = state.document
+  const ledger = servingLedgerOf(testnet)
+  const networks = state.generations
+    .filter(({ ceremony, isEnding }) => ceremony === undefined && !isEnding)
+    .filter(({ network }) => firstGenerationOf(state, network) === ledger)
+    .map(networkDescriptionOf)
+  const change = reshardingOf(testnet)
+  return {
+    name: metadata.name,
+    corsOrigins: [...(spec.corsOrigins ?? [])],
+    serving:
+      networks.find((each) => each.generation === plan.serving.generation)?.generation ?? null,
+    networks,
+    faults,
+    // While an old generation is only being stopped, clients notice no change.
+    resharding:
+      change === null || change.phase === 'removing'
+        ? null
+        : {
+            shards: (plan.resharding?.to ?? spec).shards,
+            isPaused: PAUSED_PHASES.has(change.phase),
+            message: change.problem ?? change.message,
+          },
+  }
+}
+
+function firstGenerationOf(state: TestnetState, network: GenerationState['network']): number {
+  const before = [...state.predecessors, ...state.generations].find(
+    (each) => each.network.generation === network.predecessor?.generation,
+  )
+  return before === undefined ? network.generation : firstGenerationOf(state, before.network)
+}
+
+function networkDescriptionOf({ network, networkId, sets }: GenerationState): NetworkDescription {
+  const { generation, shards, validatorsPerShard } = network
+  const addresses = Array.from({ length: shards }, (_, shard) => {
+    const seats = sets.flatMap((set) => (set.object.spec.shard === shard ? set.validators : []))
+    const ports = new Map(seats.map(({ validator, httpPort }) => [validator, httpPort]))
+    return Array.from({ length: validatorsPerShard }, (_, validator) =>
+      ports.has(validator) ? `${LOCAL_HOST}:${ports.get(validator)}` : null,
+    )
+  })
+  return { generation, networkId, shards, validatorsPerShard, addresses }
+}

@@ -1,0 +1,177 @@
+import { programFile } from '@shardnet/node/config'
+import type { TestnetDescription } from '@shardnet/rpc-node/description'
+import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs'
+import { z } from 'zod'
+import { errorMessage } from '../error-message.ts'
+import { afterDeath, NO_DEATHS } from './back-off.ts'
+import { removeOwn } from './own-files.ts'
+import { endProcesses } from './process-identity.ts'
+import { reserveRpcAddress, type RpcAddress, urlOf } from './rpc-address.ts'
+import { RPC_NODE_FILES } from './testnet-files.ts'
+import type { TestnetFolder } from './testnet-folder.ts'
+import { saveState, type TestnetState } from './testnet-state.ts'
+import type { TestnetStatus } from './testnet-status.ts'
+import { END_GRACE_MS, exitText, type StartedNode, startNode } from './validator-process.ts'
+
+const Report = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('ready') }),
+  z.object({ kind: z.literal('failed'), message: z.string() }),
+])
+
+/** What the supervisor wants of its RPC node at present. */
+export interface RpcNodeOrder {
+  readonly description: TestnetDescription
+  /** The first generation of the ledger that it serves; null while the testnet has no ledger. */
+  readonly ledger: number | null
+  /** Whether the validators have started. Its first start waits for that, to slow none of them. */
+  readonly areValidatorsUp: boolean
+}
+
+/**
+ * Runs the RPC node of a local testnet as a child process, and restarts it with a back-off. No
+ * method throws: a failure shows in the status and the log, and leaves the validators alone.
+ */
+export class RpcNodeProcess {
+  readonly #folder: TestnetFolder
+  readonly #state: TestnetState
+  #address: RpcAddress | null = null
+  #ledger: number | null = null
+  #writtenDescription = ''
+  #run: (StartedNode & { isReady: boolean }) | null = null
+  #isDue = false
+  #isStopping = false
+  #backOff = NO_DEATHS
+  #restartTimer: NodeJS.Timeout | undefined
+  #lastEnd: string | null = null
+
+  constructor(folder: TestnetFolder, state: TestnetState) {
+    this.#folder = folder
+    this.#state = state
+    this.#ledger = state.rpcNode.ledger
+  }
+
+  /** Reserves its address. The state remembers it for the next launch. */
+  async reserveAddress(): Promise<void> {
+    this.#address = await reserveRpcAddress(this.#state.rpcNode.listen)
+    this.#state.rpcNode.listen = this.#address.listen
+  }
+
+  /** Updates the description file, and starts the process once it is due. */
+  follow({ description, ledger, areValidatorsUp }: RpcNodeOrder): void {
+    this.#isDue ||= areValidatorsUp
+    this.#ledger = ledger
+    // Its index is of a discarded ledger, so there is nothing to shut down in good order.
+    if (this.#hasOtherLedger()) this.#run?.child.kill('SIGKILL')
+    logFailure(() => this.#writeDescription(JSON.stringify(description)))
+    this.#startIfDue()
+  }
+
+  /** Ends the process for good, and removes its data if the ledger is gone. */
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    clearTimeout(this.#restartTimer)
+    if (this.#run !== null) await endProcesses([this.#run.identity], END_GRACE_MS)
+    logFailure(() => this.#dropDataOfOtherLedger())
+  }
+
+  /** Its part of the testnet's status. */
+  status(): Pick<TestnetStatus, 'url' | 'rpcNode'> {
+    if (this.#address === null) return { url: null, rpcNode: null }
+    const notRunning = this.#restartTimer === undefined ? 'starting' : 'waiting'
+    return {
+      url: urlOf(this.#address.listen),
+      rpcNode: {
+        ...this.#address,
+        state: this.#run?.isReady ? 'running' : notRunning,
+        pid: this.#run?.identity.pid ?? null,
+        deathsInRow: this.#backOff.deaths,
+        lastEnd: this.#lastEnd,
+        logFile: this.#folder.rpcNodeLog,
+      },
+    }
+  }
+
+  #hasOtherLedger(): boolean {
+    return this.#state.rpcNode.ledger !== this.#ledger
+  }
+
+  #dropDataOfOtherLedger(): void {
+    if (!this.#hasOtherLedger()) return
+    removeOwn(this.#folder.rpcNodeDirectory, RPC_NODE_FILES)
+    this.#state.rpcNode.ledger = this.#ledger
+  }
+
+  #writeDescription(text: string): void {
+    if (text === this.#writtenDescription) return
+    const file = this.#folder.descriptionFile
+    writeFileSync(`${file}.new`, text)
+    renameSync(`${file}.new`, file)
+    this.#writtenDescription = text
+  }
+
+  #startIfDue(): void {
+    const isWanted = this.#isDue && !this.#isStopping && this.#ledger !== null
+    const isIdle = this.#run === null && this.#restartTimer === undefined
+    if (!isWanted || !isIdle || this.#address === null) return
+    try {
+      this.#dropDataOfOtherLedger()
+      this.#watch(startRpcNode(this.#folder, this.#address.listen))
+    } catch (error) {
+      this.#restartLater(errorMessage(error), 0)
+    }
+  }
+
+  #watch(started: StartedNode): void {
+    const run = { ...started, isReady: false }
+    const startedAtMs = performance.now()
+    let lastWords: string | null = null
+    run.child.on('message', (message) => {
+      const report = Report.safeParse(message).data
+      if (report?.kind === 'ready') run.isReady = true
+      if (report?.kind === 'failed') lastWords = report.message
+    })
+    run.child.once('exit', (code, signalName) => {
+      this.#run = null
+      this.#state.rpcNode.process = null
+      if (this.#isStopping || this.#hasOtherLedger()) return this.#startIfDue()
+      const how = exitText(code, signalName)
+      const reason = lastWords === null ? how : `${lastWords} (${how})`
+      this.#restartLater(reason, performance.now() - startedAtMs)
+    })
+    this.#run = run
+    this.#state.rpcNode.process = run.identity
+    logFailure(() => saveState(this.#folder.stateFile, this.#state))
+  }
+
+  #restartLater(reason: string, ranForMs: number): void {
+    console.error(`${new Date().toISOString()} the RPC node failed: ${reason}`)
+    this.#lastEnd = reason
+    this.#backOff = afterDeath(this.#backOff, ranForMs)
+    this.#restartTimer = setTimeout(() => {
+      this.#restartTimer = undefined
+      this.#startIfDue()
+    }, this.#backOff.delayMs)
+  }
+}
+
+/** The process exits when its IPC channel closes, so it never outlives the supervisor. */
+function startRpcNode(folder: TestnetFolder, listen: string): StartedNode {
+  const { descriptionFile, rpcNodeDirectory, rpcNodeLog, logs } = folder
+  for (const each of [logs, rpcNodeDirectory]) mkdirSync(each, { recursive: true })
+  const flags = ['--testnet', descriptionFile, '--data', rpcNodeDirectory, '--listen', listen]
+  const log = openSync(rpcNodeLog, 'a')
+  try {
+    const stdio = ['ignore', log, log, 'ipc'] as const
+    return startNode([programFile('rpc-node/src/main.ts'), ...flags], { stdio: [...stdio] })
+  } finally {
+    closeSync(log)
+  }
+}
+
+function logFailure(work: () => void): void {
+  try {
+    work()
+  } catch (error) {
+    console.error(error)
+  }
+}
