@@ -21,7 +21,9 @@ function main(words) {
   var cache = userCacheFolder()
   var programs = path.join(root, 'programs')
   require('./find-node.cjs')(root, cache, function (node) {
-    var program = path.join(programs, 'cli', 'src', 'main.js')
+    // `launch()` of src/library/launch.js asks for its host by this word.
+    var file = words[0] === 'library:host' ? 'library/host.js' : 'main.js'
+    var program = path.join(programs, 'cli', 'src', file)
     require('./processes.cjs').run(node, [program].concat(words), {
       NODE_COMPILE_CACHE: path.join(cache, 'compile'),
       SHARDNET_PROGRAMS: programs,

@@ -48,6 +48,8 @@ var programs = {
   sim: { needs: RUN_TIME, file: 'verification/simulator/src/run/main.ts' },
   prove: { needs: RUN_TIME, file: 'verification/proof/main.ts' },
   chaos: { testnets: true, needs: RUN_TIME, file: 'verification/chaos/src/main.ts' },
+  // Started by cli/src/library/launch.ts.
+  'library:host': { testnets: true, needs: RUN_TIME, file: 'cli/src/library/host.ts' },
   image: { needs: EVERYTHING, file: 'tools/image.ts' },
   release: { needs: EVERYTHING, file: 'tools/release.ts' },
 }

@@ -11,6 +11,7 @@ const VALIDATOR = 'node/src/host/main.ts'
 export const PROGRAMS = [
   'cli/src/main.ts',
   'cli/src/prepare.ts',
+  'cli/src/library/host.ts',
   'operator/src/local/main.ts',
   'rpc-node/src/main.ts',
   'operator/src/hub/genesis-worker.ts',

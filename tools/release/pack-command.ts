@@ -1,3 +1,4 @@
+import { transform } from 'esbuild'
 import { execFile } from 'node:child_process'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -6,6 +7,7 @@ import { readLock } from '../image/lock.ts'
 import { ADD_ONS, LOADED_AS_FILES, withVersion } from '../programs/bundler.ts'
 import { bundleLocalPrograms } from '../programs/local-programs.ts'
 import { projectRoot } from '../run.ts'
+import { declarationPath, declarationsOf } from './declarations.ts'
 import { bundledPackages, NOTICES_FILE, noticesOf } from './notices.ts'
 import { commonFields, type PackOptions, writePackage } from './npm-archive.ts'
 
@@ -23,6 +25,9 @@ const READ_AT_RUN_TIME = [
 const LAUNCHER =
   'cli/{find-node.cjs,install-lock.cjs,kubectl-shardnet.cjs,packaged-nodes.json,processes.cjs}'
 
+/** What `import … from 'shardnet'` loads. It imports only Node's modules. */
+const LIBRARY = 'cli/src/library/launch.ts'
+
 /** The files that the package has as the clone has them, by their paths from the root. */
 export function copiedPaths(): readonly string[] {
   const packages = LOADED_AS_FILES.map((name) => `node_modules/${name}/**`)
@@ -32,19 +37,22 @@ export function copiedPaths(): readonly string[] {
 }
 
 /**
- * Writes the npm package `shardnet` into a folder: the command and the kubectl plugin, bundled.
- * Only add-ons are left for npm to fetch, and none needs an install script.
+ * Writes the npm package `shardnet` into a folder: the command, the kubectl plugin and `launch()`,
+ * bundled. Only add-ons are left for npm to fetch, and none needs an install script.
  * @returns the absolute path of `shardnet-VERSION.tgz`.
  */
 export async function packCommand(folder: string, options: PackOptions = {}): Promise<string> {
   const common = commonFields(options)
-  const [{ outputFiles, metafile }, help, gitHead] = await Promise.all([
+  const [{ outputFiles, metafile }, types, help, gitHead] = await Promise.all([
     bundleLocalPrograms(join(projectRoot, 'programs'), [withVersion(common.version)]),
+    declarationsOf([LIBRARY]),
     outputOf(process.execPath, ['cli/src/help-texts.ts']),
     // A folder that is no clone is no reason to refuse a package.
     outputOf('git', ['rev-parse', 'HEAD']).catch(() => undefined),
   ])
   const read = (path: string) => readFileSync(join(projectRoot, path))
+  const library = LIBRARY.replace(/\.ts$/, '.js')
+  const { code } = await transform(read(LIBRARY), { loader: 'ts', target: 'node20' })
   const inside = LOADED_AS_FILES.map((name) => `node_modules/${name}`)
   const notices = noticesOf([...bundledPackages(metafile), ...inside])
   const files = new Map<string, string | Uint8Array>([
@@ -52,6 +60,8 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     ...copiedPaths().map((path) => [path, read(path)] as const),
     ['cli/launch.cjs', read('cli/installed.cjs')],
     ['cli/help.json', help],
+    [library, code],
+    ...types.files,
     ['profile.d.ts', read('load-generator/src/workload/own-profile.ts')],
     ['README.md', read('cli/package-readme.md')],
     [NOTICES_FILE, `${notices}\n${read('native/NOTICES.txt').toString()}`],
@@ -61,11 +71,17 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     name,
     lock[`node_modules/${name}`]?.version,
   ])
+  const declarations = `./${declarationPath(LIBRARY)}`
   const manifest = {
     name: options.name ?? 'shardnet',
     ...common,
     bin: { shardnet: 'cli/launch.cjs', 'kubectl-shardnet': 'cli/kubectl-shardnet.cjs' },
-    exports: { './package.json': './package.json', './profile': { types: './profile.d.ts' } },
+    types: declarations,
+    exports: {
+      '.': { types: declarations, default: `./${library}` },
+      './package.json': './package.json',
+      './profile': { types: './profile.d.ts' },
+    },
     dependencies: Object.fromEntries(versions),
     bundleDependencies: LOADED_AS_FILES,
     gitHead,

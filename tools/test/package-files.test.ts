@@ -20,6 +20,7 @@ const code = sources
   .map((path) => ({ path, text: read(path).replaceAll(/^\s*\/\*[^]*?\*\/|^\s*\/\/.*$/gm, '') }))
 const copied = copiedPaths()
 const isShipped = (path: string): boolean =>
+  path === 'cli/launch.cjs' ||
   PROGRAMS.some((program) => program === path) ||
   copied.some((file) => file === path || file.startsWith(path.replace(/\/?$/, '/')))
 const isPackage = (specifier: string) =>

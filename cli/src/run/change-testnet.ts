@@ -103,7 +103,7 @@ function mustKeepLaunchFlags({ name, mode, rpcNode }: TestnetStatus, options: Ch
 /**
  * Refuses a successor that does not fit in memory, since the kernel might kill serving validators.
  */
-function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
+export function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
   const wanted = spec.shards * spec.validatorsPerShard
   const eachBytes = mode === 'dense' ? DENSE_VALIDATOR_BYTES_MIN : VALIDATOR_BYTES_MIN
   const room = Math.floor(totalmem() / eachBytes) - validators.length

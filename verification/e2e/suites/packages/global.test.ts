@@ -23,14 +23,15 @@ describe('the command, installed globally on Node 20', () => {
   })
   after(() => user?.remove('shardnet'))
 
-  test('has licences, no TypeScript but the types of a profile, and no path of the clone that made it', () => {
+  test('has licences, no TypeScript but the types of a profile and of launch, and no path of the clone that made it', () => {
     for (const name of ['LICENSE', 'README.md']) assert.ok(existsSync(join(installed, name)), name)
     const notices = readFileSync(join(installed, 'THIRD-PARTY-NOTICES.txt'), 'utf8')
     for (const name of ['libp2p', 'zod', 'uplot', 'curve25519-dalek'])
       assert.ok(notices.includes(`\n== ${name} `), name)
-    assert.deepEqual(globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }), [
-      'profile.d.ts',
-    ])
+    assert.deepEqual(
+      globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }).toSorted(),
+      ['profile.d.ts', 'types/cli/src/library/launch.d.ts'],
+    )
     assert.ok(!gunzipSync(readFileSync(user.files.command)).includes(join(ROOT, 'node_modules')))
   })
 
@@ -84,6 +85,27 @@ describe('the command, installed globally on Node 20', () => {
     await user.must(removal, '/')
     assert.ok(!existsSync(join(user.home, '.shardnet/local')))
     assert.deepEqual(readdirSync(user.folder), [])
+  })
+
+  test('launch() runs a testnet from a program on Node 20, and has types that compile alone', async () => {
+    const project = join(user.home, 'project')
+    await user.must(
+      `mkdir -p '${project}/node_modules' && ln -s '${installed}' '${project}/node_modules/shardnet'`,
+    )
+    const program = `import { launch } from 'shardnet'
+      const testnet = await launch({ shards: 1, mode: 'dense' })
+      const { targets } = await testnet.fault({ action: 'kill', selector: { validators: [1] } })
+      console.log((await fetch(testnet.url + '/readyz')).status, targets.join())
+      // @ts-expect-error: a number is expected
+      await testnet.scale('many').catch((error) => console.log(error.message))
+      await testnet[Symbol.asyncDispose]()`
+    for (const name of ['own.mjs', 'own.mts']) writeFileSync(join(project, name), program)
+    assert.match(
+      await user.must('node own.mjs', project),
+      /^200 local-g1-shard-0-1\nshards: expected/,
+    )
+    const tsc = `'${process.execPath}' '${join(ROOT, 'node_modules/.bin/tsc')}'`
+    await user.must(`${tsc} --noEmit --strict --module nodenext --target es2022 own.mts`, project)
   })
 
   test('has written nothing into its own folder', async () => {

@@ -1,0 +1,129 @@
+// The process behind one `launch()` of launch.ts. It takes requests on standard input and answers
+// on standard output, one JSON line each. The end of its input ends the testnet, and the system
+// closes that input even when the user's process is killed.
+import { refusalText } from '@shardnet/node/config'
+import { API_VERSION, checkDocument, DEFAULT_NAME, hasProblems } from '@shardnet/operator/api'
+import {
+  applyTo,
+  clearFaults,
+  createScratchFolder,
+  type LaunchedTestnet,
+  launchTestnet,
+  LocalError,
+  putFaults,
+  statusOf,
+} from '@shardnet/operator/local'
+import { must, mustHold } from '@shardnet/protocol/primitives'
+import { createInterface } from 'node:readline'
+import { describeError } from '../error-report.ts'
+import { flagProblem, InputError, refuse } from '../input-error.ts'
+import { localPlace } from '../place.ts'
+import { mustFitInMemory } from '../run/change-testnet.ts'
+import { followChange } from '../run/follow-change.ts'
+import { parseMode } from '../typed-mode.ts'
+
+/** A call of the library. The argument comes from the user's code, and is not validated yet. */
+export interface HostRequest {
+  readonly id: number
+  readonly method: keyof typeof methods
+  readonly argument: unknown
+}
+
+/** The answer to the request of the same id. An error is a text for the user. */
+export type HostReply = { readonly id: number } & (
+  | { readonly result: unknown }
+  | { readonly error: string }
+)
+
+/** Tests take ports from here on, and leave the default one to the user's own testnet. */
+const FIRST_LISTEN = '127.0.0.1:7500'
+
+const scratch = createScratchFolder('shardnet-')
+const place = { ...localPlace(), home: scratch.path }
+const ending = new AbortController()
+const { signal } = ending
+let launched: LaunchedTestnet | undefined
+
+const methods = {
+  async launch(options: unknown) {
+    const { mode: typedMode, ...spec } = fieldsOf(options)
+    const problems: string[] = []
+    const mode = parseMode(typedMode as string | undefined, problems)
+    const document = documentOf(
+      'Testnet',
+      spec,
+      problems.map((line) => line.replace(/^--/, '')),
+    )
+    mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
+    launched = launchTestnet(place, { document, isEphemeral: true, mode, listen: FIRST_LISTEN })
+    await launched.waitUntilCommitting(signal)
+    const { url, rpcNode } = await launched.waitForRpcNode(signal)
+    if (rpcNode?.state === 'running') return { url }
+    const reason = rpcNode?.lastEnd ?? 'it did not answer in time'
+    throw new LocalError('launchFailed', `The RPC node did not start: ${reason}`)
+  },
+
+  async fault(options: unknown) {
+    const document = documentOf('Fault', { ...fieldsOf(options), testnet: DEFAULT_NAME })
+    mustHold(document.kind === 'Fault', 'a document has the kind that was checked')
+    const { testnet, ...plan } = document.spec
+    return (await putFaults(place, testnet, [plan]))[0]
+  },
+
+  async clear(id: unknown) {
+    await clearFaults(place, DEFAULT_NAME, String(id))
+  },
+
+  async scale(shards: unknown) {
+    const read = () => statusOf(place, DEFAULT_NAME)
+    const before = await read()
+    // A missing number must not become the default.
+    const document = documentOf('Testnet', { ...before.document.spec, shards: shards ?? 'nothing' })
+    mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
+    mustFitInMemory(before, document)
+    const first = await applyTo(place, document)
+    let lastText = ''
+    const say = (text: string) => void (lastText = text)
+    const knownSteps = before.steps.at(-1)?.number ?? 0
+    const { isDone } = await followChange({ first, knownSteps, read, say, signal })
+    // Further lines advise commands, which do not find a testnet in a temporary folder.
+    if (!isDone) throw new LocalError('launchFailed', lastText.replace(/\n.*/s, ''))
+    await must(launched, 'the library launches first').waitUntilCommitting(signal)
+  },
+}
+
+function fieldsOf(options: unknown): Readonly<Record<string, unknown>> {
+  if (typeof options === 'object' && options !== null && !Array.isArray(options))
+    return { ...options }
+  throw new InputError([flagProblem('options', 'an object', JSON.stringify(options) ?? 'nothing')])
+}
+
+/** @throws {InputError} with `otherProblems` and those of the spec, named as the user's options. */
+function documentOf(kind: string, spec: object, otherProblems: readonly string[] = []) {
+  const metadata = { name: DEFAULT_NAME }
+  const found = checkDocument({ apiVersion: API_VERSION, kind, metadata, spec })
+  if (hasProblems(found)) {
+    const lines = found.map((each) => `${each.path.replace(/^spec\./, '')}: ${refusalText(each)}`)
+    throw new InputError([...otherProblems, ...lines])
+  }
+  refuse(otherProblems)
+  return found
+}
+
+async function answer({ id, method, argument }: HostRequest): Promise<void> {
+  const reply: HostReply = await methods[method](argument).then(
+    (result) => ({ id, result }),
+    (error: unknown) => ({ id, error: describeError(error).text }),
+  )
+  if (!signal.aborted) process.stdout.write(`${JSON.stringify(reply)}\n`)
+}
+
+// Nobody reads these any more once the user's process is gone.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
+const requests = createInterface({ input: process.stdin })
+for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(name, () => requests.close())
+for await (const line of requests) void answer(JSON.parse(line))
+ending.abort()
+await launched?.stop()
+scratch.remove()
+process.exit(0)
