@@ -31,6 +31,8 @@ function parseOptions() {
 // This listens from the first moment, because the parent may exit before we are ready.
 const stopped = new Promise((resolve) => {
   for (const event of ['SIGINT', 'SIGTERM', 'disconnect']) process.once(event, resolve)
+  // The channel may even have closed while the modules were loading.
+  if (process.send !== undefined && !process.connected) resolve(null)
 })
 // The log lies on a disk that may be full, which is no reason to exit.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
