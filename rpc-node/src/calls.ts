@@ -16,7 +16,7 @@ import {
 import { offsetOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Archive } from './archive.ts'
 import type { Network } from './follow/network.ts'
-import type { Search } from './index/search.ts'
+import type { Charged, Search } from './index/search.ts'
 import type { Submission, Submissions } from './index/submissions.ts'
 import type { Testnet } from './testnet.ts'
 
@@ -30,6 +30,8 @@ export interface Caller {
   readonly shard: number | null
   /** Does work that takes the thread's time when it is this client's turn. */
   inTurn<T>(work: () => T | Promise<T>): Promise<T>
+  /** Does the same for a search of the index, of which only a few run at once. */
+  search<T>(work: (charged: Charged) => Promise<T>): Promise<T | null>
 }
 
 interface CallsParts {
@@ -91,7 +93,7 @@ export class Calls {
       case 'shardnet_getTransaction':
         if (caller.shard !== null) return forward()
         return withParams(rpcMethods.shardnet_getTransaction.params, raw, async (params) => {
-          const found = await caller.inTurn(() => search.resultOf(params.id))
+          const found = await caller.search((charged) => search.resultOf(params.id, charged))
           if (found !== null)
             return ok({ ...found, receipt: params.receipt ? found.receipt : null })
           if (submissions.get(params.id) !== undefined) return ok(null)

@@ -16,7 +16,7 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
-import type { Search } from './index/search.ts'
+import type { Charged, Search } from './index/search.ts'
 import { pageFiles } from './page/files.ts'
 import type { Testnet } from './testnet.ts'
 
@@ -97,8 +97,8 @@ export class Server {
       return this.#turns.run(client, () => sendText(response, 200, this.#overview.get(), JSON_TYPE))
     }
     if (path === '/api/search') {
-      const find = () => (client.isOpen ? search.find(query.get('q') ?? '') : null)
-      const found = await this.#searches.run(client, find)
+      const text = query.get('q') ?? ''
+      const found = await this.#search(client, (charged) => search.find(text, charged))
       return sendText(response, 200, JSON.stringify(found), JSON_TYPE)
     }
     const file = this.#files.get(path)
@@ -114,6 +114,7 @@ export class Server {
       networkId: query.get('network'),
       shard: shard === null ? null : /^\d{1,5}$/.test(shard) ? Number(shard) : -1,
       inTurn: (work) => this.#turns.run(client, work),
+      search: (work) => this.#search(client, work),
     }
     const dispatch = (method: string, params: unknown) =>
       this.#parts.calls.call(method, params, caller).catch((error: unknown) => {
@@ -125,6 +126,12 @@ export class Server {
         ? answerRpc(body, LIMITS.batchCallsMax, dispatch)
         : { body: null, retryAfterMs: null },
     )
+  }
+
+  /** Runs a search when it is the client's turn; null if the client has left by then. */
+  #search<T>(client: HttpClient, work: (charged: Charged) => Promise<T>): Promise<T | null> {
+    const charged: Charged = (piece) => this.#searches.timed(client, piece)
+    return this.#searches.run<T | null>(client, () => (client.isOpen ? work(charged) : null))
   }
 
   #logFailure(error: unknown): void {

@@ -138,7 +138,8 @@ export class Indexer implements BlockListener {
       const awaited = this.#parts.submissions.among(outcome.tags, outcome.count)
       for (const submission of awaited) submission.taggedAtHeight = height
       const cost = outcome.count + BATCH_COST
-      const isAwaited = awaited.length > 0 && this.#allowances.awaited.take(cost)
+      const mayWait = queue.waiting.length < 2 * WAITING_BATCHES_MAX
+      const isAwaited = awaited.length > 0 && mayWait && this.#allowances.awaited.take(cost)
       const hasRoom = queue.waiting.length < WAITING_BATCHES_MAX
       if (isAwaited || (hasRoom && this.#allowances.any.take(cost)))
         queue.waiting.push({
@@ -172,10 +173,13 @@ export class Indexer implements BlockListener {
     due.sort((a, b) => a.queue.fetchedAtMs - b.queue.fetchedAtMs)
     for (const { network, shard, queue } of due.slice(0, FETCHES_AT_ONCE_MAX - this.#fetches))
       void this.#fetch(network, shard, queue)
+    for (const [key, queue] of this.#queues) {
+      if (running.has(queue)) continue
+      this.#queues.delete(key)
+      this.#putProgress(key, queue)
+      for (const { outcome } of queue.waiting) this.#missed += outcome.count
+    }
     this.#write()
-    // A network that is not described now may be resumed, and goes on from its stored progress.
-    for (const [key, queue] of this.#queues)
-      if (!running.has(queue) && this.#unwritten.length === 0) this.#queues.delete(key)
   }
 
   async stop(): Promise<void> {
@@ -295,12 +299,14 @@ export class Indexer implements BlockListener {
     this.#unwritten.push([key, Buffer.from(JSON.stringify(value))])
   }
 
+  #putProgress(key: string, { progress, waiting, confirmedHeight }: ShardQueue): void {
+    progress.height = (waiting[0]?.height ?? confirmedHeight + 1) - 1
+    this.#putJson(key, progress)
+  }
+
   #write(): void {
     if (this.#writing !== null || this.#unwritten.length === 0) return
-    for (const [key, { progress, waiting, confirmedHeight }] of this.#queues) {
-      progress.height = (waiting[0]?.height ?? confirmedHeight + 1) - 1
-      this.#putJson(key, progress)
-    }
+    for (const [key, queue] of this.#queues) this.#putProgress(key, queue)
     this.#putJson(keyOf.missed(), this.#missed)
     this.#writing = this.#segments
       .write(this.#unwritten.splice(0))

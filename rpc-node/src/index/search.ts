@@ -24,6 +24,9 @@ const MENTIONS_MAX = 64
 /** A search by height lists transactions for this many shards. */
 const LISTED_SHARDS_MAX = 16
 
+/** Does a piece of work at once, and charges its processor time to the client that asked. */
+export type Charged = <T>(work: () => T) => T
+
 interface SearchParts {
   readonly archive: Archive
   readonly submissions: Submissions
@@ -47,7 +50,7 @@ export class Search {
   }
 
   /** Finds a transaction or deal by its id, an account by its address, or blocks by height. */
-  async find(typed: string): Promise<SearchResult> {
+  async find(typed: string, charged: Charged): Promise<SearchResult> {
     const text = typed.trim().toLowerCase().replace(/^0x/, '')
     if (/^\d{1,15}$/.test(text)) return this.#blocksAt(Number(text)) ?? this.#unknown()
     if (!/^[0-9a-f]{64}$/.test(text))
@@ -55,14 +58,14 @@ export class Search {
         kind: 'invalid',
         expected: 'an id or an address of 64 hexadecimal digits, or a height',
       }
-    const transaction = await this.#viewOf(text)
+    const transaction = await this.#viewOf(text, charged)
     if (transaction !== null) return { kind: 'transaction', transaction }
-    return (await this.#accountOf(text)) ?? this.#unknown()
+    return (await this.#accountOf(text, charged)) ?? this.#unknown()
   }
 
   /** The answer to `shardnet_getTransaction`; null if the index lacks the id. */
-  async resultOf(id: string): Promise<WrittenResult<'shardnet_getTransaction'>> {
-    const found = await this.#indexed(id)
+  async resultOf(id: string, charged: Charged): Promise<WrittenResult<'shardnet_getTransaction'>> {
+    const found = await this.#indexed(id, charged)
     if (found?.fields.id !== id) return null
     const { fields, execution, read, receipt } = found
     const { block, result } = execution
@@ -70,7 +73,7 @@ export class Search {
       ...{ status: 'executed', height: block.height, blockHash: block.hash, result },
       read: read && hexOf(read),
       deal: fields.deal && { id: fields.deal.id, decision: null },
-      receipt: receipt.toString('hex'),
+      receipt: charged(() => receipt.toString('hex')),
     }
   }
 
@@ -84,16 +87,16 @@ export class Search {
         ? 'This testnet is too large for the index.'
         : `The index covers the blocks since ${since}, up to a second ago.`,
       missed > 0
-        ? `Under heavy load it has left out ${missed.toLocaleString('en')} transactions.`
+        ? `It has left out at least ${missed.toLocaleString('en')} transactions, as it does under heavy load.`
         : [],
       missed === 0 && hasGap === true ? 'It has missed some blocks or credits in that time.' : [],
     ]
     return { kind: 'unknown', coverage: sentences.flat().join(' ') }
   }
 
-  async #viewOf(id: string): Promise<TransactionView | null> {
+  async #viewOf(id: string, charged: Charged): Promise<TransactionView | null> {
     const { archive, submissions, indexer, testnet } = this.#parts
-    const [indexed, submission] = [await this.#indexed(id), submissions.get(id)]
+    const [indexed, submission] = [await this.#indexed(id, charged), submissions.get(id)]
     const networkId = indexed?.networkId ?? submission?.networkId ?? ''
     const archived = archive.get(networkId)
     if (archived === undefined) return null
@@ -103,7 +106,8 @@ export class Search {
     if (facts === undefined) return null
     const { deal, tag } = facts.fields
     // The decision and the credits of a deal have the tag of its first lock.
-    const first = deal === null || deal.isFirst ? tag : (await this.#indexed(deal.id))?.fields.tag
+    const first =
+      deal === null || deal.isFirst ? tag : (await this.#indexed(deal.id, charged))?.fields.tag
     await testnet.refresh()
     return transactionViewOf(facts, {
       mentions: first === undefined ? [] : await this.#mentionsOf(networkId, first),
@@ -115,9 +119,9 @@ export class Search {
   }
 
   /** The copy of a transaction that had an effect, or else any. */
-  async #indexed(id: string) {
+  async #indexed(id: string, charged: Charged) {
     const copies = (await this.#segments.scan(keyOf.id(id), COPIES_MAX)).flatMap(([key, value]) => {
-      const found = this.#read(placeIn(key))
+      const found = charged(() => this.#read(placeIn(key)))
       const receivedAtMs = value.length === 0 ? null : Number(value.toString())
       return found !== null && idsOf(found.fields).includes(id) ? [{ ...found, receivedAtMs }] : []
     })
@@ -133,13 +137,13 @@ export class Search {
     })
   }
 
-  async #accountOf(address: string): Promise<SearchResult | null> {
+  async #accountOf(address: string, charged: Charged): Promise<SearchResult | null> {
     const { serving } = this.#parts.testnet
     if (serving === undefined) return null
     const shard = shardOfKey(bytesOfHex(address), serving.description.shards)
     const entries = await this.#segments.scan(keyOf.address(address), LISTED_MAX)
     const transactions = entries
-      .flatMap(([key]) => this.#summaryAt(placeIn(key)))
+      .flatMap(([key]) => charged(() => this.#summaryAt(placeIn(key))))
       .filter(({ payer, payees }) => [payer, ...payees].some((each) => each.address === address))
     let balance: string | null = null
     for (const client of [serving.anyClientOf(shard), serving.anyClientOf(shard)]) {

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { FaultDescription } from '../src/description.ts'
+import {
+  type Circumstances,
+  type SeenShard,
+  shardHealthOf,
+  testnetHealthOf,
+} from '../src/follow/health.ts'
+import type { PolledStatus } from '../src/follow/status-poller.ts'
+
+const NOW = 1_000_000
+const STATUSES: Readonly<Record<string, PolledStatus | undefined>> = {
+  r: { kind: 'answered', notReady: null, disk: 'ample' },
+  f: { kind: 'answered', notReady: null, disk: 'full' },
+  n: { kind: 'answered', notReady: 'too few peers', disk: 'ample' },
+  x: { kind: 'unreachable' },
+  s: { kind: 'silent' },
+  '?': undefined,
+}
+
+/** Shard 1, with a letter of `STATUSES` for each member and the age of its last block. */
+function shard(letters: string, ageMs: number | null = 500, index = 1): SeenShard {
+  const members = letters.split('').map((letter, validator) => {
+    return { id: { shard: index, validator }, status: STATUSES[letter] }
+  })
+  const activity =
+    ageMs === null ? undefined : { height: 7, riseTimesMs: [NOW - ageMs], blocks: [] }
+  return { shard: index, members, activity }
+}
+
+function fault(action: FaultDescription['action'], validators: number[], leftMs = 540_000) {
+  const targets = validators.map((validator) => ({ shard: 1, validator }))
+  const times = { startedAtMs: NOW - 1_000, endsAtMs: NOW + leftMs }
+  return { faults: [{ id: 'f4', action, text: action, targets, ...times }] }
+}
+
+function judge(seen: SeenShard, given: Partial<Circumstances> = {}): string {
+  const usual = { faults: [], resharding: null, nowMs: NOW, sinceMs: 0, stallAfterMs: 15_000 }
+  const around = { ...usual, ...given }
+  const shards = [shard('rrrr', 500, 0), seen].map((each) => shardHealthOf(each, around))
+  const { state, sentence } = testnetHealthOf(shards, around)
+  return `${state}: ${sentence}`
+}
+
+test('the testnet has the state of its worst shard, and says only what was seen', () => {
+  const paused = { resharding: { shards: 4, isPaused: true, message: 'Shards drain.' } }
+  const cases: readonly (readonly [string, RegExp])[] = [
+    [judge(shard('rrrr')), /^Available: Every shard commits, with 8 of 8 validators ready\.$/],
+    [judge(shard('rrrx')), /^Degraded: .* 7 of 8 validators ready\.$/],
+    [judge(shard('rrrx'), fault('kill', [3])), /^Degraded: .*\(fault f4, 9 min left\)\.$/],
+    [judge(shard('rrrr'), fault('kill', [3], -1)), /^Available/],
+    [judge(shard('nnxx')), /^Unavailable: Shard 1 has stopped: it needs 3 .* has 0 of 4\.$/],
+    [judge(shard('rrss'), fault('pause', [2, 3])), /^Unavailable: .* has 2 of 4 \(fault f4/],
+    [judge(shard('rrrr'), fault('partition', [0, 1])), /^Unavailable: .* has 2 of 4/],
+    [judge(shard('rrrr'), fault('partition', [0, 1, 2])), /^Degraded/],
+    [judge(shard('rrrr', 20_000)), /^Unavailable: .* no block for 20 s\.$/],
+    [judge(shard('rrff')), /^Unavailable: .* lack of disk space\.$/],
+    [judge(shard('rrss')), /^Unknown: Too few validators of shard 1 answer/],
+    [judge(shard('rr??')), /^Available: .* 6 of 8/],
+    [judge(shard('xxxx', null), { sinceMs: NOW - 1_000 }), /^Starting: No block of shard 1/],
+    [judge(shard('xxxx', null)), /^Unavailable/],
+    [judge(shard('rrrr'), paused), /^Resharding: Resharding to 4 shards; transactions wait\./],
+  ]
+  for (const [text, expected] of cases) assert.match(text, expected)
+})

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { FolderInUseError, Segments } from '../src/index/segments.ts'
+
+function folderFor(context: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-index-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+test('the store drops its oldest entries at its bound, and keeps the rest over a restart', async (context) => {
+  const folder = folderFor(context)
+  const first = await Segments.open(folder, 100)
+  const begunAtMs = first.fromMs
+  for (let at = 0; at < 8; at++) await first.write([[`k/${at}`, Buffer.alloc(100, at)]])
+  await assert.rejects(Segments.open(folder), FolderInUseError)
+  await first.close()
+  const second = await Segments.open(folder)
+  const keys = (await second.scan('k/', 10)).map(([key]) => key)
+  assert.deepEqual(keys, ['k/7', 'k/6', 'k/5', 'k/4'])
+  assert.deepEqual([second.get('k/3'), second.get('k/4')?.[0]], [undefined, 4])
+  assert.ok(second.fromMs > begunAtMs)
+  assert.equal(readdirSync(folder).length, 4)
+  await second.close()
+})
+
+test('a damaged store is replaced, and no longer claims the time before', async (context) => {
+  const folder = folderFor(context)
+  const first = await Segments.open(folder)
+  await first.write([['key', Buffer.of(1)]])
+  await first.close()
+  writeFileSync(join(folder, String(first.fromMs), 'CURRENT'), 'damaged')
+  const openedAtMs = Date.now()
+  const second = await Segments.open(folder)
+  assert.equal(second.get('key'), undefined)
+  assert.ok(second.fromMs >= openedAtMs)
+  await second.close()
+})
