@@ -89,7 +89,9 @@ export class Testnet {
       ...(serving?.isFollowed ? testnetHealthOf(shards, around) : unfollowedHealthOf(serving)),
       network: 'networkId' in network ? network : null,
       figures: { ...this.#activity.figuresAt(nowMs), inFlight: this.#inFlight(seen) },
-      shards: shards.map(({ problem: _, ...row }) => ({ ...row, blocks: blocksOf(row.shard) })),
+      shards: shards.map(({ shard, state, height, validators }) => {
+        return { shard, state, height, validators, blocks: blocksOf(shard) }
+      }),
       series: this.#activity.seriesAt(nowMs),
       periods: this.#periods.at(nowMs),
     }

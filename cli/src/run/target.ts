@@ -56,11 +56,12 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   return { testnet, timeoutMs, words: ['--name', status.name] }
 }
 
-/** The RPC addresses: running validators first, and a successor's too, to follow a resharding. */
-function rpcAddresses({ validators, otherValidators }: TestnetStatus): readonly string[] {
+/** The RPC node, and in case it is down the validators: running ones first, and a successor's. */
+function rpcAddresses({ url, validators, otherValidators }: TestnetStatus): readonly string[] {
   const isDown = ({ state }: (typeof validators)[number]) => Number(state !== 'running')
   const serving = validators.toSorted((a, b) => isDown(a) - isDown(b))
-  return [...serving, ...otherValidators].map(({ httpAddress }) => httpAddress)
+  const addresses = [...serving, ...otherValidators].map(({ httpAddress }) => httpAddress)
+  return url === null ? addresses : [url, ...addresses]
 }
 
 /** @throws {InputError} for the id of a predecessor, whose validators are gone. */

@@ -15,8 +15,7 @@ import { openTarget, type TargetFlags } from './target.ts'
 const TIMEOUT_MS = 10_000
 const ASK_EVERY_MS = 1_000
 const UNSEEN = 'was not seen: it is still in flight, or older than the history that validators keep'
-const OTHERWISE =
-  'It may still be pending, or belong to another network, such as one before a resharding.'
+const OTHERWISE = 'It may still be pending, or belong to another testnet.'
 
 interface Known {
   state: TransactionState | null
