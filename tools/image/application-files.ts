@@ -37,6 +37,7 @@ export async function application(platform: Platform, version: string): Promise<
     ...ownFiles('LICENSE'),
     ...ownFiles('native/kernel.wasm'),
     ...(platform.nodeArchitecture === 'x64' ? ownFiles('native/addon/linux-x64.node') : []),
+    ...ownFiles('rpc-node/src/page', (path) => !path.endsWith('.ts')),
     ...places.flatMap((place) =>
       filesBelow(packageFolder(place, lock[place] ?? {}), place, isWanted),
     ),

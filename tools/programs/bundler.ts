@@ -12,7 +12,7 @@ export const ADD_ONS = [
 ] as const
 
 /** Packages of JavaScript that are read or started as files, or loaded on first use. */
-export const LOADED_AS_FILES = ['@marcbachmann/cel-js', 'tinypool', 'uplot'] as const
+export const LOADED_AS_FILES = ['@marcbachmann/cel-js', 'lit-html', 'tinypool', 'uplot'] as const
 
 /** Packages that stay packages. */
 export const UNBUNDLED = [...ADD_ONS, ...LOADED_AS_FILES] as const

@@ -20,6 +20,9 @@ const READ_AT_RUN_TIME = [
   'load-generator/src/report/*.{css,js}',
   'native/addon/linux-x64.node',
   'native/kernel.wasm',
+  // lit-html depends on it, and npm fetches no dependency of a bundled package.
+  'node_modules/@types/trusted-types/{LICENSE,package.json}',
+  'rpc-node/src/page/*.{css,html,js,svg}',
 ]
 
 const LAUNCHER =
@@ -32,7 +35,7 @@ const LIBRARY = 'cli/src/library/launch.ts'
 export function copiedPaths(): readonly string[] {
   const packages = LOADED_AS_FILES.map((name) => `node_modules/${name}/**`)
   return globSync([...READ_AT_RUN_TIME, LAUNCHER, ...packages], { cwd: projectRoot }).filter(
-    (path) => !/\.(?:d\.ts|md)$/.test(path) && statSync(join(projectRoot, path)).isFile(),
+    (path) => !/\.(?:d\.ts|map|md)$/.test(path) && statSync(join(projectRoot, path)).isFile(),
   )
 }
 

@@ -91,6 +91,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     client: { files: ['node/test/client/testnet'], atOnce: CORES },
     transport: { files: ['node/test/network/slow-links.test.ts'] },
+    page: e2e('page', 'chromium'),
   },
   chaos: {
     faults: { command: 'npm run chaos -- --seed 1 --for 1m' },

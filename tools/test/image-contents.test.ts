@@ -52,6 +52,9 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
         'app/node/src/host/main.js',
         'app/node/src/host/crypto/signature-worker.js',
         'app/native/kernel.wasm',
+        'app/rpc-node/src/page/index.html',
+        'app/node_modules/lit-html/lit-html.js',
+        'app/node_modules/lit-html/node/lit-html.js',
       ])
         assert.ok(paths.includes(path), path)
       const superfluous =

@@ -1,4 +1,27 @@
-/** The files of the page, by the paths of their URLs. */
+import { readFileSync } from 'node:fs'
+
+const HTML = 'text/html; charset=utf-8'
+const SCRIPT = 'text/javascript; charset=utf-8'
+const STYLES = 'text/css; charset=utf-8'
+
+/**
+ * Reads the files of the page, and returns them by URL path. The page names them and the API by
+ * relative URLs, so it also works below a path of a proxy.
+ */
 export function pageFiles(): ReadonlyMap<string, { type: string; body: Uint8Array }> {
-  return new Map()
+  const read = (type: string, url: string | URL) => ({ type, body: readFileSync(new URL(url)) })
+  return new Map([
+    ['/', read(HTML, import.meta.resolve('./index.html'))],
+    ['/page/icon.svg', read('image/svg+xml', import.meta.resolve('./icon.svg'))],
+    ['/page/page.css', read(STYLES, import.meta.resolve('./page.css'))],
+    ['/page/main.js', read(SCRIPT, import.meta.resolve('./main.js'))],
+    ['/page/chart.js', read(SCRIPT, import.meta.resolve('./chart.js'))],
+    ['/page/search.js', read(SCRIPT, import.meta.resolve('./search.js'))],
+    ['/page/shards.js', read(SCRIPT, import.meta.resolve('./shards.js'))],
+    ['/page/words.js', read(SCRIPT, import.meta.resolve('./words.js'))],
+    // Node resolves the package to its build for servers, one folder below the one for browsers.
+    ['/page/lit-html.js', read(SCRIPT, new URL('../lit-html.js', import.meta.resolve('lit-html')))],
+    ['/page/uplot.js', read(SCRIPT, import.meta.resolve('uplot/dist/uPlot.iife.min.js'))],
+    ['/page/uplot.css', read(STYLES, import.meta.resolve('uplot/dist/uPlot.min.css'))],
+  ])
 }

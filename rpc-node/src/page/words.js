@@ -1,0 +1,22 @@
+// How the page writes numbers and times. A value that is not known is a dash.
+
+const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
+
+export const numberText = (value) => (value === null ? '–' : whole.format(value))
+
+export const countText = (count, noun) => `${numberText(count)} ${noun}${count === 1 ? '' : 's'}`
+
+export function rateText(rate) {
+  return rate !== null && rate < 10 ? String(Number(rate.toFixed(1))) : numberText(rate)
+}
+
+export function durationText(ms) {
+  if (ms === null) return '–'
+  return ms < 1000 ? `${Math.round(ms)} ms` : `${Number((ms / 1000).toPrecision(3))} s`
+}
+
+/** The time of day in the browser's time zone, such as 13:05:09. */
+export const clockText = (ms) => new Date(ms).toLocaleTimeString('en-GB')
+
+/** The relative URL of a search. */
+export const searchUrl = (text) => `?q=${encodeURIComponent(text)}`

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { LocalTestnet } from '@shardnet/cli/testing'
+import { assertReadable, openTab, searchFor, untilShown } from './open-page.ts'
+
+test('one open page follows a testnet through faults, a resharding and a restart', async (context) => {
+  const { page, complaints } = await openTab(context)
+  const testnet = LocalTestnet.forTest(context)
+  await testnet.expect('up --detach --mode dense --shards 2 --validators 4', /^0 /)
+  const url = (await testnet.status()).url ?? assert.fail('the testnet has no URL')
+  const origins = new Set<string>()
+  page.on('request', (request) => origins.add(new URL(request.url()).origin))
+  await page.goto(url)
+  const showWholeTestnet = () => page.getByRole('link', { name: 'Whole testnet' }).click()
+  const kill = (validator: number) =>
+    testnet.expect(`fault kill --shard 1 --validator ${validator} --for 30m`, /^0 /)
+  await untilShown(page, '#state b', /^Available/)
+
+  await kill(1)
+  await page.getByRole('img', { name: '1/1 is down' }).waitFor()
+  await untilShown(page, '#state b', 'Degraded')
+  await untilShown(page, '#periods', /kill.*1\/1/)
+  await testnet.expect('send --from 0/1 --to 1/1', /^0 /)
+  await untilShown(page, '#figures div', /across shards\s*[\d.]+ m?s/)
+  await assertReadable(page, 'testnet-validator-down')
+
+  await kill(2)
+  await untilShown(page, '.row', /Shard 1[^]*no quorum/)
+  const sending = testnet.start('send --from 0/2 --to 1/2 --amount 77 --timeout 10m')
+  const [id] = await sending.says(/\b[0-9a-f]{64}\b/)
+  await untilShown(page, '#figures div', /In flight\s*1\s/)
+  await assertReadable(page, 'testnet-shard-stopped')
+  await searchFor(page, id)
+  await untilShown(page, '#outcome', /Waiting[^]*shard 1/i)
+  await untilShown(page, '.leg.lasting', 'relayed')
+  await untilShown(page, '.facts', 'gets 77 in shard 1')
+  await assertReadable(page, 'testnet-transfer-waits')
+
+  await testnet.expect('fault clear', /^0 /)
+  await untilShown(page, '#outcome', 'Done')
+  await testnet.expect(sending, /^0 /)
+  await page.locator('.leg', { hasText: 'executed' }).getByRole('link').click()
+  await untilShown(page, '.transactions', id.slice(0, 8))
+  await showWholeTestnet()
+
+  await testnet.expect('scale 3', /^0 /)
+  await untilShown(page, '.row', /Shard 2[^]*height/)
+  await untilShown(page, '#periods', '2 → 3 shards')
+  await assertReadable(page, 'testnet-resharded')
+
+  await testnet.expect('down', /^0 /)
+  await untilShown(page, '#state b', 'No answer')
+  await assertReadable(page, 'testnet-no-answer')
+  await testnet.expect('up --detach', /^0 /)
+  await untilShown(page, '#state b', /^Available/)
+  await searchFor(page, id)
+  await untilShown(page, '#outcome', 'Done')
+
+  assert.deepEqual(complaints, [])
+  assert.deepEqual([...origins], [new URL(url).origin])
+})

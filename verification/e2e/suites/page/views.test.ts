@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { pageFiles } from '@shardnet/rpc-node/page'
+import type { Overview, SearchResult } from '@shardnet/rpc-node/views'
+import { assertReadable, openTab, searchFor, untilShown } from './open-page.ts'
+import { DONE, NO_DATA, RESULTS, troubled, WAITING } from './views.ts'
+
+/** The page is below a path, as behind an Ingress. A request for any other URL fails. */
+const BASE = 'http://ingress.test/testnets/demo/'
+
+test('the page shows what an RPC node answers', async (context) => {
+  const { page, complaints } = await openTab(context)
+  const files = pageFiles()
+  const results = new Map(Object.entries(RESULTS).map(([text, [result]]) => [text, result]))
+  let overview: Overview | null = NO_DATA
+  await page.route('**', (route) => {
+    const url = new URL(route.request().url().replace(BASE, 'http://rpc-node/'))
+    const json: Overview | SearchResult | null | undefined =
+      url.pathname === '/api/overview' ? overview : results.get(url.searchParams.get('q') ?? '')
+    const file = files.get(url.pathname)
+    if (url.host !== 'rpc-node') return route.abort()
+    if (file === undefined) return json ? route.fulfill({ json }) : route.abort()
+    const headers = { 'content-type': file.type, 'content-security-policy': "default-src 'self'" }
+    return route.fulfill({ headers, body: Buffer.from(file.body) })
+  })
+  await page.goto(BASE)
+  const figures = () => page.locator('#figures .value').allInnerTexts()
+
+  await context.test('without data it says so, and invents no figure', async () => {
+    await untilShown(page, '#shards', 'No shard runs yet')
+    assert.deepEqual(await figures(), ['–', '–', '–', '–'])
+    await assertReadable(page, 'no-data')
+  })
+
+  await context.test('four shards and the chart fit the first screen', async () => {
+    overview = troubled(4, 4)
+    await untilShown(page, '.row', /Shard 3[^]*no quorum/)
+    assert.deepEqual(await figures(), ['12,504', '61 ms', '1.42 s', '37'])
+    await page.getByRole('img', { name: '3/1 is cut off (fault f2)' }).waitFor()
+    assert.equal(await page.locator('#periods span').count(), 3)
+    await assertReadable(page, 'four-shards')
+    assert.equal(await page.evaluate('document.documentElement.scrollHeight'), 800)
+    await page.locator('.u-over').last().hover()
+    await untilShown(page, '#reading', /executed\s+1\d,\d{3}[^]*inside a shard\s+\d\d ms/)
+    await page.mouse.move(0, 0)
+  })
+
+  await context.test('64 shards are a grid with the worst first', async () => {
+    overview = troubled(64, 16)
+    await page.locator('.cell').nth(63).waitFor()
+    const names = await page.locator('.cell > b').allInnerTexts()
+    assert.deepEqual(names.slice(0, 3), ['Shard 63', 'Shard 62', 'Shard 0'])
+    await assertReadable(page, '64-shards')
+  })
+
+  await context.test('it marks its figures as old while the RPC node does not answer', async () => {
+    overview = null
+    await untilShown(page, '#state', /No answer[^]*is old/)
+    assert.equal(await page.locator('.old .value').first().innerText(), '12,504')
+    overview = troubled(4, 4)
+    await untilShown(page, '#state', 'Shard 3 has stopped')
+    assert.equal(await page.locator('.old').count(), 0)
+  })
+
+  await context.test('a transaction has a URL, and is refreshed while it waits', async () => {
+    results.set(DONE.id, { kind: 'transaction', transaction: WAITING })
+    await page.goto(`${BASE}?q=${DONE.id}`)
+    await untilShown(page, '.leg', /relayed[^]*1.83 s so far/)
+    await assertReadable(page, 'waiting')
+    results.set(DONE.id, { kind: 'transaction', transaction: DONE })
+    await untilShown(page, '#outcome', 'Done')
+    const times = await page.locator('.leg .time').allInnerTexts()
+    assert.deepEqual(times, ['110 ms', '60 ms', '290 ms', '60 ms'])
+    await assertReadable(page, 'done')
+  })
+
+  await context.test('each kind of result is shown, and has an entry in the history', async () => {
+    for (const [text, [, expected]] of Object.entries(RESULTS)) {
+      await searchFor(page, text)
+      await page.locator('#result h2').waitFor()
+      assert.match(await page.locator('#result').innerText(), expected)
+      await assertReadable(page, text.replace(/\W.*/, ''))
+    }
+    await page.goBack()
+    await untilShown(page, '#result', 'Not found')
+    await page.getByRole('link', { name: 'Whole testnet' }).click()
+    await page.locator('#plots canvas').first().waitFor()
+    assert.equal(page.url(), BASE)
+  })
+
+  await context.test('it asks only while somebody can see it', async () => {
+    await page.clock.install()
+    await page.reload()
+    await untilShown(page, '#state', 'Unavailable')
+    await page.evaluate(`{
+      Object.defineProperty(document, 'hidden', { value: true, configurable: true })
+      const original = fetch
+      window.asked = 0
+      window.fetch = (...words) => (window.asked++, original(...words))
+    }`)
+    await page.clock.runFor(60_000)
+    assert.equal(await page.evaluate('window.asked'), 0)
+    await Promise.all([page.waitForRequest(/overview/), page.evaluate('delete document.hidden')])
+  })
+
+  assert.deepEqual(complaints, [])
+})
