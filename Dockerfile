@@ -1,4 +1,4 @@
-# Validator, load generator and operator in one image; `npm run image` makes the same one without a container engine.
+# Validator, RPC node, load generator and operator in one image; `npm run image` makes it without a container engine.
 #
 #   docker buildx build --tag registry.example/shardnet:0.2.0 .
 #   docker buildx build --platform linux/amd64,linux/arm64 --tag registry.example/shardnet:0.2.0 --push .

@@ -58,10 +58,9 @@ esac
     runIn('member', 'status'),
     runIn('member', 'open'),
   ])
-  for (const { code, errors } of [bareLogs, bareOpen]) {
-    assert.equal(code, 2)
-    assert.match(errors, /No validator of testnet demo .* is in east, west: .* --context/)
-  }
+  assert.equal(bareLogs.code, 2)
+  assert.match(bareLogs.errors, /No validator of testnet demo .* is in east, west: .* --context/)
+  assert.match(bareOpen.output, /port-forward service\/demo 8080:8080/)
   assert.equal(memberStatus.output, `${shards} --context=member\n`)
   assert.match(memberOpen.output, /port-forward pod\/second 8080:8080/)
 })

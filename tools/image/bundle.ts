@@ -13,6 +13,7 @@ const ENTRIES = [
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
+  'rpc-node/src/main.ts',
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
   'operator/src/hub/genesis-worker.ts',

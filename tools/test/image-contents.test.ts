@@ -49,6 +49,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
     test('holds validator, kernel and add-ons, and nothing that only a contributor needs', () => {
       const paths = files.map(({ path }) => path)
       for (const path of [
+        'app/rpc-node/src/main.js',
         'app/node/src/host/main.js',
         'app/node/src/host/crypto/signature-worker.js',
         'app/native/kernel.wasm',

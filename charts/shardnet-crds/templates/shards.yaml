@@ -409,9 +409,9 @@ spec:
                           message: a transaction in hexadecimal digits
                 image:
                   type: string
-                  description: Container image of validators and load generators; by default the operator’s when the ledger began. A
-                    digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored for a
-                    local testnet.
+                  description: Container image of validators, RPC node and load generators; by default the operator’s when the ledger
+                    began. A digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored
+                    for a local testnet.
                   minLength: 1
                   maxLength: 512
                 resources:

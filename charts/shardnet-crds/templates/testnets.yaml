@@ -452,9 +452,9 @@ spec:
                     - Never
                 image:
                   type: string
-                  description: Container image of validators and load generators; by default the operator’s when the ledger began. A
-                    digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored for a
-                    local testnet.
+                  description: Container image of validators, RPC node and load generators; by default the operator’s when the ledger
+                    began. A digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored
+                    for a local testnet.
                   minLength: 1
                   maxLength: 512
                 resources:
@@ -1506,18 +1506,18 @@ spec:
                   maxLength: 64
                 endpoints:
                   type: object
-                  description: In-cluster RPC addresses. Absent if no validator runs in this cluster or another Service has the name.
+                  description: In-cluster RPC addresses. Absent if another Service has the testnet’s name.
                   required:
                     - rpc
-                    - validators
                   properties:
                     rpc:
                       type: string
-                      description: URL of any ready validator of the serving network; it never changes.
+                      description: URL of the testnet’s RPC node and its page; it never changes.
                       maxLength: 256
                     validators:
                       type: string
-                      description: "URL template of one validator: replace {shard} and {validator} by those of its id."
+                      description: "URL template of one validator: replace {shard} and {validator} by those of its id. Absent if no validator
+                        runs in this cluster."
                       maxLength: 256
                 image:
                   type: string

@@ -60,6 +60,16 @@
     - patch
     - watch
 - apiGroups:
+    - apps
+  resources:
+    - statefulsets
+  verbs:
+    - create
+    - delete
+    - list
+    - patch
+    - watch
+- apiGroups:
     - ""
   resources:
     - pods
@@ -153,15 +163,6 @@
     - shards/status
   verbs:
     - patch
-- apiGroups:
-    - apps
-  resources:
-    - statefulsets
-  verbs:
-    - create
-    - list
-    - patch
-    - watch
 - apiGroups:
     - policy
   resources:

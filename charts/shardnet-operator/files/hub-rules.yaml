@@ -59,6 +59,16 @@
     - patch
     - watch
 - apiGroups:
+    - apps
+  resources:
+    - statefulsets
+  verbs:
+    - create
+    - delete
+    - list
+    - patch
+    - watch
+- apiGroups:
     - ""
   resources:
     - pods

@@ -40,7 +40,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     .action(async (name: string, flags: LogFlags) =>
       end(await logs(await resolveTestnetName(name), flags)),
     )
-  add('open', 'forward a local port to the RPC and live page of a testnet')
+  add('open', 'forward a local port to the page and RPC of a testnet')
     .option('--port <PORT>', 'local port', '8080')
     .action(async (name: string, flags: ClusterFlags & { readonly port: string }) =>
       end(await open(await resolveTestnetName(name), flags)),
@@ -107,16 +107,17 @@ async function open(
   name: string,
   flags: ClusterFlags & { readonly port: string },
 ): Promise<ExitCode> {
+  const forward = (target: string, what: string): Promise<ExitCode> => {
+    process.stdout.write(`http://127.0.0.1:${flags.port}/ serves ${what} until you press Ctrl-C.\n`)
+    return kubectl(['port-forward', target, `${flags.port}:8080`], flags)
+  }
+  // Only the hub's cluster has the testnet's RPC node.
+  if (await testnetField(name, '.status.endpoints.rpc', flags))
+    return forward(`service/${name}`, 'the testnet’s page and RPC')
   const pods = await validatorsHere(name, undefined, flags)
   if (pods === null) return exitCode.platformFailed
-  // Only the hub's cluster has the testnet's Service.
-  const hasService = (await testnetField(name, '.status.endpoints.rpc', flags)) !== ''
   const [pod] = (pods.find((line) => line.endsWith(' True')) ?? pods[0] ?? '').split(' ')
-  process.stdout.write(
-    `http://127.0.0.1:${flags.port}/ serves the live page and the RPC until you press Ctrl-C.\n`,
-  )
-  const target = hasService ? `service/${name}` : `pod/${pod}`
-  return kubectl(['port-forward', target, `${flags.port}:8080`], flags)
+  return forward(`pod/${pod}`, `the RPC of ${pod}`)
 }
 
 function validatorSelectorFlag(name: string, shard: string | undefined): string {

@@ -7,11 +7,12 @@ import { clusterNameOf, hubNameOf, type MadeCloud, type StackConfig } from './st
 const AMOUNTS = ['pods', 'volumes', 'vCPUs', 'GiB of memory'] as const
 type Amounts = readonly [pods: number, volumes: number, vcpus: number, memoryGib: number]
 
-/** Requests of the charts' pods, and of the safety Job at its largest. */
+/** Requests of the charts' pods, of the RPC node, and of the safety Job at its largest. */
 export const PODS = {
   operator: [1, 0, 0.1, 0.1875],
   prometheus: [1, 1, 0.2, 0.5],
   grafana: [1, 0, 0.1, 0.125],
+  rpcNode: [1, 1, 0.05, 0.1875],
   safety: [1, 0, 0.1, 2],
 } as const satisfies Record<string, Amounts>
 
@@ -69,6 +70,7 @@ function otherPods(config: StackConfig, cloud: MadeCloud): readonly Amounts[] {
   return [
     ...(cloud.cloud === 'azure' ? [] : [SYSTEM.cluster]),
     ...(isApart ? [] : [PODS.operator, PODS.operator]),
+    ...(isHub ? [PODS.rpcNode] : []),
     ...(isHub && monitoring ? [PODS.grafana, ...(isApart ? [] : [PODS.prometheus])] : []),
     ...(isHub && load !== undefined && cloud.spotMachines === 0
       ? [...generators, PODS.safety]

@@ -51,13 +51,17 @@ export function validatorsIn(cluster: string, spec: Placed['spec']): number {
     .reduce((sum, { ordinals }) => sum + ordinals.count, 0)
 }
 
+/** The size of the RPC node's volume. */
+const RPC_NODE_GIB = 1
+
 /** The size of all volumes in an entry's cluster, of a configuration that was checked. */
 export function volumesGibOf(config: StackConfig, cloud: CloudConfig): number {
   type Spec = Placed['spec'] & { readonly storage: { readonly size: string } }
   const spec = withKindDefaults('testnets', testnetSpecOf(config)) as Spec
   const name = clusterNameOf(cloud)
-  const metrics = config.monitoring && name === hubNameOf(config) ? METRICS_GIB : 0
-  return validatorsIn(name, spec) * Math.ceil(quantityBytes(spec.storage.size) / 2 ** 30) + metrics
+  const ofHub = RPC_NODE_GIB + (config.monitoring ? METRICS_GIB : 0)
+  const others = name === hubNameOf(config) ? ofHub : 0
+  return validatorsIn(name, spec) * Math.ceil(quantityBytes(spec.storage.size) / 2 ** 30) + others
 }
 
 /** The annotation by which a Cluster object tells the next `up` what it stands for. */

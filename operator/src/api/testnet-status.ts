@@ -30,11 +30,14 @@ const Endpoints = z.strictObject({
   rpc: z
     .string()
     .max(256)
-    .describe('URL of any ready validator of the serving network; it never changes.'),
+    .describe('URL of the testnet’s RPC node and its page; it never changes.'),
   validators: z
     .string()
     .max(256)
-    .describe('URL template of one validator: replace {shard} and {validator} by those of its id.'),
+    .optional()
+    .describe(
+      'URL template of one validator: replace {shard} and {validator} by those of its id. Absent if no validator runs in this cluster.',
+    ),
 })
 
 /** The schema of the STATUS column of `kubectl get`. Programs read the conditions instead. */
@@ -70,7 +73,7 @@ export const TestnetStatus = z.strictObject({
     .describe('Generation of the serving network; each resharding or recreation increments it.'),
   networkId: z.string().max(64).optional().describe('Id of the serving network.'),
   endpoints: Endpoints.optional().describe(
-    'In-cluster RPC addresses. Absent if no validator runs in this cluster or another Service has the name.',
+    'In-cluster RPC addresses. Absent if another Service has the testnet’s name.',
   ),
   image: z.string().max(512).optional().describe('Image of the validators.'),
   shards: wholeNumber(0, COUNT_MAX).optional().describe('Number of shards of the serving network.'),

@@ -115,7 +115,7 @@ export const ValidatorPod = z.object({
     .max(512, { error: 'the reference of an image of at most 512 characters' })
     .optional()
     .describe(
-      'Container image of validators and load generators; by default the operator’s when the ledger began. A digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored for a local testnet.',
+      'Container image of validators, RPC node and load generators; by default the operator’s when the ledger began. A digest alone (sha256:…) is pulled from the repository of each cluster’s operator. Ignored for a local testnet.',
     ),
   ...PodFields.shape,
   corsOrigins: z

@@ -35,11 +35,12 @@ const hub: readonly Right[] = [
   right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
   right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators and safety checks'),
   right('hub', '/services', [...FOLLOW, ...APPLY], 'where clients and load generators meet'),
+  right('hub', 'apps/statefulsets', [...FOLLOW, ...APPLY, 'delete'], 'the RPC nodes'),
   right('hub', '/pods', ['list'], 'finds load generators, and validators of a deleted testnet'),
   right('hub', '/pods/log', ['get'], 'reads their results'),
   right('hub', '/events', ['list'], 'why a Job gets no pods'),
   right('hub', '/secrets', ['get'], 'root secret, kubeconfigs by name'),
-  right('hub', '/pods', ['patch'], 'an annotation shows them a ceremony’s next step at once'),
+  right('hub', '/pods', ['patch'], 'an annotation shows them a changed ConfigMap at once'),
   right('hub', '/persistentvolumeclaims', ['list', 'patch'], 'one new key for each claim'),
 ]
 

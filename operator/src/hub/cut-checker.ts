@@ -1,4 +1,5 @@
 import { LABEL } from '../objects/labels.ts'
+import { auxiliaryPodFields } from '../objects/pod-fields.ts'
 import { cutJobName } from '../objects/safety-job.ts'
 import { cutCheckDueInMs, nextCutRecord } from '../plan/cut-check.ts'
 import { CHECKING } from '../plan/load-test-plan.ts'
@@ -83,17 +84,9 @@ export class CutChecker {
   }
 }
 
-/**
- * The pod fields of a cut's check. It may run on the validators' nodes, without their resources or
- * anti-affinity. Node constraints are dropped in a cluster that has no validators.
- */
+/** The pod fields of a cut's check. */
 function cutCheckPodFields(spec: PodFields, hasValidatorsHere: boolean): PodFields {
-  const { imagePullSecrets, priorityClassName, nodeSelector, tolerations, podMetadata } = spec
-  const { nodeAffinity } = spec.affinity ?? {}
   // A quota may ask for a limit. The audit has one thread, beside those of its signature checks.
-  const limits = { ...spec.resources.limits, cpu: '2' }
-  const pod = { imagePullSecrets, podMetadata, resources: { requests: { cpu: '100m' }, limits } }
-  if (!hasValidatorsHere) return pod
-  const affinity = nodeAffinity && { nodeAffinity }
-  return { ...pod, priorityClassName, nodeSelector, tolerations, affinity }
+  const resources = { requests: { cpu: '100m' }, limits: { ...spec.resources.limits, cpu: '2' } }
+  return { ...auxiliaryPodFields(spec, hasValidatorsHere), resources }
 }

@@ -14,7 +14,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { MemberClusters } from './member-clusters.ts'
 import { followNetworks } from './network-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
-import { followRpcServices } from './rpc-services.ts'
+import { followRpcNodes } from './rpc-nodes.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 import { TestnetController, type TestnetControllerOptions } from './testnet-controller.ts'
 
@@ -43,7 +43,7 @@ export class HubRole implements Role {
       testnets: session.follow(RESOURCES.testnets),
       clusters: session.follow(RESOURCES.clusters),
       faults: session.follow(RESOURCES.faults),
-      rpcServices: followRpcServices(session),
+      ...followRpcNodes(session),
     }
     const networks = followNetworks(session)
     this.#members = new MemberClusters({
@@ -64,7 +64,8 @@ export class HubRole implements Role {
     this.#loadTests = controlLoadTests(options, runs, jobs)
     this.#faults = controlFaults(options, runs)
     const { configMaps, networkPolicies } = networks
-    for (const informer of [shards, configMaps, networkPolicies, informers.rpcServices]) {
+    const { rpcServices, rpcSets } = informers
+    for (const informer of [shards, configMaps, networkPolicies, rpcServices, rpcSets]) {
       informer.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))
     }
     informers.testnets.onChange((key) => this.#testnets.add(key))

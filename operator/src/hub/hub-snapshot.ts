@@ -37,6 +37,8 @@ export interface HubInformers {
   readonly faults: KindInformers
   /** The Services by which clients find testnets. */
   readonly rpcServices: KindInformers
+  /** The StatefulSets of the RPC nodes behind those Services. */
+  readonly rpcSets: KindInformers
 }
 
 /** A cluster of a testnet's namespace, with the hub's connection to it and its price. */

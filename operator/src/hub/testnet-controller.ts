@@ -35,7 +35,7 @@ import { KeyCoordinators } from './key-coordinators.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
 import { NetworkReconciler } from './network-reconciler.ts'
 import { readRoot } from './root-secret.ts'
-import { endpointsIn, reconcileRpcService } from './rpc-services.ts'
+import { endpointsIn, reconcileRpcNode } from './rpc-nodes.ts'
 import { CapacityTracker } from './capacity-tracker.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
@@ -112,9 +112,7 @@ export class TestnetController {
       await this.#report(object, snapshot, hub)
     }
     // Clients go over to another network before the one that they use is removed.
-    await attempts.make(null, () =>
-      reconcileRpcService(object, hub.plan, informers.rpcServices, writer),
-    )
+    await attempts.make(null, () => reconcileRpcNode(snapshot, hub.plan, this.#options))
     await this.#carryOut(hub, snapshot, attempts)
     if (hub.plan.ending === null) await this.#restore(hub, snapshot, attempts)
     const keysMs = await this.#keys.advance(snapshot, hub.plan, attempts)

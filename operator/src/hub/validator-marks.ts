@@ -1,4 +1,4 @@
-/** The annotations that the coordinator of keys writes on pods and volume claims. */
+/** The annotations that the hub writes on pods and volume claims. */
 import type { V1PodSpec } from '@kubernetes/client-node'
 import { type Resource, RESOURCES } from '../client/resource.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'

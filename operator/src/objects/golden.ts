@@ -8,7 +8,7 @@ import { planTestnet } from '../plan/plan-testnet.ts'
 import { addressBookConfigMaps } from './address-book-config-map.ts'
 import type { KubernetesObject } from './kubernetes-object.ts'
 import { networkPolicy } from './network-policy.ts'
-import { rpcService } from './rpc-service.ts'
+import { rpcNetworkPolicy, rpcService, rpcStatefulSet } from './rpc-node.ts'
 import { shardChildren } from './shard-children.ts'
 import { activationsOfShard, shardSecret } from './shard-secret.ts'
 
@@ -40,7 +40,7 @@ export function goldenTestnet(spec: object = {}): Testnet {
 }
 
 /**
- * The Kubernetes objects of the first shard of an example testnet, in the order of creation.
+ * The Kubernetes objects of the first shard of an example testnet, and then those of its RPC node.
  * @param spec fields that replace those of the example.
  */
 export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
@@ -53,13 +53,17 @@ export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
     local: [{ shard: 0, start: 0, count: 4 }],
     gateways: [{ shard: 1, validator: 0, address: '192.0.2.7:31000' }],
   }
+  const nodePorts = { port: 30_000, endPort: 32_767 }
+  const image = 'localhost/shardnet:0.1.0'
   return [
-    rpcService(shard.network, CONTEXT),
-    networkPolicy(shard.network, { port: 30_000, endPort: 32_767 }, CONTEXT),
+    networkPolicy(shard.network, nodePorts, CONTEXT),
     ...addressBookConfigMaps(shard.network, book, CONTEXT),
     shardSecret(shard, { secret: nothing, tokens: { admin: 'admin', data: 'data' } }, CONTEXT),
     activationsOfShard(shard, 'open', CONTEXT.namespace),
-    ...shardChildren(object, 'localhost/shardnet:0.1.0', CONTEXT),
+    ...shardChildren(object, image, CONTEXT),
+    rpcService(testnet.metadata.name, CONTEXT),
+    rpcNetworkPolicy(testnet.metadata.name, nodePorts, CONTEXT),
+    rpcStatefulSet(testnet, { image, hasValidatorsHere: true }, CONTEXT),
   ]
 }
 

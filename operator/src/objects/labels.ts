@@ -26,7 +26,12 @@ export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 export const FAULT_UID = 'shardnet.dev/fault-uid'
 
 /** The values of the label `app.kubernetes.io/component`, one for each kind of pod. */
-export const COMPONENT = { validator: 'validator', load: 'load', safety: 'safety' } as const
+export const COMPONENT = {
+  validator: 'validator',
+  load: 'load',
+  safety: 'safety',
+  rpc: 'rpc',
+} as const
 
 /**
  * Label selector, port name and path of each kind of pod that exports metrics. The scrape

@@ -27,6 +27,16 @@ export function hostPatternOf(network: Pick<NetworkPlan, 'testnet' | 'generation
   return `${set}-{validator}.${set}`
 }
 
+/** The `host:port` of a network's validators from any namespace, with the same placeholders. */
+export function validatorAddressPattern(network: NetworkPlan, namespace: string): string {
+  return `${hostPatternOf(network)}.${namespace}.svc:${PORTS.http}`
+}
+
+/** The name of the StatefulSet, ConfigMap and NetworkPolicy of a testnet's RPC node. */
+export function rpcNodeName(testnet: string): string {
+  return `${testnet}-rpc`
+}
+
 /** The secret of the owner's key, the admin tokens and a dealer's keys. Only the hub reads it. */
 export function rootSecretName(testnet: string): string {
   return `${testnet}-root`

@@ -1,5 +1,6 @@
 import type {
   V1NetworkPolicy,
+  V1NetworkPolicyEgressRule,
   V1NetworkPolicyPeer,
   V1NetworkPolicyPort,
 } from '@kubernetes/client-node'
@@ -28,6 +29,29 @@ export interface NodePorts {
   readonly endPort: number
 }
 
+/** The egress rule that lets a pod resolve names. */
+export const DNS_EGRESS: Wire<V1NetworkPolicyEgressRule> = {
+  ports: [
+    { protocol: 'UDP', port: 53 },
+    { protocol: 'TCP', port: 53 },
+  ],
+}
+
+/** The egress rules that let a pod reach the gateways of other clusters, if there are any. */
+export function gatewayEgress(gateways: NodePorts | null): Wire<V1NetworkPolicyEgressRule[]> {
+  return gateways === null ? [] : [{ ports: [{ protocol: 'TCP', ...gateways }] }]
+}
+
+/** The pods that may call a testnet's validators and its RPC node. */
+export function clientsOf(testnet: string): Wire<V1NetworkPolicyPeer[]> {
+  return [{ podSelector: { matchLabels: { [LABEL.testnet]: testnet } } }, ADMITTED, OPERATOR]
+}
+
+/** The `ports` of a rule for one TCP port. */
+export function tcp(port: number): Wire<V1NetworkPolicyPort[]> {
+  return [{ protocol: 'TCP', port }]
+}
+
 /** Who may talk to the validators of a network, and whom they may talk to. */
 export function networkPolicy(
   network: NetworkPlan,
@@ -44,12 +68,7 @@ export function networkPolicy(
   const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
     return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
   })
-  const clients: Wire<V1NetworkPolicyPeer[]> = [
-    { podSelector: { matchLabels: { [LABEL.testnet]: network.testnet } } },
-    ADMITTED,
-    OPERATOR,
-  ]
-  const tcp = (port: number): Wire<V1NetworkPolicyPort[]> => [{ protocol: 'TCP', port }]
+  const clients = clientsOf(network.testnet)
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -67,13 +86,8 @@ export function networkPolicy(
         // A validator forwards its clients' calls to the others.
         { to: peers, ports: [...tcp(PORTS.p2p), ...tcp(PORTS.http)] },
         ...predecessors.map((podSelector) => ({ to: [{ podSelector }], ports: tcp(PORTS.http) })),
-        {
-          ports: [
-            { protocol: 'UDP', port: 53 },
-            { protocol: 'TCP', port: 53 },
-          ],
-        },
-        ...(gateways === null ? [] : [{ ports: [{ protocol: 'TCP', ...gateways }] }]),
+        DNS_EGRESS,
+        ...gatewayEgress(gateways),
       ],
     },
   }

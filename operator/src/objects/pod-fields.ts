@@ -34,6 +34,20 @@ export function podScheduling(pod: PodFields): PodScheduling {
   })
 }
 
+/**
+ * A Testnet's pod fields for a pod that is no validator. It may run on the validators' nodes,
+ * without their resources or anti-affinity. Node constraints are dropped in a cluster that has no
+ * validators.
+ */
+export function auxiliaryPodFields(spec: PodFields, hasValidatorsHere: boolean): PodFields {
+  const { imagePullSecrets, priorityClassName, nodeSelector, tolerations } = spec
+  const pod = { imagePullSecrets, podMetadata: spec.podMetadata, resources: {} }
+  if (!hasValidatorsHere) return pod
+  const { nodeAffinity } = spec.affinity ?? {}
+  const affinity = nodeAffinity && { nodeAffinity }
+  return { ...pod, priorityClassName, nodeSelector, tolerations, affinity }
+}
+
 /** CPU and memory of a pod's only container. */
 export function podResources({
   resources: { requests, limits },

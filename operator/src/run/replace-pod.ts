@@ -6,7 +6,7 @@ import { servedDocument } from '../api/cluster-object.ts'
 import type { Wire } from '../api/wire.ts'
 import { isApiError } from '../client/api-error.ts'
 import { RESOURCES } from '../client/resource.ts'
-import { LABEL } from '../objects/labels.ts'
+import { COMPONENT, LABEL } from '../objects/labels.ts'
 import { rootSecretName } from '../objects/names.ts'
 import { type ReplacementFollower, replacementRefusal } from '../plan/replacement.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
@@ -108,7 +108,7 @@ function isReady(pod: Wire<V1Pod> | null): boolean {
 
 /** Names of the validators that are ready, on a claim that is not deleted. */
 async function stayingPods(cluster: UserCluster, testnet: string) {
-  const selector = `${LABEL.testnet}=${testnet}`
+  const selector = `${LABEL.testnet}=${testnet},app.kubernetes.io/component=${COMPONENT.validator}`
   const kept = new Set<string | undefined>()
   for (const { metadata } of await cluster.list(RESOURCES.persistentVolumeClaims, selector))
     if (metadata.deletionTimestamp === undefined) kept.add(metadata.name)

@@ -148,10 +148,11 @@ export class FakeApiServer {
       method === 'POST' ? `${path}/${sent.metadata.name}` : path.replace(/\/status$/, '')
     const found = this.#objects.get(place)
     const { resourceVersion } = sent.metadata
-    if (found === undefined && path.endsWith('/status'))
+    const isMergePatch = method === 'PATCH' && !sent.kind
+    if (found === undefined && (isMergePatch || path.endsWith('/status')))
       return send(response, 404, { reason: 'NotFound', message: 'there is none' })
     // An apply makes what is not there, whatever version it names, unless it names a UID.
-    const isMade = method === 'PATCH' && found === undefined && sent.kind && !sent.metadata.uid
+    const isMade = method === 'PATCH' && found === undefined && !sent.metadata.uid
     const isStale =
       resourceVersion !== undefined &&
       found?.metadata.resourceVersion !== resourceVersion &&

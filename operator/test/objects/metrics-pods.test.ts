@@ -84,20 +84,22 @@ function isAdmitted({ ingress }: Policy, port: number): boolean {
   )
 }
 
-test('each pod that the operator makes is scraped once, at a port that it has and that no policy shuts', () => {
-  const scraped = workloads.map((object) => {
+test('each pod but the RPC node’s is scraped once, at a port that it has and that no policy shuts', () => {
+  const scraped = workloads.flatMap((object) => {
     const { metadata, spec } = (object['spec'] as Workload).template
     const found = jobs.filter(({ match }) => fits(match, metadata.labels))
-    assert.equal(found.length, 1, `${object.metadata.name}: ${JSON.stringify(found)}`)
+    const wanted = object.metadata.name === 'demo-rpc' ? 0 : 1
+    assert.equal(found.length, wanted, `${object.metadata.name}: ${JSON.stringify(found)}`)
     const [job] = found
+    if (job === undefined) return []
     const ports = spec.containers.flatMap((container) => container.ports)
-    const port = ports.find(({ name }) => name === job?.port)?.containerPort
-    assert.ok(port !== undefined, `${object.metadata.name} has a port ${job?.port}`)
+    const port = ports.find(({ name }) => name === job.port)?.containerPort
+    assert.ok(port !== undefined, `${object.metadata.name} has a port ${job.port}`)
     for (const policy of policies) {
       if (!fits(policy.podSelector.matchLabels, metadata.labels)) continue
       assert.ok(isAdmitted(policy, port), `${object.metadata.name}: ${port} is shut`)
     }
-    return job?.name
+    return job.name
   })
   const operator = jobs.find(({ match }) => !('app.kubernetes.io/component' in match))
   assert.deepEqual(new Set([...scraped, operator?.name]), new Set(jobs.map(({ name }) => name)))

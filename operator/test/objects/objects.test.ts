@@ -54,7 +54,9 @@ interface PodSpec {
 const objects = goldenObjects()
 
 function only(kind: string): KubernetesObject {
-  const [found, ...others] = objects.filter((object) => object.kind === kind)
+  const [found, ...others] = objects.filter(
+    (object) => object.kind === kind && object.metadata.labels?.['shardnet.dev/part'] !== 'rpc',
+  )
   assert.ok(found !== undefined && others.length === 0)
   return found
 }

@@ -111,10 +111,14 @@ test('after an edit of a running testnet a dry run prints what was edited, and n
   const lines = text.split('\n')
   assert.deepEqual(
     lines.filter((line) => /^\S/.test(line)),
-    ['apply Shard default/demo-g1-shard-0', 'apply StatefulSet default/demo-g1-shard-0'],
+    [
+      'apply StatefulSet default/demo-rpc',
+      'apply Shard default/demo-g1-shard-0',
+      'apply StatefulSet default/demo-g1-shard-0',
+    ],
   )
   assert.deepEqual(
     lines.filter((line) => /^ {2}[-+]/.test(line)).map((line) => line.replaceAll(/ +/g, ' ')),
-    [' + image: two', ' - image: one', ' + image: two'],
+    [' - image: one', ' + image: two', ' + image: two', ' - image: one', ' + image: two'],
   )
 })

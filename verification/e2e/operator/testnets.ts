@@ -26,7 +26,7 @@ export class TestnetHandle {
 
   /** Of each of its validators' pods in this cluster. */
   async images(): Promise<readonly string[]> {
-    const items = await this.#listed('/api/v1', 'pods')
+    const items = await this.#listed('/api/v1', 'pods', 'app.kubernetes.io/component=validator')
     return items.flatMap(({ spec }) => spec?.containers?.[0]?.image ?? [])
   }
 
@@ -36,8 +36,8 @@ export class TestnetHandle {
     return items.map(({ metadata }) => metadata.name)
   }
 
-  async #listed(root: string, kind: string): Promise<readonly Listed[]> {
-    const selector = encodeURIComponent(`shardnet.dev/testnet=${this.name}`)
+  async #listed(root: string, kind: string, ...labels: string[]): Promise<readonly Listed[]> {
+    const selector = encodeURIComponent([`shardnet.dev/testnet=${this.name}`, ...labels].join())
     const path = `${root}/namespaces/${this.#namespace}/${kind}?labelSelector=${selector}`
     return this.#api.list<Listed>(path)
   }

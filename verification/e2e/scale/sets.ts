@@ -25,8 +25,10 @@ export interface PodTimes {
   readonly scheduledSeconds: number
 }
 
+/** The validators' StatefulSets of a cluster. */
 export async function setsOf(api: ApiClient): Promise<readonly SetSeen[]> {
-  return api.list<SetSeen>(`${SETS}?resourceVersion=0`)
+  const selector = encodeURIComponent('app.kubernetes.io/component=validator')
+  return api.list<SetSeen>(`${SETS}?resourceVersion=0&labelSelector=${selector}`)
 }
 
 export interface PodWait {

@@ -1,32 +1,3 @@
-apiVersion: v1
-kind: Service
-metadata:
-  name: demo
-  namespace: default
-  labels:
-    app.kubernetes.io/name: shardnet
-    app.kubernetes.io/instance: demo
-    app.kubernetes.io/managed-by: shardnet-operator
-    shardnet.dev/testnet: demo
-    shardnet.dev/part: rpc
-  ownerReferences:
-    - apiVersion: shardnet.dev/v1alpha1
-      kind: Shard
-      name: demo-g1-shard-0
-      uid: 00000000-0000-0000-0000-000000000000
-      controller: true
-      blockOwnerDeletion: true
-spec:
-  selector:
-    shardnet.dev/testnet: demo
-    shardnet.dev/generation: "1"
-    app.kubernetes.io/component: validator
-  ports:
-    - name: http
-      port: 8080
-      targetPort: http
-      protocol: TCP
----
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -546,3 +517,208 @@ spec:
         resources:
           requests:
             storage: 10Gi
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: demo
+  namespace: default
+  labels:
+    app.kubernetes.io/name: shardnet
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: shardnet-operator
+    shardnet.dev/testnet: demo
+    app.kubernetes.io/component: rpc
+    shardnet.dev/part: rpc
+  ownerReferences:
+    - apiVersion: shardnet.dev/v1alpha1
+      kind: Shard
+      name: demo-g1-shard-0
+      uid: 00000000-0000-0000-0000-000000000000
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  selector:
+    shardnet.dev/testnet: demo
+    app.kubernetes.io/component: rpc
+  ports:
+    - name: http
+      port: 8080
+      targetPort: http
+      protocol: TCP
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: demo-rpc
+  namespace: default
+  labels:
+    app.kubernetes.io/name: shardnet
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: shardnet-operator
+    shardnet.dev/testnet: demo
+    app.kubernetes.io/component: rpc
+    shardnet.dev/part: rpc
+  ownerReferences:
+    - apiVersion: shardnet.dev/v1alpha1
+      kind: Shard
+      name: demo-g1-shard-0
+      uid: 00000000-0000-0000-0000-000000000000
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  podSelector:
+    matchLabels:
+      shardnet.dev/testnet: demo
+      app.kubernetes.io/component: rpc
+  policyTypes:
+    - Ingress
+    - Egress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              shardnet.dev/testnet: demo
+        - namespaceSelector:
+            matchLabels:
+              shardnet.dev/access: "true"
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: shardnet-operator
+      ports:
+        - protocol: TCP
+          port: 8080
+  egress:
+    - to:
+        - podSelector:
+            matchLabels:
+              shardnet.dev/testnet: demo
+              app.kubernetes.io/component: validator
+      ports:
+        - protocol: TCP
+          port: 8080
+    - ports:
+        - protocol: UDP
+          port: 53
+        - protocol: TCP
+          port: 53
+    - ports:
+        - protocol: TCP
+          port: 30000
+          endPort: 32767
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: demo-rpc
+  namespace: default
+  labels:
+    app.kubernetes.io/name: shardnet
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: shardnet-operator
+    shardnet.dev/testnet: demo
+    app.kubernetes.io/component: rpc
+    shardnet.dev/part: rpc
+  ownerReferences:
+    - apiVersion: shardnet.dev/v1alpha1
+      kind: Shard
+      name: demo-g1-shard-0
+      uid: 00000000-0000-0000-0000-000000000000
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  serviceName: demo
+  replicas: 1
+  podManagementPolicy: Parallel
+  revisionHistoryLimit: 2
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Delete
+    whenScaled: Retain
+  selector:
+    matchLabels:
+      shardnet.dev/testnet: demo
+      app.kubernetes.io/component: rpc
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: shardnet
+        app.kubernetes.io/instance: demo
+        app.kubernetes.io/managed-by: shardnet-operator
+        shardnet.dev/testnet: demo
+        app.kubernetes.io/component: rpc
+        shardnet.dev/part: rpc
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: rpc
+          image: localhost/shardnet:0.1.0
+          args:
+            - rpc-node/src/main.js
+            - --testnet
+            - /etc/shardnet/testnet/testnet.json
+            - --data
+            - /data/rpc-node
+            - --listen
+            - 0.0.0.0:8080
+          ports:
+            - name: http
+              containerPort: 8080
+              protocol: TCP
+          resources:
+            requests:
+              cpu: 50m
+              memory: 192Mi
+            limits:
+              cpu: "1"
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: http
+            timeoutSeconds: 5
+            periodSeconds: 20
+            failureThreshold: 6
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: http
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 15
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: testnet
+              mountPath: /etc/shardnet/testnet
+              readOnly: true
+      volumes:
+        - name: testnet
+          configMap:
+            name: demo-rpc
+            defaultMode: 288
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 1Gi

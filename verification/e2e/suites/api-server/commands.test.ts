@@ -30,7 +30,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm run generate$/, 'check:generated'],
   [/^npm run image$/, 'pods'],
   [/^npm run pack$/, 'release:packages'],
-  [/^kubectl port-forward -n shardnet service\/demo 8080$/, 'pods:reshard, to a pod'],
+  [/^kubectl port-forward -n shardnet service\/demo 8080$/, 'pods:testnet'],
   [/^docker buildx build /, 'release:dockerfile, with buildah'],
 ]
 

@@ -19,9 +19,10 @@ const choice = caseChoice()
  */
 const MISSED_MAX = 0.1
 /**
- * A third or later write of a Secret: how many a lifecycle makes depends on the machine's speed.
+ * A third or later write of a Secret, or a repeated one for the RPC node: how many a lifecycle
+ * makes depends on the machine's speed.
  */
-const REPEATED = / apply secrets \S+ \((?:[3-9]|\d{2,})\)$/
+const REPEATED = / apply secrets \S+ \((?:[3-9]|\d{2,})\)$| demo-rpc(?:-0)? \(\d+\)$/
 /** Late writes beside those that are always tried, for one kill or lost event. */
 const LATE_PART = 0.2
 /** What a late write could do harm to. */

@@ -42,7 +42,8 @@ describe('the claims, Services and pods of a Shard', () => {
   })
 
   test('a larger storage.size grows every claim, and keeps the generation', async () => {
-    const claims = (await kubectl('get', 'pvc', '--output=name')).trim().split('\n')
+    const selector = '--selector=app.kubernetes.io/component=validator'
+    const claims = (await kubectl('get', 'pvc', selector, '--output=name')).trim().split('\n')
     assert.equal(claims.length, 4)
     // This cluster binds no volumes, and the API server lets only a bound claim grow.
     const bound = ['--subresource=status', '--type=merge', '--patch={"status":{"phase":"Bound"}}']

@@ -70,7 +70,7 @@ describe('a testnet on a cluster', () => {
     assert.match(await kubectl('get', 'shards'), /demo-g1-shard-1 +demo +1/)
     const rpc = await kubectl('get', 'tn', 'demo', '-o', 'jsonpath={.status.endpoints.rpc}')
     assert.equal(rpc, `http://demo.${fixture.namespace}.svc:8080`)
-    await kubectl('get', 'service', 'demo')
+    await kubectl('get', 'service/demo', 'statefulset/demo-rpc', 'configmap/demo-rpc')
     const written = fixture.proxy.calls
       .filter(isWrite)
       .filter(({ name, resource }) => name.startsWith('demo-g1-shard-1') && resource !== 'events')

@@ -100,14 +100,15 @@ describe('real pods without a dealer', () => {
 
   test('wait for a missing validator by name, and start under another operator', async () => {
     await untilOnPods('no claims', async () => (await field('pvc', '.items[*].kind')) === '')
-    await fixture.kubectl('create', 'quota', 'seven', '--hard=persistentvolumeclaims=7')
+    // The RPC node is created first, and takes one of these claims.
+    await fixture.kubectl('create', 'quota', 'eight', '--hard=persistentvolumeclaims=8')
     const genesis = { ...SPEC.genesis, keys: 'Distributed' }
     await fixture.apply('Testnet', 'demo', { ...SPEC, genesis })
     await untilOnPods('its name', async () =>
       /waits for the keys of validator \d\/\d\./.test(await field('tn/demo', '.status.message')),
     )
     await killOperator()
-    await fixture.kubectl('delete', 'quota', 'seven')
+    await fixture.kubectl('delete', 'quota', 'eight')
     // Their controller has backed off by now.
     await fixture.kubectl('annotate', 'statefulsets', '--all', 'quota=lifted')
     await fixture.until('condition=Ready', 'testnet/demo')

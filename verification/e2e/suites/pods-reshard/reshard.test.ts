@@ -8,6 +8,7 @@ import { until } from '@shardnet/node/until'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
+import { RpcNodeAccess } from '../pods/rpc-node.ts'
 
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
 const HEADING = 'Resharding'
@@ -80,7 +81,7 @@ describe('a testnet of real pods that is resharded', () => {
     assert.equal(lastResharding?.supply, SUPPLY)
   }
 
-  const disks = async () => (await fixture.kubectl('get', 'pvc', '-o', 'name')).trim().split('\n')
+  const disks = () => fixture.validatorClaims()
 
   async function cutBecomes(result: string): Promise<string> {
     await fixture.until(`jsonpath={.status.cutCheck.result}=${result}`, 'testnet/demo')
@@ -104,9 +105,11 @@ describe('a testnet of real pods that is resharded', () => {
     await untilOnPods('the payment', async () => (await provedBalance()) === AMOUNT)
   })
 
-  test('goes from 2 to 4 to 2 shards under one LoadTest, as the Kubernetes how-to shows', async () => {
+  test('goes from 2 to 4 to 2 shards under one LoadTest and one port-forward, as the Kubernetes how-to shows', async () => {
     const page = await readFile(PAGE, 'utf8')
     const typed: Typed[] = []
+    using node = await RpcNodeAccess.open(fixture)
+    const payments = [await node.pay()]
     let generation = 1
     for (const { command } of typedIn(page, HEADING)) {
       if (command.includes('--replicas='))
@@ -119,6 +122,12 @@ describe('a testnet of real pods that is resharded', () => {
       if (!command.includes('condition=Ready')) continue
       await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
       assert.match(await cutBecomes('Passed'), /passed: \d+ accounts and 0 cells compared with/)
+      await node.untilShows(
+        `generation ${generation}`,
+        (now) => now.network?.generation === generation,
+      )
+      payments.push(await node.pay())
+      for (const id of payments) await node.untilFound(id)
     }
     assert.equal(generation, 3)
     if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)

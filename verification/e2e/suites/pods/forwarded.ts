@@ -22,7 +22,7 @@ export function runningKubectl({ cluster }: PodFixture, ...words: readonly strin
   return { text: () => text, [Symbol.dispose]: () => void child.kill() }
 }
 
-/** A client of one validator, through `kubectl port-forward`. */
+/** A client of one pod or Service, through `kubectl port-forward`. */
 export async function forwarded(
   fixture: PodFixture,
   pod: string,

@@ -160,6 +160,12 @@ export class PodFixture {
     return this.podsOf(`shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`)
   }
 
+  /** Names of the validators' volume claims. */
+  async validatorClaims(): Promise<readonly string[]> {
+    const selector = '--selector=app.kubernetes.io/component=validator'
+    return (await this.kubectl('get', 'pvc', selector, '-o', 'name')).trim().split('\n')
+  }
+
   async podsOf(selector: string): Promise<readonly PodSeen[]> {
     const path = `/api/v1/namespaces/${NAMESPACE}/pods?labelSelector=${encodeURIComponent(selector)}`
     return this.cluster.api.list<PodSeen>(path)

@@ -10,6 +10,7 @@ import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
 import { loadFromLocalFiles } from './local-files.ts'
 import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
+import { RpcNodeAccess } from './rpc-node.ts'
 import { sweepTwoPoints } from './sweep.ts'
 
 const WAIT = '--timeout=120s'
@@ -48,7 +49,7 @@ describe('a testnet of real pods', () => {
 
   const validators = () => fixture.validators('demo')
 
-  test('becomes ready', async () => {
+  test('becomes ready, and serves its page and a payment behind its Service', async () => {
     await fixture.apply('Testnet', 'demo', {
       shards: 2,
       validatorsPerShard: 4,
@@ -59,6 +60,9 @@ describe('a testnet of real pods', () => {
     })
     await fixture.until('condition=Ready', 'testnet/demo')
     assert.equal((await validators()).filter(isReady).length, 8)
+    using node = await RpcNodeAccess.open(fixture)
+    await node.untilShows('Available', ({ state }) => state === 'Available')
+    await node.untilFound(await node.pay())
   })
 
   test('shows the log of a validator, and lets in who may exec', async () => {
@@ -198,6 +202,8 @@ describe('a testnet of real pods', () => {
     // From the start of the load, give or take what it takes to be seen, not from that of its pod.
     assert.ok(killed !== undefined && killed.atMs >= 9_000 && killed.atMs < 25_000, killed?.text)
     assert.equal(cut?.text, 'partition for 5s on validator 3 of shard 0 and validator 3 of shard 1')
+    using node = await RpcNodeAccess.open(fixture)
+    await node.untilShows('both faults', ({ periods }) => periods.length === 2)
     const { targets, count } = await fixture.read('fault', 'broken-fault-0')
     assert.equal(count, 2, 'one proposer of each shard')
     await fixture.until('condition=Ready', 'testnet/demo')
@@ -298,8 +304,11 @@ describe('a testnet of real pods', () => {
       await fixture.kubectl('get', 'loadtests', '-o', 'wide')
       const { message } = await fixture.read('loadtest', 'replaced')
       assert.match(String(message), /Generation 2 of the testnet replaced generation 1/)
-      const volumes = await fixture.kubectl('get', 'pvc', '-o', 'name')
-      assert.equal(volumes.trim().split('\n').length, 12, 'disks of the old network are gone')
+      assert.equal(
+        (await fixture.validatorClaims()).length,
+        12,
+        'disks of the old network are gone',
+      )
     },
   )
 
@@ -361,7 +370,7 @@ describe('a testnet of real pods', () => {
     })
     await fixture.until('condition=Ready', 'testnet/mended')
     const pod = 'mended-g1-shard-0-2'
-    const claims = (await fixture.kubectl('get', 'pvc', '-o', 'name')).split('\n')
+    const claims = await fixture.validatorClaims()
     const claim = claims.find((name) => name.endsWith(pod)) ?? assert.fail(claims.join())
     const uidOfClaim = () => fixture.kubectl('get', claim, '-o', 'jsonpath={.metadata.uid}')
     const lost = await uidOfClaim()

@@ -1,0 +1,144 @@
+import type { TestnetStatus } from '../api/testnet-status.ts'
+import { isApiError } from '../client/api-error.ts'
+import { type ClusterSession, OURS } from '../client/cluster-session.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
+import { RESOURCES } from '../client/resource.ts'
+import type { Writer } from '../client/writer.ts'
+import { driftOf } from '../objects/drift.ts'
+import { objectKey, type KubernetesObject, ownerOf } from '../objects/kubernetes-object.ts'
+import { LABEL } from '../objects/labels.ts'
+import { PORTS, rpcNodeName, validatorAddressPattern } from '../objects/names.ts'
+import type { NodePorts } from '../objects/network-policy.ts'
+import {
+  RPC_PART,
+  rpcConfigMap,
+  rpcNetworkPolicy,
+  rpcService,
+  rpcStatefulSet,
+} from '../objects/rpc-node.ts'
+import { imageInCluster } from '../plan/cluster-image.ts'
+import type { Plan } from '../plan/plan-testnet.ts'
+import type { FoundShard, HubInformers, HubSources, TestnetSnapshot } from './hub-snapshot.ts'
+import type { MemberCluster } from './member-clusters.ts'
+import { hasSameData } from './network-informers.ts'
+import { describeTestnet } from './rpc-description.ts'
+import { refreshMounts } from './validator-marks.ts'
+
+interface RpcNodeHost extends Pick<HubSources, 'informers' | 'members'> {
+  readonly defaultImage: string
+  readonly nodePorts: NodePorts
+}
+
+/** Creates the informers of the RPC nodes' Services and StatefulSets. */
+export function followRpcNodes(
+  session: ClusterSession,
+): Pick<HubInformers, 'rpcServices' | 'rpcSets'> {
+  const labelSelector = `${OURS},${LABEL.part}=${RPC_PART}`
+  return {
+    rpcServices: session.follow(RESOURCES.services, { labelSelector }),
+    rpcSets: session.follow(RESOURCES.statefulSets, { labelSelector }),
+  }
+}
+
+/**
+ * Keeps a testnet's RPC node, its description and its Service in the hub's cluster. A paused
+ * testnet's pod is left as it is, but is still told what happens.
+ */
+export async function reconcileRpcNode(
+  snapshot: TestnetSnapshot,
+  plan: Plan,
+  { informers, members: { own }, defaultImage, nodePorts }: RpcNodeHost,
+): Promise<void> {
+  const { object, desired } = snapshot
+  const { name, namespace = '' } = object.metadata
+  const { configMaps, networkPolicies } = own.networks
+  const key = `${namespace}/${rpcNodeName(name)}`
+  if (plan.ending !== null) {
+    if (desired.spec.paused) return
+    // The Service stays, because the Testnet may be given more time.
+    for (const kind of [informers.rpcSets, configMaps, networkPolicies]) {
+      const found = kind.get(key)
+      if (found !== undefined) await own.writer.remove(found)
+    }
+    return
+  }
+  const context = { namespace, owner: ownerOf(object) }
+  const keep = (wanted: KubernetesObject, kind: KindInformers) =>
+    applyUnlessForeign(wanted, kind, own.writer)
+  if ((await keep(rpcService(name, context), informers.rpcServices)) === 'foreign') return
+  const description = describeTestnet(snapshot, plan, { own, faults: informers.faults.all() })
+  const told = await keep(rpcConfigMap(description, context), configMaps)
+  if (told === 'foreign') return
+  if (told === 'written' && informers.rpcSets.get(key) !== undefined)
+    await refreshMounts(own, { namespace, name: `${rpcNodeName(name)}-0` })
+  if (desired.spec.paused) return
+  const here = snapshot.clusters.filter(({ member }) => member?.session === own.session)
+  const sets = [...plan.sets, ...snapshot.shards.map((each) => each.plan)]
+  const local = sets.filter(({ cluster }) => here.some((each) => each.name === cluster))
+  const gateways = local.length < sets.length ? nodePorts : null
+  await keep(rpcNetworkPolicy(name, gateways, context), networkPolicies)
+  const [pinned] = servingHere(snapshot, plan, own).flatMap(
+    (each) => each.status.defaultImage ?? [],
+  )
+  const image = imageInCluster(desired.spec.image ?? pinned ?? defaultImage, defaultImage)
+  if (image === '') return
+  const set = rpcStatefulSet(desired, { image, hasValidatorsHere: local.length > 0 }, context)
+  await keep(set, informers.rpcSets)
+}
+
+/** Applies an object that is missing or differs. One of that name that is not ours stays. */
+async function applyUnlessForeign(
+  wanted: KubernetesObject,
+  kind: KindInformers,
+  writer: Writer,
+): Promise<'unchanged' | 'written' | 'foreign'> {
+  const apply = async (): Promise<'unchanged' | 'written'> => {
+    const found = kind.get(objectKey(wanted))
+    if (found !== undefined && isAsWanted(wanted, found)) return 'unchanged'
+    kind.note(await writer.apply(wanted, found?.metadata ?? null))
+    return 'written'
+  }
+  try {
+    return await apply()
+  } catch (error) {
+    if (!isApiError(error, 409)) throw error
+  }
+  try {
+    // The cache was stale, and has been refreshed.
+    return await apply()
+  } catch (error) {
+    if (kind.get(objectKey(wanted)) !== undefined || !isApiError(error, 409)) throw error
+    return 'foreign'
+  }
+}
+
+function isAsWanted(wanted: KubernetesObject, found: KubernetesObject): boolean {
+  if (wanted.kind === 'ConfigMap') return hasSameData(wanted, found)
+  return driftOf(wanted, found) === null
+}
+
+function servingHere(
+  { shards }: TestnetSnapshot,
+  { serving }: Plan,
+  own: MemberCluster,
+): readonly FoundShard[] {
+  return shards.filter(
+    ({ plan, member }) =>
+      member.session === own.session && plan.network.generation === serving.generation,
+  )
+}
+
+/** The `endpoints` of a status; absent without the Service. */
+export function endpointsIn(
+  snapshot: TestnetSnapshot,
+  plan: Plan,
+  { informers, members }: Pick<HubSources, 'informers' | 'members'>,
+): Pick<TestnetStatus, 'endpoints'> {
+  const { namespace = '', name } = snapshot.object.metadata
+  if (plan.ending !== null || informers.rpcServices.get(`${namespace}/${name}`) === undefined)
+    return {}
+  const rpc = `http://${name}.${namespace}.svc:${PORTS.http}`
+  if (servingHere(snapshot, plan, members.own).length === 0) return { endpoints: { rpc } }
+  const validators = `http://${validatorAddressPattern(plan.serving, namespace)}`
+  return { endpoints: { rpc, validators } }
+}

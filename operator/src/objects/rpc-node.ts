@@ -1,0 +1,174 @@
+/** The objects of a testnet's RPC node. None of them belongs to a generation. */
+import type {
+  V1ConfigMap,
+  V1Container,
+  V1NetworkPolicy,
+  V1PersistentVolumeClaimSpec,
+  V1Service,
+  V1StatefulSet,
+} from '@kubernetes/client-node'
+import type { TestnetDescription } from '@shardnet/rpc-node/description'
+import type { Testnet } from '../api/testnet.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
+import { type BuildContext, metadataOf } from './build-context.ts'
+import { READ_BY_GROUP } from './genesis-volume.ts'
+import { IMAGE_PROGRAMS } from './image-programs.ts'
+import type { Manifest, ObjectMetadata } from './kubernetes-object.ts'
+import { COMPONENT, LABEL, testnetLabels } from './labels.ts'
+import { PORTS, rpcNodeName } from './names.ts'
+import { clientsOf, DNS_EGRESS, gatewayEgress, type NodePorts, tcp } from './network-policy.ts'
+import { auxiliaryPodFields, podMetadata, podScheduling } from './pod-fields.ts'
+import { containerSecurity, podSecurity } from './pod-security.ts'
+
+/** Value of the label `part`, by which the hub finds these objects among all others. */
+export const RPC_PART = 'rpc'
+
+const DATA_PATH = '/data'
+const DESCRIPTION_PATH = '/etc/shardnet/testnet'
+const DESCRIPTION_KEY = 'testnet.json'
+/** The RPC node keeps about 300 MiB, whatever the size of the testnet. */
+const VOLUME_SIZE = '1Gi'
+
+function selectorOf(testnet: string): Readonly<Record<string, string>> {
+  return { [LABEL.testnet]: testnet, 'app.kubernetes.io/component': COMPONENT.rpc }
+}
+
+function labelsOf(testnet: string): Readonly<Record<string, string>> {
+  return { ...testnetLabels(testnet), ...selectorOf(testnet), [LABEL.part]: RPC_PART }
+}
+
+function rpcMetadata(testnet: string, context: BuildContext): ObjectMetadata {
+  return metadataOf(rpcNodeName(testnet), labelsOf(testnet), context)
+}
+
+/** The Service with the testnet's own name, which leads to the RPC node. */
+export function rpcService(testnet: string, context: BuildContext): Manifest<V1Service> {
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: metadataOf(testnet, labelsOf(testnet), context),
+    spec: {
+      selector: selectorOf(testnet),
+      ports: [{ name: 'http', port: PORTS.http, targetPort: 'http', protocol: 'TCP' }],
+    },
+  }
+}
+
+/** The ConfigMap with the file that tells the RPC node about its testnet. */
+export function rpcConfigMap(
+  description: TestnetDescription,
+  context: BuildContext,
+): Manifest<V1ConfigMap> {
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: rpcMetadata(description.name, context),
+    data: { [DESCRIPTION_KEY]: JSON.stringify(description) },
+  }
+}
+
+/**
+ * The NetworkPolicy that admits the testnet's clients to the RPC node, and lets it call the
+ * validators of every generation.
+ * @param gateways null if no validator runs in another cluster.
+ */
+export function rpcNetworkPolicy(
+  testnet: string,
+  gateways: NodePorts | null,
+  context: BuildContext,
+): Manifest<V1NetworkPolicy> {
+  const matchLabels = { ...selectorOf(testnet), 'app.kubernetes.io/component': COMPONENT.validator }
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: rpcMetadata(testnet, context),
+    spec: {
+      podSelector: { matchLabels: selectorOf(testnet) },
+      policyTypes: ['Ingress', 'Egress'],
+      ingress: [{ from: clientsOf(testnet), ports: tcp(PORTS.http) }],
+      egress: [
+        { to: [{ podSelector: { matchLabels } }], ports: tcp(PORTS.http) },
+        DNS_EGRESS,
+        ...gatewayEgress(gateways),
+      ],
+    },
+  }
+}
+
+/**
+ * The StatefulSet of the RPC node's one pod. Its template names no generation, so a resharding
+ * leaves the pod running. Its volume is deleted whatever `storage.retention` says, because it holds
+ * only an index.
+ */
+export function rpcStatefulSet(
+  { metadata: { name }, spec }: Testnet,
+  { image, hasValidatorsHere }: { readonly image: string; readonly hasValidatorsHere: boolean },
+  context: BuildContext,
+): Manifest<V1StatefulSet> {
+  const pod = auxiliaryPodFields(spec, hasValidatorsHere)
+  const description = { name: rpcNodeName(name), defaultMode: READ_BY_GROUP }
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: rpcMetadata(name, context),
+    spec: {
+      serviceName: name,
+      replicas: 1,
+      // Under the default policy, a pod that never became ready is not replaced by a new template.
+      podManagementPolicy: 'Parallel',
+      revisionHistoryLimit: 2,
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Retain' },
+      selector: { matchLabels: selectorOf(name) },
+      template: {
+        metadata: podMetadata(pod, labelsOf(name)),
+        spec: {
+          automountServiceAccountToken: false,
+          enableServiceLinks: false,
+          ...podScheduling(pod),
+          securityContext: podSecurity(),
+          containers: [rpcContainer(image)],
+          volumes: [{ name: 'testnet', configMap: description }],
+        },
+      },
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
+            accessModes: ['ReadWriteOnce'],
+            storageClassName: spec.storage.className,
+            resources: { requests: { storage: VOLUME_SIZE } },
+          }),
+        },
+      ],
+    },
+  }
+}
+
+function rpcContainer(image: string): Wire<V1Container> {
+  const probe = (path: string) => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5 })
+  return {
+    name: 'rpc',
+    image,
+    args: [
+      ...IMAGE_PROGRAMS.rpc,
+      ...['--testnet', `${DESCRIPTION_PATH}/${DESCRIPTION_KEY}`],
+      ...['--data', `${DATA_PATH}/rpc-node`],
+      ...['--listen', `0.0.0.0:${PORTS.http}`],
+    ],
+    ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
+    // A quota may ask for both limits.
+    resources: {
+      requests: { cpu: '50m', memory: '192Mi' },
+      limits: { cpu: '1', memory: '512Mi' },
+    },
+    securityContext: containerSecurity(),
+    // Both probes are patient, because the Service has no other pod to turn to.
+    livenessProbe: { ...probe('/livez'), periodSeconds: 20, failureThreshold: 6 },
+    readinessProbe: { ...probe('/readyz'), periodSeconds: 2, failureThreshold: 15 },
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    volumeMounts: [
+      { name: 'data', mountPath: DATA_PATH },
+      { name: 'testnet', mountPath: DESCRIPTION_PATH, readOnly: true },
+    ],
+  }
+}

@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
+import { TestnetDescription } from '@shardnet/rpc-node/description'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+
+const SERVICE = '/api/v1/namespaces/default/services/demo'
+const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo-rpc'
+const POLICY = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/demo-rpc'
+const POD = '/api/v1/namespaces/default/pods/demo-rpc-0'
+const MAP = `${MAPS}/demo-rpc`
+
+/** A testnet in the cluster of the hub. */
+const OWN_CLUSTER = { spec: { placement: { clusters: [] } }, only: 'hub' } as const
+
+function descriptionIn(hub: FakeApiServer): TestnetDescription | undefined {
+  const data = hub.get(MAP)?.['data'] as Readonly<Record<string, string>> | undefined
+  return data && TestnetDescription.parse(JSON.parse(data['testnet.json'] ?? ''))
+}
+
+function endpointsOf(hub: FakeApiServer): unknown {
+  return (hub.get(TESTNET)?.['status'] as { readonly endpoints?: unknown } | undefined)?.endpoints
+}
+
+function edit(hub: FakeApiServer, fields: object): void {
+  const testnet = hub.get(TESTNET) ?? assert.fail()
+  hub.put(TESTNET, { ...testnet, spec: { ...(testnet['spec'] as object), ...fields } })
+}
+
+function writesTo(hub: FakeApiServer, path: string): number {
+  return hub.requests.filter((request) => request === `PATCH ${path}`).length
+}
+
+test('the RPC node is told of the next network before the old one goes, and keeps its pod', async (context) => {
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  const ready = async (generation: number): Promise<void> => {
+    const shards = [0, 1].map((shard) => `${OWN}/shards/demo-g${generation}-shard-${shard}`)
+    await until('the network', () => shards.every((path) => hub.get(path) !== undefined))
+    for (const path of shards) setStatus(hub, path, { readyValidators: 4, validators: 4 })
+  }
+  await ready(1)
+  await until('the endpoints', () => JSON.stringify(endpointsOf(hub) ?? '').includes('validators'))
+  assert.deepEqual(endpointsOf(hub), {
+    rpc: 'http://demo.default.svc:8080',
+    validators: 'http://demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}.default.svc:8080',
+  })
+  assert.equal(
+    descriptionIn(hub)?.networks[0]?.addresses[1],
+    'demo-g1-shard-1-{validator}.demo-g1-shard-1.default.svc:8080',
+  )
+  assert.doesNotMatch(JSON.stringify(hub.get(POLICY)), /endPort/)
+  hub.remove(SERVICE)
+  await until('the Service again', () => hub.get(SERVICE) !== undefined)
+
+  edit(hub, { reshard: 'Recreate', shards: 2, protocol: { viewTimeoutMs: 9_000 } })
+  await until('another network', () => descriptionIn(hub)?.networks.length === 2)
+  assert.equal(descriptionIn(hub)?.serving, 1, 'nobody is ready there')
+  const led: unknown[] = []
+  const { interfere } = hub
+  hub.interfere = (method, path, query) => {
+    if (method === 'DELETE' && path.includes('/shards/')) led.push(descriptionIn(hub)?.serving)
+    return interfere(method, path, query)
+  }
+  await ready(2)
+  await until('the end of the first network', () => descriptionIn(hub)?.networks.length === 1)
+  assert.equal(led[0], 2, 'clients went over before')
+  assert.equal(writesTo(hub, SET), 1)
+})
+
+test('a fault reaches the pod by one write and an annotation', async (context) => {
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  const isDescribed = () => typeof descriptionIn(hub)?.networks[0]?.addresses[1] === 'string'
+  await until('the first annotations', () => {
+    return isDescribed() && writesTo(hub, POD) === writesTo(hub, MAP) - 1
+  })
+  const before = writesTo(hub, MAP)
+  const [startTime, endTime] = ['2026-01-01T00:00:00Z', '2026-01-01T00:00:04Z']
+  for (const testnetUid of ['earlier', 'one'])
+    hub.put(`${OWN}/faults/${testnetUid}`, {
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault' },
+      metadata: { name: testnetUid, namespace: 'default' },
+      spec: { testnet: 'demo', action: 'pause', for: '10s' },
+      status: { state: 'Undone', testnetUid, startTime, endTime, targets: ['1/2'] },
+    })
+  await until('the annotation', () => writesTo(hub, POD) === before)
+  assert.equal(writesTo(hub, MAP), before + 1)
+  assert.deepEqual(descriptionIn(hub)?.faults, [
+    {
+      ...{ id: 'one', action: 'pause', text: 'pause for 10s' },
+      targets: [{ shard: 1, validator: 2 }],
+      ...{ startedAtMs: Date.parse(startTime), endsAtMs: Date.parse(endTime) },
+    },
+  ])
+})
+
+test('the RPC node reaches other clusters by their gateways, without their node selector', async (context) => {
+  const { hub, east } = await startHub(context, { spec: { nodeSelector: { pool: 'far' } } })
+  const gateways = [{ validator: 1, address: '192.0.2.7:31000', http: '192.0.2.7:31001' }]
+  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { gateways })
+  const addresses = () => descriptionIn(hub)?.networks[0]?.addresses[0]
+  await until('the gateway', () => addresses()?.[1] === '192.0.2.7:31001')
+  assert.deepEqual(addresses(), [null, '192.0.2.7:31001', null, null])
+  assert.match(JSON.stringify(hub.get(POLICY)), /"port":30000,"endPort":32767/)
+  assert.doesNotMatch(JSON.stringify(hub.get(SET)), /nodeSelector/)
+  await until('the endpoints', () => endpointsOf(hub) !== undefined)
+  assert.deepEqual(endpointsOf(hub), { rpc: 'http://demo.default.svc:8080' })
+})
+
+test('a paused testnet keeps its RPC node as it is, and one that has ended keeps only the Service', async (context) => {
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  edit(hub, { paused: true, image: 'next', corsOrigins: ['*'] })
+  await until('the origins', () => descriptionIn(hub)?.corsOrigins.length === 1)
+  edit(hub, { corsOrigins: [] })
+  await until('another reconcile', () => descriptionIn(hub)?.corsOrigins.length === 0)
+  assert.match(JSON.stringify(hub.get(SET)), /"image":"image"/)
+  edit(hub, { paused: false })
+  await until('the next image', () => JSON.stringify(hub.get(SET)).includes('"image":"next"'))
+  const testnet = hub.get(TESTNET) ?? assert.fail()
+  const metadata = { ...testnet.metadata, creationTimestamp: '2020-01-01T00:00:00Z' }
+  hub.put(TESTNET, { ...testnet, metadata })
+  edit(hub, { ttl: '1h' })
+  await until('its removal', () => [SET, MAP, POLICY].every((path) => !hub.get(path)))
+  assert.ok(hub.get(SERVICE))
+})
+
+test('a Service of that name which is not ours stays, and the testnet runs without one', async (context) => {
+  const { hub } = await startHub(context, {
+    ...OWN_CLUSTER,
+    prepare: ({ hub: server }) => {
+      const { interfere } = server
+      server.interfere = (method, path, query) =>
+        method === 'PATCH' && path === SERVICE
+          ? { status: 409, body: { reason: 'Conflict', message: 'it is there already' } }
+          : interfere(method, path, query)
+    },
+  })
+  await until('that it was tried', () => hub.requests.includes(`PATCH ${SERVICE}`))
+  await until('a status', () => hub.get(TESTNET)?.['status'] !== undefined)
+  assert.deepEqual([hub.get(SERVICE), hub.get(SET)], [undefined, undefined])
+  assert.equal(endpointsOf(hub), undefined)
+})
