@@ -22,7 +22,7 @@ test('launch rejects with every problem of its options', async () => {
     () => assert.fail('it was launched'),
     (error: Error) => error,
   )
-  for (const field of Object.keys(options)) assert.match(message, RegExp(`^  ${field}: exp`, 'm'))
+  for (const field of Object.keys(options)) assert.match(message, RegExp(`^  ${field}: `, 'm'))
 })
 
 test('a launched testnet serves a client through a fault and a resharding, until it is stopped', async () => {

@@ -37,6 +37,8 @@ test('only the typed-* modules parse file, hash, account and validator arguments
       .filter(({ code }) => pattern.test(code))
       .map(({ path }) => path.slice('cli/src/'.length))
   assert.deepEqual(having(/readFile\w*\(resolveTyped|(?:readSync|chunksOf)\(0|process\.stdin/), [
+    // Its standard input has the calls of the library, and no argument.
+    'library/host.ts',
     'typed-file.ts',
   ])
   assert.deepEqual(having(/\{64\}/), ['typed-hash.ts'])
