@@ -21,19 +21,7 @@ import { localPlace } from '../place.ts'
 import { mustFitInMemory } from '../run/change-testnet.ts'
 import { followChange } from '../run/follow-change.ts'
 import { parseMode } from '../typed-mode.ts'
-
-/** A call of the library. The argument comes from the user's code, and is not validated yet. */
-export interface HostRequest {
-  readonly id: number
-  readonly method: keyof typeof methods
-  readonly argument: unknown
-}
-
-/** The answer to the request of the same id. An error is a text for the user. */
-export type HostReply = { readonly id: number } & (
-  | { readonly result: unknown }
-  | { readonly error: string }
-)
+import type { HostReply, HostRequest } from './messages.ts'
 
 /** Tests take ports from here on, and leave the default one to the user's own testnet. */
 const FIRST_LISTEN = '127.0.0.1:7500'

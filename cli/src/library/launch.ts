@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import type { HostReply, HostRequest } from './host.ts'
+import type { HostReply, HostRequest } from './messages.ts'
 
 /** The options of {@link launch}: `mode`, and fields of the `spec` of a Testnet manifest. */
 export interface LaunchOptions {

@@ -1,0 +1,12 @@
+/** A call of the library. The argument comes from the user's code, and is not validated yet. */
+export interface HostRequest {
+  readonly id: number
+  readonly method: 'launch' | 'fault' | 'clear' | 'scale'
+  readonly argument: unknown
+}
+
+/** The answer to the request of the same id. An error is a text for the user. */
+export type HostReply = { readonly id: number } & (
+  | { readonly result: unknown }
+  | { readonly error: string }
+)
