@@ -6,11 +6,12 @@ config:
   shardnet:apiAllowedCidrs: [my-address]
   shardnet:testnet: { name: demo, shards: 2, validatorsPerShard: 4 }
   shardnet:load: { workload: { crossShard: 30% }, arrivals: { schedule: [{ rate: 50, for: 5m }] } }
+  # A machine takes two volumes for each vCPU, and the validators and the RPC node have nine.
   shardnet:clouds:
     - {
         cloud: azure,
         subscription: 00000000-0000-0000-0000-000000000000,
         region: eastus,
-        machines: 1,
-        machineType: Standard_D4s_v5,
+        machines: 3,
+        machineType: Standard_D2s_v5,
       }

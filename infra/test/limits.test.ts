@@ -197,8 +197,8 @@ describe('machines that cannot hold all pods are refused', () => {
   for (const [config, text] of [
     // eni-max-pods.txt of awslabs/amazon-eks-ami: t3.small has 11 pods.
     [one(aws, 't3.small'), /leave 7 pods, and 4 validators with the other pods need 13/],
-    [one(azure, 'Standard_B2s', requesting({ memory: '1Gi' })), /GiB of memory/],
-    [one(gcp, 'e2-standard-4', requesting({ cpu: '0.9' })), /3\.6 vCPUs, .* need 4\.[67]/],
+    [one(azure, 'Standard_B2s', requesting({ memory: '2Gi' }), 2), /GiB of memory/],
+    [one(gcp, 'e2-standard-4', requesting({ cpu: '0.9' })), /3\.6 vCPUs, .* need 4\.6/],
     [one(azure, 'Standard_D4s_v5', requesting({ memory: '7Gi' }), 3), /do not divide/],
   ] as const)
     test(text.source, async () => {
@@ -247,7 +247,7 @@ describe('a quota', () => {
       'needs 1, the quota is 5',
     ],
     [`${AWS}.networks`, hubAndGcp, { ec2: { 'describe-vpcs': 5 } }, 'needs 1, the quota is 5'],
-    [`${AWS}.diskGib`, withClouds(aws), { ec2: { 'describe-volumes': 51_000 } }, 'needs 590'],
+    [`${AWS}.diskGib`, withClouds(aws), { ec2: { 'describe-volumes': 51_000 } }, 'needs 591'],
     [
       `${AWS}.vcpus`,
       { ...small, quotas: { [AWS]: { vcpus: 25 } } },
@@ -276,7 +276,7 @@ describe('a quota', () => {
     ],
     [`${GCP}.addresses`, withClouds(gcp), { quotas: { IN_USE_ADDRESSES: [4, 2] } }, 'needs 3'],
     [`${GCP}.networks`, withClouds(gcp), { quotas: { NETWORKS: [5, 5] } }, 'needs 1'],
-    [`${GCP}.diskGib`, withClouds(gcp), { quotas: { SSD_TOTAL_GB: [250, 0] } }, 'needs 390'],
+    [`${GCP}.diskGib`, withClouds(gcp), { quotas: { SSD_TOTAL_GB: [250, 0] } }, 'needs 391'],
     [`${AZURE}.vcpus`, withClouds(azure), { quotas: { cores: [10, 0] } }, 'needs 28'],
     [
       `${AZURE}.familyVcpus`,

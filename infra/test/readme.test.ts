@@ -63,7 +63,7 @@ describe('a first stack', () => {
   const SMALLER: Readonly<Record<string, string>> = {
     'first-aws': 't3.large',
     'first-gcp': 'e2-standard-2',
-    'first-azure': 'Standard_D2s_v5',
+    'first-azure': 'Standard_B1s',
   }
   for (const [file = '', machines, running, ended] of rows)
     test(`${file} has the machines and the prices of the page, and no smaller machine does`, async () => {
