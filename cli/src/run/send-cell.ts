@@ -45,10 +45,12 @@ export function parseCellOperation(
       const wanted = `an account of shard ${shard}, which has this cell, ${example}`
       problems.push(flagProblem('--from', wanted, JSON.stringify(payer.text)))
     }
+    const operation =
+      kind === 'get' ? { kind } : kind === 'put' ? { kind, value } : { kind, expected, value }
     return {
       payers: [from],
       facts: { payer: from.address, cell },
-      run: (options) => testnet.sendToCell({ kind, from, cell, value, expected, fee }, options),
+      run: (options) => testnet.sendToCell({ ...operation, from, cell, fee }, options),
     }
   }
 }

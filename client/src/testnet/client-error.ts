@@ -69,6 +69,18 @@ export function problemOf(path: string, expected: string, got: unknown): Problem
   return { path, expected, got: String(got) }
 }
 
+/**
+ * One problem for each field of an object that is not among `known`, unless it is undefined. Its
+ * value is not shown, because it may be a secret.
+ * @param prefix the object's own path, such as `payers[0].`
+ */
+export function unknownFields(given: unknown, known: readonly string[], prefix = ''): Problem[] {
+  const expected = `one of the fields ${known.join(', ')}`
+  return Object.entries(typeof given === 'object' ? (given ?? {}) : {})
+    .filter(([name, value]) => value !== undefined && !known.includes(name))
+    .map(([name]) => problemOf(`${prefix}${name}`, expected, 'an unknown field'))
+}
+
 /** @throws ClientError with all of these problems, if there is one. */
 export function refuseProblems(problems: readonly Problem[]): void {
   const lines = problems.map(

@@ -7,7 +7,7 @@ import {
   type Payee,
   PAYEES_MAX,
 } from '@shardnet/protocol/wire'
-import { type Problem, problemOf, refuseProblems } from './client-error.ts'
+import { type Problem, problemOf, refuseProblems, unknownFields } from './client-error.ts'
 import { type AddressLike, parseKey, parseParties, parseWhole, type Party } from './inputs.ts'
 import type { Survey } from './reading.ts'
 import { saltFor } from './sending.ts'
@@ -46,7 +46,13 @@ export interface DealProposal {
 /** The checked parties of a deal. */
 export type Parties = Pick<DealTerms, 'payers' | 'payees'>
 
-export function parseDealParties(order: DealOrder, problems: Problem[]): Parties {
+/** @param ownFields the names of the fields that the order may have beside those of a DealOrder. */
+export function parseDealParties(
+  order: DealOrder,
+  ownFields: readonly string[],
+  problems: Problem[],
+): Parties {
+  problems.push(...unknownFields(order, ['payers', 'payees', 'deadline', ...ownFields]))
   const before = problems.length
   const payers = parseParties('payers', order.payers, [2, LOCKS_MAX], problems)
   const payees = parseParties('payees', order.payees, [1, PAYEES_MAX], problems)
@@ -106,7 +112,7 @@ export function parseProposal(proposal: DealProposal, problems: Problem[]): Deal
   const isHex = /^(?:[0-9a-f]{2})*$/.test(proposal.payload)
   if (!isHex) problems.push(problemOf('payload', 'hexadecimal text', 'something else'))
   const terms = {
-    ...parseDealParties(proposal, problems),
+    ...parseDealParties(proposal, ['id', 'networkId', 'firstNonce', 'payload'], problems),
     deadline: parseWhole('deadline', proposal.deadline, [1, 2 ** 32 - 1], problems),
     firstNonce: parseWhole(
       'firstNonce',

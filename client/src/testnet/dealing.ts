@@ -44,7 +44,7 @@ export async function propose(
   noncesOf: NoncesOf,
 ): Promise<DealProposal> {
   const problems: Problem[] = []
-  const parties = parseDealParties(order, problems)
+  const parties = parseDealParties(order, [], problems)
   refuseProblems(problems)
   const { address } = must(parties.payers[0], 'a deal has payers')
   const nonces = noncesOf(hexOf(address))
@@ -173,7 +173,7 @@ function unlessResharded(error: unknown): void {
 
 function parseWholeDeal(order: WholeDeal) {
   const problems: Problem[] = []
-  const parties = parseDealParties(order, problems)
+  const parties = parseDealParties(order, ['fee'], problems)
   const payers = parties.payers.length === 0 ? [] : order.payers.map(({ account }) => account)
   for (const [index, payer] of payers.entries())
     checkPayer(`payers[${index}].account`, payer, problems)

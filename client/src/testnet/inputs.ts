@@ -1,7 +1,7 @@
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import { ADDRESS_BYTES, addressOf, cellKeyOf, type Payee } from '@shardnet/protocol/wire'
 import { type SigningKey, signingKeyOf, slotOf } from '../account-signer.ts'
-import { type Problem, problemOf, refuseProblems } from './client-error.ts'
+import { type Problem, problemOf, refuseProblems, unknownFields } from './client-error.ts'
 
 const SLOT_MAX = 65_535
 const FEE_MAX = 2 ** 32 - 1
@@ -45,7 +45,7 @@ export function accountOf(secret: Key | SigningKey, slot?: number): Account {
 
 /**
  * Derives the key of a named cell. It lies in the account's slot, and so in the account's shard
- * even after a resharding.
+ * even after a resharding. The account does not own it: anybody can overwrite a cell.
  */
 export function cellOf(account: Pick<Account, 'slot'>, name: string): string {
   return hexOf(cellKeyOf(account.slot, new TextEncoder().encode(name)))
@@ -100,6 +100,8 @@ export function parseParties(
     problems.push(problemOf(path, `${min} to ${max} ${path}`, count))
     return []
   }
+  for (const [index, party] of parties.entries())
+    problems.push(...unknownFields(party, ['account', 'amount'], `${path}[${index}].`))
   return parties.map(({ account, amount }, index) => ({
     address: parseKey(`${path}[${index}].account`, account, problems),
     amount: parseAmount(`${path}[${index}].amount`, amount, problems),

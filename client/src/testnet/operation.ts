@@ -1,5 +1,5 @@
 import { within } from '../waiting.ts'
-import { ClientError, problemOf, refuseProblems } from './client-error.ts'
+import { ClientError, problemOf, refuseProblems, unknownFields } from './client-error.ts'
 import type { DealState, TransactionState } from './states.ts'
 
 const TIMEOUT_MS = 60_000
@@ -24,12 +24,19 @@ export interface Progress {
   deal: DealState | null
 }
 
-/** Runs one call within its limits. Whatever goes wrong, the error has the last known state. */
+/**
+ * Runs one call within its limits. Whatever goes wrong, the error has the last known state.
+ * @param ownOptions the names of the options that this call takes beside {@link CallOptions}.
+ */
 export async function operate<T>(
-  { signal: outer, timeoutMs = TIMEOUT_MS }: CallOptions,
+  options: CallOptions,
+  ownOptions: readonly string[],
   work: (progress: Progress, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  if (!(timeoutMs > 0)) refuseProblems([problemOf('timeoutMs', 'a number above 0', timeoutMs)])
+  const { signal: outer, timeoutMs = TIMEOUT_MS } = options
+  const problems = unknownFields(options, ['signal', 'timeoutMs', ...ownOptions])
+  if (!(timeoutMs > 0)) problems.push(problemOf('timeoutMs', 'a number above 0', timeoutMs))
+  refuseProblems(problems)
   const progress: Progress = { waitsFor: 'a validator', transaction: null, deal: null }
   return within({ signal: outer, timeoutMs }, async (signal) => {
     try {

@@ -1,6 +1,6 @@
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { CELL_VALUE_BYTES_MAX, type CellOperation } from '@shardnet/protocol/wire'
-import { type Problem, problemOf, refuseProblems } from './client-error.ts'
+import { type Problem, problemOf, refuseProblems, unknownFields } from './client-error.ts'
 import {
   type Account,
   type AddressLike,
@@ -42,8 +42,9 @@ export type CellOrder = {
 )
 
 /** @throws ClientError with every problem of the order. */
-export function parseTransfer({ from, to, amount, fee = 1 }: TransferOrder): Omit<Order, 'nonces'> {
-  const problems: Problem[] = []
+export function parseTransfer(given: TransferOrder): Omit<Order, 'nonces'> {
+  const { from, to, amount, fee = 1 } = given
+  const problems = unknownFields(given, ['from', 'to', 'amount', 'fee'])
   checkPayer('from', from, problems)
   const payees = [
     { address: parseKey('to', to, problems), amount: parseAmount('amount', amount, problems) },
@@ -55,7 +56,11 @@ export function parseTransfer({ from, to, amount, fee = 1 }: TransferOrder): Omi
 
 /** @throws ClientError with every problem of the order. */
 export function parseCellOrder(order: CellOrder): Omit<Order, 'nonces'> {
-  const problems: Problem[] = []
+  const values = { get: [], put: ['value'], compareAndSet: ['expected', 'value'] }[order.kind]
+  // A kind that does not exist has no fields to compare with.
+  const problems = Array.isArray(values)
+    ? unknownFields(order, ['kind', 'from', 'cell', ...values, 'fee'])
+    : []
   checkPayer('from', order.from, problems)
   const operation = parseOperation(order, problems)
   const fee = parseFee(order.fee ?? (order.kind === 'get' ? 1 : CELL_CREATION_FEE), 0, problems)

@@ -34,6 +34,9 @@ import { type AccountState, readAccount, readCell } from './reading.ts'
 import { type Order, send, signedState } from './sending.ts'
 import type { DealDecision, DealState, TransactionState } from './states.ts'
 
+const SEND_OPTIONS = ['onProgress']
+const PROOF_OPTIONS = ['ageMsMax']
+
 /** Options of {@link connect}. */
 export interface ConnectOptions extends CallOptions {
   /**
@@ -94,23 +97,31 @@ export function connect(
   url: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Testnet> {
-  return operate(options, async (_progress, signal) => {
-    const problems: Problem[] = []
-    const given = [url].flat()
-    const urls = (given.length === 0 ? [''] : given).flatMap((each) => {
-      const parsed = rpcUrlOf(each)
-      if (parsed === null)
-        problems.push(
-          problemOf('url', 'http://… or https://… without a user, or host:port', 'something else'),
-        )
-      return parsed ?? []
-    })
-    const { networkId: pinned, mapAddress, fetch, bls } = options
-    const networkId =
-      pinned === undefined ? null : hashOfBytes(parseKey('networkId', pinned, problems))
-    refuseProblems(problems)
-    return new Testnet(await Connection.open({ urls, networkId, mapAddress, fetch, bls }, signal))
-  })
+  return operate(
+    options,
+    ['networkId', 'mapAddress', 'fetch', 'bls'],
+    async (_progress, signal) => {
+      const problems: Problem[] = []
+      const given = [url].flat()
+      const urls = (given.length === 0 ? [''] : given).flatMap((each) => {
+        const parsed = rpcUrlOf(each)
+        if (parsed === null)
+          problems.push(
+            problemOf(
+              'url',
+              'http://… or https://… without a user, or host:port',
+              'something else',
+            ),
+          )
+        return parsed ?? []
+      })
+      const { networkId: pinned, mapAddress, fetch, bls } = options
+      const networkId =
+        pinned === undefined ? null : hashOfBytes(parseKey('networkId', pinned, problems))
+      refuseProblems(problems)
+      return new Testnet(await Connection.open({ urls, networkId, mapAddress, fetch, bls }, signal))
+    },
+  )
 }
 
 /**
@@ -174,7 +185,7 @@ export class Testnet {
     known: Pick<TransactionState, 'id' | 'shard'> & Partial<TransactionState>,
     options: SendOptions = {},
   ): Promise<TransactionState> {
-    return this.#run(options, (context) => {
+    return this.#run(options, SEND_OPTIONS, (context) => {
       const { id: networkId, genesis } = this.#connection.network
       const problems: Problem[] = []
       const id = hexOf(parseKey('id', known.id, problems))
@@ -192,7 +203,7 @@ export class Testnet {
    * has those from before a resharding. If nobody has a proof of it, the answer says why.
    */
   find(id: Key, options: SendOptions = {}): Promise<TransactionState | ProofProblem> {
-    return this.#run(options, (context) =>
+    return this.#run(options, SEND_OPTIONS, (context) =>
       find(context, hashOfBytes(requireKey('id', id)), reportTo(context, options)),
     )
   }
@@ -209,6 +220,7 @@ export class Testnet {
   account(address: AddressLike, options: CallOptions = {}): Promise<AccountState | null> {
     return this.#run(
       options,
+      [],
       async (context) => (await readAccount(context, requireKey('address', address))).value,
     )
   }
@@ -217,6 +229,7 @@ export class Testnet {
   cell(key: Key, options: CallOptions = {}): Promise<Uint8Array> {
     return this.#run(
       options,
+      [],
       async (context) => (await readCell(context, requireKey('key', key))).value,
     )
   }
@@ -226,7 +239,7 @@ export class Testnet {
     address: AddressLike,
     options: ProofOptions = {},
   ): Promise<Proved<{ readonly account: AccountState | null }> | ProofProblem> {
-    return this.#run(options, (context) => {
+    return this.#run(options, PROOF_OPTIONS, (context) => {
       const how = { key: requireKey('address', address), ageMsMax: options.ageMsMax }
       return proveState(context, {
         ...how,
@@ -244,7 +257,7 @@ export class Testnet {
     key: Key,
     options: ProofOptions = {},
   ): Promise<Proved<{ readonly value: Uint8Array }> | ProofProblem> {
-    return this.#run(options, (context) => {
+    return this.#run(options, PROOF_OPTIONS, (context) => {
       const how = { key: requireKey('key', key), ageMsMax: options.ageMsMax }
       return proveState(context, {
         ...how,
@@ -260,7 +273,7 @@ export class Testnet {
     transaction: Key | Pick<TransactionState, 'id' | 'shard'>,
     options: CallOptions = {},
   ): Promise<Proved<TransactionFact> | ProofProblem> {
-    return this.#run(options, (context) => {
+    return this.#run(options, [], (context) => {
       const isKey = typeof transaction === 'string' || transaction instanceof Uint8Array
       const id = hashOfBytes(requireKey('id', isKey ? transaction : transaction.id))
       return proveTransaction(context, id, isKey ? undefined : transaction.shard)
@@ -272,7 +285,7 @@ export class Testnet {
     configuration?: number,
     options: CallOptions = {},
   ): Promise<Proved<RandomnessFact> | ProofProblem> {
-    return this.#run(options, (context) => {
+    return this.#run(options, [], (context) => {
       const problems: Problem[] = []
       parseWhole('configuration', configuration ?? 1, [1, 2 ** 32 - 1], problems)
       refuseProblems(problems)
@@ -285,7 +298,7 @@ export class Testnet {
    * the credits.
    */
   deal(order: WholeDeal, options: SendOptions<DealState> = {}): Promise<DealState> {
-    return this.#run(options, (context) =>
+    return this.#run(options, SEND_OPTIONS, (context) =>
       settle(context, order, this.#noncesOf, (state) => {
         context.progress.deal = state
         options.onProgress?.(state)
@@ -297,7 +310,7 @@ export class Testnet {
    * Prepares the terms of a deal whose payers each call {@link lock} themselves. It sends nothing.
    */
   proposeDeal(order: DealOrder, options: CallOptions = {}): Promise<DealProposal> {
-    return this.#run(options, (context) => propose(context, order, this.#noncesOf))
+    return this.#run(options, [], (context) => propose(context, order, this.#noncesOf))
   }
 
   /**
@@ -309,7 +322,7 @@ export class Testnet {
     payer: Account,
     options: SendOptions & { readonly fee?: number | undefined } = {},
   ): Promise<TransactionState> {
-    return this.#send(() => parseLock(proposal, payer, options.fee), options)
+    return this.#send(() => parseLock(proposal, payer, options.fee), options, ['fee'])
   }
 
   /** Waits for the decision of a deal. There is none unless its first lock was executed. */
@@ -317,7 +330,7 @@ export class Testnet {
     deal: { readonly id: string; readonly networkId?: string },
     options: CallOptions = {},
   ): Promise<DealDecision> {
-    return this.#run(options, (context) => {
+    return this.#run(options, [], (context) => {
       const { network } = this.#connection
       if ((deal.networkId ?? network.id) !== network.id)
         throw unknownOutcome('the deal belongs to another network')
@@ -331,8 +344,12 @@ export class Testnet {
     return nonces
   }
 
-  #send(parse: () => Omit<Order, 'nonces'>, options: SendOptions): Promise<TransactionState> {
-    return this.#run(options, (context) => {
+  #send(
+    parse: () => Omit<Order, 'nonces'>,
+    options: SendOptions,
+    ownOptions: readonly string[] = [],
+  ): Promise<TransactionState> {
+    return this.#run(options, [...SEND_OPTIONS, ...ownOptions], (context) => {
       const order = parse()
       return send(
         context,
@@ -342,8 +359,12 @@ export class Testnet {
     })
   }
 
-  #run<T>(options: CallOptions, work: (context: Context) => Promise<T>): Promise<T> {
-    return operate(options, (progress, signal) =>
+  #run<T>(
+    options: CallOptions,
+    ownOptions: readonly string[],
+    work: (context: Context) => Promise<T>,
+  ): Promise<T> {
+    return operate(options, ownOptions, (progress, signal) =>
       work({ connection: this.#connection, progress, signal }),
     )
   }

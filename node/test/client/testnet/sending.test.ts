@@ -304,6 +304,36 @@ test('a wrong input names its field, and nothing is sent', async () => {
   await assert.rejects(connect('nobody:1', { fetch: network.fetch }), { code: 'unreachable' })
 })
 
+test('an unknown field of an order or of options is refused by its path, and nothing is sent', async () => {
+  const { network, testnet, ann, bob, order } = await open()
+  const parties = [ann, bob].map((account) => ({ account, amount: 1 }))
+  const swap = { payers: parties, payees: parties }
+  const proposal = await testnet.proposeDeal(swap, PATIENT)
+  const memo: object = { memo: 'a secret' }
+  const get = { kind: 'get', from: ann, cell: cellOf(ann, 'a') } as const
+  const cases: readonly (readonly [string, () => Promise<unknown>])[] = [
+    ['memo', () => testnet.transfer({ ...order, ...memo })],
+    ['value', () => testnet.sendToCell({ ...get, ...({ value: 'a secret' } as object) })],
+    ['memo', () => testnet.deal({ ...swap, ...memo })],
+    [
+      'payees[0].memo',
+      () => testnet.deal({ ...swap, payees: [{ account: bob, amount: 2, ...memo }] }),
+    ],
+    ['fee', () => testnet.proposeDeal({ ...swap, ...({ fee: 100 } as object) })],
+    ['memo', () => testnet.lock({ ...proposal, ...memo }, ann)],
+    ['memo', () => network.connect([1], memo)],
+    ['fee', () => testnet.transfer(order, { fee: 5 } as object)],
+    ['ageMsMax', () => testnet.balance(ann, { ageMsMax: 5 } as object)],
+  ]
+  for (const [path, call] of cases) {
+    const error = await call().catch((thrown: unknown) => thrown)
+    assert.ok(error instanceof ClientError, path)
+    assert.deepEqual([error.code, ...error.problems.map((each) => each.path)], ['badInput', path])
+    assert.doesNotMatch(error.message, /secret/)
+  }
+  assert.equal(network.received.size, 0)
+})
+
 test('an aborted send names a temporary refusal only if f + 1 validators gave it', async () => {
   const messages = []
   for (const short of [1, 2]) {

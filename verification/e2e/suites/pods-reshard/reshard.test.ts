@@ -68,7 +68,7 @@ describe('a testnet of real pods that is resharded', () => {
       throw error
     })
     if (testnet === null) return 'invalid'
-    const verdict = await testnet.proveAccount(PAYEE, options)
+    const verdict = await testnet.proveAccount(PAYEE, { timeoutMs: MAX_MS })
     return verdict.kind === 'proved' ? Number(verdict.account?.balance ?? 0) : verdict.reason
   }
 
@@ -98,7 +98,7 @@ describe('a testnet of real pods that is resharded', () => {
     const options = { networkId: firstNetwork, timeoutMs: MAX_MS }
     const testnet = await connect(first.address, options)
     const order = { from: testnet.fundedAccount(0, 0), to: PAYEE, amount: AMOUNT }
-    assert.partialDeepStrictEqual(await testnet.transfer(order, options), {
+    assert.partialDeepStrictEqual(await testnet.transfer(order, { timeoutMs: MAX_MS }), {
       result: 'OK',
       credits: [{ status: 'credited' }],
     })
