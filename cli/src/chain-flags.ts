@@ -1,5 +1,5 @@
 import { chainProfiles, type ChainSpec } from '@shardnet/load-generator/schema'
-import type { Command } from 'commander'
+import { type Command, Help } from 'commander'
 
 /** The flags of a load on an EVM or CometBFT chain, as unparsed text. */
 export type ChainFlags = {
@@ -33,15 +33,25 @@ const OPTIONS = {
   refund: ['', 'send no load; return the funds left in the senders of a killed run'],
 } as const satisfies Partial<Record<keyof ChainFlags, readonly [string, string]>>
 
-/** Declares the flags of a load on an EVM or CometBFT chain. */
+const HEADING = 'Options for EVM and CometBFT chains:'
+
+/** Declares the flags of a load on an EVM or CometBFT chain. Only `--chain` shows their help. */
 export function withChainFlags(command: Command): Command {
   for (const [name, [value, text]] of Object.entries(OPTIONS)) {
     const flags = value === '' ? flagOf(name) : `${flagOf(name)} <${value}>`
-    command.addOption(
-      command.createOption(flags, text).helpGroup('Options for EVM and CometBFT chains:'),
-    )
+    command.addOption(command.createOption(flags, text).helpGroup(HEADING))
   }
+  const isAsked = () => command.getOptionValue('chain') !== undefined
   return command
+    .configureHelp({
+      visibleOptions: () =>
+        new Help()
+          .visibleOptions(command)
+          .filter((option) => isAsked() || option.helpGroupHeading !== HEADING),
+    })
+    .addHelpText('after', () =>
+      isAsked() ? '' : '\nFor the options of EVM and CometBFT chains, add: --chain evm --help',
+    )
 }
 
 /** The names of the chain flags that the user passed, such as `--key-file`. */

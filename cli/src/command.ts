@@ -30,8 +30,8 @@ export function withTestnetFlags(command: Command): Command {
 /** Declares the flags for a testnet's size, regions, reconfiguration and keys. */
 export function withShapeFlags(command: Command): Command {
   return command
-    .option('--shards <N>', 'number of shards')
-    .option('--validators <N>', 'number of validators per shard')
+    .option('--shards <N>', 'number of shards (default: 2)')
+    .option('--validators <N>', 'number of validators per shard (default: 4)')
     .option(
       '--regions <NAMES>',
       'spread each shard over emulated regions, such as aws-us-east-1,aws-eu-west-1 (default: off)',
@@ -77,14 +77,14 @@ export function withReshardFlag(command: Command): Command {
 /** Declares the flags that change the documents of a load test. */
 export function withLoadFlags(command: Command): Command {
   return command
-    .option('--duration <TIME>', 'how long the load lasts, such as 30s or 5m')
-    .option('--rate <N>', 'transactions per second, over all shards')
+    .option('--duration <TIME>', 'how long the load lasts, such as 5m (default: 30s)')
+    .option('--rate <N>', 'transactions per second, over all shards (default: 500)')
     .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
     .option(
       '--failed-max <SHARE>',
       'largest share of transactions that may fail unexpectedly (default: 0%)',
     )
-    .option('--cross-shard <SHARE>', 'share of transactions that touch two shards, such as 30%')
+    .option('--cross-shard <SHARE>', 'share of transactions that touch two shards (default: 30%)')
     .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
     .option(
       '--profile <NAME>',
@@ -124,7 +124,7 @@ export function withOutputFlags(command: Command): Command {
 
 /** Declares the one thing that a check trusts. */
 export function withGenesisFlag(command: Command): Command {
-  return command.option('--genesis <HASH>', 'required: the network id, as up and status print it')
+  return command.option('--genesis <HASH>', 'required: the network id, as status prints it')
 }
 
 /** Commander's parser for a repeatable flag: collects all its values in a list. */
@@ -140,6 +140,6 @@ export function withTargetFlags(
   return command
     .option('--name <TESTNET>', 'testnet of this machine (default: the running one)')
     .option('--target <URL>', 'RPC URLs of one or more validators, instead of --name', collect)
-    .option('--genesis <HASH>', `the network id, as up and status print it (${genesis})`)
+    .option('--genesis <HASH>', `the network id, as status prints it (${genesis})`)
     .option('--timeout <TIME>', `how long to wait (default: ${timeout})`)
 }

@@ -22,7 +22,7 @@ export interface FaultFlags {
 
 /** The flag for each field of a Fault, so that errors name the flag. */
 const flagOfField: Readonly<Record<string, string>> = {
-  selector: '--shard, --validator, --role or --all',
+  selector: 'VALIDATOR, --shard, --validator, --role or --all',
   all: '--all',
   shards: '--shard',
   validators: '--validator',
@@ -50,27 +50,36 @@ const roleOfWord: Readonly<Record<string, string>> = {
 /**
  * The faults that flags describe, and their testnet. A selector crosses shards with indexes, so
  * validators that are named one by one take a fault for each of their shards.
+ * @param typed the VALIDATOR arguments, which add to those of `--validator`.
  * @throws {InputError} with every problem of the flags.
  */
 export async function faultsOfFlags(
   place: LocalPlace,
   action: string,
+  typed: readonly string[],
   flags: FaultFlags,
 ): Promise<{ readonly name: string; readonly faults: readonly FaultPlan[] }> {
-  const parts = flags.validator?.split(',') ?? []
+  const given = typed.flatMap((text) => text.split(','))
+  const parts = [...given, ...(flags.validator?.split(',') ?? [])]
+  const label = given.length > 0 ? 'VALIDATOR' : '--validator'
   const parsed = await Promise.all(parts.map((part) => parseValidator(place, part)))
+  const wrong = given.filter((_, index) => parsed[index] === null)
+  if (wrong.length > 0)
+    throw new InputError(
+      wrong.map((text) => flagProblem(label, VALIDATOR_EXPECTED, JSON.stringify(text))),
+    )
   const named = parsed.filter((each) => each !== null)
   const name = testnetName(place, flags.name, ...named.map(({ testnet }) => testnet))
   if (named.length === 0) return { name, faults: [faultOf(action, name, flags)] }
-  const refuse = (flag: string, expected: string, got = flags.validator) =>
+  const refuse = (flag: string, expected: string, got = parts.join(',')) =>
     new InputError([flagProblem(flag, expected, JSON.stringify(got))])
   if (named.length < parts.length)
     throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
   if (flags.shard !== undefined)
-    throw refuse('--shard', 'none when --validator already names the shard', flags.shard)
+    throw refuse('--shard', `none when ${label} already names the shard`, flags.shard)
   const serving = (await statusOf(place, name)).network?.generation
   if (named.some(({ generation = serving }) => generation !== serving))
-    throw refuse('--validator', `validators of the serving generation ${serving}`)
+    throw refuse(label, `validators of the serving generation ${serving}`)
   const faults = [...Map.groupBy(named, ({ shard }) => shard)].map(([shard, members]) => {
     const indexes = new Set(members.map(({ validator }) => validator))
     const selector = { shard: String(shard), validator: [...indexes].join(',') }

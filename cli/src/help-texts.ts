@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { commandPath } from './help.ts'
 import { allCommands, createProgram } from './program.ts'
 
 // Prints the help of every command as JSON, by the words that name the command. The npm package
@@ -10,7 +10,3 @@ const texts = [program, ...allCommands(program)].map((command) => {
   return [commandPath(command).join(' '), text]
 })
 process.stdout.write(JSON.stringify(Object.fromEntries(texts)))
-
-function commandPath(command: Command): readonly string[] {
-  return command.parent === null ? [] : [...commandPath(command.parent), command.name()]
-}

@@ -27,34 +27,35 @@ import { addVerify } from './commands/verify.ts'
 import type { AddCommand } from './command.ts'
 import { describeError } from './error-report.ts'
 import { type ExitCode, exitCode } from './exit-code.ts'
+import { arrangeHelp } from './help.ts'
 import { helpFor, unknownOptions } from './unknown-options.ts'
 import { softwareVersion } from './place.ts'
 
 const commands: readonly AddCommand[] = [
   addStart,
   addUp,
-  addScale,
-  addLoad,
-  addSweep,
-  addFault,
-  addValidator,
   addStatus,
+  addScale,
   addLogs,
   addLs,
+  addDown,
+  addLoad,
+  addSweep,
+  addReport,
+  addFault,
+  addCheck,
   addSend,
   addBalance,
   addTransaction,
   addVerify,
+  addDoctor,
+  addConfig,
+  addKubectl,
+  addValidator,
   addSnapshot,
+  addCommittees,
   addOperator,
   addJoin,
-  addKubectl,
-  addReport,
-  addCommittees,
-  addConfig,
-  addDoctor,
-  addDown,
-  addCheck,
   addCompletion,
 ]
 
@@ -75,6 +76,7 @@ export function createProgram(end: (code: ExitCode) => void): Command {
       .configureOutput({ outputError: () => undefined })
       .helpOption('--help', 'print this help')
   }
+  arrangeHelp(program, allCommands(program))
   return program
 }
 

@@ -10,7 +10,7 @@ export function hexOfTyped(typed: string): string | null {
 export function parseHash(name: string, typed: string | undefined, problems: string[]): Hash {
   const digits = hexOfTyped(typed ?? '')
   if (digits !== null) return hashOfBytes(bytesOfHex(digits))
-  const hint = name === '--genesis' ? ' (the network id that up and status print)' : ''
+  const hint = name === '--genesis' ? ' (the network id that status prints)' : ''
   const got = typed === undefined ? 'nothing' : JSON.stringify(typed)
   problems.push(flagProblem(name, `64 hexadecimal characters${hint}`, got))
   return ZERO_HASH

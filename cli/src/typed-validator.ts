@@ -35,7 +35,7 @@ const SEAT = /^(\d{1,5})\/(\d{1,5})$/
 const NAME = /^(?:pods?\/)?([a-z0-9-]+)-g(\d{1,9})-shard-(\d{1,5})-(\d{1,5})$/
 
 /**
- * Reads `shard/index`, a name as `status` and kubectl print it, or the RPC address of a validator
+ * Reads `shard/index`, a name as `logs` and kubectl print it, or the RPC address of a validator
  * of this machine. Null when the text is none of these.
  */
 export async function parseValidator(
@@ -73,6 +73,11 @@ export async function findValidator(
   if (found === undefined)
     throw refuse(`a validator of ${status.name} (see ${commandsFor(status.name).status})`)
   return { status, validator: { ...found, generation } }
+}
+
+/** A validator's id, such as `0/2`, from its name. */
+export function idOfName(name: string): string {
+  return name.replace(NAME, '$3/$4')
 }
 
 /** Reads a name as kubectl prints it; null for any other spelling. */

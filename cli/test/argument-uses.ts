@@ -39,6 +39,7 @@ const BAD_PAYEE = /^2 .*:3: column 2 \(to\): expected an address/s
 const NO_TABLE = /^2 .*--round-trips: expected the header/s
 const SNAPSHOT = /^0 Snapshot of shard 0/
 const HAS_LOG = /^2 .*has a log/s
+const HITS_0_2 = /^0 .*"shards": \[\s*0\s*\].*"validators": \[\s*2\s*\]/s
 const EXPORT = 'snapshot export 0/2 /dev/null'
 const CHECK = 'snapshot verify 0/2 --genesis $HASH'
 const EVM = 'load --chain evm --out out --target 127.0.0.1:1'
@@ -57,7 +58,10 @@ function forFaults(flag: string, rest: string, expected: RegExp): Record<string,
   return Object.fromEntries(
     Object.entries(FAULTS).map(([action, own]) => [
       `fault ${action} ${flag}`,
-      [`fault ${action} ${flag} % --at 1h --for 1s${own}${rest}`, expected],
+      [
+        `fault ${action} ${flag === 'VALIDATOR' ? '%' : `${flag} %`} --at 1h --for 1s${own}${rest}`,
+        expected,
+      ],
     ]),
   )
 }
@@ -111,11 +115,8 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'snapshot import VALIDATOR': ['snapshot import state %', HAS_LOG],
     'validator replace VALIDATOR': ['validator replace %', /^2 .*one-g1-shard-0-2 cannot .*dealer/],
     'logs VALIDATOR': ['logs % --lines 1', /^0 \S+ {2}one-g1-shard-0-2 [^\n]*\n$/],
-    ...forFaults(
-      '--validator',
-      ' --json',
-      /^0 .*"shards": \[\s*0\s*\].*"validators": \[\s*2\s*\]/s,
-    ),
+    ...forFaults('--validator', ' --json', HITS_0_2),
+    ...forFaults('VALIDATOR', ' --json', HITS_0_2),
   },
   ACCOUNT: {
     'balance ACCOUNT': ['balance %', /^0 .*\n0\/3 /],

@@ -111,6 +111,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['fault kill --validator 0/1,2', [/--validator: expected either only indexes, or in every/]],
   ['fault kill --validator 0/1 --shard 1', [/--shard: expected none when --validator/]],
   ['logs x y --lines all', [/--lines: expected/, /VALIDATOR: expected a validator as shard/]],
+  ['fault kill 1', [/VALIDATOR: expected a validator as shard\/index/]],
+  ['fault kill 0/1 --shard 1', [/--shard: expected none when VALIDATOR/]],
   ['status nowhere', [/There is no testnet named nowhere on this machine/]],
   [
     'scale 0 --name demo --validators 3 --reshard Maybe --drain-timeout 5',

@@ -38,7 +38,7 @@ test('a testnet with distributed keys', async (t) => {
     // Two, so that neither a registry nor a draw can do without them.
     freeze(validators.slice(2))
     await up.says(/The ceremony waits for .* validators 0\/2, 0\/3\./)
-    await local.expect('status', /Starting 0\/4.*validators 0\/2, 0\/3\./s)
+    await local.expect('status', /Starting 0\/4.*validators\s+0\/2,\s+0\/3\./s)
     process.kill(must(supervisor, 'it runs').pid, 'SIGSTOP')
     signalAll(validators, 'SIGKILL')
     process.kill(must(supervisor, 'it runs').pid, 'SIGKILL')

@@ -42,10 +42,14 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   const metrics = await (await fetch(`http://${first?.httpAddress}/metrics`)).text()
   assert.match(metrics, /shardnet_network_link_rules\{[^}]*\} 2/)
   assert.match(metrics, /shaped_frames_total\{direction="outbound",verdict="dropped"[^}]*\} [1-9]/)
+  await testnet.expect(
+    'status',
+    /^0 +stopped +◐◐[●◐]{2} +\d+ +f1\n.*^0\/1 .*fault f1 \(partition\).*fault clear/ms,
+  )
   const cleared = await json(testnet, Faults, ['fault', 'clear'])
   assert.equal(cleared[0]?.state, 'cleared')
   await until('a new block', heights, { holds: (now) => Math.min(...now) > Math.max(...stopped) })
-  await json(testnet, Faults, 'fault kill --validator 3 --for 10m'.split(' '))
+  await json(testnet, Faults, 'fault kill 0/3 --for 10m'.split(' '))
   await until('the kill', () => json(testnet, Faults, ['fault', 'ls']), {
     holds: (faults) => faults.at(-1)?.state === 'active',
   })
@@ -90,8 +94,8 @@ spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators
     const mark = faults.find((each) => each.text === text)
     assert(mark?.untilMs !== undefined && mark.untilMs > mark.atMs, JSON.stringify(faults))
   }
-  lasting('delay 30ms for 1m on broken-g1-shard-0-0, broken-g1-shard-1-0')
-  lasting('pause for 2s on broken-g1-shard-0-3')
-  assert(faults.some(({ text: line }) => /^kill on broken-g1-shard-1-[123]$/.test(line)))
+  lasting('delay 30ms for 1m on 0/0, 1/0')
+  lasting('pause for 2s on 0/3')
+  assert(faults.some(({ text: line }) => /^kill on 1\/[123]$/.test(line)))
   assert(marks.some(({ kind, text: line }) => kind === 'restart' && /SIGKILL/.test(line)))
 })

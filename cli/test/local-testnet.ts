@@ -240,6 +240,11 @@ export function textOf({ code, output, errors }: Outcome): string {
   return `${code} ${output}${errors}`
 }
 
+/** Joins the lines that the summary of a run has wrapped, for a match that spans several words. */
+export function unwrapped(output: string): string {
+  return output.replaceAll(/\r?\n {16}(?=\S)/g, ' ')
+}
+
 /**
  * Runs a short load. On a busy machine its first commit can come after its end, which rightly
  * decides nothing: only then is it repeated, four times as long.

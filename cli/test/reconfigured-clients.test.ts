@@ -6,7 +6,7 @@ import { connect } from '@shardnet/client'
 import { observeTestnet } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
-import { LocalTestnet } from './local-testnet.ts'
+import { LocalTestnet, unwrapped } from './local-testnet.ts'
 
 const PATIENT = { timeoutMs: 600_000 }
 
@@ -35,7 +35,7 @@ test('clients and a load that knows one address join a testnet whose validators 
   const load = (duration: string) =>
     local.run(`load --target ${addresses[0]} --rate 20 --duration ${duration} --out out`)
   const short = await load('20s')
-  const { output, errors } = short.output.includes(' moves, ') ? short : await load('2m')
+  const { output, errors } = unwrapped(short.output).includes(' moves, ') ? short : await load('2m')
   assert.match(output, /^Reconfigured +(once|\d+ times): /m, `${output}${errors}`)
   const { counts, reconfigurations } = local.resultIn('out')
   assert.equal(counts.committed, counts.sent, output)

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { API_VERSION } from '@shardnet/operator/api'
 import { pingRegions } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
-import { LocalTestnet } from './local-testnet.ts'
+import { LocalTestnet, unwrapped } from './local-testnet.ts'
 
 const TABLE = 'a,b,roundTripMs\nnear,far,120\n'
 
@@ -49,7 +49,10 @@ test('a load is in its region, and its report has the table and the pings', asyn
     return local.run('load load.json --rate 20 --duration 3s --out out')
   }
   assert.match((await loadFrom('mars')).errors, /spec.region: expected one of near, far/)
-  assert.match((await loadFrom('far')).output, /4 validators in near, 0 in far; the load in far/)
+  assert.match(
+    unwrapped((await loadFrom('far')).output),
+    /4 validators in near, 0 in far; the load in far/,
+  )
   const { regions, latency } = local.resultIn('out')
   assert.ok((latency.summary?.p50Ms ?? 0) >= 800, JSON.stringify(latency.summary))
   const [inside, across] = regions?.pairs ?? []

@@ -53,7 +53,7 @@ const STEPS: Readonly<Record<string, (local: LocalTestnet, t: TestContext) => Pr
     renameSync(secretOf(local), asideOf(local, 'secret'))
     await local.expect('validator replace 0/0', /^2 .*need the root secret/s)
     await whileDown(local, 0, (data) => renameSync(data, asideOf(local, 0)))
-    await untilSeen(local, /^Degraded.*0-0 is not ready .*owner's key is lost/)
+    await untilSeen(local, /^Degraded.*0\/0 is not ready .*owner's key is lost/)
     const waiting = await validatorOf(local, 0)
     const client = new RpcClient(waiting.httpAddress, { timeoutMs: PATIENCE_MS })
     assert.equal((await client.get('/livez')).ok, true)

@@ -94,7 +94,7 @@ test('snapshots of two shards seed a testnet of one, which is used, restarted, r
   await mustRefuse(testnet, source)
   await testnet.expect('down source --remove-data', /^0 /)
   const up = `up --name copy --shards 1 --detach --genesis ${source} --snapshot 1 0.gz`
-  await testnet.expect(up, /^0 .*accounts 403, cells 1.*Every shard commits/s)
+  await testnet.expect(up, /^0 .*accounts 403, cells 1.*Testnet copy is up/s)
   const mustHave = async (balance: number) => {
     const { networkId: id } = await untilObserved(
       testnet,

@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
 import { LocalTestnet, runMeasured } from './local-testnet.ts'
+import { mustReach } from './reshard/steps.ts'
 
 const MINE = 'mine.txt'
 
@@ -12,7 +13,7 @@ const MINE = 'mine.txt'
 async function upSmall(testnet: LocalTestnet): Promise<ObservedStatus> {
   const spec = { genesis: { accountsPerShard: 200 }, protocol: { epochBlocks: 10 } }
   testnet.writeTestnet('other', spec, 'st.json')
-  await testnet.expect('up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
+  await testnet.expect('up st.json --name st --shards 1 --detach', /^0 .*Testnet st is up/s)
   return untilSummary(testnet, 'Available')
 }
 
@@ -27,7 +28,10 @@ function untilSummary(testnet: LocalTestnet, wanted: string): Promise<ObservedSt
 async function mustAllSay(testnet: LocalTestnet, summary: string, message: RegExp): Promise<void> {
   assert.match((await untilSummary(testnet, summary)).message, message)
   await testnet.expect('ls', new RegExp(`^0 .*\nst +${summary} `))
-  await testnet.expect('status', new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`))
+  await testnet.expect(
+    'status',
+    new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`, 's'),
+  )
   for (const line of ['ls --json -', 'status --json -'])
     await testnet.expect(line, new RegExp(`"summary": "${summary}"`))
 }
@@ -64,7 +68,7 @@ test('every command reports the same testnet state, under faults and after the s
   const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['send', 'load --out out', verify, 'scale 1']) {
     const command = testnet.start(line)
-    await command.says(/Testnet st: Unavailable: FaultActive\. Shard 0 needs/)
+    await command.says(/Testnet st: Unavailable: FaultActive\.\nShard 0 needs/)
     command.child.kill('SIGKILL')
   }
   await testnet.expect('logs', /^0 .*st-g1-shard-0-0/s)
@@ -75,7 +79,8 @@ test('every command reports the same testnet state, under faults and after the s
   const stopped = /^3 shardnet: Testnet st does not run. To resume it: .* --name st /
   for (const line of ['load', 'fault ls', 'scale 2', verify]) await testnet.expect(line, stopped)
   const resume = adviceIn(await testnet.expect('send', stopped), 'To resume it')
-  await testnet.expect(resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
+  await testnet.expect(resume, /^0 .*is up: 1 shard x 4 /s)
+  await testnet.expect('status', new RegExp(`Network id +${networkId}`))
 })
 
 test('import and up refuse a shard that lost its quorum of logs, and restoring the logs repairs it', async (context) => {
@@ -100,11 +105,14 @@ test('import and up refuse a shard that lost its quorum of logs, and restoring t
     rmSync(folder, { recursive: true })
     renameSync(`${folder}.away`, folder)
   }
-  await testnet.expect('up --detach', new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'))
+  await testnet.expect(
+    'up --detach --json -',
+    new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'),
+  )
 })
 
 test('commands remove all that they wrote, and keep the files of the user in the same folders', async (context) => {
-  const testnet = LocalTestnet.forTest(context)
+  const testnet = LocalTestnet.forTest(context, { name: 'st' })
   const { folder } = await upSmall(testnet)
   const thesis = join(testnet.home, 'thesis')
   mkdirSync(thesis)
@@ -119,7 +127,7 @@ test('commands remove all that they wrote, and keep the files of the user in the
   )
   assert.deepEqual(filesIn(thesis), beside)
   const first = plant(folder)
-  await testnet.expect('scale 1 --validators 5', /^0 .*generation 2,/s)
+  await mustReach(testnet, 'scale 1 --validators 5', 2)
   await testnet.expect('down', /^0 /)
   await testnet.expect('up --detach', /^0 .*1 shard x 5 validators/s)
   assert.deepEqual(
@@ -127,7 +135,7 @@ test('commands remove all that they wrote, and keep the files of the user in the
     first,
   )
   const planted = plant(folder)
-  await testnet.expect('scale 1 --validators 4 --reshard Recreate', /^0 .*generation 3,/s)
+  await mustReach(testnet, 'scale 1 --validators 4 --reshard Recreate', 3)
   await testnet.expect(
     adviceIn(await testnet.expect('down', /^0 /), 'To remove it'),
     /These other files were kept/,

@@ -71,7 +71,7 @@ describe('start', () => {
     assert.equal(processes.length, 9)
     assert.equal(code, 0, errors + output)
     assert.match(output, /PASSED/)
-    assert.match(output, /TEST KEY/)
+    assert.match(output, /page and RPC at http:/)
     assert.deepEqual(processes.filter(isAlive), [])
     const result = testnet.resultIn('out')
     assert.equal(result.safety.kind, 'passed')
@@ -134,7 +134,7 @@ describe('in steps', () => {
     testnet.writeTestnet('steps', SHORT_EPOCHS, 'epochs.json')
     const up = await testnet.run(['up', 'epochs.json', '--detach', '--name', 'steps'])
     assert.equal(up.code, 0, up.errors)
-    const page = /Live page and RPC[^]*?(http:\S+\/)/.exec(up.output + up.errors)?.[1] ?? ''
+    const page = /Page and RPC +(http:\S+)/.exec(up.output)?.[1] ?? ''
     assert.match(await (await fetch(page)).text(), /<!doctype html>/, up.output)
     const processes = await processesOf(testnet, 'steps')
     assert.equal(processes.filter(isAlive).length, 9, 'it outlives the command')
@@ -144,7 +144,12 @@ describe('in steps', () => {
     assert.match(near.output, /: OK in block \d+ of shard 0\n/)
     const far = await testnet.run(['send', '--from', '0/1', '--to', '1/2', '--amount', '5'])
     assert.match(far.output, /: OK in block \d+ of shard 0, credited at height \d+ of shard 1\n/)
-    await mustBeProved(testnet, up.output, far.output)
+    assert.ok(
+      far.output.endsWith(`\nPage ${page}/?q=${/\w{64}/.exec(far.output)?.[0]}\n`),
+      far.output,
+    )
+    const status = await testnet.expect('status --verbose', /public test key \w{64}\n/)
+    await mustBeProved(testnet, status, far.output)
     const poor = await testnet.run(['send', '--from', '1/3', '--to', '0/2', '--amount', '99999999'])
     assert.deepEqual([poor.code, /INSUFFICIENT/.test(poor.output)], [1, true])
     await mustSendCells(testnet)
@@ -193,7 +198,7 @@ describe('in steps', () => {
     const halved = await testnet.run(['check', 'evidence'])
     assert.equal(halved.code, 1, halved.errors)
     assert.match(halved.output, /no folder of this shard was given/)
-    await mustMoveSnapshot(testnet, join(folder, 'generation-1'), up.output)
+    await mustMoveSnapshot(testnet, join(folder, 'generation-1'), status)
     assert.equal((await testnet.run(['down', 'steps', '--remove-data'])).code, 0)
     assert.throws(() => statSync(folder), { code: 'ENOENT' })
   })
@@ -201,21 +206,21 @@ describe('in steps', () => {
 
 async function mustSendCells(testnet: LocalTestnet): Promise<void> {
   const words = async (...line: string[]) => (await testnet.run(['send', ...line])).output.trim()
-  assert.match(await words('get', '--cell', 'note'), /: OK in block \d+ of shard 0, read nothing$/)
+  assert.match(await words('get', '--cell', 'note'), /: OK in block \d+ of shard 0, read nothing$/m)
   assert.match(await words('put', '--cell', 'note', '--value', 'one'), /: OK in block \d+/)
   const swap = ['compareAndSet', '--cell', 'note', '--expect', 'one', '--value', '0x00ff']
   assert.match(await words(...swap), /: OK in block/)
   assert.match(await words(...swap), /: CAS_MISMATCH in block/)
-  assert.match(await words('get', '--cell', 'note'), /, read 0x00ff$/)
+  assert.match(await words('get', '--cell', 'note'), /, read 0x00ff$/m)
   const mixed = await testnet.run(['send', 'get', '--value', 'x', '--amount', '1', '--fee', '-1'])
   assert.equal(mixed.code, 2)
   for (const flag of ['amount', 'fee', 'value', 'cell'])
     assert.match(mixed.errors, new RegExp(`--${flag}: expected`))
 }
 
-/** The light client, with nothing but what `up` and `send` printed. */
-async function mustBeProved(testnet: LocalTestnet, up: string, sent: string): Promise<void> {
-  const [hash = '', address = ''] = up.match(/[0-9a-f]{64}/g) ?? []
+/** The light client, with nothing but what `status` and `send` printed. */
+async function mustBeProved(testnet: LocalTestnet, status: string, sent: string): Promise<void> {
+  const [hash = '', address = ''] = status.match(/[0-9a-f]{64}/g) ?? []
   const [id = ''] = /[0-9a-f]{64}/.exec(sent) ?? []
   const account = await testnet.run([
     'verify',
@@ -236,9 +241,9 @@ async function mustBeProved(testnet: LocalTestnet, up: string, sent: string): Pr
 async function mustMoveSnapshot(
   testnet: LocalTestnet,
   generation: string,
-  up: string,
+  status: string,
 ): Promise<void> {
-  const [hash = ''] = /[0-9a-f]{64}/.exec(up) ?? []
+  const [hash = ''] = /[0-9a-f]{64}/.exec(status) ?? []
   const home = join(generation, 'shard-0', 'validator-0')
   const expect = async (words: readonly string[], expected: RegExp) => {
     assert.match(textOf(await testnet.run(['snapshot', ...words])), expected)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LoadResult } from '@shardnet/load-generator'
-import { LocalTestnet } from './local-testnet.ts'
+import { LocalTestnet, unwrapped } from './local-testnet.ts'
 
 /** A limit that no machine misses, and one that a stall of eight seconds does. */
 const EASY = '60s'
@@ -143,7 +143,10 @@ test('accounts without money fail a load and a search, with that cause; a run wh
     ])
     assert.equal(code, 1, output)
     assert.match(output, /Cost .*\$2\.00 an hour/)
-    assert.match(output, /FAILED: \d+ failed: INSUFFICIENT \(the accounts have too little money/)
+    assert.match(
+      unwrapped(output),
+      /FAILED: \d+ failed: INSUFFICIENT \(the accounts have too little money/,
+    )
     assert.doesNotMatch(output, /2018-style|no block/)
   }
 

@@ -138,7 +138,12 @@ test('the status says which shard a reconfiguration waits for', () => {
 /** What is the case; STATUS, ready validators and the state of v0; a part of the message. */
 const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] = [
   ['all is well', [], 'Available 8 ready', /^Every shard commits, with 8 of 8 validators ready\.$/],
-  ['one dead', [dead(0)], 'Degraded: ValidatorsNotReady 7 waiting', /v0 exited .* restarts in 1 s/],
+  [
+    'one dead',
+    [dead(0)],
+    'Degraded: ValidatorsNotReady 7 waiting',
+    /0\/0 exited .* restarts in 1 s/,
+  ],
   ['one dead in each shard', [dead(0, 4)], 'Degraded: ValidatorsNotReady 6 waiting', /6 of 8/],
   [
     'two dead that began in one shard',
@@ -150,7 +155,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'two dead that sit in one shard',
     [...exchanged(...SEATS), dead(0, 5)],
     'Unavailable: QuorumMissing 6 waiting',
-    /Shard 1 needs 3 .* has 2,.*v0 exited/,
+    /Shard 1 needs 3 .* has 2,.*0\/0 exited/,
   ],
   [
     'one dead in a shard whose leaver is still there',
@@ -164,7 +169,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Unavailable: QuorumMissing 6 notReady',
     /joining/,
   ],
-  ['one paused', paused(0), 'Degraded: FaultActive 7 paused', /f1 \(pause.*v0 and ends in 40 s/],
+  ['one paused', paused(0), 'Degraded: FaultActive 7 paused', /f1 \(pause.*0\/0 and ends in 40 s/],
   ['one cut off', [cut(0)], 'Degraded: FaultActive 8 ready', /f1 \(partition/],
   ['a whole shard cut off', [cut(...SHARD_0)], 'Degraded: FaultActive 8 ready', /Every shard/],
   ['one crash-looping', [looping(0)], 'Degraded: ValidatorFails 7 crashLooping', /5 times.*LOG/],
@@ -176,7 +181,12 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   ],
   ['one back from a crash loop', [are([0], { deathsInRow: 5 })], 'Available 8 ready', /8 of 8/],
   ['one observing', [observing(0)], 'Degraded: ValidatorsNotReady 7 notReady', /\(observing\)/],
-  ['one frozen', [say([0], null)], 'Degraded: ValidatorsNotReady 7 unknown', /v0 does not answer/],
+  [
+    'one frozen',
+    [say([0], null)],
+    'Degraded: ValidatorsNotReady 7 unknown',
+    /0\/0 does not answer/,
+  ],
   ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0 needs 3 .* has 2,/],
   [
     'two dead, and the others without a quorum',
@@ -198,9 +208,19 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Unavailable: FaultActive 6 crashLooping',
     /5 times.*Fault f1/,
   ],
-  ['one short of space', [low(0)], 'Degraded: DiskLow 8 ready', /disk space by v0\. If that lasts/],
-  ['two short of space', [low(0, 1)], 'Unavailable: DiskLow 8 ready', /orders no.*by v0, v1\./],
-  ['one short, one dead', [low(0), dead(1)], 'Unavailable: DiskLow 7 ready', /v1 exited.*by v0\./],
+  [
+    'one short of space',
+    [low(0)],
+    'Degraded: DiskLow 8 ready',
+    /disk space by 0\/0\. If that lasts/,
+  ],
+  ['two short of space', [low(0, 1)], 'Unavailable: DiskLow 8 ready', /orders no.*by 0\/0, 0\/1\./],
+  [
+    'one short, one dead',
+    [low(0), dead(1)],
+    'Unavailable: DiskLow 7 ready',
+    /0\/1 exited.*by 0\/0\./,
+  ],
   ['one short, one frozen', [low(0), say([1], null)], 'Unknown: NoAnswer 7 ready', /Too few/],
   [
     'two exhausted',
@@ -300,7 +320,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'two frozen for long',
     [standing, say([0, 1], null)],
     'Unavailable: NotCommitting 6 unknown',
-    /v1 does not answer/,
+    /0\/1 does not answer/,
   ],
   ['blocks of before the launch', relaunched, 'Starting 8/8 8 ready', /since the start/],
   [
@@ -362,6 +382,8 @@ for (const [name, changes, expected, message] of cases) {
     assert.match(health.message, message)
     const commits = /^(?:Available|Degraded|Resharding: standby)/.test(expected)
     assert.equal(health.commits, expected.startsWith('Unknown') ? null : commits)
+    if (commits) assert.deepEqual(health.shardStates, ['Available', 'Available'])
+    else assert.ok(health.shardStates.some((state) => state !== 'Available'))
     assert.equal(health.message.includes('Every shard commits'), commits)
     assert.equal(isStalled(health), /^Unavailable: (?:VotersMissing|ValidatorFails)/.test(expected))
   })

@@ -6,6 +6,7 @@ import type { BalanceFlags } from '../run/balance.ts'
 /** `shardnet balance`: what accounts have. */
 export function addBalance(program: Command, end: (code: ExitCode) => void): void {
   withTargetFlags(program.command('balance'))
+    .summary('print the addresses and balances of accounts')
     .description('print the addresses and balances of accounts, as f + 1 validators report them')
     .argument('[ACCOUNT...]', 'shard/index such as 0/1, or an address (default: 0/0)')
     .option(

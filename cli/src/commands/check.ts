@@ -12,6 +12,7 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
       'testnet (default: the running one), or a folder with genesis.json, genesis-N.json of each predecessor, and a copy of each disk, named after its volume claim',
     )
     .option('--name <TESTNET>', 'alternative to the TESTNET argument')
+    .summary('check the safety of a testnet from its files')
     .description('check the safety of a running testnet, or of disks copied from a cluster')
     .action(async (typed: string | undefined, { name }: { name?: string }) =>
       end(await runCheck(typed, name)),

@@ -40,12 +40,17 @@ const actions = [
 export function addFault(program: Command, end: (code: ExitCode) => void): void {
   const fault = program
     .command('fault')
+    .summary('kill, pause, partition or slow down validators for a time')
     .description('kill, pause, partition or slow down validators of a running testnet, for a time')
   for (const [action, summary, own] of actions) {
-    const command = fault.command(action).description(summary)
+    const command = fault
+      .command(action)
+      .description(summary)
+      .argument('[VALIDATOR...]', 'validators as shard/index, such as 0/1')
     for (const [flag, value] of own) command.option(flag, value)
-    withName(withSelector(command, action)).action(async (flags: FaultFlags & NamedFlags) =>
-      end(await injectFromFlags(action, flags)),
+    withName(withSelector(command, action)).action(
+      async (typed: string[], flags: FaultFlags & NamedFlags) =>
+        end(await injectFromFlags(action, typed, flags)),
     )
   }
   withName(
@@ -88,7 +93,7 @@ function withSelector(command: Command, action: string): Command {
     )
     .option(
       '--all',
-      'select every validator; kill, pause and partition need --all, --shard, --validator or --role',
+      'select every validator; kill, pause and partition need VALIDATOR, --all, --shard, --validator or --role',
     )
     .option('--at <TIME>', 'delay before the fault starts (default: none)')
     .option('--for <TIME>', 'duration of the fault, such as 30s')
@@ -100,13 +105,22 @@ function withSelector(command: Command, action: string): Command {
     : common
 }
 
-async function injectFromFlags(action: string, flags: FaultFlags & NamedFlags): Promise<ExitCode> {
+async function injectFromFlags(
+  action: string,
+  typed: readonly string[],
+  flags: FaultFlags & NamedFlags,
+): Promise<ExitCode> {
   const { faultsOfFlags } = await import('../fault-flags.ts')
-  const { putFaults } = await import('@shardnet/operator/local')
+  const { commandsFor, putFaults } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   mustHaveOutput(flags)
-  const { name, faults } = await faultsOfFlags(localPlace(), action, flags)
-  return printFaults(await putFaults(localPlace(), name, faults), flags)
+  const { name, faults } = await faultsOfFlags(localPlace(), action, typed, flags)
+  const { status, clearFaults } = commandsFor(name)
+  const next = [
+    ['Watch', status],
+    ['End', clearFaults],
+  ]
+  return printFaults(await putFaults(localPlace(), name, faults), flags, next)
 }
 
 async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode> {
@@ -151,12 +165,20 @@ function mustHaveOutput(flags: NamedFlags): void {
   refuse(placeProblemsOf(flags))
 }
 
+/** The most validators of a fault that its row names. */
+const NAMED_MAX = 6
+
+/** @param next rows with the commands that a user may want to type next. */
 async function printFaults(
   faults: readonly FaultStatus[],
   { json }: NamedFlags,
+  next: readonly (readonly string[])[] = [],
 ): Promise<ExitCode> {
   const { faultText } = await import('@shardnet/operator/api')
-  const { clockText, tableText } = await import('../view/format.ts')
+  const { idOfName } = await import('../typed-validator.ts')
+  const { clockText } = await import('../view/format.ts')
+  const { blockText } = await import('../view/launch-text.ts')
+  const { wrappedTable } = await import('../view/wrap.ts')
   if (json !== undefined) {
     writeJson(json, faults)
     return exitCode.passed
@@ -172,7 +194,9 @@ async function printFaults(
     faultText(fault),
     state === 'scheduled' && startsAtMs <= nowMs
       ? 'no validator affected yet; retrying'
-      : targets.join(' '),
+      : targets.length > NAMED_MAX
+        ? `${targets.length} validators`
+        : targets.map(idOfName).join(' '),
     state === 'active'
       ? `${clockText(endsAtMs - nowMs)} left`
       : state === 'scheduled' && startsAtMs > nowMs
@@ -181,6 +205,7 @@ async function printFaults(
     notes.join('; '),
   ])
   const titles = ['ID', 'STATE', 'FAULT', 'VALIDATORS', 'TIME', 'NOTES']
-  process.stdout.write(`${tableText([titles, ...rows])}\n`)
+  process.stdout.write(`${wrappedTable([titles, ...rows])}\n`)
+  if (next.length > 0) process.stdout.write(`${blockText(next)}\n`)
   return exitCode.passed
 }

@@ -29,6 +29,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('load')
     .argument('[FILE|TESTNET]', 'YAML file with a LoadTest, or a testnet of this machine')
+    .summary('put load on a testnet or another chain, and report on it')
     .description('put load on a running testnet, or on an EVM or CometBFT chain, and report on it')
     .option(
       '--name <TESTNET>',
@@ -154,7 +155,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
     }
     view.close()
     // First of all: a disk may be full.
-    stream.write(`${summaryText(result, stream)}\n\n`)
+    stream.write(`\n${summaryText(result, stream)}\n\n`)
     await writeReport(files, result)
     stream.write(`Report ${files.reportFile}\n`)
     if (flags.json !== undefined) writeJson(flags.json, result)

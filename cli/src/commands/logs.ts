@@ -10,6 +10,7 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
       '[VALIDATOR]',
       'only this validator, such as 0/2 (shard/index); TESTNET may be omitted',
     )
+    .summary('print the logs of the validators')
     .description('print the last lines of the logs of a testnet’s validators and of its supervisor')
     .option('-f, --follow', 'follow the logs until Ctrl-C')
     .option('--lines <N>', 'number of lines to print from each log', '20')

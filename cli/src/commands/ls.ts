@@ -7,6 +7,7 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 export function addLs(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('ls')
+    .summary('list the testnets on this machine')
     .description('list the testnets on this machine, with their state, data folder and size')
     .addOption(jsonOption('write the list to FILE instead'))
     .action(async (flags: { json?: string }) => end(await ls(flags.json)))

@@ -24,6 +24,7 @@ export function addScale(program: Command, end: (code: ExitCode) => void): void 
   const command = program
     .command('scale')
     .argument('<N>', 'number of shards')
+    .summary('change the number of shards, and keep the ledger')
     .description('change the number of shards of a running testnet, and keep its ledger')
     .option('--name <TESTNET>', 'testnet of this machine (default: the running one)')
     .option('--validators <N>', 'number of validators per shard (default: unchanged)')

@@ -16,6 +16,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     .description(
       'send a transaction or a deal (an atomic transfer of several parties), and wait until f + 1 validators of each shard involved confirm it',
     )
+    .summary('send a transaction or a deal, and wait for its outcome')
     .addArgument(
       new Argument('[KIND]', 'kind of the transaction')
         .choices(['transfer', 'put', 'compareAndSet', 'get', 'deal'])

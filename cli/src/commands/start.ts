@@ -82,7 +82,6 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     listen: flags.listen,
     startMs: 0,
     command: commandText(process.argv.slice(2)),
-    reportFolder: files.folder,
     view,
   })
   if (finished === null) {
@@ -93,7 +92,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const { result, status } = finished
   const { summaryText } = await import('../view/summary.ts')
   // First of all: a disk may be full.
-  stream.write(`${summaryText(result, stream)}\n\n`)
+  stream.write(`\n${summaryText(result, stream)}\n\n`)
   await writeReport(files, result)
   stream.write(`Report ${files.reportFile} (${bytesText(folderBytes(files.folder))})\n`)
   const size = bytesText(folderBytes(status.folder))

@@ -26,6 +26,7 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
   const command = program
     .command('sweep')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
+    .summary('run a testnet for each value of a parameter, and plot the results')
     .description('run a new testnet for each value of one or two parameters, and plot the results')
     .option(
       '--vary <NAME=LIST>',

@@ -139,8 +139,9 @@ async function keep(
   prometheus: string | null,
 ): Promise<ExitCode> {
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
-  const { commandsFor, observeStatus } = await import('@shardnet/operator/local')
-  const { addressLines } = await import('../view/addresses.ts')
+  const { observeStatus } = await import('@shardnet/operator/local')
+  const { statusJson } = await import('../run/funded-account.ts')
+  const { launchText } = await import('../view/launch-text.ts')
   const stream = textStream(flags.json)
   const say = (text: string) => void stream.write(`${text}\n`)
   const interrupt = watchInterrupts(
@@ -155,21 +156,19 @@ async function keep(
     const seen = await (isDone
       ? launched.waitUntilCommitting(interrupt.signal)
       : observeStatus(status))
-    for (const line of await addressLines(status)) say(line)
     if (prometheus !== null) {
       const { startMonitor } = await import('../run/monitor.ts')
       monitor = await startMonitor(prometheus, seen, interrupt.signal)
-      say(`  Prometheus ${monitor.address}/query, alerts at ${monitor.address}/alerts`)
     }
-    say(`${seen.summary}. ${seen.message}`)
-    if (flags.json !== undefined) writeJson(flags.json, seen)
+    const launch = { isDetached: flags.detach === true, prometheus: monitor?.address }
+    say(launchText(status, seen, { ...launch, elapsedMs: performance.now() }))
+    if (flags.json !== undefined) writeJson(flags.json, await statusJson(seen))
     if (flags.detach === true) {
       await launched.detach()
       isDetached = true
-      say(`The testnet keeps running. To stop it: ${commandsFor(status.name).down}`)
       return isDone && seen.commits === true ? exitCode.passed : exitCode.failed
     }
-    say('Press Ctrl-C to stop the testnet; its data is kept.')
+    say('')
     await watch(launched, status, { signal: interrupt.signal, say, monitor })
     return exitCode.passed
   } catch (error) {
@@ -199,23 +198,26 @@ async function watch(
 ): Promise<void> {
   const { setTimeout: delay } = await import('node:timers/promises')
   const { observeStatus } = await import('@shardnet/operator/local')
-  const { addressLines } = await import('../view/addresses.ts')
+  const { startedText, stateText } = await import('../view/launch-text.ts')
+  let summary = 'Available'
   for (let polls = 1, last = first; last.state !== 'ending'; polls++) {
     await delay(POLL_EVERY_MS, undefined, { signal })
     const status = await launched.status()
     if (status === null) continue
-    if (status.networkId !== last.networkId && status.networkId !== null)
-      for (const line of await addressLines(status)) say(line)
+    if (status.networkId !== last.networkId && status.networkId !== null) say(startedText(status))
     last = status
     const isLineDue = polls % POLLS_PER_LINE === 0
     if (!isLineDue && monitor === null) continue
     const seen = await observeStatus(status)
     await monitor?.follow(seen)
-    if (isLineDue) say(progressLine(seen))
+    if (!isLineDue) continue
+    if (seen.summary !== summary) say(stateText(seen))
+    summary = seen.summary
+    say(progressLine(seen))
   }
 }
 
-function progressLine({ validators, ready, state, summary, message }: ObservedStatus): string {
+function progressLine({ validators, ready, summary }: ObservedStatus): string {
   const heights = [
     ...Map.groupBy(
       validators.toSorted((a, b) => a.seat.shard - b.seat.shard),
@@ -225,6 +227,5 @@ function progressLine({ validators, ready, state, summary, message }: ObservedSt
     const known = members.flatMap(({ height }) => height ?? [])
     return known.length === 0 ? '–' : Math.max(...known)
   })
-  const line = `height ${heights.join('/')}  ${ready}/${validators.length} validators ready  ${summary}`
-  return state === 'Available' ? line : `${line}. ${message}`
+  return `height ${heights.join('/')}  ${ready} of ${validators.length} validators ready  ${summary}`
 }

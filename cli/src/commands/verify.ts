@@ -10,6 +10,7 @@ const load = () => import('../run/verify.ts')
 export function addVerify(program: Command, end: (code: ExitCode) => void): void {
   const verify = program
     .command('verify')
+    .summary('prove a balance, a cell or a transaction')
     .description('verify a proof from untrusted validators against the genesis hash')
   verify
     .command('account')

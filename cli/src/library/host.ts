@@ -70,12 +70,11 @@ const methods = {
     mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
     mustFitInMemory(before, document)
     const first = await applyTo(place, document)
-    let lastText = ''
-    const say = (text: string) => void (lastText = text)
+    const say = () => undefined
     const knownSteps = before.steps.at(-1)?.number ?? 0
-    const { isDone } = await followChange({ first, knownSteps, read, say, signal })
+    const { reason } = await followChange({ first, knownSteps, read, say, signal })
     // Further lines advise commands, which do not find a testnet in a temporary folder.
-    if (!isDone) throw new LocalError('launchFailed', lastText.replace(/\n.*/s, ''))
+    if (reason) throw new LocalError('launchFailed', reason.replace(/\n.*/s, ''))
     await must(launched, 'the library launches first').waitUntilCommitting(signal)
   },
 }

@@ -15,8 +15,11 @@ import { flagProblem, InputError } from '../input-error.ts'
 import { textStream, writeJson } from '../output.ts'
 import { localPlace } from '../place.ts'
 import { bytesText } from '../view/format.ts'
+import { blockText, urlRows } from '../view/launch-text.ts'
 import { layoutText } from '../view/resharding-text.ts'
+import { sentencesText } from '../view/wrap.ts'
 import { followChange, stoppedError } from './follow-change.ts'
+import { statusJson } from './funded-account.ts'
 import { isInterruption, watchInterrupts } from './interrupt.ts'
 import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
 
@@ -55,15 +58,16 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
       say(
         `Testnet ${name} is still starting, and will apply the change; see: ${commandsFor(name).status}`,
       )
-      if (json !== undefined) writeJson(json, await observeStatus(first))
+      if (json !== undefined) writeJson(json, await statusJson(await observeStatus(first)))
       return exitCode.passed
     }
-    if (first.resharding !== null) say(headlineOf(before, testnet))
+    if (first.resharding !== null) say(sentencesText(headlineOf(before, testnet)))
     const knownSteps = before.steps.at(-1)?.number ?? 0
     const read = () => readRunning(name)
     const { signal } = interrupt
     const { isDone, status } = await followChange({ first, knownSteps, read, say, signal })
-    if (json !== undefined) writeJson(json, await observeStatus(status))
+    if (isDone) say(blockText([...urlRows(status), ['Next', commandsFor(name).status]]))
+    if (json !== undefined) writeJson(json, await statusJson(await observeStatus(status)))
     return isDone ? exitCode.passed : exitCode.failed
   } catch (error) {
     if (isInterruption(error, interrupt.signal)) return exitCode.interrupted

@@ -13,6 +13,7 @@ import { accountOfFaults, type FaultCourse } from '@shardnet/operator/plan'
 import { refuse } from '../input-error.ts'
 import { faultProblems } from '../load-input.ts'
 import { localPlace } from '../place.ts'
+import { idOfName } from '../typed-validator.ts'
 
 /** The faults of one load test: injected when it begins, and added to its result when it ends. */
 export class FaultRun {
@@ -87,7 +88,7 @@ export function unplannedMarksOf(
 function localFaultCourse(status: FaultStatus | undefined): FaultCourse {
   const { selected, targets = [], state, appliedAtMs, endedAtMs, notes = [] } = status ?? {}
   return {
-    ...{ selected, hit: targets.length, whom: targets.join(', ') },
+    ...{ selected, hit: targets.length, whom: targets.map(idOfName).join(', ') },
     // A validator's name ends with its shard and its number.
     shards: targets.map((name) => Number(name.split('-').at(-2))),
     startMs: appliedAtMs ?? undefined,

@@ -9,7 +9,10 @@ import {
 } from '@shardnet/operator/local'
 import { changesNetwork } from '@shardnet/operator/plan'
 import { setTimeout as delay } from 'node:timers/promises'
-import { layoutText, phaseText, handoverText } from '../view/resharding-text.ts'
+import { stateText } from '../view/launch-text.ts'
+import { PhaseLog } from '../view/phase-log.ts'
+import { layoutText, handoverText } from '../view/resharding-text.ts'
+import { sentencesText } from '../view/wrap.ts'
 import { upNetworkOf } from './load-network.ts'
 
 /** A change of a running testnet that somebody waits for. */
@@ -27,6 +30,8 @@ export interface FollowedChange {
 export interface ChangeOutcome {
   readonly isDone: boolean
   readonly status: TestnetStatus
+  /** Why the change was not made, in one line, and any advice in further lines. */
+  readonly reason?: string | null
 }
 
 const POLL_EVERY_MS = 200
@@ -40,15 +45,12 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   const { first, read, say, signal } = change
   const startMs = first.steps[0] && change.knownSteps === 0 ? first.steps[0].atMs : Date.now()
   let { knownSteps } = change
-  let said = ''
   let isHandedOver = false
   const outages = new OutageWatch(say)
+  const phases = new PhaseLog(say, startMs)
   const tell = (step: ReshardingStatus, atMs: number): void => {
     isHandedOver ||= step.phase === 'starting'
-    if (step.message === said || step.message === step.problem) return
-    said = step.message
-    const seconds = (Math.max(0, atMs - startMs) / 1_000).toFixed(1)
-    say(`${seconds.padStart(6)} s  ${phaseText(step).padEnd(14)}  ${step.message}`)
+    phases.tell(step, atMs)
   }
   if (first.resharding !== null && knownSteps > 0) tell(first.resharding, startMs)
   for (let status = first; ; status = await read()) {
@@ -60,9 +62,10 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
     const reason =
       failure ?? notReshardedText(status) ?? (await outages.stalledText(status, isHandedOver))
     if (reason !== null || status.resharding === null) {
-      say(reason ?? doneText(status, isHandedOver))
-      return { isDone: reason === null, status }
+      say(sentencesText(reason ?? doneText(status, isHandedOver)))
+      return { isDone: reason === null, status, reason }
     }
+    phases.explainWait(Date.now())
     throwIfFailed(status, first)
     await delay(POLL_EVERY_MS, undefined, { signal })
   }
@@ -80,16 +83,17 @@ class OutageWatch {
 
   /** The text to end with, if waiting cannot help. */
   async stalledText(status: TestnetStatus, isHandedOver: boolean): Promise<string | null> {
-    const { resharding, name } = status
+    const { resharding } = status
     const isDue = resharding?.phase === 'standby' && performance.now() >= this.#notBeforeMs
     if (resharding !== null && !isDue) return null
     const seen = await observeStatus(status)
     this.#notBeforeMs = performance.now() + OBSERVE_EVERY_MS
-    const text = `Testnet ${name}: ${seen.summary}. ${seen.message}`
-    if (isStalled(seen)) return `${text}${takeBackText(status)}`
+    if (isStalled(seen))
+      return `Testnet ${seen.name}: ${seen.summary}. ${seen.message}${takeBackText(status)}`
     // A successor takes over before its first block, and before its last validators are ready.
     const isNews = !isHandedOver && seen.summary !== this.#said
-    if (isNews && seen.state !== 'Available' && seen.state !== 'Resharding') this.#say(text)
+    if (isNews && seen.state !== 'Available' && seen.state !== 'Resharding')
+      this.#say(stateText(seen))
     this.#said = seen.summary
     return null
   }
@@ -122,7 +126,7 @@ function takeBackText(status: TestnetStatus): string {
 }
 
 function doneText(status: TestnetStatus, isHandedOver: boolean): string {
-  const { network, networkId, name } = upNetworkOf(status)
-  const now = `Testnet ${name} has ${layoutText(network)}: generation ${network.generation}, network ${networkId}`
+  const { network, name } = upNetworkOf(status)
+  const now = `Testnet ${name} has ${layoutText(network)}.`
   return isHandedOver && status.handover !== null ? `${now}\n${handoverText(status.handover)}` : now
 }

@@ -1,34 +1,30 @@
-import type { TestnetStatus } from '@shardnet/operator/local'
+import type { ObservedStatus } from '@shardnet/operator/local'
 import { accountSeed } from '@shardnet/node/config'
+import { hexOf } from '@shardnet/protocol/primitives'
+import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { upNetworkOf } from './load-network.ts'
 
-/** Bytes of one row of the account table: key, address. */
-const ROW_BYTES = 64
+/** A row of the account table has the public key, and then the address. */
 const KEY_BYTES = 32
+const ADDRESS_BYTES = 32
 
-/** An account of the genesis. Its secret is public, like everything that comes from the seed. */
+/** An account of the genesis, as hexadecimal text. Its secret is public, like the seed. */
 export interface FundedAccount {
-  readonly key: Uint8Array
-  readonly address: Uint8Array
-  /** ed25519 seed. */
-  readonly seed: Uint8Array
+  readonly address: string
+  /** The ed25519 seed, as `--key-file` takes it. */
+  readonly secret: string
 }
 
-/** Account `index` of a shard of the first generation. */
-export async function fundedAccount(
-  status: TestnetStatus,
-  shard: number,
-  index: number,
-): Promise<FundedAccount> {
-  const { accountsFile, network } = upNetworkOf(status)
-  const file = await open(accountsFile)
-  try {
-    const row = new Uint8Array(ROW_BYTES)
-    await file.read(row, 0, ROW_BYTES, (shard * network.accounts.perShard + index) * ROW_BYTES)
-    const seed = accountSeed(network.seed, shard, index)
-    return { key: row.subarray(0, KEY_BYTES), address: row.subarray(KEY_BYTES), seed }
-  } finally {
-    await file.close()
-  }
+/** The funded account 0/0; null while the testnet has no account table. */
+export async function fundedAccount(status: ObservedStatus): Promise<FundedAccount | null> {
+  const { accountsFile, network } = status
+  if (network === null || accountsFile === null || !existsSync(accountsFile)) return null
+  await using file = await open(accountsFile)
+  const { buffer } = await file.read(new Uint8Array(ADDRESS_BYTES), 0, ADDRESS_BYTES, KEY_BYTES)
+  return { address: hexOf(buffer), secret: hexOf(accountSeed(network.seed, 0, 0)) }
+}
+
+/** What `--json` of `up`, `status` and `scale` writes. */
+export async function statusJson(status: ObservedStatus): Promise<object> {
+  return { ...status, fundedAccount: await fundedAccount(status) }
 }

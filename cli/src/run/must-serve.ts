@@ -5,6 +5,7 @@ import {
   observeStatus,
   type TestnetStatus,
 } from '@shardnet/operator/local'
+import { stateText } from '../view/launch-text.ts'
 
 /**
  * Says on standard error why a command that is about to use a testnet may wait in vain. It goes on
@@ -14,7 +15,7 @@ import {
 export async function mustServe(status: TestnetStatus, needsAll = false): Promise<void> {
   mustRun(status)
   const seen = await observeStatus(status)
-  const text = `Testnet ${status.name}: ${seen.summary}. ${seen.message}`
+  const text = stateText(seen)
   if (needsAll && isStalled(seen)) throw new LocalError('notRunning', text)
   if (seen.state === 'Unavailable') process.stderr.write(`${text}\n`)
 }

@@ -65,7 +65,7 @@ export function isComplete(state: State): boolean {
 
 /** Prints a state and writes `--json`. Returns false if that write fails, as on a full disk. */
 function print(
-  { words }: Target,
+  { words, url }: Target,
   { state, error }: { readonly state: State; readonly error: ClientError | null },
   { facts, payerNames = [] }: Sendable,
   json: string | undefined,
@@ -78,6 +78,7 @@ function print(
       `To look it up later: ${commandText(['transaction', state.id, ...words])}`,
     )
   }
+  if (url) lines.push(`Page ${url}/?q=${state.id}`)
   textStream(json).write(`${lines.join('\n')}\n`)
   try {
     const stopped = error && { code: error.code, reason }

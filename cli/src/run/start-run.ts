@@ -10,8 +10,8 @@ import {
 } from '@shardnet/operator/local'
 import { exitCode } from '../exit-code.ts'
 import { localPlace } from '../place.ts'
-import { addressLines } from '../view/addresses.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
+import { startedText } from '../view/launch-text.ts'
 import type { RunView } from '../view/run-view.ts'
 import { factsOf } from './facts.ts'
 import { launchForRun } from './launch-for-run.ts'
@@ -45,7 +45,6 @@ export interface StartRequest {
     readonly request: SearchRequest
     readonly onTrial: (trial: Trial) => void
   } | null
-  readonly reportFolder: string
   readonly view: RunView
 }
 
@@ -85,7 +84,7 @@ async function loadAndCheck(
     tellCeremony((text) => view.phase(text)),
   )
   if (status.rpcNode?.note) view.say(status.rpcNode.note)
-  for (const line of await addressLines(status, request.reportFolder)) view.say(line)
+  view.say(startedText(status))
   await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)

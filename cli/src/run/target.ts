@@ -26,6 +26,8 @@ export interface Target {
   readonly timeoutMs: number | undefined
   /** The flags by which another command means the same testnet. */
   readonly words: readonly string[]
+  /** The URL of the testnet's page; absent with `--target`, which may name validators. */
+  readonly url?: string | null
 }
 
 /**
@@ -53,7 +55,7 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   mustNotBePredecessor(status, networkId)
   const options = { networkId: networkId ?? upNetworkOf(status).networkId, timeoutMs, bls }
   const testnet = await connect(rpcAddresses(status), options)
-  return { testnet, timeoutMs, words: ['--name', status.name] }
+  return { testnet, timeoutMs, words: ['--name', status.name], url: status.url }
 }
 
 /** The RPC node, and in case it is down the validators: running ones first, and a successor's. */

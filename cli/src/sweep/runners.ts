@@ -76,7 +76,6 @@ async function createLocalRunner(): Promise<Runner> {
         mode: localMode,
         startMs: performance.now(),
         command,
-        reportFolder: '',
         view: { ...view, say: () => undefined, phase: view.flash, close: () => undefined },
       })
       const result = finished?.result ?? null

@@ -1,3 +1,6 @@
+/** The width within which commands print. */
+export const COLUMNS = 100
+
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'] as const
 
 /** Bytes in decimal units with three significant digits, such as `1.50 MB`. */

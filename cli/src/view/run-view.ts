@@ -1,7 +1,15 @@
 import type { LoadProgress } from '@shardnet/load-generator'
 import { styleText } from 'node:util'
 import { areKindsNamed } from '@shardnet/load-generator/schema'
-import { barText, clockText, countText, latencyText, shardsText, tableText } from './format.ts'
+import {
+  barText,
+  clockText,
+  COLUMNS,
+  countText,
+  latencyText,
+  shardsText,
+  tableText,
+} from './format.ts'
 
 /** Shows a run to people: redrawn in place on a terminal, a line now and then elsewhere. */
 export interface RunView {
@@ -18,6 +26,8 @@ export interface RunView {
 
 const DRAW_EVERY_MS = 200
 const LINE_EVERY_MS = 5_000
+/** Minimum time after the end of the schedule before the wait is mentioned. */
+const WAIT_SHOWN_MS = 1_000
 const PAUSED = 'paused for a resharding'
 
 /** The view that fits a stream. The drawing library is loaded on terminals only. */
@@ -82,7 +92,7 @@ function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
 export function elapsedText(elapsedMs: number, totalMs: number): string {
   const done = `${clockText(Math.min(elapsedMs, totalMs))} of ${clockText(totalMs)}`
   const waitedMs = elapsedMs - totalMs
-  return waitedMs < 1_000
+  return waitedMs < WAIT_SHOWN_MS
     ? done
     : `${done}, waiting ${clockText(waitedMs)} for the last transactions`
 }
@@ -96,20 +106,23 @@ function latencyTexts({ latencies }: LoadProgress): readonly string[] {
   })
 }
 
-/** All figures in one line. */
+/** The main figures in one line. The median latencies follow if they fit into 100 columns. */
 function progressText(progress: LoadProgress, totalMs: number, hasShards: boolean): string {
-  const { elapsedMs, heights, committedPerSecond, committed, inFlight } = progress
-  const parts = [
+  const { elapsedMs, heights, committedPerSecond, committed, inFlight, latencies } = progress
+  const isSending = elapsedMs - totalMs < WAIT_SHOWN_MS
+  const line = [
     elapsedText(elapsedMs, totalMs),
-    ...(hasShards ? [shardsText(heights.length)] : []),
-    `height ${heights.join('/')}`,
-    `${countText(committedPerSecond)} committed/s`,
+    ...(isSending && hasShards ? [shardsText(heights.length)] : []),
+    ...(isSending ? [`${countText(committedPerSecond)} committed/s`] : []),
     `${countText(committed)} committed`,
     `${countText(inFlight)} in flight`,
-    ...latencyTexts(progress),
     ...(progress.isPaused ? [PAUSED] : []),
-  ]
-  return parts.join('  ')
+  ].join('  ')
+  const medians = latencies.map(
+    ({ kind, p50Ms }) => `${kind === 'inside' ? '' : `${kind} `}${latencyText(p50Ms)}`,
+  )
+  const whole = `${line}  p50 ${medians.join(', ')}`
+  return medians.length > 0 && whole.length <= COLUMNS ? whole : line
 }
 
 function pictureOf(

@@ -1,6 +1,7 @@
 import type { LoadResult, Trial } from '@shardnet/load-generator'
 import { areKindsNamed, trialLatenciesOf } from '@shardnet/load-generator/schema'
 import { countText, latencyText, tableText } from './format.ts'
+import { wrappedTable } from './wrap.ts'
 
 type Search = NonNullable<LoadResult['search']>
 
@@ -40,12 +41,10 @@ export function searchText(search: Search): string {
     knee === null
       ? 'none found'
       : `${countText(knee.value)}/s (${countText(knee.low)} to ${countText(knee.high)})`
-  const lines = [
-    ...(rows.length === 0
-      ? []
-      : [tableText([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']),
-    `Knee      ${kneeText}. ${search.endedBecause}`,
-  ]
+  const table =
+    rows.length === 0 ? [] : [tableText([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']
+  // The padding aligns these rows with those of the summary.
+  const results = [['Knee'.padEnd(12), `${kneeText}. ${search.endedBecause}`]]
   if (overload !== null) {
     const during = (100 * overload.goodputDuringShare).toFixed(0)
     const after = (100 * overload.goodputAfterShare).toFixed(0)
@@ -53,9 +52,10 @@ export function searchText(search: Search): string {
       overload.recoveredAfterMs === null
         ? 'the rate did not recover'
         : `the rate recovered after ${(overload.recoveredAfterMs / 1_000).toFixed(0)} s`
-    lines.push(
-      `Overload  ${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${back}`,
-    )
+    results.push([
+      'Overload',
+      `${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${back}`,
+    ])
   }
-  return lines.join('\n')
+  return [...table, wrappedTable(results)].join('\n')
 }

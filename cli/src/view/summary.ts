@@ -15,15 +15,18 @@ import {
   workloadRows,
   withKindWords,
 } from '@shardnet/load-generator/schema'
-import { clockText, countText, latencyText, tableText } from './format.ts'
+import { clockText, countText, latencyText } from './format.ts'
 import { coloured } from './run-view.ts'
 import { factsText } from './safety-text.ts'
 import { searchText } from './search-text.ts'
+import { titledRows, wrappedTable } from './wrap.ts'
 
 const FINDINGS_SHOWN_MAX = 5
 
-/** Figures of one network. A run on several has them for each of its stages instead. */
-const ROWS_OF_ONE_STAGE = new Set(['Offered', 'Committed', 'Heights', 'Steady', 'Bottleneck'])
+const STEADY_MARKS: Partial<Record<LoadResult['steadyState']['kind'], string>> = {
+  steady: 'steady',
+  notSteady: 'NOT STEADY',
+}
 
 const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   passed: 'PASSED',
@@ -36,55 +39,75 @@ const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   undecided: 'UNDECIDED',
 }
 
-/** A result in a few lines. */
+/** A result in a few lines: the verdict, rate, latencies and counts, and then what is unusual. */
 export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): string {
-  const { counts, latency, verdict, safety } = result
+  const { counts, verdict, safety, configuration } = result
   const isStaged = (result.resharding?.stages.length ?? 1) > 1
   const reconfigured = reconfiguredText(result)
   const sample = sampleText(result.simulated)
-  const all = [
-    ...(sample === null ? [] : [['Sample', sample]]),
-    ...modeSentences(result.configuration).map((text, index) => [index === 0 ? 'Mode' : '', text]),
-    ...(result.regions ? [['Regions', regionsText(result.regions)]] : []),
+  const rows = [
+    // A run on several networks has these figures for each of its stages instead.
+    ...(isStaged ? [] : figureRows(result)),
     ...stageRows(result),
-    [
-      'Offered',
-      `${result.offeredPerSecond.toFixed(1)}/s for ${clockText(result.window.toMs - result.window.fromMs)}`,
-    ],
-    ['Committed', committedText(result)],
-    ...(isStaged ? [] : latencyRows(latency.byKind)),
     ['Transactions', transactionsText(result)],
     ...dealRows(counts),
-    ...workloadRows(result),
     ...plannedRows(result),
-    ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
-    [
-      'Heights',
-      result.shards.map(({ heightFirst, heightLast }) => `${heightFirst}–${heightLast}`).join('  '),
-    ],
-    ['Steady', steadyText(result.steadyState, verdict)],
-    ...(result.bottleneck.kind === 'unknown' && !result.chain
-      ? []
-      : [['Bottleneck', result.bottleneck.text]]),
-    ...(result.cost?.actual === undefined || result.cost.actual === null
-      ? []
-      : [
-          [
-            'Cost',
-            `${dollars(result.cost.actual.run)}${result.search === null ? '' : ' for one trial'}, ${dollars(result.cost.actual.perHour)} an hour`,
-          ],
-        ]),
     ...scenarioRows(result),
     ...(result.chain === undefined ? [['Safety', safetyRowText(safety)]] : chainRows(result)),
+    ...safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => ['', finding]),
     ...factsText(safety.facts).generations.map((line) => ['', line]),
+    ...(isStaged ? [] : doubtRows(result)),
+    ...workloadRows(result),
+    ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
+    ...(result.regions ? [['Regions', regionsText(result.regions)]] : []),
+    ...(sample === null ? [] : [['Sample', sample]]),
+    ...(configuration.mode === 'dense' ? titledRows('Mode', modeSentences(configuration)) : []),
+    ...costRows(result),
   ]
-  const rows = all.filter(([title = '']) => !isStaged || !ROWS_OF_ONE_STAGE.has(title))
-  const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
   const search = result.search === null ? [] : ['', searchText(result.search)]
   const shown = new Set([SAFETY_NOTE, ...rows.map(([, text]) => text)])
   const notes = verdict.notes.filter((note) => !shown.has(note)).map((note) => ['Note', note])
-  const table = tableText([...rows, ...verdictRows(verdict, stream), ...notes])
-  return [table, ...findings, ...search].join('\n')
+  return [wrappedTable([...verdictRows(verdict, stream), ...rows, ...notes]), ...search].join('\n')
+}
+
+/** The committed rate, with half the width of its confidence interval, and the latencies. */
+function figureRows(result: LoadResult): readonly (readonly string[])[] {
+  const { committedPerSecond, offeredPerSecond, steadyState, window, latency } = result
+  const estimate = steadyState.committedPerSecond
+  const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
+  const offered = `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`
+  const mark = STEADY_MARKS[steadyState.kind] ?? 'may not be steady'
+  return [
+    ['Committed', `${committedPerSecond.toFixed(1)}/s${half}, ${mark} (${offered})`],
+    ...titledRows('Latency', latency.byKind.length === 0 ? ['–'] : percentileTexts(latency.byKind)),
+  ]
+}
+
+/** Why the rate is not steady, and which resource was full; none for a run without either. */
+function doubtRows(result: LoadResult): readonly (readonly string[])[] {
+  const { steadyState, verdict, bottleneck, chain } = result
+  const isUnexplained =
+    steadyState.kind !== 'steady' && steadyState.reasons.some((each) => !isTold(each, verdict))
+  return [
+    ...(isUnexplained ? [['Steady', steadyText(steadyState, verdict)]] : []),
+    ...(chain !== undefined || isFull(bottleneck) ? [['Bottleneck', bottleneck.text]] : []),
+  ]
+}
+
+function isFull({ kind }: LoadResult['bottleneck']): boolean {
+  return kind !== 'none' && kind !== 'unknown'
+}
+
+/** A result has a cost only if the user has given prices. */
+function costRows({ cost, search }: LoadResult): readonly (readonly string[])[] {
+  if (!cost?.actual) return []
+  const { run, perHour } = cost.actual
+  return [
+    [
+      'Cost',
+      `${dollars(run)}${search === null ? '' : ' for one trial'}, ${dollars(perHour)} an hour`,
+    ],
+  ]
 }
 
 type ByKind = LoadResult['latency']['byKind']
@@ -96,34 +119,23 @@ function percentileTexts(kinds: readonly Pick<ByKind[number], 'kind' | 'summary'
   )
 }
 
-function latencyRows(kinds: ByKind): readonly (readonly string[])[] {
-  const legTexts = kinds.flatMap(({ kind, legs }) => {
-    if (legs === null) return []
-    const means = legs.means.map(({ leg, meanMs }) => `${leg} ${latencyText(meanMs)}`).join(' + ')
-    const share = legs.clampedShare
-    const clamped = share < 0.0005 ? '' : ` (${(100 * share).toFixed(1)} % clamped)`
-    return `${withKindWords(means, kind, kinds)}${clamped}`
-  })
-  const titled = (title: string, texts: readonly string[]) =>
-    texts.map((text, index) => [index === 0 ? title : '', text])
-  return [
-    ...titled('Latency', kinds.length === 0 ? ['–'] : percentileTexts(kinds)),
-    ...titled('Mean by leg', legTexts),
-  ]
-}
-
 function transactionsText({ counts, chain, admission }: LoadResult): string {
-  const { sent, committed, committedCrossShard, unobserved } = counts
+  const { sent, committed, committedCrossShard, failed, refused, expired, lost, unobserved } =
+    counts
   const share = committed === 0 ? 0 : (100 * committedCrossShard) / committed
   return [
     `${countText(sent)} sent`,
     `${countText(committed)} committed${chain ? '' : ` (${share.toFixed(1)} % cross-shard)`}`,
-    ...(['failed', 'refused', 'expired', 'lost'] as const).map(
-      (status) => `${countText(counts[status])} ${status}`,
-    ),
-    ...(unobserved > 0 ? [`${countText(unobserved)} not observed`] : []),
-    ...(chain ? [`${countText(admission.resent)} sent again`] : []),
+    ...nonZeroTexts({ failed, refused, expired, lost, 'not observed': unobserved }),
+    ...nonZeroTexts({ 'sent again': chain ? admission.resent : 0 }),
   ].join(', ')
+}
+
+/** Such as `3 failed`, for each count above zero. */
+function nonZeroTexts(counts: Readonly<Record<string, number>>): string[] {
+  return Object.entries(counts).flatMap(([name, count]) =>
+    count > 0 ? `${countText(count)} ${name}` : [],
+  )
 }
 
 /** The rows for planned failures. The verdict reports the unplanned ones. */
@@ -152,8 +164,10 @@ function stageRows({ resharding, verdict }: LoadResult): readonly (readonly stri
     return [
       [title, `${layoutText(stage)}: ${figures.join(', ')}`],
       ...percentileTexts(stage.latencyByKind).map((text) => ['', `latency: ${text}`]),
-      ['', `steady: ${steadyText(steadyState, verdict)}`],
-      ...(bottleneck.kind === 'unknown' ? [] : [['', `bottleneck: ${bottleneck.text}`]]),
+      ...(steadyState.kind === 'steady'
+        ? []
+        : [['', `steady: ${steadyText(steadyState, verdict)}`]]),
+      ...(isFull(bottleneck) ? [['', `bottleneck: ${bottleneck.text}`]] : []),
       ...pauses,
     ]
   })
@@ -174,22 +188,17 @@ function isTold(text: string, { reasons, notes }: LoadResult['verdict']): boolea
 function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] {
   const { sentDeals, committedDeals, failedByCode } = counts
   if (sentDeals === 0) return []
-  const failed = ['REFUSED', 'TIMED_OUT'].map(
-    (name) => `${countText(failedByCode[name] ?? 0)} ${name}`,
-  )
-  const text = `${countText(sentDeals)} sent, ${countText(committedDeals)} committed, ${failed.join(', ')}`
+  const { REFUSED = 0, TIMED_OUT = 0 } = failedByCode
+  const failed = nonZeroTexts({ REFUSED, TIMED_OUT })
+  const text = [
+    `${countText(sentDeals)} sent`,
+    `${countText(committedDeals)} committed`,
+    ...failed,
+  ].join(', ')
   return [['Deals', text]]
 }
 
-/** The committed rate with half the width of its confidence interval. */
-function committedText({ committedPerSecond, steadyState }: LoadResult): string {
-  const estimate = steadyState.committedPerSecond
-  const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
-  return `${committedPerSecond.toFixed(1)}/s${half}`
-}
-
 function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdict']): string {
-  if (state.kind === 'steady') return `yes, from ${(state.warmUpMs / 1_000).toFixed(1)} s on`
   const word = state.kind === 'notSteady' ? 'NO' : 'cannot tell'
   const reasons = state.reasons.filter((reason) => !isTold(reason, verdict))
   return reasons.length === 0 ? word : `${word}: ${reasons.join('; ')}`
@@ -198,7 +207,7 @@ function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdi
 function safetyRowText(safety: LoadResult['safety']): string {
   switch (safety.kind) {
     case 'passed':
-      return `passed (${factsText(safety.facts).totals})`
+      return 'passed'
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':
@@ -217,7 +226,7 @@ function verdictRows(
   const [first, ...others] = reasons
   const lines =
     kind === 'passed' || first === undefined ? [word, ...reasons] : [`${word}: ${first}`, ...others]
-  return lines.map((line, index) => [index === 0 ? 'Verdict' : '', line])
+  return titledRows('Verdict', lines)
 }
 
 /** Formats US dollars. Amounts below one dollar keep two significant digits. */

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { stripVTControlCharacters } from 'node:util'
 import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { summaryText } from '../../src/view/summary.ts'
+import { unwrapped } from '../local-testnet.ts'
 
-test('a summary has the latency and the legs of each kind, unnamed if nothing crossed', () => {
+test('a summary has the latency of each kind, unnamed if nothing crossed', () => {
   const mixed = exampleResult()
   const linesOf = (kinds: number): string[] => {
     const latency = { ...mixed.latency, byKind: mixed.latency.byKind.slice(0, kinds) }
@@ -14,13 +16,8 @@ test('a summary has the latency and the legs of each kind, unnamed if nothing cr
       .replaceAll(/ +/g, ' ')
       .split('\n')
   }
-  assert.deepEqual(linesOf(2), [
-    'Latency p50 T p99 T inside a shard',
-    ' p50 T p99 T across shards',
-    'Mean by leg proposed T + executed T inside a shard',
-    ' proposed T + executed T + relayed T + credited T across shards',
-  ])
-  assert.deepEqual(linesOf(1), ['Latency p50 T p99 T', 'Mean by leg proposed T + executed T'])
+  assert.deepEqual(linesOf(2), ['Latency p50 T p99 T inside a shard', ' p50 T p99 T across shards'])
+  assert.deepEqual(linesOf(1), ['Latency p50 T p99 T'])
   assert.deepEqual(linesOf(0), ['Latency –'])
 })
 
@@ -28,4 +25,18 @@ test('the trials of a search have the latency of each kind', () => {
   const text = summaryText(exampleSearchResult(), process.stdout)
   assert.match(text, /COMMITTED +P50 INSIDE +P99 INSIDE +P50 ACROSS +P99 ACROSS/)
   assert.match(text, /1,000\/s +140 ms +360 ms +400 ms +720 ms +met/)
+})
+
+test('a summary begins with the verdict, omits zeros, and wraps what is unusual at 100 columns', () => {
+  const result = exampleResult()
+  const reason = 'One reason is long. '.repeat(12).trim()
+  const counts = { ...result.counts, failed: 0, refused: 0, expired: 0, lost: 3, unobserved: 0 }
+  const verdict = { ...result.verdict, kind: 'failed' as const, reasons: [reason] }
+  const text = stripVTControlCharacters(summaryText({ ...result, counts, verdict }, process.stdout))
+  assert.ok(unwrapped(text).startsWith(`Verdict       FAILED: ${reason}\nCommitted `), text)
+  assert.match(text, /^Transactions .* cross-shard\), 3 lost$/m)
+  assert.deepEqual(
+    text.split('\n').filter(({ length }) => length > 100),
+    [],
+  )
 })

@@ -39,7 +39,7 @@ async function stop(testnet: LocalTestnet, shard: number, signal: AbortSignal) {
 test('while one shard stalls for five periods the other commits, and status names the stalled one', async (context) => {
   const testnet = await upWithLedger(context, { reconfiguration: { every: `${EVERY_MS}ms` } })
   const untilStatus = (holds: (text: string) => boolean): Promise<string> =>
-    until(String(holds), () => testnet.expect('status', /./), {
+    until(String(holds), () => testnet.expect('status --verbose', /./), {
       holds,
       withinMs: Infinity,
       signal: context.signal,
@@ -51,7 +51,7 @@ test('while one shard stalls for five periods the other commits, and status name
     const over = AbortSignal.timeout(5 * EVERY_MS)
     const text = await untilStatus((status) => over.aborted && status.includes(sentence))
     context.diagnostic(text)
-    assert.match(text, /-shard-1-2 +1\/2 +\d\/\d /, 'the id, then the seat')
+    assert.match(text, /^1\/2 +\d\/\d /m, 'the id, then the seat')
     assert.equal(numberIn(text), stopped.configuration + shard, text)
     await testnet.expect(`send --from ${1 - shard}/2 --to ${1 - shard}/3 --amount 1`, /^0 /)
     return numberIn(text)

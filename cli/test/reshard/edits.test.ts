@@ -8,6 +8,7 @@ import {
   holdStandby,
   mustHaveLedger,
   mustPassAudit,
+  mustReach,
   startScale,
   untilPhase,
   upWithLedger,
@@ -15,12 +16,15 @@ import {
 import type { LocalTestnet } from '../local-testnet.ts'
 
 const REPLACED = /^1 .*Another command has replaced this change/s
-const UNCHANGED = /^0 .*has 2 shards x 4 validators: generation 1, network \w+\n$/s
+
+async function undo(testnet: LocalTestnet): Promise<void> {
+  assert.match(await mustReach(testnet, 'scale 2', 1), /has 2 shards x 4 validators\.\n\n/)
+}
 
 async function editInStandby(testnet: LocalTestnet): Promise<void> {
   await holdStandby(testnet)
   const first = startScale(testnet, '1 --validators 5')
-  await first.says(/standby 5\/5 .*waits for a quorum of ready validators in shard 0/)
+  await first.says(/standby 5\/5 .*waits for a quorum of ready validators in shard\s+0/s)
   // Once pings have closed the links to the two paused validators, their peers are unready too.
   await testnet.expect('ls', /local +Unavailable: FaultActive +2 → 1 +[4-6]\/8/)
   const second = startScale(testnet, '1 --validators 4')
@@ -29,7 +33,7 @@ async function editInStandby(testnet: LocalTestnet): Promise<void> {
   second.child.kill('SIGINT')
   await testnet.expect(second, /^130 .*The change continues/s)
   await testnet.expect('status', /Resharding: standby 4\/4.*local-g3-shard-0-3 +standby/s)
-  await testnet.expect('scale 2', UNCHANGED)
+  await undo(testnet)
   await testnet.expect('fault clear', /^0 /)
 }
 
@@ -37,13 +41,13 @@ async function editInDrain(testnet: LocalTestnet): Promise<void> {
   const release = await holdDrain(testnet)
   const first = startScale(testnet, '1 --validators 5')
   await first.says(/Attempt 1 to drain generation 1 for generation 4 waits for shard 1/)
-  await testnet.expect('status', /Resharding: draining 0\/2.*local-g1-shard-0-\d +drain: stopped/s)
+  await testnet.expect('status', /Resharding: draining 0\/2.*\n0\/\d +drain: stopped/s)
   const second = testnet.start('up --shards 1 --validators 4')
   await testnet.expect(first, REPLACED)
   await second.says(
     /cancelling.*Attempt 2 to drain generation 1 for generation 5 waits for shard 1/s,
   )
-  await testnet.expect('scale 2', UNCHANGED)
+  await undo(testnet)
   await testnet.expect(second, REPLACED)
   await release()
   // The credit comes behind the markers of both attempts, so shard 1 has resumed too.
@@ -69,7 +73,7 @@ async function editInStart(testnet: LocalTestnet): Promise<void> {
     'there is no way back, and the edits wait',
   )
   thaw()
-  await testnet.expect(back, /^0 .*generation 7, .*a supply of 2,000,000,000,/s)
+  assert.match(await mustReach(testnet, back, 7), /a supply of 2,000,000,000,/)
 }
 
 test('a resharding can be changed and undone in each of its phases', async (context) => {

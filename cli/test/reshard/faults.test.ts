@@ -9,6 +9,7 @@ import {
   holdStandby,
   mustHaveLedger,
   mustPassAudit,
+  mustReach,
   signalAll,
   startScale,
   untilPhase,
@@ -19,10 +20,10 @@ import type { LocalTestnet } from '../local-testnet.ts'
 async function loseRootSecret(testnet: LocalTestnet): Promise<void> {
   const secret = join((await testnet.status()).folder, 'root.secret')
   renameSync(secret, `${secret}.lost`)
-  await testnet.expect('scale 1', /^1 .*root secret .* is lost.*shardnet scale 2 /s)
+  await testnet.expect('scale 1', /^1 .*root secret\s.*\sis\s+lost.*shardnet scale 2 /s)
   await testnet.expect('send', /^0 /)
   assert.equal((await testnet.status()).generations.length, 1)
-  await testnet.expect('scale 2', /^0 .*generation 1,/)
+  await mustReach(testnet, 'scale 2', 1)
   renameSync(`${secret}.lost`, secret)
 }
 
@@ -37,7 +38,7 @@ async function freezeShard(testnet: LocalTestnet): Promise<void> {
   await testnet.expect(first, new RegExp(`^1 .*${named}`, 's'))
   await testnet.expect('status', new RegExp(`${named}.*Resharding: standby 4/4`, 's'))
   await testnet.expect('send --from 0/2 --to 0/3', /^0 /)
-  await testnet.expect('scale 2', /^0 .*generation 1,/s)
+  await mustReach(testnet, 'scale 2', 1)
   await testnet.expect('fault clear', /^0 /)
 }
 
@@ -64,7 +65,7 @@ async function deleteDisks(testnet: LocalTestnet): Promise<void> {
   const { validators, otherValidators } = await untilPhase(testnet, 'draining', /for shard 1/)
   await Promise.all([deleteDisk(testnet, validators[6]), deleteDisk(testnet, otherValidators[3])])
   await release()
-  await testnet.expect(scale, /^0 .*generation 3, .*a supply of 2,000,000,000,/s)
+  assert.match(await mustReach(testnet, scale, 3), /a supply of 2,000,000,000,/)
   // The predecessor is gone, so only its own committee has the state.
   await deleteDisk(testnet, (await testnet.status()).validators[3])
 }

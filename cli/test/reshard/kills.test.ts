@@ -53,7 +53,7 @@ test('a resharding keeps the ledger when all validators and the supervisor are k
   await killValidators(testnet)
   await untilPhase(testnet, 'standby')
   follower = await killSupervisor(testnet, follower)
-  await follower.says(/standby 0\/4 .*predecessor.json names no validator/)
+  await follower.says(/standby 0\/4 .*predecessor.json\s+names\s+no\s+validator/s)
   await testnet.expect('send', /^0 /)
 
   await holdDrain(testnet)

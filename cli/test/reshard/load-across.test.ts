@@ -7,10 +7,10 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
   await testnet.expect('up --detach --shards 1', /^0 /)
   // It ends when it has seen both networks, however slow the machine is.
   const load = testnet.start('load --rate 100 --deals 10% --duration 1h --out across')
-  await load.says(/1 shard .* [1-9]\d+ committed\/s/)
+  await load.says(/1 shard +[1-9]\d+ committed\/s/)
   await testnet.expect('scale 2', /^0 /)
   // An interrupted run waits only ten seconds, so the backlog of the pause has to be gone.
-  await load.says(/2 shards .* [1-9]\d+ committed\/s .* [12]?\d?\d in flight/)
+  await load.says(/2 shards +[1-9]\d+ committed\/s .* [12]?\d?\d in flight/)
   load.child.kill('SIGINT')
   const output = textOf(await load.ended)
   const { counts, resharding, verdict, marks } = testnet.resultIn('across')

@@ -29,7 +29,7 @@ async function mustShareAccounts(testnet: LocalTestnet, shards: number): Promise
 
 /** A line of the live view: so many shards commit, and the backlog of a pause is gone. */
 function committing(shards: number): RegExp {
-  return new RegExp(` ${shards} shards? .* [1-9]\\d* committed/s .* \\d\\d? in flight`)
+  return new RegExp(` ${shards} shards? +[1-9]\\d* committed/s .* \\d\\d? in flight`)
 }
 
 test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the accounts', async (context) => {

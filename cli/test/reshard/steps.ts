@@ -33,6 +33,17 @@ export function startScale(testnet: LocalTestnet, words: string): Running {
   return testnet.start(`scale ${words} --drain-timeout 1h`)
 }
 
+/** Awaits a change that succeeds, after which this generation serves. Returns what it printed. */
+export async function mustReach(
+  testnet: LocalTestnet,
+  command: string | Running,
+  generation: number,
+): Promise<string> {
+  const text = await testnet.expect(command, /^0 .*Testnet \S+ has \d+ shards? x /s)
+  assert.equal((await testnet.status()).network?.generation, generation, text)
+  return text
+}
+
 export function untilPhase(
   testnet: LocalTestnet,
   phase: ReshardingStatus['phase'],

@@ -1,10 +1,18 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { quorumOf } from '@shardnet/protocol/wire'
-import { faultText } from '../api/fault-text.ts'
+import { quorumOf, seatName } from '@shardnet/protocol/wire'
 import { commitStateOf, reachedByAThird, stallsAtMs } from '@shardnet/node/commit-state'
 import { networkPlanOf } from '../plan/network-plan.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
+import {
+  diskSentences,
+  faultSentence,
+  isShortOfSpace,
+  NAMES_MAX,
+  reshardingSentences,
+  rpcNodeSentences,
+  secondsText,
+} from './health-text.ts'
 import {
   isMoving,
   currentMembers,
@@ -61,14 +69,15 @@ export interface Health {
   readonly commits: boolean | null
   /** The number of ready validators in the serving generation. */
   readonly ready: number
+  /** The state of each shard by itself; `Available` if it commits. */
+  readonly shardStates: readonly Health['state'][]
   readonly reconfiguration: ReconfigurationStatus | null
 }
 
-type Finding = Omit<Health, 'summary' | 'ready' | 'reconfiguration'>
+type Finding = Omit<Health, 'summary' | 'ready' | 'shardStates' | 'reconfiguration'>
 
 /** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
-const NAMES_MAX = 4
 const RUNNING_STATES: ReadonlySet<string> = new Set(['starting', 'standby', 'running'])
 /** The phases of a resharding in which no generation takes transactions. */
 export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
@@ -89,7 +98,9 @@ export function validatorHealth(seen: Observation, validator: ValidatorStatus): 
 /** The state of a testnet. Pure: `up`, `ls`, `status` and their JSON all print this. */
 export function healthOf(seen: Observation): Health {
   const { validators, resharding, network, document, faults } = seen.status
-  const finding = supervisorFinding(seen) ?? ceremonyFinding(seen) ?? networkFinding(seen)
+  const ofAll = supervisorFinding(seen) ?? ceremonyFinding(seen) ?? pauseFinding(seen)
+  const byShard = Array.from({ length: network?.shards ?? 1 }, (_, at) => shardFinding(seen, at))
+  const finding = ofAll ?? networkFinding(seen, byShard)
   const { state, reason } = finding
   const ready = readyAmong(seen, validators).length
   const { shards, validatorsPerShard } = network ?? document.spec
@@ -100,10 +111,11 @@ export function healthOf(seen: Observation): Health {
   const message = [
     finding.message,
     ...rpcNodeSentences(seen),
-    ...faults.map((each) => faultSentence(each, seen.nowMs)),
+    ...faults.map((each) => faultSentence(each, seen)),
   ]
-  const reconfiguration = reconfigurationOf(seen, shardFinding(seen, 0)?.commits !== false)
-  return { ...finding, summary, message: message.join(' '), ready, reconfiguration }
+  const reconfiguration = reconfigurationOf(seen, byShard[0]?.commits !== false)
+  const shardStates = byShard.map((each) => (ofAll ?? each)?.state ?? 'Available')
+  return { ...finding, summary, message: message.join(' '), ready, shardStates, reconfiguration }
 }
 
 /**
@@ -148,16 +160,19 @@ function ceremonyFinding(seen: Observation): Finding | null {
     : { state: 'Unavailable', reason: 'ValidatorFails', message, commits: false }
 }
 
-function networkFinding(seen: Observation): Finding {
-  const { network, resharding, problem } = seen.status
-  if (resharding !== null && PAUSED_PHASES.has(resharding.phase)) {
-    const message = ['No generation accepts transactions.', ...reshardingSentences(seen)].join(' ')
-    return resharding.problem === null
-      ? { state: 'Resharding', reason: null, message, commits: false }
-      : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
-  }
-  const [worst, ...others] = Array.from({ length: network?.shards ?? 1 }, (_, shard) => shard)
-    .flatMap((shard) => shardFinding(seen, shard) ?? [])
+function pauseFinding(seen: Observation): Finding | null {
+  const { resharding } = seen.status
+  if (resharding === null || !PAUSED_PHASES.has(resharding.phase)) return null
+  const message = ['No generation accepts transactions.', ...reshardingSentences(seen)].join(' ')
+  return resharding.problem === null
+    ? { state: 'Resharding', reason: null, message, commits: false }
+    : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
+}
+
+function networkFinding(seen: Observation, byShard: readonly (Finding | null)[]): Finding {
+  const { problem } = seen.status
+  const [worst, ...others] = byShard
+    .filter((finding) => finding !== null)
     .toSorted((a, b) => rankOf(a) - rankOf(b))
   if (worst === undefined) return committingFinding(seen)
   if (worst.state === 'Starting' && problem !== null)
@@ -335,33 +350,6 @@ function readyAmong(seen: Observation, validators: readonly ValidatorStatus[]) {
   return validators.filter((each) => validatorHealth(seen, each) === 'ready')
 }
 
-function isShortOfSpace({ answers }: Observation, { name }: ValidatorStatus): boolean {
-  return (answers.get(name)?.disk ?? 'ample') !== 'ample'
-}
-
-function diskSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
-  const names = members.filter((each) => isShortOfSpace(seen, each)).map(({ name }) => name)
-  if (names.length === 0) return []
-  const { protocol } = seen.status.network ?? seen.status.document.spec
-  const when = protocol.epochBlocks === 0 ? 'Without epochs nothing is pruned' : 'If that lasts'
-  return [
-    `Transactions are refused for lack of disk space by ${namesText(names)}.`,
-    `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
-  ]
-}
-
-function rpcNodeSentences({ status: { rpcNode, url } }: Observation): readonly string[] {
-  if (!rpcNode?.lastEnd || rpcNode.state === 'running') return []
-  const { lastEnd, logFile } = rpcNode
-  return [`${url} does not answer: the RPC node exited (${lastEnd}; see ${logFile}) and restarts.`]
-}
-
-function reshardingSentences({ status: { resharding } }: Observation): readonly string[] {
-  if (resharding === null) return []
-  const { message, problem } = resharding
-  return problem === null || problem === message ? [message] : [message, problem]
-}
-
 /** Why validators are not ready; a fault's own sentence names those that it holds. */
 function validatorSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
   const sentences = members.flatMap((validator) => {
@@ -376,22 +364,10 @@ function validatorSentences(seen: Observation, members: readonly ValidatorStatus
       crashLooping: `exited ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and restarts ${when}`,
     }
     const text = texts[validatorHealth(seen, validator)]
-    return text === undefined ? [] : [`${name} ${text}.`]
+    return text === undefined ? [] : [`Validator ${seatName(validator)} ${text}.`]
   })
   const more = sentences.length - NAMES_MAX
   return more > 0
     ? [...sentences.slice(0, NAMES_MAX), `${more} more validators are not ready.`]
     : sentences
-}
-
-function faultSentence({ id, fault, targets, endsAtMs }: FaultStatus, nowMs: number): string {
-  return `Fault ${id} (${faultText(fault)}) affects ${namesText(targets)} and ends in ${secondsText(endsAtMs - nowMs)}.`
-}
-
-function namesText(names: readonly string[]): string {
-  return names.length > NAMES_MAX ? `${names.length} validators` : names.join(', ')
-}
-
-function secondsText(milliseconds: number): string {
-  return `${Math.max(0, Math.ceil(milliseconds / 1_000))} s`
 }

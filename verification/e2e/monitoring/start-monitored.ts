@@ -17,7 +17,7 @@ export async function startMonitored(name: string, flags: string) {
   const up = testnet.start(`up --name ${name} --monitor ${flags}`)
   const loads: Running[] = []
   try {
-    const [address] = await up.says(/(?<=Prometheus )http:\/\/[\d.:]+(?=\/query)/)
+    const [address] = await up.says(/(?<=Prometheus +)http:\/\/[\d.:]+(?=\/query)/)
     // There `up --monitor` and `load` list what is to be scraped.
     const targets = join((await testnet.status()).folder, 'monitor', 'targets')
     const watching = await WatchingPrometheus.start({

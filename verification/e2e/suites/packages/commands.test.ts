@@ -58,7 +58,7 @@ describe('every command, installed into a project on Node 24', () => {
     using anvil = await EvmNode.start('anvil', '--block-time 0.5', signal)
     writeFileSync(join(user.folder, 'funder.key'), (await anvil.newFunder()).key)
     const chain = `--chain evm --target ${anvil.url} --key-file funder.key --profile erc20`
-    await prints(`load ${chain} --rate 20 --duration 10s --out evm`, /paid back.*PASSED/s)
+    await prints(`load ${chain} --rate 20 --duration 10s --out evm`, /PASSED.*paid\s+back/s)
   })
 
   test("a path in a script of the project is meant from the project's folder", async () => {
@@ -89,12 +89,15 @@ describe('every command, installed into a project on Node 24', () => {
       if (each.includes('Prometheus')) break
     }
     const found = (pattern: RegExp) => pattern.exec(said)?.[1] ?? assert.fail(said)
-    const genesis = `--genesis ${found(/network id\) (\w+)/)}`
+    const status = await user.must(line('status --verbose'))
+    const [, networkId, address] =
+      /Network id +(\w+).*address (\w+)/s.exec(status) ?? assert.fail(status)
+    const genesis = `--genesis ${networkId}`
     assert.match(
-      await textAt(`${found(/Prometheus (\S+)\/query/)}/api/v1/rules`),
+      await textAt(`${found(/Prometheus +(\S+)\/query/)}/api/v1/rules`),
       /ShardnetOperatorDown/,
     )
-    const page = found(/shard 0 +(\S+)/)
+    const page = `${found(/Page and RPC +(\S+)/)}/`
     assert.match(await textAt(page), /<html/)
     for (const name of globSync('*.{css,js,svg}', { cwd: join(ROOT, 'node/src/host/live') }))
       await textAt(`${page}live/${name}`)
@@ -114,7 +117,7 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('logs --lines 10000', /signature kernel chosen/)
     const sent = await prints('send --from 0/1 --to 0/2 --amount 5', /\bOK\b/)
     await prints(`transaction ${/(?<=Transaction )[0-9a-f]{64}/.exec(sent)?.[0]}`, /\bOK\b/)
-    await prints(`verify account ${found(/address (\w+)/)} ${genesis}`, /balance/i)
+    await prints(`verify account ${address} ${genesis}`, /balance/i)
     await until('the end of the first epoch', () => user.run(line('snapshot export 0/0 state')), {
       holds: ({ text }) => !/has no snapshot/.test(text),
     })
@@ -157,11 +160,12 @@ describe('every command, installed into a project on Node 24', () => {
 
   test('no command is left out, and none has written among the packages or fetched a Node', async () => {
     const help = await user.must(`${BIN} --help`)
-    const commands = help.split('Commands:')[1]?.match(/(?<=^ {2})[a-z]+/gm) ?? assert.fail(help)
-    // global.test.ts has these two.
+    const more = /^More commands: (.*)/m.exec(help)?.[1]?.split(', ') ?? assert.fail(help)
+    const commands = [...(help.match(/(?<=^ {2})[a-z]+/gm) ?? assert.fail(help)), ...more]
+    // global.test.ts has this one.
     assert.deepEqual(
       commands.filter((name) => !tried.has(name)),
-      ['start', 'help'],
+      ['start'],
     )
     assert.equal(await packages(), asInstalled)
     assert.deepEqual(globSync('.cache/shardnet/node-*', { cwd: user.home }), [])

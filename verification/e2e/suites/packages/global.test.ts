@@ -76,7 +76,7 @@ describe('the command, installed globally on Node 20', () => {
 
   test('runs a testnet under load in an empty folder, and advises what works', async () => {
     const text = await user.mustMeasure('shardnet start --shards 1')
-    assert.match(text, /^Safety +passed.*^Verdict +PASSED/ms)
+    assert.match(text, /^Verdict +PASSED.*^Safety +passed/ms)
     const report = /^Report (.*report\.html)/m.exec(text)?.[1] ?? assert.fail(text)
     assert.ok(report.startsWith(user.home), report)
     assert.match(readFileSync(report, 'utf8'), /uPlot/)

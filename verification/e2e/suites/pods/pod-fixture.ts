@@ -1,3 +1,4 @@
+import { unwrapped } from '@shardnet/cli/testing'
 import { programFile } from '@shardnet/node/config'
 import { exitCodeOf, LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
@@ -105,7 +106,7 @@ export class PodFixture {
     const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name, ...flags]
     const { code, text } = await this.shardnet('load', ...words)
     const created = /^LoadTest (\S+) was created/.exec(text)?.[1] ?? ''
-    return { code, text, name: created, result: await this.#resultIn(name, text) }
+    return { code, text: unwrapped(text), name: created, result: await this.#resultIn(name, text) }
   }
 
   /** Fetches the report of a LoadTest, which need not be there any more. */

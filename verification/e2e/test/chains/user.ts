@@ -1,3 +1,4 @@
+import { unwrapped } from '@shardnet/cli/testing'
 import { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
@@ -51,7 +52,10 @@ export class User {
     let output = ''
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => (output += text))
-    return { kill, ended: once(child, 'close').then(() => ({ code: child.exitCode, output })) }
+    return {
+      kill,
+      ended: once(child, 'close').then(() => ({ code: child.exitCode, output: unwrapped(output) })),
+    }
   }
 
   /** `shardnet load`, whose reports are `run1`, `run2` and so on. */

@@ -1,0 +1,53 @@
+import type { ReshardingStatus } from '@shardnet/operator/local'
+import { phaseText } from './resharding-text.ts'
+import { sentencesOf, titledRows, wrappedTable } from './wrap.ts'
+
+/** Minimum time without progress before the supervisor's own message is printed. */
+const LONG_WAIT_MS = 10_000
+
+/** What happens in each usual phase. The others are described by the supervisor's message. */
+const PHASE_SENTENCES: Partial<Record<ReshardingStatus['phase'], string>> = {
+  standby: 'The new validators start, while the old ones serve.',
+  draining: 'Transactions pause, and the old shards finish those in flight.',
+  starting: 'The new shards take over the ledger.',
+  removing: 'The new shards serve, and the old validators stop.',
+}
+
+/** Prints a line for each phase of a resharding, and what a phase waits for if it is stuck. */
+export class PhaseLog {
+  readonly #say: (text: string) => void
+  readonly #startMs: number
+  #last: { readonly step: ReshardingStatus; readonly atMs: number } | null = null
+  #explained = ''
+
+  /** @param startMs the Unix time from which the printed seconds count. */
+  constructor(say: (text: string) => void, startMs: number) {
+    this.#say = say
+    this.#startMs = startMs
+  }
+
+  /** Takes the next step of the resharding, and prints it if it begins a phase. */
+  tell(step: ReshardingStatus, atMs: number): void {
+    const isNewPhase = step.phase !== this.#last?.step.phase
+    this.#last = { step, atMs }
+    if (!isNewPhase || step.message === step.problem) return
+    const sentence = PHASE_SENTENCES[step.phase]
+    this.#explained = sentence === undefined ? step.message : ''
+    this.#print(atMs, step.phase, sentence ?? step.message)
+  }
+
+  /** Prints the message of the last step once, if no other step has followed it for long. */
+  explainWait(nowMs: number): void {
+    if (this.#last === null || nowMs - this.#last.atMs < LONG_WAIT_MS) return
+    const { step } = this.#last
+    if (step.message === this.#explained) return
+    this.#explained = step.message
+    this.#print(nowMs, phaseText(step), step.message)
+  }
+
+  #print(atMs: number, phase: string, message: string): void {
+    const seconds = (Math.max(0, atMs - this.#startMs) / 1_000).toFixed(1)
+    const title = `${seconds.padStart(6)} s  ${phase.padEnd(13)}`
+    this.#say(wrappedTable(titledRows(title, sentencesOf(message))))
+  }
+}

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PhaseLog } from '../../src/view/phase-log.ts'
+
+test('a resharding prints one line for each phase, and explains a long wait once', () => {
+  const lines: string[] = []
+  const log = new PhaseLog((line) => lines.push(line.replaceAll(/ +/g, ' ')), 0)
+  const step = { progress: '0/2', message: 'Attempt 1 waits.', problem: null }
+  log.tell({ ...step, phase: 'standby' }, 0)
+  log.tell({ ...step, phase: 'standby', progress: '1/2' }, 9_000)
+  log.explainWait(12_000)
+  log.tell({ ...step, phase: 'draining' }, 13_000)
+  for (const nowMs of [23_000, 24_000]) log.explainWait(nowMs)
+  assert.deepEqual(lines, [
+    ' 0.0 s standby The new validators start, while the old ones serve.',
+    ' 13.0 s draining Transactions pause, and the old shards finish those in flight.',
+    ' 23.0 s draining 0/2 Attempt 1 waits.',
+  ])
+})

@@ -1,0 +1,57 @@
+import { seatName } from '@shardnet/protocol/wire'
+import { faultText } from '../api/fault-text.ts'
+import type { FaultStatus } from './fault-status.ts'
+import type { Observation } from './observation.ts'
+import type { ValidatorStatus } from './testnet-status.ts'
+
+/** The most validators that a message names one by one. */
+export const NAMES_MAX = 4
+
+/** Whether a validator reports that its disk space is low. */
+export function isShortOfSpace({ answers }: Observation, { name }: ValidatorStatus): boolean {
+  return (answers.get(name)?.disk ?? 'ample') !== 'ample'
+}
+
+/** Which of these validators refuse transactions for lack of space, and what to do about it. */
+export function diskSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
+  const names = members.filter((each) => isShortOfSpace(seen, each)).map(seatName)
+  if (names.length === 0) return []
+  const { protocol } = seen.status.network ?? seen.status.document.spec
+  const when = protocol.epochBlocks === 0 ? 'Without epochs nothing is pruned' : 'If that lasts'
+  return [
+    `Transactions are refused for lack of disk space by ${namesText(names)}.`,
+    `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
+  ]
+}
+
+/** Why the testnet's URL does not answer; nothing while the RPC node runs. */
+export function rpcNodeSentences({ status: { rpcNode, url } }: Observation): readonly string[] {
+  if (!rpcNode?.lastEnd || rpcNode.state === 'running') return []
+  const { lastEnd, logFile } = rpcNode
+  return [`${url} does not answer: the RPC node exited (${lastEnd}; see ${logFile}) and restarts.`]
+}
+
+/** What a resharding waits for, and why it is stalled. */
+export function reshardingSentences({ status: { resharding } }: Observation): readonly string[] {
+  if (resharding === null) return []
+  const { message, problem } = resharding
+  return problem === null || problem === message ? [message] : [message, problem]
+}
+
+/** Which validators an active fault affects, and when it ends. */
+export function faultSentence(
+  { id, fault, targets, endsAtMs }: FaultStatus,
+  seen: Observation,
+): string {
+  const hit = seen.status.validators.filter(({ name }) => targets.includes(name)).map(seatName)
+  return `Fault ${id} (${faultText(fault)}) affects ${namesText(hit)} and ends in ${secondsText(endsAtMs - seen.nowMs)}.`
+}
+
+function namesText(names: readonly string[]): string {
+  return names.length > NAMES_MAX ? `${names.length} validators` : names.join(', ')
+}
+
+/** A duration in whole seconds, rounded up. */
+export function secondsText(milliseconds: number): string {
+  return `${Math.max(0, Math.ceil(milliseconds / 1_000))} s`
+}
