@@ -16,12 +16,11 @@ const SCHEMES = [
   { name: 'report', colorScheme: 'light' },
   { name: 'report-dark', colorScheme: 'dark' },
 ] as const
-/** Seconds with transactions that the page shows by then. */
-const BARS_MIN = 20
+/** The page's time axis is a minute long, and the validator dies in its last third. */
+const KILL = { load: ['--rate', '500', '--duration', '70s'], afterMs: 45_000, shownMs: 18_000 }
 /** The load is long enough for a steady state before and after, on a slow machine too. */
 const RESHARD = { load: ['--rate', '50', '--duration', '150s'], afterMs: 40_000, shards: '4' }
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome']
-const POLL_EVERY_MS = 500
 
 interface Picture {
   readonly path: string
@@ -29,8 +28,8 @@ interface Picture {
 }
 
 /**
- * Runs the default testnet and takes the pictures of its live page and its report, and of the
- * report of a load across a resharding. Needs Chromium.
+ * Runs default testnets and takes the pictures of a report, of the page while a validator dies, and
+ * of the report of a load across a resharding. Needs Chromium.
  * @throws Error in one sentence when a part is missing or the run did not pass.
  */
 export async function generate(): Promise<readonly Picture[]> {
@@ -38,12 +37,12 @@ export async function generate(): Promise<readonly Picture[]> {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-pictures-'))
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] })
   try {
-    const running = run('start', '--out', join(folder, 'run'))
-    const live = await Promise.race([pictureOfLivePage(browser), running.then(endedEarly)])
-    await running
+    const pages = await picturesOfPage(browser, join(folder, 'kill'))
+    removeTestnet()
+    await run('start', '--out', join(folder, 'run'))
     const reports = await picturesOfReport(browser, folder)
     removeTestnet()
-    return [live, ...reports, await pictureOfResharding(browser, join(folder, 'resharding'))]
+    return [...pages, ...reports, await pictureOfResharding(browser, join(folder, 'resharding'))]
   } finally {
     await browser.close()
     removeTestnet()
@@ -71,40 +70,28 @@ async function run(...words: readonly string[]): Promise<void> {
   if (code !== 0) throw new Error(`shardnet ${words[0]} ended with ${code ?? 'a signal'}`)
 }
 
-function endedEarly(): never {
-  throw new Error('the run ended before its page showed a load')
-}
-
-async function pictureOfLivePage(browser: Browser): Promise<Picture> {
-  const address = await pageAddress()
-  // The page's content security policy forbids evaluating the condition below.
-  const page = await browser.newPage({ bypassCSP: true, viewport: { width: WIDTH, height: 800 } })
-  await page.goto(address)
-  await page.waitForFunction(
-    `[...document.querySelectorAll('#chart rect')].filter((bar) => bar.getAttribute('height') > 0).length >= ${BARS_MIN}`,
-    undefined,
-    { timeout: 0 },
-  )
-  const picture = pictureOf('live', await page.screenshot({ fullPage: true }))
-  await page.close()
-  return picture
-}
-
-/** Known as soon as the testnet runs. */
-async function pageAddress(): Promise<string> {
-  for (;;) {
-    const { status, stdout } = spawnSync(process.execPath, [MAIN, 'status', NAME, '--json', '-'], {
-      encoding: 'utf8',
-    })
-    const found = status === 0 ? /"httpAddress": ?"([^"]+)"/.exec(stdout)?.[1] : undefined
-    const isServing =
-      found !== undefined && (await fetch(`http://${found}/readyz`).then(isOk, () => false))
-    if (isServing) return `http://${found}/`
-    await delay(POLL_EVERY_MS)
+/** Takes the pictures of the page of a testnet under load, after one of its validators has died. */
+async function picturesOfPage(browser: Browser, out: string): Promise<readonly Picture[]> {
+  await run('up', '--detach')
+  const status = spawnSync(process.execPath, [MAIN, 'status', NAME, '--json', '-'])
+  const { url } = JSON.parse(status.stdout.toString()) as { url: string }
+  const page = await browser.newPage({ viewport: { width: WIDTH, height: 600 } })
+  const watch = async (): Promise<readonly Picture[]> => {
+    await delay(KILL.afterMs)
+    await run('fault', 'kill', '--shard', '0', '--validator', '1', '--for', '25s')
+    await delay(KILL.shownMs)
+    await page.goto(url)
+    await page.getByRole('img', { name: '0/1 is down' }).waitFor()
+    const light = await page.screenshot({ fullPage: true })
+    await page.emulateMedia({ colorScheme: 'dark' })
+    await page.evaluate('new Promise(requestAnimationFrame)')
+    const dark = await page.screenshot({ fullPage: true })
+    await page.close()
+    return [pictureOf('page', light), pictureOf('page-dark', dark)]
   }
+  const [pictures] = await Promise.all([watch(), run('load', ...KILL.load, '--out', out)])
+  return pictures
 }
-
-const isOk = ({ ok }: Response): boolean => ok
 
 async function picturesOfReport(browser: Browser, folder: string): Promise<readonly Picture[]> {
   const report = pathToFileURL(join(folder, 'run', 'report.html')).href

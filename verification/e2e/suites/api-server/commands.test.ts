@@ -17,8 +17,6 @@ const HOW_TO = await pageOf('docs/how-to/kubernetes.md')
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm test$/, 'test'],
   [/^npm start$/, 'test:start'],
-  [/^npm start -- --reconfigure-every 10s$/, 'cli, with up'],
-  [/^npm start -- --keys distributed$/, 'cli'],
   [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'release:packages'],
   [/^npm run release$|^kubectl apply -f install\.yaml$/, 'release'],
   [/^npx shardnet sweep --vary shards=1,2,4,8,16 --simulate --search /, 'cli, with two points'],
