@@ -173,11 +173,14 @@ function showReading(index) {
   const labels = periods
     .filter(({ fromMs, untilMs }) => fromMs < atMs + 1000 && atMs <= (untilMs ?? Infinity))
     .map(({ label }) => label)
-  const moment = atMs === undefined ? '' : [clockText(atMs), ...labels].join(' · ')
+  const moment =
+    atMs === undefined
+      ? '(median latencies, from block proposal)'
+      : [clockText(atMs), ...labels].join(' · ')
   render(
     html`${entry('ink', 'executed', numberText, series.executed)}
       ${entry('blue', 'inside a shard', durationText, series.insideMs)}
-      ${entry('orange', 'across shards, from block proposal', durationText, series.acrossMs)}
+      ${entry('orange', 'across shards', durationText, series.acrossMs)}
       <li>${moment}</li>`,
     document.getElementById('reading'),
   )

@@ -10,7 +10,7 @@ const STATES = {
 }
 const LEGS = {
   proposed: 'from the RPC node into a block',
-  executed: 'until that block is confirmed',
+  executed: 'until its block is confirmed',
   decided: 'until the decision is confirmed',
   relayed: 'until a block has the credit',
   credited: 'until that block is confirmed',

@@ -3,7 +3,7 @@ import { html, nothing, svg } from './lit-html.js'
 import { numberText, searchUrl } from './words.js'
 
 const ROWS_MAX = 16
-const NOTES_MAX = 3
+const NOTES_MAX = 2
 /** The most marks in a row and in a cell. A larger committee is shown as a count for each state. */
 const MARKS_MAX = { row: 10, cell: 7 }
 const AXIS_MS = 30_000
@@ -53,6 +53,7 @@ export function shardsView({ shards, network, nowMs }) {
 const BLOCK_LEGEND = html`<ul class="legend">
   <li><i class="bar blue"></i>transactions in a block</li>
   <li><i class="bar orange"></i>credits</li>
+  <li><i class="bar empty"></i>empty block</li>
   <li><i class="dot bad"></i>skipped view</li>
 </ul>`
 
@@ -112,7 +113,7 @@ function validatorsView(validators, marksMax) {
 }
 
 function validatorText({ name, state, note }) {
-  return `${name} is ${VALIDATOR_STATES[state].text}${note === null ? '' : ` (${note})`}`
+  return `${name} is ${VALIDATOR_STATES[state].text}${note === null ? '' : `\n${note}`}`
 }
 
 function markView(state, label) {
@@ -128,12 +129,17 @@ function markView(state, label) {
 
 /** Repeats what the marks' tooltips say of unusual validators, since a phone shows no tooltips. */
 function notesView(shards) {
-  const unusual = shards
+  const isHit = ({ state }) => state === 'down' || state === 'cutOff'
+  const noted = shards
     .flatMap(({ validators }) => validators)
-    .filter(({ state, note }) => note !== null || state === 'down' || state === 'cutOff')
-  const texts = unusual.slice(0, NOTES_MAX).map(validatorText)
-  if (unusual.length > NOTES_MAX) texts.push(`and ${numberText(unusual.length - NOTES_MAX)} more`)
-  return html`<p id="notes" class="quiet">${texts.join(' · ')}</p>`
+    .filter(({ note }) => note !== null)
+    .toSorted((a, b) => isHit(b) - isHit(a))
+  return html`<ul id="notes" class="legend">
+    ${noted
+      .slice(0, NOTES_MAX)
+      .map(({ name, state, note }) => html`<li>${markView(state)}<b>${name}</b> ${note}</li>`)}
+    ${noted.length > NOTES_MAX ? html`<li>and ${numberText(noted.length - NOTES_MAX)} more</li>` : ''}
+  </ul>`
 }
 
 /** A bar for each block. x is in milliseconds since `fromMs`, and y in percent of the row. */

@@ -20,8 +20,11 @@ test('one open page follows a testnet through faults, a resharding and a restart
   await page.getByRole('img', { name: '1/1 is down' }).waitFor()
   await untilShown(page, '#state b', 'Degraded')
   await untilShown(page, '#periods', /kill.*1\/1/)
-  await testnet.expect('send --from 0/1 --to 1/1', /^0 /)
-  await untilShown(page, '#figures div', /across shards\s*[\d.]+ m?s/)
+  // A figure lasts ten seconds, which the command may need to exit on a slow machine.
+  await Promise.all([
+    testnet.expect('send --from 0/1 --to 1/1', /^0 /),
+    untilShown(page, '#figures div', /across shards\s*[\d.]+ m?s/),
+  ])
   await assertReadable(page, 'testnet-validator-down')
 
   await kill(2)

@@ -27,7 +27,11 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
     height: 12_345 + shard,
     validators: listOf(validatorsPerShard, (seat) => {
       const state = unusual[shards - 1 - shard]?.[seat] ?? 'ready'
-      return { name: `${shard}/${seat}`, state, note: state === 'ready' ? null : 'fault f2' }
+      return {
+        name: `${shard}/${seat}`,
+        state,
+        note: state === 'ready' ? null : 'Fault f2 affects it.',
+      }
     }),
     blocks: listOf(shard === shards - 1 ? 40 : 100, (at) => ({
       height: at,
