@@ -17,7 +17,7 @@ const SCHEMES = [
   { name: 'report-dark', colorScheme: 'dark' },
 ] as const
 /** The page's time axis is a minute long, and the validator dies in its last third. */
-const KILL = { load: ['--rate', '500', '--duration', '70s'], afterMs: 45_000, shownMs: 18_000 }
+const KILL = { load: ['--rate', '200', '--duration', '70s'], afterMs: 45_000, shownMs: 18_000 }
 /** The load is long enough for a steady state before and after, on a slow machine too. */
 const RESHARD = { load: ['--rate', '50', '--duration', '150s'], afterMs: 40_000, shards: '4' }
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome']

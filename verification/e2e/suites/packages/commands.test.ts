@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { after, before, describe, test } from 'node:test'
 import { until } from '@shardnet/node/until'
+import { pageFiles } from '@shardnet/rpc-node/page'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { startWithoutNodes } from '../../operator/suite-cluster.ts'
 import { UserMachine } from '../../packages/user-machine.ts'
@@ -99,12 +100,13 @@ describe('every command, installed into a project on Node 24', () => {
     )
     const page = `${found(/Page and RPC +(\S+)/)}/`
     assert.match(await textAt(page), /<html/)
-    for (const name of globSync('*.{css,js,svg}', { cwd: join(ROOT, 'node/src/host/live') }))
-      await textAt(`${page}live/${name}`)
-    assert.equal(
-      JSON.parse(await textAt(`${page}live/data.json`)).softwareVersion,
-      user.files.version,
-    )
+    for (const path of pageFiles().keys()) await textAt(`${page}${path.slice(1)}`)
+    const answer = await fetch(page, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'shardnet_status' }),
+    })
+    assert.equal(JSON.parse(await answer.text()).result.softwareVersion, user.files.version)
 
     assert.match(await user.mustMeasure(line('load --out out')), /^Verdict +PASSED/m)
     const own = (await user.must('git rev-parse --short HEAD')).trim()
