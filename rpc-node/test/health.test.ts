@@ -50,9 +50,15 @@ test('the testnet has the state of its worst shard, and says only what was seen'
     [judge(shard('rrrx')), /^Degraded: .* 7 of 8 validators ready\.$/],
     [judge(shard('rrrx'), fault('kill', [3])), /^Degraded: .*\(fault f4, 9 min left\)\.$/],
     [judge(shard('rrrr'), fault('kill', [3], -1)), /^Available/],
-    [judge(shard('nnxx')), /^Unavailable: Shard 1 has stopped: it needs 3 .* has 0 of 4\.$/],
-    [judge(shard('rrss'), fault('pause', [2, 3])), /^Unavailable: .* has 2 of 4 \(fault f4/],
-    [judge(shard('rrrr'), fault('partition', [0, 1])), /^Unavailable: .* has 2 of 4/],
+    [
+      judge(shard('nnxx')),
+      /^Unavailable: Shard 1 has stopped: 2 of its 4 validators are down, and it needs 3/,
+    ],
+    [
+      judge(shard('rrss'), fault('pause', [2, 3])),
+      /^Unavailable: .* 2 of its 4 .* down, .*\(fault f4/,
+    ],
+    [judge(shard('rrrr'), fault('partition', [0, 1])), /^Unavailable: .* 2 of its 4 .* cut off/],
     [judge(shard('rrrr'), fault('partition', [0, 1, 2])), /^Degraded/],
     [judge(shard('rrrr', 20_000)), /^Unavailable: .* no block for 20 s\.$/],
     [judge(shard('rrff')), /^Unavailable: .* lack of disk space\.$/],

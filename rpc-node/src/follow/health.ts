@@ -51,10 +51,15 @@ export function shardHealthOf(seen: SeenShard, around: Circumstances): ShardHeal
   const withSpace = members.filter(({ status }) => !isShortOfSpace(status)).length
   const cause = faults.length === 0 ? '' : ` (${faultsText(faults, nowMs)})`
   const silence = durationText(nowMs - (riseTimesMs[0] ?? sinceMs))
+  // A validator that reaches no quorum is not ready either, but is not the cause.
+  const lost = countOf('down') + countOf('cutOff')
+  const isLost = members.length - lost < needed
+  const absent = isLost ? lost : members.length - ready
+  const absence = !isLost ? 'not ready' : countOf('cutOff') > 0 ? 'down or cut off' : 'down'
   const problem = {
     committing:
       withSpace < needed ? `Shard ${shard} orders no transactions, for lack of disk space.` : null,
-    noQuorum: `Shard ${shard} has stopped: it needs ${needed} ready validators, and has ${ready} of ${members.length}${cause}.`,
+    noQuorum: `Shard ${shard} has stopped: ${absent} of its ${members.length} validators ${absent === 1 ? 'is' : 'are'} ${absence}, and it needs ${needed} that are ready${cause}.`,
     stalled: `Shard ${shard} has stopped: it has committed no block for ${silence}${cause}.`,
     unknown: `Too few validators of shard ${shard} answer to tell whether it commits${cause}.`,
     starting: `No block of shard ${shard} has been seen yet.`,
