@@ -145,7 +145,7 @@ function faultsText(faults: readonly FaultDescription[], nowMs: number): string 
 }
 
 /** A duration in whole seconds, or from two minutes on in whole minutes. */
-export function durationText(ms: number): string {
+function durationText(ms: number): string {
   return ms < 120_000 ? `${Math.max(0, Math.ceil(ms / 1_000))} s` : `${Math.round(ms / 60_000)} min`
 }
 
