@@ -44,7 +44,7 @@ export class Archive {
   readonly #log: (line: string) => void
   readonly #networks = new Map<string, ArchivedNetwork>()
   readonly #trusts = new Map<string, GenesisTrust>()
-  /** By network, the earliest time for the next attempt; infinite while one is under way. */
+  /** By network, the earliest time for the next request; infinite while one is under way. */
   readonly #notBeforeMs = new WeakMap<Network, number>()
 
   /** Loads the folder's files. A damaged one is left out. */

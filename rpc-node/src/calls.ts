@@ -22,7 +22,7 @@ import type { Testnet } from './testnet.ts'
 
 /** Who calls, and what the query of the request's URL says. */
 export interface Caller {
-  /** The client's IP address, by which scarce places are shared. */
+  /** The client's IP address. Slots for forwarded calls are shared fairly among addresses. */
   readonly owner: string
   /** The network that is meant; null for the one that serves. */
   readonly networkId: string | null

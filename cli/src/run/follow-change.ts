@@ -30,7 +30,7 @@ export interface FollowedChange {
 export interface ChangeOutcome {
   readonly isDone: boolean
   readonly status: TestnetStatus
-  /** Why the change was not made, in one line, and any advice in further lines. */
+  /** The reason why a resharding was not completed; further lines may give advice. */
   readonly reason?: string | null
 }
 

@@ -83,7 +83,7 @@ function figureRows(result: LoadResult): readonly (readonly string[])[] {
   ]
 }
 
-/** Why the rate is not steady, and which resource was full; none for a run without either. */
+/** The summary's rows on an unsteady rate and a saturated resource; empty if neither applies. */
 function doubtRows(result: LoadResult): readonly (readonly string[])[] {
   const { steadyState, verdict, bottleneck, chain } = result
   const isUnexplained =

@@ -14,7 +14,7 @@ export function servingLedgerOf({ state, backend, plan }: PlannedTestnet): numbe
   return serving === undefined ? null : firstGenerationOf(state, serving.state.network)
 }
 
-/** What the RPC node is told about a local testnet. It is told of the serving ledger alone. */
+/** Builds the RPC node's description of a local testnet, without networks of another ledger. */
 export function descriptionOf(
   testnet: PlannedTestnet,
   faults: FaultDescription[],

@@ -32,7 +32,7 @@ export interface ShardActivity {
 
 /** Rates and latencies of a testnet by the second, from its confirmed blocks. It has no clock. */
 export class Activity {
-  /** By Unix second, in ascending order. A second in which nothing could be seen has no entry. */
+  /** The counts and latency samples of each observed Unix second, in ascending order. */
   readonly #seconds = new Map<number, Second>()
   readonly #shards = new Map<string, ShardActivity & { readonly view: number }>()
   /** By the tag of a sampled transaction, when its block was proposed. */
@@ -57,7 +57,7 @@ export class Activity {
     if (confirmedAtMs !== null) this.#measure(event, confirmedAtMs)
   }
 
-  /** Undefined before the shard's first confirmed block. */
+  /** The height and recent blocks of a shard; undefined before its first confirmed block. */
   shardOf(networkId: string, shard: number): ShardActivity | undefined {
     return this.#shards.get(`${networkId}/${shard}`)
   }

@@ -9,7 +9,7 @@ import type { PolledStatus } from './status-poller.ts'
 /** What was seen of one shard of the serving network. */
 export interface SeenShard {
   readonly shard: number
-  /** By seat. The status is undefined for a member that was not asked. */
+  /** The shard's members by seat, each with its polled status; undefined if it was not asked. */
   readonly members: readonly { readonly id: Seat; readonly status: PolledStatus | undefined }[]
   readonly activity: ShardActivity | undefined
 }

@@ -8,7 +8,7 @@ import { addressOfValidator, type NetworkDescription } from '../description.ts'
 export const FOLLOWED_VALIDATORS_MAX = 1_024
 /** A shard is followed from its present height if it is further ahead than this many blocks. */
 const LAG_BLOCKS_MAX = 1_000
-/** The same happens after this many ticks in which a block that exists was not confirmed. */
+/** A shard is also followed from its present height after lagging for this many ticks. */
 const STUCK_TICKS_MAX = 20
 
 /** Receives what a {@link Network} sees of its shards. */
@@ -60,7 +60,7 @@ export class Network {
     return Array.from({ length: this.description.shards }, (_, shard) => shard)
   }
 
-  /** False for a network that is too large. Calls are still forwarded to it. */
+  /** Whether its blocks are followed. Calls are forwarded even to a network that is too large. */
   get isFollowed(): boolean {
     return this.#pool !== null
   }
@@ -90,7 +90,7 @@ export class Network {
     return addressOfValidator(this.description, id)
   }
 
-  /** The addresses of a shard's members. They begin with a random one. */
+  /** The `host:port` of each member of a shard, rotated at random to spread the calls. */
   addressesOf(shard: number): string[] {
     const all = this.membersOf(shard).flatMap((id) => this.addressOf(id) ?? [])
     const first = Math.floor(Math.random() * all.length)

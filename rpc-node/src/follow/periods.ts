@@ -8,7 +8,7 @@ const RESHARDING = 'resharding'
 
 /** The recent faults and reshardings, including those that the description no longer has. */
 export class Periods {
-  /** By key. An end in the future is the time at which it is due. */
+  /** The faults and reshardings seen so far. An `untilMs` in the future is a planned end. */
   readonly #known = new Map<string, Period & { readonly untilMs: number }>()
   #reshardings = 0
 

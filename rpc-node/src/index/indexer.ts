@@ -89,7 +89,7 @@ interface IndexerParts {
 export class Indexer implements BlockListener {
   readonly #segments: Segments
   readonly #parts: IndexerParts
-  /** By the key of their progress. */
+  /** The queue of each followed shard, by the index key of its `ShardProgress`. */
   readonly #queues = new Map<string, ShardQueue>()
   readonly #allowances = { any: new Allowance(), awaited: new Allowance(), tags: new Allowance() }
   #unwritten: Entry[] = []

@@ -16,7 +16,7 @@ export interface Place extends BatchPlace {
 
 /** What the index keeps of a confirmed block. */
 export interface StoredBlock extends Omit<BlockView, 'indexed' | 'shard'> {
-  /** Null if the RPC node did not see it being confirmed. */
+  /** When f + 1 validators confirmed it, in Unix milliseconds; null if that was not observed. */
   readonly confirmedAtMs: number | null
   readonly batches: number
 }
@@ -25,7 +25,7 @@ export interface StoredBlock extends Omit<BlockView, 'indexed' | 'shard'> {
 export interface ShardProgress {
   /** The blocks up to this height are indexed, or were given up. */
   height: number
-  /** When something of it was last given up, in Unix milliseconds; 0 if never. */
+  /** When blocks or credits of the shard were last left out, in Unix milliseconds; 0 if never. */
   gapAtMs: number
 }
 

@@ -185,7 +185,7 @@ export class Search {
     return found === null ? [] : [summaryOf({ ...found, receivedAtMs: null })]
   }
 
-  /** Null if the index has dropped the transaction's block or network. */
+  /** Reads the transaction at a place with its result; null if its block or network is gone. */
   #read(place: Place, batch = this.#batchAt(place)) {
     const archived = this.#parts.archive.find(place.network)
     const block = this.#blockOf(place.network, place.shard, place.height)

@@ -10,7 +10,7 @@ export interface TagMention {
   readonly kind: string
   readonly shard: number
   readonly block: StoredBlock
-  /** For a decision, its name. */
+  /** The name of a deal's decision, such as `SETTLED`. It is unused for other kinds. */
   readonly detail: string
 }
 
