@@ -171,7 +171,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       alsoOnNewest: true,
       short: { files: [`${E2E_FOLDER}/pods/testnet.test.ts`], variables: { SHARDNET_SHORT: '1' } },
     },
-    reshard: onPods('pods-reshard'),
+    reshard: onPods('pods-reshard', 'chromium'),
     membership: onPods('pods-membership'),
     release: onPods('pods-release'),
     outages: onPods('pods-outages', 'prometheus', 'grafana'),

@@ -4,8 +4,10 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import type { Page } from 'playwright-core'
 import { until } from '@shardnet/node/until'
 import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
+import { openTab, searchFor, untilShown } from '../page/open-page.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
 import { RpcNodeAccess } from '../pods/rpc-node.ts'
@@ -105,10 +107,12 @@ describe('a testnet of real pods that is resharded', () => {
     await untilOnPods('the payment', async () => (await provedBalance()) === AMOUNT)
   })
 
-  test('goes from 2 to 4 to 2 shards under one LoadTest and one port-forward, as the Kubernetes how-to shows', async () => {
+  test('goes from 2 to 4 to 2 shards under one LoadTest and one port-forward, as the Kubernetes how-to shows', async (context) => {
     const page = await readFile(PAGE, 'utf8')
     const typed: Typed[] = []
     using node = await RpcNodeAccess.open(fixture)
+    const { page: tab, complaints } = await openTab(context)
+    await tab.goto(node.url)
     const payments = [await node.pay()]
     let generation = 1
     for (const { command } of typedIn(page, HEADING)) {
@@ -122,10 +126,7 @@ describe('a testnet of real pods that is resharded', () => {
       if (!command.includes('condition=Ready')) continue
       await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
       assert.match(await cutBecomes('Passed'), /passed: \d+ accounts and 0 cells compared with/)
-      await node.untilShows(
-        `generation ${generation}`,
-        (now) => now.network?.generation === generation,
-      )
+      await untilShown(tab, '#periods', generation === 2 ? '2 → 4 shards' : '4 → 2 shards')
       payments.push(await node.pay())
       for (const id of payments) await node.untilFound(id)
     }
@@ -147,7 +148,24 @@ describe('a testnet of real pods that is resharded', () => {
     )
     assert.equal(await provedBalance(firstNetwork), 'invalid', 'the first network’s id is no trust')
     assert.deepEqual(formsOf(typed), formsOf(typedIn(await readFile(PAGE, 'utf8'), HEADING)))
+    await outlivesKillAndRestart(node, tab, payments)
+    assert.deepEqual(complaints, [])
   })
+
+  async function outlivesKillAndRestart(node: RpcNodeAccess, tab: Page, earlier: string[]) {
+    const selector = { shards: [0], validators: [1] }
+    await fixture.apply('Fault', 'away', { testnet: 'demo', action: 'kill', selector, for: '10m' })
+    await tab.getByRole('img', { name: '0/1 is down' }).waitFor()
+    const payments = [...earlier, await node.pay()]
+    await fixture.kubectl('delete', 'fault', 'away')
+    await fixture.until('condition=Ready', 'testnet/demo')
+    await node.restartTestnet()
+    for (const id of [...payments, await node.pay()]) await node.untilFound(id)
+    await searchFor(tab, payments[0] ?? '')
+    await untilShown(tab, '#outcome', 'Done')
+    await tab.close()
+    await fixture.until('condition=Ready', 'testnet/demo')
+  }
 
   /** For whoever reads the log: which Shards stand by at that moment is left to chance. */
   async function printStandby(): Promise<void> {

@@ -22,12 +22,13 @@ export function runningKubectl({ cluster }: PodFixture, ...words: readonly strin
   return { text: () => text, [Symbol.dispose]: () => void child.kill() }
 }
 
-/** A client of one pod or Service, through `kubectl port-forward`. */
+/** A client of one pod or Service, through `kubectl port-forward`; by default on a free port. */
 export async function forwarded(
   fixture: PodFixture,
   pod: string,
+  localPort = '',
 ): Promise<Disposable & { readonly address: string; readonly client: RpcClient }> {
-  const forward = runningKubectl(fixture, 'port-forward', pod, ':8080')
+  const forward = runningKubectl(fixture, 'port-forward', pod, `${localPort}:8080`)
   const address = () => /127\.0\.0\.1:\d+/.exec(forward.text())?.[0]
   await until(`a port to ${pod}`, () => address() !== undefined, {
     withinMs: MAX_MS,

@@ -14,7 +14,7 @@ const LIMIT = { timeoutMs: MAX_MS }
 /** One `kubectl port-forward` to the Service of the testnet `demo`, and one client behind it. */
 export class RpcNodeAccess implements Disposable {
   readonly #fixture: PodFixture
-  readonly #forward: Forward
+  #forward: Forward
   #client: Testnet | undefined
 
   private constructor(fixture: PodFixture, forward: Forward) {
@@ -25,6 +25,24 @@ export class RpcNodeAccess implements Disposable {
   static async open(fixture: PodFixture): Promise<RpcNodeAccess> {
     await fixture.until('condition=Ready', POD)
     return new RpcNodeAccess(fixture, await forwarded(fixture, 'service/demo'))
+  }
+
+  get url(): string {
+    return `http://${this.#forward.address}`
+  }
+
+  /**
+   * Replaces the RPC node's pod and all validators' at once. A port-forward ends with its pod, so
+   * this opens the same port again.
+   */
+  async restartTestnet(): Promise<void> {
+    const pods = (await this.#fixture.validators('demo')).map(({ metadata }) => metadata.name)
+    const all = [POD, ...pods.map((name) => `pod/${name}`)]
+    await this.#fixture.kubectl('delete', ...all)
+    this.#forward[Symbol.dispose]()
+    await this.#fixture.until('create', POD)
+    await this.#fixture.until('condition=Ready', POD)
+    this.#forward = await forwarded(this.#fixture, 'service/demo', new URL(this.url).port)
   }
 
   [Symbol.dispose](): void {
