@@ -23,14 +23,10 @@ test('the whole client adds at most 150 kB to a page, and needs nothing of Node 
   const { length } = gzipSync(code)
   t.diagnostic(`${length} bytes with gzip`)
   assert.ok(length <= COMPRESSED_BYTES_MAX, `${length} bytes`)
+  assert.ok(!code.includes('WebAssembly'), 'React Native has none')
   assert.equal(TOO_NEW.exec(code)?.[0], undefined)
   const packages = Object.keys(metafile.inputs).flatMap(
     (path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? [],
   )
-  assert.deepEqual([...new Set(packages)].sort(), [
-    '@chainsafe/as-sha256',
-    '@noble/curves',
-    '@noble/hashes',
-    'zod',
-  ])
+  assert.deepEqual([...new Set(packages)].sort(), ['@noble/curves', '@noble/hashes', 'zod'])
 })
