@@ -1,6 +1,13 @@
 /** The JSON-RPC methods, as both ends know them, and a client of one validator. */
 export { ENTRY_POINTS_MAX, SIGNED_CALLS_MAX, signedAnswerDigest } from './committee-methods.ts'
 export { CONFIGURATIONS_PER_PAGE_MAX } from './configuration-methods.ts'
+export {
+  connectionProblemOf,
+  headersOf,
+  type HeaderValues,
+  redactorOf,
+  retryAfterMsOf,
+} from './http.ts'
 export { RECEIPTS_PER_CALL_MAX, SEATS_PER_PAGE_MAX } from './proof-methods.ts'
 export { lowestHeightOf } from './pruned.ts'
 export {

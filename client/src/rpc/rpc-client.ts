@@ -1,6 +1,13 @@
 import * as z from 'zod'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { within } from '../waiting.ts'
+import {
+  connectionProblemOf,
+  headersOf,
+  type HeaderValues,
+  redactorOf,
+  retryAfterMsOf,
+} from './http.ts'
 import { rpcMethods, type RpcMethod, type RpcParams, type RpcReply } from './rpc-methods.ts'
 
 /** Why a JSON-RPC call failed. */
@@ -15,7 +22,7 @@ export type RpcFailure =
       readonly data: unknown
       readonly retryAfterMs: number | null
     }
-  | { readonly kind: 'http'; readonly status: number }
+  | { readonly kind: 'http'; readonly status: number; readonly retryAfterMs: number | null }
   | { readonly kind: 'unreachable' }
   | { readonly kind: 'timeout' }
   | { readonly kind: 'badAnswer' }
@@ -44,9 +51,13 @@ export interface RpcClientOptions {
   readonly timeoutMs?: number
   /** The `fetch` function to use instead of the global one. */
   readonly fetch?: typeof fetch | undefined
+  /** Headers for every request, such as a proxy's token. No error shows their values. */
+  readonly headers?: HeaderValues | undefined
 }
 
 const TIMEOUT_MS = 10_000
+/** The wait after a status 429 without `Retry-After`. */
+const UNNAMED_WAIT_MS = 1_000
 /** The default bound on an answer: four times what a validator buffers for one client. */
 const ANSWER_BYTES_MAX = 32 * 1_048_576
 const Response = z.object({
@@ -66,16 +77,26 @@ const Response = z.object({
  */
 export class RpcClient {
   readonly #url: string
+  /** Scheme, host and port: the rest of a URL may be secret. */
+  readonly #name: string
+  readonly #headers: HeaderValues
+  /** Removes the secrets from an error, in which a proxy may repeat the URL or a header. */
+  readonly #redact: (text: string) => string
   readonly #timeoutMs: number
   readonly #fetch: typeof fetch | undefined
   #nextId = 1
 
   /**
    * Creates a client for an http or https URL, or for the `host:port` of a validator's HTTP port.
+   * A user in the URL is sent as basic authentication.
    */
   constructor(url: string, options: RpcClientOptions = {}) {
     // Text that is neither fails each call, like a name that does not resolve.
-    this.#url = rpcUrlOf(url) ?? url
+    const parsed = httpUrlOf(url)
+    this.#url = parsed === null ? url : `${parsed.origin}${parsed.pathname}${parsed.search}`
+    this.#name = parsed?.origin ?? 'an invalid URL'
+    this.#headers = parsed === null ? {} : headersOf(parsed, options.headers)
+    this.#redact = (text) => (parsed === null ? text : redactorOf(parsed, this.#headers)(text))
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS
     this.#fetch = options.fetch
   }
@@ -112,14 +133,23 @@ export class RpcClient {
     options: RpcCallOptions = {},
   ): Promise<RpcReply<M>> {
     const body = JSON.stringify({ jsonrpc: '2.0', id: this.#nextId++, method, params })
-    const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', ...this.#headers },
+      body,
+    }
     const { response, text } = await this.#exchange(this.#url, init, options)
     const { status, headers } = response
     const json = parseJsonOrUndefined(text)
+    const retryAfterMs = retryAfterMsOf(headers.get('retry-after'))
     if (status !== 200 && !Response.safeParse(json).success)
-      throw new RpcCallError(`${this.#url}: HTTP ${status}`, { kind: 'http', status })
-    const retryAfter = headers.get('retry-after')
-    return resultOf(this.#url, method, json, retryAfter === null ? null : Number(retryAfter) * 1000)
+      throw new RpcCallError(`${this.#name}: HTTP ${status}`, {
+        kind: 'http',
+        status,
+        retryAfterMs,
+      })
+    const waitMs = retryAfterMs ?? (status === 429 ? UNNAMED_WAIT_MS : null)
+    return resultOf(this.#name, method, json, { retryAfterMs: waitMs, redact: this.#redact })
   }
 
   /** Fetches the metrics or a probe; `ok` is true for a status of 2xx. */
@@ -128,7 +158,11 @@ export class RpcClient {
     options: RpcCallOptions = {},
   ): Promise<{ ok: boolean; text: string }> {
     const url = urlBelow(this.#url, path)
-    const { response, text } = await this.#exchange(url, { method: 'GET' }, options)
+    const { response, text } = await this.#exchange(
+      url,
+      { method: 'GET', headers: this.#headers },
+      options,
+    )
     return { ok: response.ok, text }
   }
 
@@ -144,7 +178,9 @@ export class RpcClient {
         const isTimeout =
           signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError'
         if (!isTimeout) signal.throwIfAborted()
-        const message = `${this.#url}: ${isTimeout ? 'no answer in time' : 'unreachable'}`
+        const problem = connectionProblemOf(cause)
+        const why = problem === null ? 'unreachable' : `unreachable (${problem})`
+        const message = `${this.#name}: ${isTimeout ? 'no answer in time' : why}`
         throw new RpcCallError(message, { kind: isTimeout ? 'timeout' : 'unreachable' }, { cause })
       }
     })
@@ -153,7 +189,7 @@ export class RpcClient {
 
 /** Builds the URL of a path such as `/metrics` from a validator's URL or `host:port`. */
 export function urlBelow(address: string, path: string): string {
-  const url = new URL(rpcUrlOf(address) ?? `http://${address}`)
+  const url = httpUrlOf(address) ?? new URL(`http://${address}`)
   url.pathname = url.pathname.replace(/\/?$/, path)
   return url.href
 }
@@ -163,10 +199,20 @@ export function urlBelow(address: string, path: string): string {
  * any other text.
  */
 export function rpcUrlOf(text: string): string | null {
+  const url = httpUrlOf(text)
+  return url?.username === '' && url.password === '' ? url.href : null
+}
+
+/** Parses `host:port`, or an http or https URL. Returns null for any other text. */
+export function httpUrlOf(text: string): URL | null {
   const whole = /^[^/]+:\d+(?:\/|$)/.test(text) ? `http://${text}` : text
-  if (!/^https?:\/\//i.test(whole) || !URL.canParse(whole)) return null
-  const { href, username, password } = new URL(whole)
-  return username === '' && password === '' ? href : null
+  return /^https?:\/\//i.test(whole) && URL.canParse(whole) ? new URL(whole) : null
+}
+
+/** What the HTTP exchange adds to the error in a response. */
+export interface Transport {
+  readonly retryAfterMs: number | null
+  readonly redact: (text: string) => string
 }
 
 /**
@@ -177,12 +223,17 @@ export function resultOf<M extends RpcMethod>(
   source: string,
   method: M,
   json: unknown,
-  retryAfterMs: number | null = null,
+  { retryAfterMs, redact }: Transport = { retryAfterMs: null, redact: (text) => text },
 ): RpcReply<M> {
   const { data: response } = Response.safeParse(json)
   if (response?.error !== undefined) {
     const { code, message, data } = response.error
-    throw new RpcCallError(`${source}: ${message}`, { kind: 'rpc', code, data, retryAfterMs })
+    throw new RpcCallError(`${source}: ${redact(message)}`, {
+      kind: 'rpc',
+      code,
+      data,
+      retryAfterMs,
+    })
   }
   const parsed = rpcMethods[method].result.safeParse(response?.result)
   if (parsed.success) return parsed.data

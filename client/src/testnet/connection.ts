@@ -10,11 +10,22 @@ import { trustOf } from '../trust.ts'
 import { firstOf, lingering } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import { type AddressMap, Directory } from './directory.ts'
+import type { Gateways } from './gateway.ts'
 import { Network } from './network.ts'
 
 /** Maximum size of an answer with endpoints: the largest committee with the longest addresses. */
 const ENDPOINTS_BYTES_MAX = 262_144
 const STAGGER_MS = 1_000
+const DENIED = 'access is denied: check the user and token of the URL, and the option headers'
+const NO_SERVER = 'no validator is ready behind this URL'
+const STATUS_HINTS: Readonly<Record<number, string>> = {
+  401: DENIED,
+  403: DENIED,
+  413: 'a proxy finds the request too large',
+  502: NO_SERVER,
+  503: NO_SERVER,
+  504: NO_SERVER,
+}
 
 type Endpoints = RpcReply<'shardnet_getEndpoints'>
 
@@ -24,6 +35,7 @@ export interface ConnectionOptions {
   readonly networkId: Hash | null
   readonly mapAddress: AddressMap | undefined
   readonly fetch: typeof fetch | undefined
+  readonly gateways: Gateways
   readonly bls: Pick<Trust, 'verifyAggregate'> | undefined
 }
 
@@ -48,14 +60,14 @@ export class Connection {
     try {
       const limits = { signal: parent, staggerMs: STAGGER_MS }
       return await firstOf(options.urls, limits, async (url, signal) => {
-        const client = new RpcClient(url, options)
+        const client = options.gateways.clientOf(url)
         const reply = await endpointsAt(client, 0, signal)
         const networkId = options.networkId ?? (reply.networkId as Hash)
-        if (reply.networkId !== networkId) throw otherNetwork(url, reply, networkId)
+        if (reply.networkId !== networkId) throw otherNetwork(originOf(url), reply, networkId)
         const found = await fetchGenesis(networkId, { client, signal })
         if (found.kind === 'invalid') {
           const code = found.code === 'wrongGenesis' ? 'wrongNetwork' : 'unreachable'
-          throw new ClientError(code, `${url}: ${found.reason}`)
+          throw new ClientError(code, `${originOf(url)}: ${found.reason}`)
         }
         const connection = new Connection(options, found.genesis)
         connection.#noteRpcNode(url, reply)
@@ -69,6 +81,10 @@ export class Connection {
 
   get network(): Network {
     return this.#network
+  }
+
+  get gateways(): Gateways {
+    return this.#options.gateways
   }
 
   /** For each RPC node among the caller's URLs, what makes its client for a network. */
@@ -161,11 +177,18 @@ export class Connection {
 
   /** An RPC node serves several networks of a testnet, and is told which one is meant. */
   #clientOf(url: string, networkId: string): RpcClient {
-    if (!this.#rpcNodes.has(url)) return new RpcClient(url, this.#options)
+    const { urls, gateways, fetch } = this.#options
+    if (!urls.includes(url)) return new RpcClient(url, { fetch })
+    if (!this.#rpcNodes.has(url)) return gateways.clientOf(url)
     const named = new URL(url)
     named.searchParams.set('network', networkId)
-    return new RpcClient(named.href, this.#options)
+    return gateways.clientOf(named.href)
   }
+}
+
+/** The part of a URL that a message may show; the rest may be secret. */
+function originOf(url: string): string {
+  return new URL(url).origin
 }
 
 function endpointsAt(client: RpcClient, shard: number, signal: AbortSignal): Promise<Endpoints> {
@@ -176,7 +199,7 @@ function endpointsAt(client: RpcClient, shard: number, signal: AbortSignal): Pro
 }
 
 function otherNetwork(
-  url: string,
+  origin: string,
   { networkId, succession }: Endpoints,
   expected: string,
 ): ClientError {
@@ -184,7 +207,7 @@ function otherNetwork(
     succession === null ? '' : '; it says that it results from a resharding, which changes the id'
   return new ClientError(
     'wrongNetwork',
-    `${url}: belongs to the network ${networkId}, not ${expected}${hint}`,
+    `${origin}: belongs to the network ${networkId}, not ${expected}${hint}`,
   )
 }
 
@@ -195,8 +218,10 @@ function noEntry(urls: readonly string[], cause: AggregateError): ClientError {
     if (!(error instanceof RpcCallError)) throw error
     const { failure } = error
     if (failure.kind === 'unreachable' || failure.kind === 'timeout') return error.message
+    const hint = failure.kind === 'http' ? STATUS_HINTS[failure.status] : undefined
+    if (hint !== undefined) return `${error.message}, ${hint}`
     const status = failure.kind === 'http' ? ` (HTTP ${failure.status})` : ''
-    return `${urls[index]}: does not answer as a validator of this version does${status}`
+    return `${originOf(urls[index] ?? '')}: does not answer as a validator of this version does${status}`
   })
   const isOther = errors.some(
     (error) => error instanceof ClientError && error.code === 'wrongNetwork',

@@ -20,7 +20,7 @@ const FINAL_REFUSALS: ReadonlySet<string> = new Set([
   'RESERVED_KEY',
 ])
 /** Refusals that are about the validator, and may last longer than the caller waits. */
-const VALIDATOR_REFUSALS: ReadonlySet<string> = new Set(['DISK_LOW', 'NOT_VOTING'])
+const VALIDATOR_REFUSALS: ReadonlySet<string> = new Set(['BUSY', 'DISK_LOW', 'NOT_VOTING'])
 const ROUND_PAUSE_MS = 1_000
 
 /** One signed transaction on its way. */
@@ -62,12 +62,15 @@ async function submit(
   const params = { transaction: hexOf(bytes) }
   const refusals = new Map<Validator, string>()
   const unable = new Map<Validator, string>()
+  const busyUntilMs = new Map<Validator, number>()
   const offer = async (validator: Validator, patience: Promise<void>): Promise<void> => {
+    if (performance.now() < (busyUntilMs.get(validator) ?? 0)) return
     try {
       await validator.call('shardnet_sendTransaction', params, { signal })
     } catch (error) {
       if (!(error instanceof RpcCallError)) throw error
       const code = errorCodeOf(error) ?? ''
+      if (code === 'BUSY') busyUntilMs.set(validator, performance.now() + askedMsOf(error))
       if (FINAL_REFUSALS.has(code)) refusals.set(validator, code)
       if (VALIDATOR_REFUSALS.has(code)) unable.set(validator, code)
       else unable.delete(validator)
@@ -99,6 +102,11 @@ async function submit(
         return { kind: 'refused', reason }
     }
   }
+}
+
+/** The wait that a busy validator asks for; 0 if it names none. */
+function askedMsOf({ failure }: RpcCallError): number {
+  return Number(failure.kind === 'rpc' && Reflect.get(Object(failure.data), 'retryAfterMs')) || 0
 }
 
 async function watch(context: Context, copy: Copy, notify: Notify): Promise<FinalStatus> {

@@ -1,5 +1,6 @@
 import { within } from '../waiting.ts'
 import { ClientError, problemOf, refuseProblems, unknownFields } from './client-error.ts'
+import type { Gateways } from './gateway.ts'
 import type { DealState, TransactionState } from './states.ts'
 
 const TIMEOUT_MS = 60_000
@@ -20,6 +21,8 @@ export interface Progress {
   waitsFor: string
   /** Why f + 1 validators do not take the transaction for now. */
   refusal?: string | undefined
+  /** Knows the limits of proxies that the call may be waiting for. */
+  gateways?: Gateways
   transaction: TransactionState | null
   deal: DealState | null
 }
@@ -54,12 +57,13 @@ export async function operate<T>(
 function failureOf(
   cause: unknown,
   signal: AbortSignal,
-  { waitsFor, refusal }: Progress,
+  { waitsFor, refusal, gateways }: Progress,
 ): ClientError {
   if (cause instanceof ClientError) return cause
   if (!signal.aborted) return new ClientError('internal', String(cause), { cause })
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError'
-  const why = refusal === undefined ? '' : ` (validators refuse it for now with ${refusal})`
+  const refused = refusal === undefined ? [] : [`validators refuse it for now with ${refusal}`]
+  const why = [...refused, ...(gateways?.limitTexts() ?? [])].map((text) => ` (${text})`).join('')
   const message = `${isTimeout ? 'timed out' : 'aborted'} while waiting for ${waitsFor}${why}`
   return new ClientError(isTimeout ? 'timeout' : 'aborted', message, { cause: signal.reason })
 }

@@ -7,14 +7,15 @@ import {
   verifyAccount,
   verifyCell,
 } from '../proofs/light-client.ts'
-import { rpcUrlOf } from '../rpc/rpc-client.ts'
-import { type Problem, problemOf, refuseProblems } from './client-error.ts'
+import type { HeaderValues } from '../rpc/http.ts'
+import { type Problem, refuseProblems } from './client-error.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import type { DealOrder, DealProposal } from './deal-terms.ts'
 import { awaitDecision, parseLock, propose, settle, type WholeDeal } from './dealing.ts'
 import type { AddressMap } from './directory.ts'
 import { find } from './finding.ts'
 import { follow, type Report, unknownOutcome } from './following.ts'
+import { Gateways, parseUrls } from './gateway.ts'
 import {
   type Account,
   accountOf,
@@ -49,7 +50,9 @@ export interface ConnectOptions extends CallOptions {
    * null to skip the address; another validator then forwards the calls.
    */
   readonly mapAddress?: AddressMap | undefined
-  /** The `fetch` to use instead of the global one, for instance to add a header for a proxy. */
+  /** Headers for the given URLs, such as a proxy's token. Hosts that validators name get none. */
+  readonly headers?: HeaderValues | undefined
+  /** The `fetch` to use instead of the global one. */
   readonly fetch?: typeof fetch | undefined
   /**
    * A BLS verifier to use instead of the one in JavaScript, which is slow for a long chain of
@@ -86,7 +89,7 @@ export interface Layout {
 
 /**
  * Connects to a testnet, and discovers all its validators from the URL of one or several.
- * @param url http or https, with a path or without; or `host:port`.
+ * @param url http or https, with a user and a path or without; or `host:port`.
  * @throws ClientError
  * @example
  * const testnet = await connect('http://127.0.0.1:8545')
@@ -99,27 +102,17 @@ export function connect(
 ): Promise<Testnet> {
   return operate(
     options,
-    ['networkId', 'mapAddress', 'fetch', 'bls'],
-    async (_progress, signal) => {
+    ['networkId', 'mapAddress', 'headers', 'fetch', 'bls'],
+    async (progress, signal) => {
       const problems: Problem[] = []
-      const given = [url].flat()
-      const urls = (given.length === 0 ? [''] : given).flatMap((each) => {
-        const parsed = rpcUrlOf(each)
-        if (parsed === null)
-          problems.push(
-            problemOf(
-              'url',
-              'http://… or https://… without a user, or host:port',
-              'something else',
-            ),
-          )
-        return parsed ?? []
-      })
-      const { networkId: pinned, mapAddress, fetch, bls } = options
+      const { networkId: pinned, mapAddress, headers, fetch, bls } = options
+      const urls = parseUrls([url].flat(), headers, problems)
       const networkId =
         pinned === undefined ? null : hashOfBytes(parseKey('networkId', pinned, problems))
       refuseProblems(problems)
-      return new Testnet(await Connection.open({ urls, networkId, mapAddress, fetch, bls }, signal))
+      const gateways = (progress.gateways = new Gateways({ fetch, headers }))
+      const checked = { urls, networkId, mapAddress, fetch, gateways, bls }
+      return new Testnet(await Connection.open(checked, signal))
     },
   )
 }
@@ -364,9 +357,10 @@ export class Testnet {
     ownOptions: readonly string[],
     work: (context: Context) => Promise<T>,
   ): Promise<T> {
-    return operate(options, ownOptions, (progress, signal) =>
-      work({ connection: this.#connection, progress, signal }),
-    )
+    return operate(options, ownOptions, (progress, signal) => {
+      progress.gateways = this.#connection.gateways
+      return work({ connection: this.#connection, progress, signal })
+    })
   }
 }
 

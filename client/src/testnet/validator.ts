@@ -111,7 +111,7 @@ export class Validator {
             request,
           })
         )
-          throw new RpcCallError(`${url}: not signed by ${this.#name}`, { kind: 'badAnswer' })
+          throw new RpcCallError(`an answer is not signed by ${this.#name}`, { kind: 'badAnswer' })
         this.#route = url
         return answer.response
       })

@@ -112,7 +112,7 @@ async function queryValidator(
       const failure = `expected a shardnet validator (other nodes need --chain evm or --chain cometbft), got ${address}`
       return { failure, isForeign: true }
     }
-    return { failure: `${address}: ${error.message}` }
+    return { failure: error.message }
   }
 }
 

@@ -254,7 +254,7 @@ test('a wrong input names its field, and nothing is sent', async () => {
   const cell = { from: ann, cell: cellOf(ann, 'a') }
   const cases: readonly (readonly [() => Promise<unknown>, RegExp])[] = [
     [() => connect('ftp://host/'), /^url: /],
-    [() => connect('https://user:secret@host/'), /^url: (?!.*secret)/],
+    [() => connect('wss://user:secret@host/'), /^url: (?!.*secret)/],
     [() => connect([]), /^url: /],
     [() => network.connect([1], { networkId: 'abc' }), /^networkId: /],
     [() => testnet.balance('0/1'), /^address: /],

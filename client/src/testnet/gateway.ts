@@ -1,0 +1,124 @@
+import type { HeaderValues } from '../rpc/http.ts'
+import {
+  httpUrlOf,
+  RpcCallError,
+  type RpcCallOptions,
+  RpcClient,
+  type RpcClientOptions,
+  type RpcFailure,
+} from '../rpc/rpc-client.ts'
+import type { RpcMethod, RpcParams, RpcReply } from '../rpc/rpc-methods.ts'
+import { pause } from '../waiting.ts'
+import { type Problem, problemOf } from './client-error.ts'
+
+/** The pause after a limit that names none. It doubles with each attempt. */
+const PAUSE_MS = { first: 250, last: 4_000 }
+/** A 503 without `Retry-After` is also the answer of a proxy whose server is dead. */
+const UNAVAILABLE_RETRIES = 3
+/** "Limit exceeded" of JSON-RPC providers, and an HTTP status that some give as a code. */
+const LIMIT_CODES: ReadonlySet<number> = new Set([-32_005, 429])
+const WAIT_MS_MAX = 86_400_000
+
+/** Normalizes the caller's URLs and checks the headers. Adds to `problems`, which quote neither. */
+export function parseUrls(
+  given: readonly string[],
+  headers: HeaderValues | undefined,
+  problems: Problem[],
+): string[] {
+  const isValid = ([name, value]: [string, unknown]) =>
+    /^[\w-]+$/.test(name) && typeof value === 'string' && /^[ -~]*$/.test(value)
+  if (!Object.entries(headers ?? {}).every(isValid))
+    problems.push(
+      problemOf('headers', 'names and values of HTTP headers, in ASCII', 'something else'),
+    )
+  return (given.length === 0 ? [''] : given).flatMap((text) => {
+    const url = httpUrlOf(text)
+    const got = /^[a-z]{2,8}:\/\//i.exec(text)?.[0].concat('…') ?? 'something else'
+    if (url === null)
+      problems.push(problemOf('url', 'a valid http or https URL, or host:port', got))
+    return url?.href ?? []
+  })
+}
+
+/**
+ * The way to the URLs that the caller gave, which may lead through a proxy. Only they get the
+ * caller's headers, and only they can make a call wait: a host that a validator names gets neither.
+ */
+export class Gateways {
+  readonly #options: RpcClientOptions
+  readonly #limits = new Map<string, Limit>()
+
+  constructor(options: RpcClientOptions) {
+    this.#options = options
+  }
+
+  /** A client that waits out limits until the signal of its call aborts. */
+  clientOf(url: string): RpcClient {
+    const { origin, pathname } = new URL(url)
+    const limit = this.#limits.get(origin + pathname) ?? { origin, untilMs: 0, text: null }
+    this.#limits.set(origin + pathname, limit)
+    return new PatientClient(url, this.#options, limit)
+  }
+
+  /** Describes the limits that calls are waiting for, or have just waited for. */
+  limitTexts(): string[] {
+    return [...this.#limits.values()].flatMap(({ untilMs, text }) =>
+      text !== null && performance.now() < untilMs + PAUSE_MS.last ? text : [],
+    )
+  }
+}
+
+/** The last limit of one URL, which all calls to it share. */
+interface Limit {
+  readonly origin: string
+  untilMs: number
+  text: string | null
+}
+
+class PatientClient extends RpcClient {
+  readonly #limit: Limit
+
+  constructor(url: string, options: RpcClientOptions, limit: Limit) {
+    super(url, options)
+    this.#limit = limit
+  }
+
+  override async call<M extends RpcMethod>(
+    method: M,
+    params: RpcParams<M>,
+    options: RpcCallOptions = {},
+  ): Promise<RpcReply<M>> {
+    const limit = this.#limit
+    for (let retries = 0; ; retries++) {
+      while (performance.now() < limit.untilMs) {
+        await pause(limit.untilMs - performance.now(), options.signal)
+        options.signal?.throwIfAborted()
+      }
+      try {
+        return await super.call(method, params, options)
+      } catch (error) {
+        const met = error instanceof RpcCallError ? limitOf(error.failure, retries) : null
+        if (met === null || options.signal === undefined) throw error
+        const ownMs = Math.min(PAUSE_MS.last, PAUSE_MS.first * 2 ** retries)
+        const waitMs = Math.min(WAIT_MS_MAX, Math.max(PAUSE_MS.first, met.askedMs ?? ownMs))
+        const asked = met.askedMs === null ? '' : ` and asks to wait ${Math.ceil(waitMs / 1_000)} s`
+        limit.untilMs = Math.max(limit.untilMs, performance.now() + waitMs)
+        limit.text = `${limit.origin} limits requests with ${met.words}${asked}`
+      }
+    }
+  }
+}
+
+/** The limit that a failure stands for; null if another attempt would not help. */
+function limitOf(failure: RpcFailure, retries: number) {
+  if (failure.kind !== 'http' && failure.kind !== 'rpc') return null
+  const askedMs = failure.retryAfterMs
+  if (failure.kind === 'rpc')
+    return askedMs !== null || LIMIT_CODES.has(failure.code)
+      ? { words: `error ${failure.code}`, askedMs }
+      : null
+  const { status } = failure
+  const isLimit =
+    askedMs !== null || status === 429 || (status === 503 && retries < UNAVAILABLE_RETRIES)
+  return isLimit ? { words: `HTTP ${status}`, askedMs } : null
+}
