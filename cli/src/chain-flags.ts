@@ -6,7 +6,7 @@ export type ChainFlags = {
   readonly [
     Name in Exclude<keyof ChainSpec, 'kind'> | 'chain' | 'keyFile' | 'targetFile' | 'file'
   ]?: string
-} & { readonly refund?: boolean }
+} & { readonly refund?: boolean; readonly header?: readonly string[] }
 
 const { evm, cometbft } = chainProfiles
 const OPTIONS = {
@@ -14,7 +14,11 @@ const OPTIONS = {
     'KIND',
     `type of the chain: evm (--profile ${evm.join(', ')}) or cometbft (${cometbft.join(', ')})`,
   ],
-  targetFile: ['FILE', 'node URLs, one per line; unlike --target, it keeps API tokens secret'],
+  targetFile: [
+    'FILE',
+    'node URLs and headers, one per line; it keeps API tokens off the command line',
+  ],
+  header: ['TEXT...', 'HTTP headers for all nodes, each as "Name: value"'],
   keyFile: ['FILE', 'file with the private key of the EVM account that pays for the load'],
   chainId: ['ID', 'chain id that the nodes must report; required for remote nodes'],
   spendMax: ['AMOUNT', 'spending limit of the run, such as 10ether; required for remote nodes'],

@@ -1,4 +1,5 @@
 import {
+  accessOf,
   type ChainInputs,
   chainProfiles,
   ChainSpec,
@@ -39,29 +40,33 @@ export function readChain(
 ): { spec: ChainSpec; inputs: ChainInputs } {
   const problems = shardnetProblems(flags, loadTest)
   const spec = parseSpec(flags, loadTest, problems)
-  const listed = readSecret(flags.targetFile, '--target-file', problems)?.match(/\S+/g) ?? []
+  const listed = accessOf(readSecret(flags.targetFile, '--target-file', problems))
   const funder = readSecret(flags.keyFile, '--key-file', problems)
   if (spec === null || problems.length > 0) throw new InputError(problems)
   const typed = flags.target?.flatMap((text) => text.split(','))
-  const endpoints = [...(typed ?? loadTest.spec.chain?.endpoints ?? []), ...listed]
+  const endpoints = [...(typed ?? loadTest.spec.chain?.endpoints ?? []), ...listed.endpoints]
   const file = flags.file === undefined ? undefined : readTypedTransactions(flags.file, '--file')
-  const inputs = { endpoints, funder, file }
+  const inputs = { endpoints, headers: [...(flags.header ?? []), ...listed.headers], funder, file }
   refuse(problemsOfChain(spec, inputs, flags.refund !== true).map(chainProblemText))
   if (flags.refund === true && funder === undefined)
     refuse([flagProblem('--refund', '--chain evm and --key-file as well', 'no key')])
   return { spec, inputs }
 }
 
-/** The arguments with each URL of `targets` cut to its origin, since a path may hold a token. */
-export function withoutTokens(words: readonly string[], targets: readonly string[] = []): string[] {
+/** The arguments with each URL cut to its origin and each header to its name, to hide tokens. */
+export function withoutTokens(
+  words: readonly string[],
+  { target = [], header = [] }: Flags,
+): string[] {
   const shown = (text: string): string => {
     const { href, origin = '' } = endpointUrlOf(text) ?? {}
     return href === `${origin}/` ? text : `${origin}/…`
   }
   return words.map((word) => {
-    const flag = word.startsWith('--target=') ? '--target=' : ''
+    const flag = /^--(?:target|header)=/.exec(word)?.[0] ?? ''
     const value = word.slice(flag.length)
-    return targets.includes(value) ? flag + value.split(',').map(shown).join(',') : word
+    if (header.includes(value)) return `${flag}${value.split(':')[0]}: …`
+    return target.includes(value) ? flag + value.split(',').map(shown).join(',') : word
   })
 }
 

@@ -261,11 +261,11 @@ spec:
                         type: string
                         maxLength: 300
                         x-kubernetes-validations:
-                          - rule: self.matches("^https?:\\/\\/[^@? ]+$")
+                          - rule: self.matches("^(https?|tcp):\\/\\/[^@? ]+$")
                             message: an HTTP URL without user or query; one with a token belongs in endpointsFrom
                     endpointsFrom:
                       type: object
-                      description: More URLs, one on each line. Use it for URLs that contain a token.
+                      description: 'More URLs, such as those with a token, and headers as "Name: value"; one on each line.'
                       required:
                         - secretKeyRef
                       properties:

@@ -93,7 +93,7 @@ async function measureChain(
   const result = await runChainLoad({
     ...load,
     facts: factsOf({}),
-    command: commandText(withoutTokens(process.argv.slice(2), flags.target)),
+    command: commandText(withoutTokens(process.argv.slice(2), flags)),
     onProgress: (progress) => view.progress(progress, totalMs),
     onTrialStart: (forMs) => void (totalMs = forMs),
     onTrial: (trial) => view.say(trialText(trial)),

@@ -1,6 +1,6 @@
 import { amountText } from '../chain/amount.ts'
 import { countText, percentText, timeText } from '../report/figures.ts'
-import type { BlockSample, ChainResult, Gas } from '../result/chain-shape.ts'
+import type { BlockSample, ChainResult, EndpointLimit, Gas } from '../result/chain-shape.ts'
 import type { Bottleneck } from '../result/resources-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { meanOf } from './moments.ts'
@@ -10,6 +10,8 @@ const FULL_SHARE = 0.95
 const TREND = { blocks: 5, factor: 1.02 }
 /** The fractions at which full blocks, a rising fee or a full pool count as the bottleneck. */
 const LIMITS = { fullBlocks: 0.8, raisingBlocks: 0.5, turnedAway: 0.02 }
+/** The share of a run for which an endpoint has to pause requests to shape its figures. */
+const PAUSED_SHARE = 0.02
 const SLOW_ANSWER_MS_MIN = 500
 
 /** Whether a block had no room for one more transaction like its own. */
@@ -77,15 +79,29 @@ export function baseFeeText({ baseFee, usedShare }: Gas): string {
   return `the base fee ${verb[baseFee.trend]} from ${from} to ${to}, with blocks ${percentText(usedShare)} full`
 }
 
+/** Says what an endpoint turned away, in which words, and what the generator did about it. */
+export function limitText({ endpoint, words, sends, reads, waitedMs }: EndpointLimit): string {
+  const remedy =
+    waitedMs > 0 ? `requests paused for ${timeText(waitedMs)}` : 'batches were made smaller'
+  return `${endpoint} turned away ${countText(sends)} sends and ${countText(reads)} reads (${words}), and ${remedy}`
+}
+
 type Load = Bottleneck['loads'][number]
 
 /** Finds the bottleneck of an EVM or CometBFT chain from what its RPC shows. */
 export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
-  const loads = [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]
+  const loads = [
+    ...limitLoadsOf(result, chain),
+    ...gasLoadsOf(chain),
+    ...nodeLoadsOf(result, chain),
+  ]
   const { generator, steadyState, counts } = result
-  // Full blocks or a dead node would have taken no more from a generator that was on time.
+  // Full blocks, a dead node or a limit would have taken no more from a generator that was on time.
   const hadRoom = (chain.gas?.fullShare ?? 0) < LIMITS.fullBlocks && counts.unobserved === 0
-  if (generator.wasLimit && hadRoom)
+  const isHeldUp = loads.some(
+    ({ kind, load, limit }) => ['requestLimit', 'pool'].includes(kind) && (load ?? 0) >= limit,
+  )
+  if (generator.wasLimit && hadRoom && !isHeldUp)
     return {
       kind: 'generator',
       text: `The load generator: ${generator.reasons.join('; ')}.`,
@@ -102,6 +118,15 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     return { kind: 'none', text: 'No bottleneck is visible to a client.', loads }
   const text = `The nodes accepted more transactions than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
   return { kind: 'unknown', text, loads }
+}
+
+function limitLoadsOf({ window }: LoadResult, { limits }: ChainResult): Load[] {
+  return limits.map((each) => ({
+    kind: 'requestLimit',
+    load: Math.min(1, each.waitedMs / Math.max(1, window.toMs)),
+    limit: PAUSED_SHARE,
+    text: `A limit on requests: ${limitText(each)}`,
+  }))
 }
 
 function gasLoadsOf({ gas }: ChainResult): Load[] {

@@ -4,7 +4,13 @@ import { Endpoint, rpcErrorOf } from '../drivers/chain/endpoint.ts'
 import { identify, type Network, networkOf, timeBlocks } from '../drivers/chain/network.ts'
 import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-chain.ts'
 import { timeText } from '../report/figures.ts'
-import { ChainInputError, type ChainInputs, type ChainSpec, endpointUrlOf } from './spec.ts'
+import {
+  ChainInputError,
+  type ChainInputs,
+  type ChainSpec,
+  endpointUrlOf,
+  headerOf,
+} from './spec.ts'
 
 /** A running EVM or CometBFT chain to load, with a callback for progress messages. */
 export interface ChainTarget {
@@ -28,8 +34,15 @@ export async function withNetwork<Result>(
   chain: Chain,
   work: (network: Network) => Promise<Result>,
 ): Promise<Result> {
+  const headers = Object.fromEntries(
+    (inputs.headers ?? []).map((text) => must(headerOf(text), 'headers were checked')),
+  )
   const endpoints = inputs.endpoints.map(
-    (text) => new Endpoint(must(endpointUrlOf(text), 'URLs were checked'), chain.callsMax),
+    (text) =>
+      new Endpoint(must(endpointUrlOf(text), 'URLs were checked'), chain.callsMax, {
+        headers,
+        say,
+      }),
   )
   const { finality: tag = 'latest', confirmations = 0 } = spec
   const access = { chain, endpoints, tag, confirmations }

@@ -149,7 +149,8 @@ async function runTrials(options: ChainLoadOptions, session: Session, request: S
             text: `At ${countText(above.rate)}/s: ${above.limit.text}`,
           },
         }
-  if (search === null || (!stop.signal.aborted && !options.signal.aborted)) return limited
+  if (search === null || (!stop.signal.aborted && !options.signal.aborted))
+    return withVerdict(limited)
   const cut = {
     ...limited,
     interrupted: options.signal.aborted,

@@ -75,8 +75,8 @@ export type ChainSpec = z.infer<typeof ChainSpec>
 export class ChainInputError extends Error {
   override readonly name = 'ChainInputError'
   /**
-   * The invalid inputs. A path is a {@link ChainSpec} field, or `endpoints`, `funder`, `file` or
-   * `duration`.
+   * The invalid inputs. A path is a {@link ChainSpec} field, or `endpoints`, `header`, `funder`,
+   * `file` or `duration`.
    */
   readonly problems: readonly LoadProblem[]
 
@@ -95,6 +95,8 @@ export class ChainInputError extends Error {
 /** The inputs of a load that are kept out of {@link ChainSpec} because they may be secret. */
 export interface ChainInputs {
   readonly endpoints: readonly string[]
+  /** HTTP headers for all endpoints, each as `Name: value`. */
+  readonly headers?: readonly string[]
   /** The funder's private key, in hexadecimal. */
   readonly funder?: string | undefined
   /** The text of a file of signed transactions. */
@@ -105,9 +107,29 @@ export function chainProfileOf({ kind, profile }: ChainSpec): NonNullable<ChainS
   return profile ?? chainProfiles[kind][0]
 }
 
-/** Parses an endpoint given as an HTTP(S) URL or as `host:port`; null for any other text. */
+/** Splits the text of a file or Secret into URLs and headers, which are lines `Name: value`. */
+export function accessOf(text = ''): { endpoints: string[]; headers: string[] } {
+  const lines = text.split('\n').map((line) => line.trim())
+  const headers = lines.filter((line) => /^[\w-]+:\s/.test(line))
+  const endpoints = lines.flatMap((line) =>
+    headers.includes(line) ? [] : (line.match(/\S+/g) ?? []),
+  )
+  return { endpoints, headers }
+}
+
+/** Parses `Name: value`; null if it is no valid HTTP header. */
+export function headerOf(text: string): readonly [name: string, value: string] | null {
+  const [, name, value] = /^([\w-]+):[ \t]*([!-~][ -~]*)$/.exec(text.trim()) ?? []
+  return name === undefined || value === undefined ? null : [name, value]
+}
+
+/**
+ * Parses an endpoint given as an HTTP(S) URL, as `host:port`, or with `tcp://` as CometBFT writes
+ * it; null for any other text.
+ */
 export function endpointUrlOf(text: string): URL | null {
-  const url = URL.parse(/^[^/]+:\d+(?:\/|$)/.test(text) ? `http://${text}` : text)
+  const isBare = /^[^/]+:\d+(?:[/?]|$)/.test(text)
+  const url = URL.parse(isBare ? `http://${text}` : text.replace(/^tcp:/i, 'http:'))
   if (url === null || !/^https?:$/.test(url.protocol)) return null
   try {
     decodeURIComponent(`${url.username}:${url.password}`)
@@ -142,7 +164,16 @@ export function problemsOfChain(
       .map((path) => ({ path, expected: `no value together with ${beside}`, got: 'one' }))
   const remote = 'since an endpoint is on another machine'
   return [
-    ...endpointProblems(urls, spec),
+    ...endpointProblems(inputs.endpoints, spec),
+    ...(inputs.headers ?? []).flatMap((text, index) =>
+      headerOf(text) === null
+        ? {
+            path: 'header',
+            expected: '"Name: value" in ASCII',
+            got: `something else at position ${index + 1}`,
+          }
+        : [],
+    ),
     ...needs(isRemote, 'chainId', `the id of the chain that you mean, ${remote}`),
     ...needs(isRemote && isFunded && spends, 'spendMax', `an amount such as 10ether, ${remote}`),
     ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
@@ -156,13 +187,15 @@ export function problemsOfChain(
   ]
 }
 
-function endpointProblems(urls: readonly (URL | null)[], { quorum = 1 }: ChainSpec): LoadProblem[] {
+function endpointProblems(texts: readonly string[], { quorum = 1 }: ChainSpec): LoadProblem[] {
+  const urls = texts.map(endpointUrlOf)
   const [path, { length }] = ['endpoints', urls]
   if (length === 0 || length > ENDPOINTS_MAX)
     return [{ path, expected: `1 to ${ENDPOINTS_MAX} URLs of nodes`, got: String(length) }]
   const problems = urls.flatMap((url, index) => {
     const expected = 'an HTTP URL such as http://10.0.0.7:8545 or https://host/path'
-    if (url === null) return { path, expected, got: `an invalid URL at position ${index + 1}` }
+    if (url === null)
+      return { path, expected, got: `${flawOf(texts[index] ?? '')} at position ${index + 1}` }
     const isNew = urls.findIndex((each) => each?.href === url.href) === index
     return isNew ? [] : { path, expected: 'each URL once', got: `${url.origin} again` }
   })
@@ -172,6 +205,16 @@ function endpointProblems(urls: readonly (URL | null)[], { quorum = 1 }: ChainSp
     : problems
 }
 
+/** Says why a text is no endpoint, without quoting it. */
+function flawOf(text: string): string {
+  if (/^wss?:/i.test(text)) return 'a WebSocket URL (take the node’s HTTP port)'
+  if (/^unix:|\.(?:ipc|sock)$/i.test(text)) return 'a socket file (take the node’s HTTP port)'
+  const scheme = /^([a-z]{2,8}):\/\//i.exec(text)?.[1]
+  if (scheme === undefined) return 'an address with neither scheme nor port'
+  if (!/^(?:https?|tcp)$/i.test(scheme)) return `the scheme ${scheme}`
+  return text.includes('@') ? 'an invalid URL (percent-encode its password)' : 'an invalid URL'
+}
+
 function isLoopbackUrl({ hostname }: URL): boolean {
-  return /^(?:127(?:\.\d+){3}|localhost|\[::1\])$/.test(hostname)
+  return /^(?:127(?:\.\d+){3}|0\.0\.0\.0|localhost|\[::1\])$/.test(hostname)
 }

@@ -1,6 +1,6 @@
 import { runChainPart } from '../chain/load.ts'
 import type { ChainLoadOptions } from '../chain/session.ts'
-import { ChainInputError, type ChainSpec } from '../chain/spec.ts'
+import { accessOf, ChainInputError, type ChainSpec } from '../chain/spec.ts'
 import type { Team } from '../chain/team.ts'
 import { criteriaOf } from '../result/criteria.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -18,11 +18,15 @@ export async function runChainPod(
   team: Team,
   host: Pick<ChainLoadOptions, 'signal' | 'onProgress' | 'onTrial' | 'beforeStart' | 'facts'>,
 ): Promise<LoadResult | null> {
-  const secret = process.env[CHAIN_VARIABLES.endpointsFrom]?.match(/\S+/g) ?? []
+  const secret = accessOf(process.env[CHAIN_VARIABLES.endpointsFrom])
   const options: ChainLoadOptions = {
     ...host,
     spec,
-    inputs: { endpoints: [...endpoints, ...secret], funder: process.env[CHAIN_VARIABLES.funder] },
+    inputs: {
+      endpoints: [...endpoints, ...secret.endpoints],
+      headers: secret.headers,
+      funder: process.env[CHAIN_VARIABLES.funder],
+    },
     say: (text) => void process.stdout.write(`${text}\n`),
     seed: workload.seed,
     arrivals: arrivalsOf(arrivals),
@@ -36,7 +40,9 @@ export async function runChainPod(
   } catch (error) {
     if (!(error instanceof ChainInputError)) throw error
     const pathOf = (path: string) =>
-      path === 'duration' ? 'spec.arrivals.schedule' : `spec.chain.${path}`
+      path === 'duration'
+        ? 'spec.arrivals.schedule'
+        : `spec.chain.${path === 'header' ? 'endpointsFrom' : path}`
     throw new ChainInputError(error.problems.map((each) => ({ ...each, path: pathOf(each.path) })))
   }
 }

@@ -3,7 +3,7 @@ import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
-import { ChainObservation } from '../result/chain-shape.ts'
+import { ChainObservation, type EndpointLimit } from '../result/chain-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
 import { Unseen } from '../result/unseen-shape.ts'
@@ -117,10 +117,26 @@ function chainOfBoth(one: ChainObservation, other: ChainObservation): ChainObser
   return {
     ...one,
     lostByCause,
+    limits: limitsOfBoth(one.limits, other.limits),
     dropped: one.dropped + other.dropped,
     reorganisations: Math.max(one.reorganisations, other.reorganisations),
     answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
     findings: [...new Set([...one.findings, ...other.findings])],
     openFork: one.openFork ?? other.openFork,
   }
+}
+
+/** Adds up what each endpoint turned away from two generators, which paused side by side. */
+function limitsOfBoth(one: EndpointLimit[], other: EndpointLimit[]): EndpointLimit[] {
+  const byEndpoint = new Map<string, EndpointLimit>()
+  for (const limit of [...one, ...other]) {
+    const { sends = 0, reads = 0, waitedMs = 0 } = byEndpoint.get(limit.endpoint) ?? {}
+    const sums = { sends: sends + limit.sends, reads: reads + limit.reads }
+    byEndpoint.set(limit.endpoint, {
+      ...limit,
+      ...sums,
+      waitedMs: Math.max(waitedMs, limit.waitedMs),
+    })
+  }
+  return [...byEndpoint.values()]
 }

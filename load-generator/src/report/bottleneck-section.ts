@@ -12,6 +12,7 @@ const RESOURCE_WORDS: Readonly<Record<Load['kind'], string>> = {
   signatures: 'Signatures',
   network: 'Network',
   disk: 'Disk',
+  requestLimit: 'Limit on requests',
   rpc: 'RPC',
   pool: 'Pool',
   gasLimit: 'Gas limit',

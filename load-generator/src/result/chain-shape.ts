@@ -47,7 +47,18 @@ const BlockSample = z.strictObject({
 })
 export type BlockSample = z.infer<typeof BlockSample>
 
+const EndpointLimit = z.strictObject({
+  endpoint: z.string().describe('Scheme, host and port.'),
+  words: z.string().describe('What the endpoint said.'),
+  sends: count.describe('Number of times that it turned a transaction away.'),
+  reads: count.describe('Number of other calls that it turned away.'),
+  waitedMs: ms.describe('Time for which requests paused; 0 if smaller batches were enough.'),
+})
+/** The limits on requests that one endpoint applied during a run. */
+export type EndpointLimit = z.infer<typeof EndpointLimit>
+
 const counted = {
+  limits: z.array(EndpointLimit).describe('The endpoints that limited requests during the run.'),
   reorganisations: count,
   dropped: count.describe(
     'Number of times that a node accepted a resent transaction as new, so it had dropped it.',

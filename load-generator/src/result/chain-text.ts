@@ -1,15 +1,26 @@
-import { baseFeeText } from '../analysis/chain-limit.ts'
+import { baseFeeText, limitText } from '../analysis/chain-limit.ts'
 import { amountText } from '../chain/amount.ts'
-import { countText, rateText, timeText } from '../report/figures.ts'
+import { countText, percentText, rateText, timeText } from '../report/figures.ts'
 import type { ChainResult, Money } from './chain-shape.ts'
 import { SAFETY_NOTE, verdictOf } from './decision.ts'
 import type { Evidence } from './evidence.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
 import type { Verdict } from './verdict-shape.ts'
 
+/** The cause of transactions that were lost without having reached a node's pool. */
+export const NEVER_ACCEPTED = 'no node accepted them'
+
+/** A saturated chain that commits less of the offered rate is overloaded. */
+const COMMITTED_SHARE_MIN = 0.8
+
 /** The verdict of a run on another chain, where agreement takes the place of the safety check. */
-export function chainVerdictOf(evidence: Evidence, chain: ChainResult): Verdict {
-  const { kind, reasons, notes, criteria } = verdictOf({ ...evidence, safety: checkOf(chain) })
+export function chainVerdictOf(
+  evidence: Evidence,
+  chain: ChainResult,
+  bottleneck: LoadResult['bottleneck'],
+): Verdict {
+  const seen = { ...withLimit(evidence, chain, bottleneck), safety: checkOf(chain) }
+  const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, bottleneck)
   const { money, lostByCause, isIdle } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
   return {
@@ -29,6 +40,39 @@ export function chainVerdictOf(evidence: Evidence, chain: ChainResult): Verdict 
         : each,
     ),
   }
+}
+
+/** A run that a limit shaped is invalid, and the chain cannot lose what it never got. */
+function withLimit(
+  evidence: Evidence,
+  chain: ChainResult,
+  { kind, text }: LoadResult['bottleneck'],
+): Evidence {
+  if (kind !== 'requestLimit') return evidence
+  const deviation = `The figures are not the chain’s. ${text} Lower the rate, or use an endpoint without this limit`
+  const lost = evidence.lost - (chain.lostByCause[NEVER_ACCEPTED] ?? 0)
+  return { ...evidence, lost, deviations: [...evidence.deviations, deviation] }
+}
+
+/** The latency of an overloaded chain only tells how long the run was, so the run does not pass. */
+function withOverload(
+  verdict: Verdict,
+  { committedShare, steadyState, search }: Evidence,
+  { kind }: LoadResult['bottleneck'],
+): Verdict {
+  // A share can also be low because a short run ends between two blocks.
+  const isSaturated =
+    ['gasLimit', 'pool'].includes(kind) || (kind !== 'none' && steadyState.kind === 'notSteady')
+  if (
+    verdict.kind !== 'passed' ||
+    search !== null ||
+    !isSaturated ||
+    committedShare >= COMMITTED_SHARE_MIN
+  )
+    return verdict
+  const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
+  const notes = verdict.notes.filter((note) => !note.includes('of the offered rate'))
+  return { ...verdict, kind: 'notSteady', reasons: [reason, ...verdict.reasons], notes }
 }
 
 function checkOf({ agreement: { findings, compared, openFork } }: ChainResult): SafetyCheck {
@@ -75,6 +119,7 @@ export function chainRows({
       gas === null || full === null || chain.isIdle
         ? null
         : `would hold ${rateText(full)}/s, ${countText(full * (gas.perTransaction ?? 0))} gas/s`,
+    Limits: chain.limits.length === 0 ? null : chain.limits.map(limitText).join('; '),
     Agreement: agreementText(chain),
     Money: money && moneyText(money),
   }

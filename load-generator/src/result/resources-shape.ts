@@ -58,7 +58,7 @@ export const resourceKinds = [
 export type ResourceKind = (typeof resourceKinds)[number]
 
 /** The kinds of bottlenecks of a chain that is known only by its RPC. */
-const chainKinds = ['rpc', 'pool', 'gasLimit', 'baseFee'] as const
+const chainKinds = ['requestLimit', 'rpc', 'pool', 'gasLimit', 'baseFee'] as const
 
 /** What held the rate down. */
 export const Bottleneck = z

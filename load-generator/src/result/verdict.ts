@@ -75,7 +75,10 @@ const WITHOUT_PROGRESS = {
 /** Recomputes a result's verdict from its figures, as is needed after any change to them. */
 export function withVerdict(result: LoadResult): LoadResult {
   const [{ chain }, evidence] = [result, evidenceOf(result)]
-  return { ...result, verdict: chain ? chainVerdictOf(evidence, chain) : verdictOf(evidence) }
+  return {
+    ...result,
+    verdict: chain ? chainVerdictOf(evidence, chain, result.bottleneck) : verdictOf(evidence),
+  }
 }
 
 /** The exit code for a verdict: 0 passed, 1 failed, and 3 for a run without a valid figure. */

@@ -6,6 +6,7 @@ export {
   chainProfiles,
   ChainSpec,
   ENDPOINTS_MAX,
+  accessOf,
   endpointUrlOf,
   problemsOfChain,
 } from '../chain/spec.ts'

@@ -7,6 +7,7 @@ import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
+import { withVerdict } from '../../src/result/verdict.ts'
 import { exampleResult } from '../example-result.ts'
 
 /** A chain whose blocks have room for 100 transactions. */
@@ -34,6 +35,7 @@ function chainWith(transactions: number): ChainResult {
     senders: null,
     reorganisations: 0,
     dropped: 0,
+    limits: [],
     lostByCause: {},
     answerP90Ms: 1,
     agreement: { findings: [], compared: 0, openFork: null },
@@ -48,6 +50,20 @@ test('a late generator is the bottleneck only while blocks have room', () => {
   assert.equal(chainLimitOf(late, chainWith(100)).kind, 'gasLimit')
   const unseen = { ...late, counts: { ...late.counts, unobserved: 315 } }
   assert.equal(chainLimitOf(unseen, chainWith(40)).kind, 'unknown')
+})
+
+test('a run that a limit shaped, or that overloaded the chain, does not pass', () => {
+  const verdictWith = (chain: ChainResult, share: number) => {
+    const base = exampleResult()
+    const run = { ...base, chain, offeredPerSecond: base.committedPerSecond / share }
+    return withVerdict({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict
+  }
+  const limit = { endpoint: 'http://a', words: 'slow down', sends: 597, reads: 0, waitedMs: 0 }
+  assert.equal(verdictWith({ ...chainWith(40), limits: [limit] }, 1).kind, 'passed')
+  const limited = verdictWith({ ...chainWith(40), limits: [{ ...limit, waitedMs: 20_000 }] }, 1)
+  assert.equal(limited.kind, 'invalid')
+  assert.match(limited.reasons.join(), /not the chain’s.*597 sends.*slow down/)
+  assert.equal(verdictWith(chainWith(100), 0.3).kind, 'notSteady')
 })
 
 test('the user hears once that an endpoint is lost, and once that it is back', () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
-import { problemsOfChain } from '../../src/chain/spec.ts'
+import { accessOf, problemsOfChain } from '../../src/chain/spec.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { parseSigned } from '../../src/drivers/chain/signed-file.ts'
 import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
@@ -46,18 +46,11 @@ test('a file of signed transactions is refused at its first bad line', () => {
     assert.throws(() => parse(line), /got an invalid entry in line 3$/)
 })
 
-test('batches grow again after a gateway has refused one', async ({ mock }) => {
-  await using server = createServer((_, response) => {
-    response.end(JSON.stringify({ error: { message: 'busy' } }))
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  const endpoint = new Endpoint(new URL(`http://127.0.0.1:${port}`), 100)
-  let nowMs = 0
-  mock.method(performance, 'now', () => nowMs)
-  await endpoint.send([1, 2].map((each) => ['any', [each]]))
-  endpoint.close()
-  assert.equal(endpoint.callsMax, 1)
-  nowMs = 10_000
-  assert.equal(endpoint.callsMax, 100)
+test('addresses are taken as the tools of a chain write them, or the flaw is named', () => {
+  const { endpoints, headers } = accessOf('tcp://0.0.0.0:26657 [::1]:1\nX-Key: a b\r\n')
+  assert.deepEqual(headers, ['X-Key: a b'])
+  assert.deepEqual(problemsOfChain({ kind: 'cometbft' }, { endpoints, headers }), [])
+  const bad = { endpoints: ['wss://host/secret', '/data/geth.ipc'], headers: ['secret'] }
+  const got = problemsOfChain({ kind: 'cometbft' }, bad).map((problem) => problem.got)
+  assert.match(got.join(), /^a WebSocket URL.*a socket file.*something else at position 1$/)
 })

@@ -24,14 +24,16 @@ export const LoadChain = ChainSpec.extend({
     'EVM, required: the maximum amount that the funder may spend.',
   ),
   endpoints: z
-    .array(textLike(/^https?:\/\/[^@? ]+$/, 300, URL_FORM))
+    .array(textLike(/^(https?|tcp):\/\/[^@? ]+$/, 300, URL_FORM))
     .min(1)
     .max(ENDPOINTS_MAX)
     .optional()
     .describe('URLs of the JSON-RPC of nodes.'),
   endpointsFrom: fromSecret()
     .optional()
-    .describe('More URLs, one on each line. Use it for URLs that contain a token.'),
+    .describe(
+      'More URLs, such as those with a token, and headers as "Name: value"; one on each line.',
+    ),
   funder: fromSecret().optional().describe('EVM: the private key of the account that pays.'),
 })
 

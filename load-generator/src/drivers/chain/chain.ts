@@ -47,11 +47,12 @@ export interface Outcome {
  * may hold it; everything else is for blocks to say.
  *
  * - `full`: the pool has no room. `fee`: its fee is too low for now. `other`: an unknown error.
+ * - `limited`: a limit of the endpoint turned it away, or cut off its answer.
  */
 export type Answer =
   | { readonly kind: 'accepted' }
   | {
-      readonly kind: 'known' | 'nonceUsed' | 'invalid' | 'full' | 'fee' | 'other'
+      readonly kind: 'known' | 'nonceUsed' | 'invalid' | 'full' | 'fee' | 'other' | 'limited'
       readonly text: string
     }
 
@@ -89,7 +90,10 @@ export type ErrorWords = readonly (readonly [Exclude<Answer['kind'], 'accepted'>
 /**
  * Classifies a node's error. Numbers and hashes are masked, so that equal errors count together.
  */
-export function answerOfError(error: string, words: ErrorWords): Answer {
+export function answerOfError(
+  error: string,
+  words: ErrorWords,
+): Exclude<Answer, { kind: 'accepted' }> {
   const kind = words.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'
   return { kind, text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N') }
 }

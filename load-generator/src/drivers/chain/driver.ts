@@ -13,6 +13,7 @@ import {
 } from '../../driver.ts'
 import { LoadError } from '../../network.ts'
 import type { ChainSetting } from '../../result/chain-shape.ts'
+import { NEVER_ACCEPTED } from '../../result/chain-text.ts'
 import { countMaxOf } from '../../workload/arrivals.ts'
 import { DEPTH_MAX, type Sighting } from './agreement.ts'
 import type { Outcome, Signed, Source } from './chain.ts'
@@ -98,6 +99,7 @@ export class ChainDriver implements Driver {
         onRewind: (height, depth) => this.#onRewind(height, depth),
       })
       this.#heightFirst = this.#follower.height
+      for (const endpoint of network.endpoints) endpoint.takeLimit()
     } catch (error) {
       if (!(error instanceof LoadError)) throw error
       onObstacle(error.message)
@@ -172,6 +174,7 @@ export class ChainDriver implements Driver {
       ...{ blocks, marks, reorganisations, findings, compared, lostByCause },
       setting: this.#options.setting,
       openFork: follower?.doubt() ?? null,
+      limits: this.#options.network.endpoints.flatMap((each) => each.takeLimit() ?? []),
       dropped: this.#outbox.dropped,
       answerP90Ms: this.#submitter.answerTimes.percentileMs(90),
     }
@@ -289,7 +292,7 @@ export class ChainDriver implements Driver {
 function causeOf({ answer, mayBeHeld }: Flight, isBehind: boolean): string {
   if (answer?.kind === 'nonceUsed') return 'the node says that their nonces are already used'
   if (answer?.kind === 'fee') return 'their fee was too low for the node'
-  if (!mayBeHeld) return 'no node accepted them'
+  if (!mayBeHeld) return NEVER_ACCEPTED
   return isBehind
     ? 'they wait behind an earlier nonce of their sender'
     : 'a node accepted them, and may still include them'

@@ -1,39 +1,47 @@
+import {
+  connectionProblemOf,
+  headersOf,
+  type HeaderValues,
+  redactorOf,
+  retryAfterMsOf,
+} from '@shardnet/client/rpc'
 import http from 'node:http'
 import https from 'node:https'
-import { unescape } from 'node:querystring'
+import { setTimeout as delay } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
-import { z } from 'zod'
+import type { z } from 'zod'
+import manifest from '../../../package.json' with { type: 'json' }
+import { timeText } from '../../report/figures.ts'
+import type { EndpointLimit } from '../../result/chain-shape.ts'
+import { type Outcomes, outcomesOf, type Reply, type Response } from './response.ts'
+import { Throttle, type Use } from './throttle.ts'
 
 /** One JSON-RPC call. */
 export type Call = readonly [method: string, params: unknown]
 
-/** The reply to one call. An error's text is the node's, without anything of the URL. */
-export type Reply = { readonly result: unknown } | { readonly error: string }
-
 /** The most concurrent requests with transactions to one endpoint. */
 export const SENDS_MAX = 16
+/** How long a limit is waited out while nothing is served; quotas by the minute end within it. */
+export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20
-/** How long batches stay short after a refusal, which may be a passing error of a gateway. */
-const SHORT_BATCHES_MS = 5_000
 const TEXT_LENGTH_MAX = 200
-/** The shortest part of a URL that is treated as a secret; `rpc`, for example, is not. */
-const TOKEN_LENGTH_MIN = 6
-
-const Envelope = z.object({
-  id: z.unknown().optional(),
-  result: z.unknown().optional(),
-  error: z.object({ message: z.string(), data: z.unknown().optional() }).nullish(),
-})
-
-const Envelopes = z.array(Envelope)
+/** A proxy says 503 for a limit and for a dead node. It means the node after this much silence. */
+const UNAVAILABLE_MS = 3_000
+/** While an endpoint limits reads, a poll is repeated no sooner, to leave its quota for sends. */
+const LIMITED_POLL_MS = 250
+/** A send is taken this long before a pause ends, so that reads do not use up the quota first. */
+const PAUSE_AHEAD_MS = 100
 
 /** A call without a usable result. The message may be shown: it has no secret. */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
-  /** `silent`: no answer. `refused`: the node's own error. `malformed`: not the protocol's form. */
-  readonly code: 'silent' | 'refused' | 'malformed'
+  /**
+   * `silent`: no answer. `refused`: the node's own error. `malformed`: not the protocol's form.
+   * `denied`: no access. `limited`: a limit that lasts longer than a call waits.
+   */
+  readonly code: 'silent' | 'refused' | 'malformed' | 'denied' | 'limited'
 
   constructor(code: RpcError['code'], message: string) {
     super(message)
@@ -47,49 +55,76 @@ export function rpcErrorOf(error: unknown): RpcError {
   throw error
 }
 
+/** The options of an {@link Endpoint}. */
+export interface EndpointOptions {
+  readonly headers?: HeaderValues
+  /** Gets a sentence when the endpoint first makes requests wait. */
+  readonly say?: (text: string) => void
+}
+
 /**
- * JSON-RPC 2.0 over HTTP to one node. User, password, path and query of its URL may be secrets, and
- * never leave this class. Reads have connections of their own, so that they never wait behind
- * sends.
+ * JSON-RPC 2.0 over HTTP to one node, within its limits. Headers, and user, password, path and
+ * query of its URL may be secrets, and never leave this class. Reads have connections of their own,
+ * so that they never wait behind sends.
  */
 export class Endpoint {
   /** Scheme, host and port. */
   readonly name: string
   readonly #open: (agent: http.Agent) => http.ClientRequest
-  readonly #secrets: readonly string[]
-  readonly #agents: { readonly read: http.Agent; readonly send: http.Agent }
-  readonly #callsMax: number
-  #shortened = { callsMax: 1, untilMs: 0 }
+  readonly #redact: (text: string) => string
+  readonly #agents: Readonly<Record<Use, http.Agent>>
+  readonly #throttle: Throttle
+  #say: EndpointOptions['say']
+  #answeredMs = performance.now()
+  #lastRead = { text: '', atMs: 0 }
   #isClosed = false
 
   /** @param callsMax calls in one request, unless the node has just shown that it takes fewer. */
-  constructor(url: URL, callsMax: number) {
+  constructor(url: URL, callsMax: number, options: EndpointOptions = {}) {
     const { Agent, request } = url.protocol === 'https:' ? https : http
     const agent = (maxSockets: number) => new Agent({ keepAlive: true, maxSockets })
     this.name = url.origin
     // Once: taking a URL apart is a large part of what a request costs.
-    const { hostname, port, path, auth } = urlToHttpOptions(url)
-    const headers = { 'content-type': 'application/json' }
-    this.#open = (pool) =>
-      request({ method: 'POST', hostname, port, path, auth, headers, agent: pool })
-    this.#secrets = secretsOf(url)
+    const { hostname, port, path } = urlToHttpOptions(url)
+    const own = headersOf(url, options.headers)
+    const agentName = `shardnet/${manifest.version}`
+    const headers = { 'content-type': 'application/json', 'user-agent': agentName, ...own }
+    this.#open = (pool) => request({ method: 'POST', hostname, port, path, headers, agent: pool })
+    this.#redact = redactorOf(url, own)
     this.#agents = { read: agent(READS_MAX), send: agent(SENDS_MAX) }
-    this.#callsMax = callsMax
+    this.#throttle = new Throttle(callsMax)
+    this.#say = options.say
   }
 
   get callsMax(): number {
-    const { callsMax, untilMs } = this.#shortened
-    return performance.now() < untilMs ? callsMax : this.#callsMax
+    return this.#throttle.callsMax(performance.now())
   }
 
-  /** @throws {RpcError} */
+  /** The most concurrent sends. One, under a limit, lets transactions gather in few requests. */
+  get sendsMax(): number {
+    const nowMs = performance.now()
+    if (this.#throttle.pauseMs('send', nowMs) > PAUSE_AHEAD_MS) return 0
+    return this.#throttle.isLimiting('send', nowMs) ? 1 : SENDS_MAX
+  }
+
+  /** Returns the limits that were met since the last call; null if there were none. */
+  takeLimit(): EndpointLimit | null {
+    const met = this.#throttle.take(performance.now())
+    return met && { endpoint: this.name, ...met }
+  }
+
+  /** Calls a method, and waits out limits. @throws {RpcError} */
   async read<Result>(shape: z.ZodType<Result>, ...call: Call): Promise<Result> {
-    const [reply] = await this.#batch([call], 'read')
+    const [text, last] = [JSON.stringify(call), this.#lastRead]
+    if (text === last.text && this.#throttle.isLimiting('read', performance.now()))
+      await delay(Math.max(0, last.atMs + LIMITED_POLL_MS - performance.now()))
+    this.#lastRead = { text, atMs: performance.now() }
+    const [reply] = await this.replies([call])
     return resultOf(shape, call[0], reply)
   }
 
   /**
-   * Calls one method once for each item of `params`, in batches.
+   * Calls one method once for each item of `params`, in batches, and waits out limits.
    * @throws {RpcError}
    */
   async readAll<Result>(
@@ -98,18 +133,48 @@ export class Endpoint {
     params: readonly unknown[],
   ): Promise<Result[]> {
     const calls = params.map((each): Call => [method, each])
-    return (await this.#batch(calls, 'read')).map((reply) => resultOf(shape, method, reply))
+    return (await this.replies(calls)).map((reply) => resultOf(shape, method, reply))
   }
 
-  /** One reply for each call, in their order. @throws {RpcError} */
-  send(calls: readonly Call[]): Promise<Reply[]> {
-    return this.#batch(calls, 'send')
+  /** One reply for each read, in their order, after limits were waited out. @throws {RpcError} */
+  async replies(calls: readonly Call[]): Promise<Reply[]> {
+    const replies: Reply[] = []
+    let open = [...calls.entries()]
+    for (let servedMs = performance.now(); open.length > 0;) {
+      const part = open.slice(0, this.callsMax)
+      const asked = part.map(([, call]) => call)
+      const outcomes = await this.#request(asked, 'read', servedMs)
+      const again = part.filter(([index], place) => {
+        const outcome = outcomes[place]
+        if (outcome === undefined || 'kind' in outcome) return true
+        replies[index] = outcome
+        return false
+      })
+      if (again.length < part.length) servedMs = performance.now()
+      open = [...again, ...open.slice(part.length)]
+    }
+    return replies
   }
 
-  /** A text of the node as it may be shown: short, printable, and without parts of the URL. */
+  /**
+   * Sends each call at most once, in order, and none behind a request that met a limit. The caller
+   * repeats those, since it alone knows what a second answer means.
+   * @throws {RpcError}
+   */
+  async send(calls: readonly Call[]): Promise<Outcomes> {
+    const outcomes: Outcomes[number][] = []
+    while (outcomes.length < calls.length) {
+      const part = calls.slice(outcomes.length, outcomes.length + this.callsMax)
+      outcomes.push(...(await this.#request(part, 'send', performance.now())))
+      const limit = outcomes.slice(-part.length).find((each) => 'kind' in each)
+      if (limit !== undefined) return calls.map((_, index) => outcomes[index] ?? limit)
+    }
+    return outcomes
+  }
+
+  /** A text of the node as it may be shown: short, printable, and without secrets. */
   printable(text: string): string {
-    return this.#secrets
-      .reduce((rest, secret) => rest.replaceAll(secret, '…'), text)
+    return this.#redact(text)
       .slice(0, TEXT_LENGTH_MAX)
       .replaceAll(/\p{C}+/gu, ' ')
   }
@@ -119,48 +184,47 @@ export class Endpoint {
     for (const agent of Object.values(this.#agents)) agent.destroy()
   }
 
-  async #batch(calls: readonly Call[], use: 'read' | 'send'): Promise<Reply[]> {
-    const replies: Reply[] = []
-    for (let { callsMax } = this; replies.length < calls.length;) {
-      const part = calls
-        .slice(replies.length, replies.length + callsMax)
-        .map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
-      const answer = await this.#post(JSON.stringify(part.length === 1 ? part[0] : part), use)
-      const parsed = Envelopes.safeParse(Array.isArray(answer) ? answer : [answer])
-      if (!parsed.success) throw new RpcError('malformed', 'an answer that is not JSON-RPC')
-      const byId = new Map(parsed.data.map((each) => [part.length === 1 ? 0 : each.id, each]))
-      const found = part.flatMap(({ id }) => byId.get(id) ?? [])
-      if (found.length === part.length) replies.push(...found.map((each) => this.#replyOf(each)))
-      else if (part.length === 1) throw new RpcError('malformed', 'an empty answer')
-      else {
-        // Nodes refuse a batch that is too long with one error, each in its own words.
-        if (!parsed.data.some(({ error }) => error))
-          throw new RpcError('malformed', 'too few answers')
-        callsMax = Math.ceil(part.length / 2)
-        this.#shortened = { callsMax, untilMs: performance.now() + SHORT_BATCHES_MS }
+  /** Makes one request, once the endpoint's pause is over. @param sinceMs when waiting began. */
+  async #request(calls: readonly Call[], use: Use, sinceMs: number): Promise<Outcomes> {
+    const throttle = this.#throttle
+    for (let ms; !this.#isClosed && (ms = throttle.pauseMs(use, performance.now())) > 0;) {
+      const waitedMs = performance.now() - sinceMs
+      if (waitedMs + ms > LIMIT_WAIT_MS) {
+        const wait = ms > waitedMs ? `it asks to wait ${timeText(ms)}` : `for ${timeText(waitedMs)}`
+        throw new RpcError('limited', `${throttle.words}; ${wait}`)
       }
+      await delay(Math.min(ms, PAUSE_AHEAD_MS))
     }
-    return replies
+    const batch = calls.map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
+    const response = await this.#post(JSON.stringify(batch.length === 1 ? batch[0] : batch), use)
+    const nowMs = performance.now()
+    if (response.status !== 503 || response.askedMs !== null) this.#answeredMs = nowMs
+    else if (nowMs - this.#answeredMs > UNAVAILABLE_MS) throw new RpcError('silent', 'HTTP 503')
+    const outcomes = outcomesOf(response, calls.length, (text) => this.printable(text))
+    if ('code' in outcomes) throw new RpcError(outcomes.code, outcomes.words)
+    const limits = outcomes.filter((each) => 'kind' in each)
+    const limit = limits.find(({ kind }) => kind === 'rate') ?? limits[0] ?? null
+    const [method, served] = [calls[0]?.[0] ?? '', calls.length - limits.length]
+    throttle.onAnswer({ use, method, calls: calls.length, served }, limit, nowMs)
+    if (limit?.kind === 'rate') {
+      this.#say?.(`Warning: ${this.name} limits requests (${limit.words}), so they wait.`)
+      this.#say = undefined
+    }
+    return outcomes
   }
 
-  #replyOf({ result, error }: z.infer<typeof Envelope>): Reply {
-    if (error === undefined || error === null) return { result }
-    const detail = typeof error.data === 'string' ? `: ${error.data}` : ''
-    return { error: this.printable(`${error.message}${detail}`) }
-  }
-
-  #post(body: string, use: 'read' | 'send'): Promise<unknown> {
+  #post(body: string, use: Use): Promise<Response> {
     if (this.#isClosed) return Promise.reject(new RpcError('silent', 'closed'))
-    const { promise, resolve, reject } = Promise.withResolvers<unknown>()
+    const { promise, resolve, reject } = Promise.withResolvers<Response>()
     const request = this.#open(this.#agents[use])
     const fail = (code: RpcError['code'], why: string): void => {
       reject(new RpcError(code, why))
       request.destroy()
     }
-    const onError = ({ code }: NodeJS.ErrnoException) => fail('silent', code ?? 'no connection')
+    const onError = (error: Error) => fail('silent', connectionProblemOf(error) ?? 'no connection')
     const timer = setTimeout(fail, ANSWER_MS, 'silent', `no answer in ${ANSWER_MS / 1_000} s`)
     request.on('error', onError).on('response', (response) => {
-      const { statusCode = 0 } = response
+      const { statusCode: status = 0, headers } = response
       const chunks: Buffer[] = []
       let bytes = 0
       response.on('error', onError).on('data', (chunk: Buffer) => {
@@ -169,12 +233,8 @@ export class Endpoint {
         if (bytes > ANSWER_BYTES_MAX) fail('malformed', 'an answer of more than 256 MiB')
       })
       response.on('end', () => {
-        if (statusCode === 429 || statusCode > 500) return fail('silent', `HTTP ${statusCode}`)
-        try {
-          resolve(JSON.parse(Buffer.concat(chunks).toString()))
-        } catch {
-          fail('malformed', `HTTP ${statusCode} without JSON`)
-        }
+        const askedMs = retryAfterMsOf(headers['retry-after'])
+        resolve({ status, askedMs, body: Buffer.concat(chunks).toString() })
       })
     })
     request.end(body)
@@ -189,13 +249,4 @@ function resultOf<Result>(shape: z.ZodType<Result>, method: string, reply?: Repl
   if (parsed.success) return parsed.data
   const got = (reply?.result ?? null) === null ? 'no result' : 'a result with an unexpected format'
   throw new RpcError('malformed', `${method}: ${got}`)
-}
-
-/** The parts of a URL to redact from errors, longest first since one may contain another. */
-function secretsOf({ username, password, pathname, search }: URL): readonly string[] {
-  const parts = `${username}/${pathname}/${search}`.split(/[/?&=]/)
-  const basic = Buffer.from(unescape(`${username}:${password}`)).toString('base64')
-  return [password, ...[...parts, basic].filter(({ length }) => length >= TOKEN_LENGTH_MIN)]
-    .flatMap((part) => (part === '' ? [] : [part, unescape(part)]))
-    .sort((a, b) => b.length - a.length)
 }

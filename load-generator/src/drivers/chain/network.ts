@@ -2,8 +2,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
 import { LoadError } from '../../network.ts'
-import type { Chain, Identity } from './chain.ts'
-import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
+import type { Answer, Chain, Encoded, Identity } from './chain.ts'
+import { type Endpoint, LIMIT_WAIT_MS, RpcError, rpcErrorOf } from './endpoint.ts'
 
 const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
@@ -82,6 +82,31 @@ export async function ask<Result>(
 }
 
 /**
+ * Submits transactions outside of a measurement, and repeats those that a limit turns away.
+ * @throws as {@link ask}.
+ */
+export function submitAll(access: Access, transactions: readonly Encoded[]): Promise<Answer[]> {
+  let open = [...transactions.entries()]
+  const answers: Answer[] = []
+  return ask(access, async (endpoint) => {
+    for (let servedMs = performance.now(); open.length > 0;) {
+      const given = await access.chain.submit(
+        endpoint,
+        open.map(([, each]) => each),
+      )
+      for (const [place, [index]] of open.entries())
+        answers[index] = must(given[place], 'an answer for each transaction')
+      const limits = given.flatMap((answer) => (answer.kind === 'limited' ? answer.text : []))
+      if (limits.length < open.length) servedMs = performance.now()
+      else if (performance.now() - servedMs > LIMIT_WAIT_MS)
+        throw new RpcError('limited', limits[0] ?? '')
+      open = open.filter(([index]) => answers[index]?.kind === 'limited')
+    }
+    return answers
+  })
+}
+
+/**
  * Checks that all endpoints are of the chain that is meant.
  * @throws {ChainInputError} when they are not; {LoadError} when one cannot be reached.
  */
@@ -93,7 +118,12 @@ export async function identify({ chain, endpoints }: Access, spec: ChainSpec): P
       if (!(identity instanceof RpcError)) return { ...identity, name }
       if (identity.code === 'silent')
         throw new LoadError('unreachable', `${name} does not answer (${identity.message}).`)
-      const expected = `the JSON-RPC of a node of kind ${spec.kind} (check kind, port and token)`
+      if (identity.code === 'limited')
+        throw new LoadError('unreachable', `${name} limits requests (${identity.message}).`)
+      const expected =
+        identity.code === 'denied'
+          ? 'access to the node (check the user and token of its URL, or add a --header)'
+          : `the JSON-RPC of a node of kind ${spec.kind} (check kind, port and token)`
       throw ChainInputError.of('endpoints', expected, `${name}, which returns ${identity.message}`)
     }),
   )

@@ -182,10 +182,12 @@ export class Outbox {
   /** False if the transaction is refused for good. */
   #onAnswer(flight: Flight, answer: Answer | undefined): boolean {
     const wasHeld = flight.mayBeHeld || flight.isInDoubt
-    flight.isInDoubt ||= answer?.kind === 'other'
+    flight.isInDoubt ||= answer?.kind === 'other' || answer?.kind === 'limited'
     flight.mayBeHeld ||= answer === undefined || ['accepted', 'known'].includes(answer.kind)
     flight.answer = answer ?? flight.answer
     if (answer === undefined || this.flights.get(flight.signed.id) !== flight) return true
+    // The endpoint sets the pause after a limit.
+    if (answer.kind === 'limited') return true
     if (!wasHeld && (answer.kind === 'invalid' || answer.kind === 'nonceUsed')) return false
     const sender = this.#senderOf(flight)
     flight.round = this.#round
@@ -218,5 +220,5 @@ export class Outbox {
 }
 
 function isDeferred(answer: Answer | null): boolean {
-  return answer !== null && !['accepted', 'known', 'nonceUsed'].includes(answer.kind)
+  return answer !== null && !['accepted', 'known', 'nonceUsed', 'limited'].includes(answer.kind)
 }

@@ -66,7 +66,8 @@ export class Submitter {
       hasMore = false
       for (const [home, { route }] of this.#links.entries()) {
         const link = must(this.#links[route], 'a route leads to an endpoint')
-        if (link.requests >= link.requestsMax || nowMs < link.pausedUntilMs) continue
+        const requestsMax = Math.min(link.requestsMax, link.endpoint.sendsMax)
+        if (link.requests >= requestsMax || nowMs < link.pausedUntilMs) continue
         const request = this.#outbox.take(home, link.endpoint.callsMax)
         if (request !== null) void this.#submit(link, request)
         hasMore ||= request !== null
@@ -108,9 +109,10 @@ export class Submitter {
   #count(flight: Flight, answer: Answer | undefined): void {
     const { tally, clock } = this.#context
     tally.clientBytes += flight.signed.bytes
-    if (answer === undefined) return
+    if (answer === undefined || answer.kind === 'limited') return
     if (flight.attempts > 1) tally.resent += 1
-    if (flight.answer === null) this.answerTimes.recordMs(clock.nowMs() - flight.queuedMs)
+    if (flight.answer === null || flight.answer.kind === 'limited')
+      this.answerTimes.recordMs(clock.nowMs() - flight.queuedMs)
     if (answer.kind === 'full') tally.busy += 1
     else if (answer.kind === 'accepted') tally.acknowledged += flight.mayBeHeld ? 0 : 1
     else if (answer.kind !== 'known') tally.onRefusal(this.codeOf(answer.text))

@@ -10,7 +10,8 @@ import {
   type Outcome,
   type Source,
 } from '../chain/chain.ts'
-import { type Endpoint, type Reply, RpcError } from '../chain/endpoint.ts'
+import { type Endpoint, RpcError } from '../chain/endpoint.ts'
+import type { Reply } from '../chain/response.ts'
 
 /** The number of keys that a load writes, which bounds the state of kvstore. */
 const KEYS = 10_000
@@ -42,7 +43,11 @@ const Block = z.object({
   block_id: BlockId,
   block: z.object({ data: z.object({ txs: z.array(z.string()) }) }),
 })
-const Result = z.object({ code: z.int().default(0), codespace: z.string().default('') })
+const Result = z.object({
+  code: z.int().default(0),
+  codespace: z.string().default(''),
+  log: z.string().default(''),
+})
 const Results = z.object({ height: Decimal, txs_results: z.array(Result) })
 
 const ERRORS: ErrorWords = [
@@ -50,6 +55,14 @@ const ERRORS: ErrorWords = [
   ['full', /mempool is full|rechecking/i],
   ['invalid', /too large|too big/i],
 ]
+
+/** The codes of the Cosmos SDK (types/errors) for which CheckTx refuses nothing for good. */
+const SDK_CODES: Readonly<Record<number, 'known' | 'full' | 'other'>> = {
+  19: 'known',
+  20: 'full',
+  // A wrong sequence, as behind a transaction that was turned away.
+  32: 'other',
+}
 
 /** The JSON-RPC of CometBFT, whose newest block is final. */
 export const cometbftChain: Chain = {
@@ -90,7 +103,9 @@ export const cometbftChain: Chain = {
   async submit(endpoint, transactions) {
     // broadcast_tx_async would answer code 0 for what the application refuses.
     const calls = transactions.map(({ wire }) => ['broadcast_tx_sync', { tx: wire }] as const)
-    return (await endpoint.send(calls)).map((reply) => answerOf(endpoint, reply))
+    return (await endpoint.send(calls)).map((reply) =>
+      'kind' in reply ? { kind: 'limited', text: reply.words } : answerOf(endpoint, reply),
+    )
   },
 }
 
@@ -104,7 +119,7 @@ export async function includedIn(endpoint: Endpoint, header: Header): Promise<re
 
 /** Whether a node is configured to keep no results of its blocks. */
 export async function discardsResults(endpoint: Endpoint): Promise<boolean> {
-  const [reply] = await endpoint.send([['block_results', {}]])
+  const [reply] = await endpoint.replies([['block_results', {}]])
   return reply !== undefined && 'error' in reply && reply.error.includes('not persisting')
 }
 
@@ -130,8 +145,13 @@ function idOf(bytes: Buffer): string {
   return hash('sha256', bytes, 'base64')
 }
 
-function failureOf(endpoint: Endpoint, { code, codespace }: z.infer<typeof Result>): string | null {
-  return code === 0 ? null : endpoint.printable(`${codespace} code ${code}`.trim())
+function failureOf(
+  endpoint: Endpoint,
+  { code, codespace, log }: z.infer<typeof Result>,
+): string | null {
+  if (code === 0) return null
+  const name = endpoint.printable(`${codespace} code ${code}`.trim())
+  return log === '' ? name : `${name}: ${answerOfError(endpoint.printable(log), []).text}`
 }
 
 function answerOf(endpoint: Endpoint, reply: Reply): Answer {
@@ -139,5 +159,7 @@ function answerOf(endpoint: Endpoint, reply: Reply): Answer {
   const { data } = Result.safeParse(reply.result)
   if (data === undefined) throw new RpcError('malformed', 'broadcast_tx_sync: no result')
   const text = failureOf(endpoint, data)
-  return text === null ? { kind: 'accepted' } : { kind: 'invalid', text }
+  if (text === null) return { kind: 'accepted' }
+  const kind = data.codespace === 'sdk' ? SDK_CODES[data.code] : undefined
+  return { kind: kind ?? (/mempool is full/i.test(data.log) ? 'full' : 'invalid'), text }
 }

@@ -2,7 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
-import { ask, type Network } from '../chain/network.ts'
+import { ask, type Network, submitAll } from '../chain/network.ts'
 import { Count, Quantity, quantityOf } from './evm-chain.ts'
 import type { Draft, Fee, Hex, Key } from './signing.ts'
 
@@ -140,7 +140,7 @@ export async function deliver(
       return signed
     })
     if (batch.length === 0) continue
-    for (const answer of await ask(network, (each) => network.chain.submit(each, batch)))
+    for (const answer of await submitAll(network, batch))
       if ('text' in answer && answer.kind !== 'known') objection = ` (${answer.text})`
     sentMs = performance.now()
   }

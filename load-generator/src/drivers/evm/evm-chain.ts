@@ -84,6 +84,7 @@ export const evmChain: Chain = {
   async submit(endpoint, transactions) {
     const calls = transactions.map(({ wire }) => ['eth_sendRawTransaction', [wire]] as const)
     return (await endpoint.send(calls)).map((reply) => {
+      if ('kind' in reply) return { kind: 'limited', text: reply.words }
       if ('error' in reply) return answerOfError(reply.error, ERRORS)
       if (typeof reply.result === 'string') return { kind: 'accepted' }
       throw new RpcError('malformed', 'eth_sendRawTransaction: no hash')

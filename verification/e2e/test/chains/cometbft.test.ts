@@ -69,7 +69,7 @@ test('a full mempool is named, and the rate is that of the blocks', async (conte
     const run = await new User(context).load(flags).report()
     assert.equal(run.counts.committed, (await transactionsAt(address)).length)
     assert.ok(run.committedPerSecond < 40)
-    assert.equal(run.bottleneck.kind, run.generator.wasLimit ? 'generator' : 'pool')
+    assert.equal(run.bottleneck.kind, 'pool')
   })
 })
 

@@ -1,0 +1,110 @@
+import { z } from 'zod'
+import type { Limit } from './throttle.ts'
+
+/** The reply to one call. An error's text is the node's, without any secret of the endpoint. */
+export type Reply = { readonly result: unknown } | { readonly error: string }
+
+/** Why a response has neither replies nor a limit. */
+export interface Unusable {
+  readonly code: 'silent' | 'malformed' | 'denied'
+  readonly words: string
+}
+
+/** An HTTP response. */
+export interface Response {
+  readonly status: number
+  /** The delay of its `Retry-After` header. */
+  readonly askedMs: number | null
+  readonly body: string
+}
+
+/** What a response says of each call: its reply, or the limit that turned it away. */
+export type Outcomes = readonly (Reply | Limit)[]
+
+const Failure = z.object({
+  code: z.unknown().optional(),
+  message: z.string(),
+  data: z.unknown().optional(),
+})
+const Envelopes = z.array(
+  z.object({
+    id: z.unknown().optional(),
+    result: z.unknown().optional(),
+    error: z.union([Failure, z.string().transform((message) => ({ message }))]).nullish(),
+  }),
+)
+const BackOff = z.object({ rate: z.object({ backoff_seconds: z.number().min(0) }) })
+
+/** No standard says how a limit is reported, so these are the words and codes of providers. */
+const RATE_WORDS =
+  /rate.?limit|too many requests|requests? (?:rate|count|limit)|quota|throttl|compute units|per second|slow down/i
+const RATE_CODES: ReadonlySet<unknown> = new Set([429, -32_005])
+/** Some nodes give the code of a limit to errors of their pool. */
+const POOL_WORDS = /pool|nonce|gas|fee/i
+const SIZE_WORDS = /batch|(?:response|request|body|payload|entity) .{0,12}too (?:large|big)/i
+const INVALID_REQUEST = -32_600
+
+/**
+ * Interprets the response to `calls` calls, whose ids count from 0. Pure.
+ * @param printable makes a text of the endpoint fit to be shown.
+ */
+export function outcomesOf(
+  { status, askedMs, body }: Response,
+  calls: number,
+  printable: (text: string) => string,
+): Outcomes | Unusable {
+  const ids = Array.from({ length: calls }, (_, id) => id)
+  const envelopes = envelopesOf(body)
+  const isLimit = status === 429 || (status >= 400 && askedMs !== null)
+  const outcomeOf = (envelope: (typeof envelopes)[number]): Reply | Limit => {
+    if (envelope.error === undefined || envelope.error === null) return { result: envelope.result }
+    const { code, message, data }: z.infer<typeof Failure> = envelope.error
+    const text = typeof data === 'string' ? `${message}: ${data}` : message
+    const words = printable(text)
+    const isRate = RATE_WORDS.test(text)
+    if (calls > 1 && !isRate && (SIZE_WORDS.test(text) || code === INVALID_REQUEST))
+      return { kind: 'size', words, askedMs }
+    if (!isRate && !isLimit && (!RATE_CODES.has(code) || POOL_WORDS.test(text)))
+      return { error: words }
+    const seconds = BackOff.safeParse(data).data?.rate.backoff_seconds
+    return { kind: 'rate', words, askedMs: seconds === undefined ? askedMs : seconds * 1_000 }
+  }
+  const byId = new Map(envelopes.map((each) => [calls === 1 ? 0 : each.id, outcomeOf(each)]))
+  const all = [...byId.values()]
+  const limit = all.find((each) => 'kind' in each)
+  const error = all.findLast((each) => 'error' in each)?.error
+  const isAnswered = ids.some((id) => byId.has(id))
+  const said = error ?? printable(envelopes.length === 0 ? gistOf(body) : '')
+  const words = said === '' ? `HTTP ${status}` : `HTTP ${status}: ${said}`
+  const forAll = (kind: Limit['kind']) => ids.map(() => ({ kind, words, askedMs }))
+  if (limit === undefined && !(isAnswered && error === undefined)) {
+    if (status === 413 && askedMs === null)
+      return calls > 1 ? forAll('size') : [{ error: `${words} (the request is too large)` }]
+    if (isLimit || status === 503 || (!isAnswered && RATE_WORDS.test(said))) return forAll('rate')
+    if (status === 401 || status === 403) return { code: 'denied', words }
+    if (status > 500) return { code: 'silent', words }
+    if (status === 400 && calls > 1 && !isAnswered) return forAll('size')
+  }
+  if (all.length === 0 || (!isAnswered && limit === undefined && error === undefined))
+    return { code: 'malformed', words: `no JSON-RPC (${words})` }
+  // Nodes refuse a long batch with one error, each in its own words, or answer only its start.
+  const rest: Limit = limit ?? { kind: 'size', words: error ?? 'a batch was cut short', askedMs }
+  return ids.map((id) => byId.get(id) ?? rest)
+}
+
+/** The JSON-RPC responses in a body; none if it is something else. */
+function envelopesOf(body: string): z.infer<typeof Envelopes> {
+  try {
+    const envelopes = Envelopes.safeParse([JSON.parse(body)].flat()).data ?? []
+    return envelopes.filter(({ result, error }) => result !== undefined || Boolean(error))
+  } catch {
+    return []
+  }
+}
+
+/** The title of an HTML page, or the text without tags. */
+function gistOf(body: string): string {
+  const start = body.slice(0, 8_192)
+  const text = /<title>([^<]+)</i.exec(start)?.[1] ?? start.replaceAll(/<[^<>]*>/g, ' ')
+  return text.replaceAll(/\s+/g, ' ').trim()
+}

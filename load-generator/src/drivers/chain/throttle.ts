@@ -1,0 +1,89 @@
+import type { EndpointLimit } from '../../result/chain-shape.ts'
+
+/** The pause after a limit that names none. It grows with the time for which the limit has held. */
+const PAUSE_MS = { min: 200, max: 1_000 }
+/** A batch that is turned away for this long may cost more than the whole quota of a period. */
+const BATCH_REFUSED_MS = 1_500
+/** Shortened batches double after this time, since a refusal may be a gateway's passing error. */
+const REGROW_MS = 2_000
+/** How long after a pause an endpoint still counts as limiting. */
+const LIMITING_MS = 5_000
+
+/** Whether a request reads or sends transactions. */
+export type Use = 'read' | 'send'
+
+/** An endpoint's "not now" (`rate`) or "not so many" (`size`), in its own words. */
+export interface Limit {
+  readonly kind: 'rate' | 'size'
+  readonly words: string
+  /** The wait that the endpoint asked for; null if it named none. */
+  readonly askedMs: number | null
+}
+
+/** A request, of whose `calls` the endpoint has served `served`. */
+export interface Attempt {
+  readonly use: Use
+  readonly method: string
+  readonly calls: number
+  readonly served: number
+}
+
+/** When and in how large batches an endpoint may be asked, by its limits. It has no clock. */
+export class Throttle {
+  /** The words of the limit that caused the latest pause. */
+  words = ''
+  readonly #callsMax: number
+  readonly #untilMs = { read: -Infinity, send: -Infinity }
+  /** By method, since when none of its calls has been served. */
+  readonly #refusedSinceMs = new Map<string, number>()
+  #shortened = { callsMax: Infinity, atMs: 0 }
+  #met: Omit<EndpointLimit, 'endpoint'> | null = null
+
+  constructor(callsMax: number) {
+    this.#callsMax = callsMax
+  }
+
+  callsMax(nowMs: number): number {
+    const { callsMax, atMs } = this.#shortened
+    return Math.min(this.#callsMax, callsMax * 2 ** Math.floor((nowMs - atMs) / REGROW_MS))
+  }
+
+  /** How long a request still has to wait. */
+  pauseMs(use: Use, nowMs: number): number {
+    return Math.max(0, this.#untilMs[use] - nowMs)
+  }
+
+  isLimiting(use: Use, nowMs: number): boolean {
+    return nowMs < this.#untilMs[use] + LIMITING_MS
+  }
+
+  /** @param limit why some calls were not served; null if all were. */
+  onAnswer({ use, method, calls, served }: Attempt, limit: Limit | null, nowMs: number): void {
+    if (served > 0) this.#refusedSinceMs.delete(method)
+    if (limit === null) return
+    const sinceMs = this.#refusedSinceMs.get(method) ?? nowMs
+    const met = (this.#met ??= { words: limit.words, sends: 0, reads: 0, waitedMs: 0 })
+    met[use === 'send' ? 'sends' : 'reads'] += calls - served
+    if (calls > 1 && (limit.kind === 'size' || nowMs - sinceMs > BATCH_REFUSED_MS)) {
+      const callsMax = Math.min(this.callsMax(nowMs), served > 0 ? served : Math.ceil(calls / 2))
+      this.#shortened = { callsMax, atMs: nowMs }
+    }
+    if (limit.kind === 'size') return
+    this.#refusedSinceMs.set(method, sinceMs)
+    const ownMs = Math.min(PAUSE_MS.max, nowMs - sinceMs)
+    const untilMs = nowMs + Math.max(PAUSE_MS.min, limit.askedMs ?? ownMs)
+    met.waitedMs += Math.max(0, untilMs - Math.max(nowMs, this.#untilMs.send))
+    met.words = this.words = limit.words
+    // Blocks are still read under a limit that may concern sends alone.
+    const paused: readonly Use[] =
+      use === 'send' && limit.askedMs === null ? [use] : [use, 'send', 'read']
+    for (const each of paused) this.#untilMs[each] = Math.max(this.#untilMs[each], untilMs)
+  }
+
+  /** Returns the limits since the last call; a pause that goes on is left for the next. */
+  take(nowMs: number): Omit<EndpointLimit, 'endpoint'> | null {
+    const [met, restMs] = [this.#met, this.pauseMs('send', nowMs)]
+    this.#met = restMs > 0 ? { words: this.words, sends: 0, reads: 0, waitedMs: restMs } : null
+    return met && { ...met, waitedMs: Math.max(0, Math.round(met.waitedMs - restMs)) }
+  }
+}
