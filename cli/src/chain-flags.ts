@@ -23,6 +23,12 @@ const OPTIONS = {
   chainId: ['ID', 'chain id that the nodes must report; required for remote nodes'],
   spendMax: ['AMOUNT', 'spending limit of the run, such as 10ether; required for remote nodes'],
   feeCap: ['AMOUNT', 'maximum price per unit of gas (default: 32 x base fee + 2 x tip)'],
+  tip: ['AMOUNT', 'priority fee per unit of gas (default: what the node suggests)'],
+  gas: ['N', 'gas limit of each transaction (default: estimated)'],
+  extraFee: [
+    'AMOUNT',
+    'reserve for a transfer’s fees beside gas, as on rollups (default: measured)',
+  ],
   accounts: ['N', 'number of sending accounts (default: one per transaction of a block)'],
   finality: [
     'NAME',
@@ -32,7 +38,6 @@ const OPTIONS = {
   quorum: ['N', 'number of nodes that must report a block (default: f + 1 of 3f + 1)'],
   contract: ['HEX', 'for --profile call: address of the contract'],
   data: ['HEX', 'for --profile call: input data of the call'],
-  gas: ['N', 'for --profile call: gas limit (default: estimated)'],
   file: ['FILE', 'for --profile signed: transactions as JSON lines with raw and sender'],
   refund: ['', 'send no load; return the funds left in the senders of a killed run'],
 } as const satisfies Partial<Record<keyof ChainFlags, readonly [string, string]>>

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { type ChainTarget, withNetwork } from '../src/chain/connect.ts'
 import { driverOf, engineOptionsOf } from '../src/chain/session.ts'
+import type { Chain } from '../src/drivers/chain/chain.ts'
 import { cometbftChain, includedIn, kvstoreSource } from '../src/drivers/cometbft/cometbft-chain.ts'
 import { type ClosedLoopOptions, runClosedLoop } from '../src/engine/run.ts'
 import type { LoadResult } from '../src/result/result.ts'
@@ -51,7 +52,9 @@ export function saturateCometbft(
 ): Promise<LoadResult> {
   const load = { spec: { kind: 'cometbft' }, seed: 1 } as const
   const target: ChainTarget = { ...load, inputs: { endpoints }, signal: loop.signal, say() {} }
-  const chain = { ...cometbftChain, callsMax: CALLS_MAX, outcomes: includedIn }
+  const outcomes: Chain['outcomes'] = (endpoint, headers) =>
+    Promise.all(headers.map((each) => includedIn(endpoint, each)))
+  const chain = { ...cometbftChain, callsMax: CALLS_MAX, outcomes }
   return withNetwork(target, chain, (found) => {
     const network = { ...found, pollMs: POLL_MS }
     const session = { network, source: kvstoreSource(bytes), senders: null }

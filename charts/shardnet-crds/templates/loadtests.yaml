@@ -228,7 +228,7 @@ spec:
                           message: 0x and pairs of hexadecimal digits
                     gas:
                       type: integer
-                      description: "For profile call: the gas limit; the node’s estimate plus 20 % if left out."
+                      description: "EVM: the gas limit of each transaction of the load; estimated if left out."
                       minimum: 21000
                       maximum: 2000000000
                       format: int32
@@ -248,6 +248,20 @@ spec:
                     feeCap:
                       type: string
                       description: Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                          message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    tip:
+                      type: string
+                      description: Priority fee per unit of gas; the node’s suggestion if left out.
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                          message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    extraFee:
+                      type: string
+                      description: Amount set aside for a transfer’s fees beside gas, such as a rollup’s for data; measured if left out.
                       maxLength: 64
                       x-kubernetes-validations:
                         - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")

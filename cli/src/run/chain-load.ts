@@ -28,7 +28,7 @@ type Target = Parameters<typeof refundSenders>[0]
 
 /**
  * `shardnet load --chain`: loads a chain that is not shardnet's, and reports on it.
- * @throws {InputError} before any money moves; LoadError when the chain cannot be reached.
+ * @throws {InputError} before any sender is paid; LoadError when the chain cannot be reached.
  */
 export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode> {
   const chain = readChain(flags, base)

@@ -56,15 +56,15 @@ export function gasOf(
  * fee. Growth alone would not do: a fee of a few wei, as on an idle chain, drifts up by rounding.
  */
 function baseFeeOf(blocks: readonly BlockSample[], feeCapWei: number): Gas['baseFee'] {
-  if (blocks.every(({ baseFee }) => baseFee === 0)) return null
+  if (blocks.every(({ baseFee }) => baseFee === null)) return null
   const [first, last] = [blocks[0], blocks.at(-1)]
   const [firstWei, lastWei] = [first?.baseFee ?? 0, last?.nextBaseFee ?? last?.baseFee ?? 0]
-  const raising = blocks.filter(({ baseFee, nextBaseFee }) => (nextBaseFee ?? 0) > baseFee)
+  const raising = blocks.filter(({ baseFee, nextBaseFee }) => (nextBaseFee ?? 0) > (baseFee ?? 0))
   const shareOf = ({ used, limit }: BlockSample): number => used / limit
   const isAboveTarget = meanOf(blocks.map(shareOf)) >= Math.min(...raising.map(shareOf)) - 1e-9
   const isRising =
     blocks.length >= TREND.blocks && isAboveTarget && lastWei > TREND.factor * firstWei
-  const isAtCap = blocks.some(({ baseFee }) => baseFee > feeCapWei)
+  const isAtCap = blocks.some(({ baseFee }) => (baseFee ?? 0) > feeCapWei)
   const trend = isAtCap ? 'atCap' : isRising ? 'rising' : 'level'
   return { firstWei, lastWei, raisingShare: raising.length / blocks.length, trend }
 }
@@ -75,6 +75,8 @@ export function baseFeeText({ baseFee, usedShare }: Gas): string {
   const [from, to] = [baseFee.firstWei, baseFee.lastWei].map((wei) =>
     amountText(BigInt(Math.round(wei))),
   )
+  if (from === to && baseFee.trend === 'level')
+    return `the base fee stays at ${from}, with blocks ${percentText(usedShare)} full`
   const verb = { level: 'goes', rising: 'rises', atCap: 'passes the fee cap on its way' }
   return `the base fee ${verb[baseFee.trend]} from ${from} to ${to}, with blocks ${percentText(usedShare)} full`
 }

@@ -1,7 +1,13 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { Chain } from '../drivers/chain/chain.ts'
 import { Endpoint, rpcErrorOf } from '../drivers/chain/endpoint.ts'
-import { identify, type Network, networkOf, timeBlocks } from '../drivers/chain/network.ts'
+import {
+  type BlockTiming,
+  identify,
+  type Network,
+  networkOf,
+  timeBlocks,
+} from '../drivers/chain/network.ts'
 import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-chain.ts'
 import { timeText } from '../report/figures.ts'
 import {
@@ -49,24 +55,28 @@ export async function withNetwork<Result>(
   try {
     const identities = await identify(access, spec)
     if (chain === cometbftChain) await mustKeepResults(endpoints)
+    if (spec.kind === 'evm')
+      await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
     say(
       tag === 'latest'
         ? 'Timing the blocks of the chain.'
         : `Waiting for the ${tag} block to advance.`,
     )
-    const network = networkOf(
-      { ...access, identities, ...(await timeBlocks(access, signal)) },
-      spec,
-    )
-    say(
-      network.isIdle
-        ? 'Warning: the chain made no block for 15 s. If it makes them on demand, the last transactions may stay in its pool: give it a block time (anvil --block-time 1).'
-        : `Chain ${network.chainId} makes a block every ${timeText(network.blockMs)}.`,
-    )
+    const hasFunder = inputs.funder !== undefined
+    const timing = await timeBlocks(access, hasFunder, signal)
+    const network = networkOf({ ...access, identities, ...timing }, spec)
+    if (timing.isTimed || !hasFunder) say(timingText(network))
     return await work(network)
   } finally {
     for (const endpoint of endpoints) endpoint.close()
   }
+}
+
+/** Says how a chain makes its blocks. */
+export function timingText(chain: BlockTiming & Pick<Network, 'chainId'>): string {
+  const { chainId, blockMs, isTimed, isIdle } = chain
+  if (!isTimed) return `Chain ${chainId} makes its blocks on demand, or more than 15 s apart.`
+  return `Chain ${chainId} makes a block ${isIdle ? 'on demand, in' : 'every'} ${timeText(blockMs)}.`
 }
 
 async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {

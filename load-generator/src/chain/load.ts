@@ -10,8 +10,8 @@ import { moneyText } from '../result/chain-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { withVerdict } from '../result/verdict.ts'
 import { WHOLE } from '../workload/share.ts'
-import { amountText, weiOf } from './amount.ts'
-import { chainOf, type ChainTarget, withNetwork } from './connect.ts'
+import { amountText } from './amount.ts'
+import { chainOf, type ChainTarget, timingText, withNetwork } from './connect.ts'
 import { type ChainLoadOptions, runSession } from './session.ts'
 import { mustCover, mustSpanBlocks, searchFor, trialArrivalsAt, volumeOf } from './sizing.ts'
 import { ChainInputError, problemsOfChain } from './spec.ts'
@@ -25,7 +25,7 @@ const loadEvm = () => import('../drivers/evm/index.ts')
  * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
  * With a funder it pays senders first, and pays back what they have left, also after an aborted
  * `signal` or an error. The result has `chain`, and no key or part of a URL behind the port.
- * @throws {ChainInputError} before any money moves; {LoadError} when the chain does not answer or
+ * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not answer or
  * takes no payment.
  */
 export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
@@ -44,8 +44,8 @@ export async function runChainPart(
   const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
   const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
   return withNetwork(options, chain, async (network) => {
-    if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
     if (secret !== null) return runFunded(options, network, secret, team)
+    if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
     const search = options.search && searchFor(options.search, network)
     if (signed !== null)
       mustCover(
@@ -68,8 +68,8 @@ export async function refundSenders(target: ChainTarget): Promise<Money | null> 
   const { evmChain, Funder, Key, parseSecret } = await loadEvm()
   const secret = parseSecret(target.inputs.funder ?? '')
   return withNetwork(target, evmChain, async (network) => {
-    const [key, { feeCap }] = [new Key(secret, Number(network.chainId)), target.spec]
-    const funder = new Funder(network, key, feeCap === undefined ? null : weiOf(feeCap))
+    const key = new Key(secret, Number(network.chainId))
+    const funder = new Funder(network, key, target.spec, target.say)
     await funder.findSenders(target.signal)
     return funder.refund()
   })
@@ -82,26 +82,38 @@ function mustBeValid({ spec, inputs }: ChainTarget, spends: boolean): void {
 
 async function runFunded(
   options: ChainLoadOptions,
-  network: Network,
+  found: Network,
   secret: Uint8Array,
   team: Team,
 ) {
-  const { spec, signal, say } = options
+  const { spec, arrivals, criteria, signal, say } = options
   const evm = await loadEvm()
-  const key = new evm.Key(secret, Number(network.chainId))
+  const key = new evm.Key(secret, Number(found.chainId))
+  if (options.search === null) mustSpanBlocks(arrivals, criteria, found)
   if (team.share.index > 0) {
-    const source = new evm.Senders(network, key, await sharePlan(team, null), team.share)
-    return runSession(options, { network, source, senders: source.facts }, null, team)
+    const source = new evm.Senders(found, key, await sharePlan(team, null), team.share)
+    return runSession(options, { network: found, source, senders: source.facts }, null, team)
   }
-  const prices = await evm.readGasPrices(network, key, spec)
-  const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
-  const volume = volumeOf(options.arrivals, search, team.share.of)
-  const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
+  const planOf = (prices: Prices, network: Network) => {
+    const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
+    const volume = volumeOf(arrivals, search, team.share.of)
+    const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
+    return { search, volume, budget }
+  }
+  const quoted = await evm.readGasPrices(found, key, spec)
+  // Nothing is signed for a plan that is too dear. The trial transfer may still change it.
+  planOf(quoted, found)
+  const funder = new evm.Funder(found, key, spec, say)
+  await funder.findSenders(signal)
+  say('Trying a transfer from the funder to itself.')
+  const [prices, network] = await funder.prepare(quoted, signal)
+  if (!found.isTimed) say(timingText(network))
+  if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
+  const { search, volume, budget } = planOf(prices, network)
   if (search === null) warnOfCapacity(volume.peakRate, prices, network, say)
   say(
     `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} from ${key.address}.`,
   )
-  const funder = new evm.Funder(network, key, prices.draft.fee.cap)
   let settle: (() => Promise<unknown>) | undefined
   let result: LoadResult | null
   try {

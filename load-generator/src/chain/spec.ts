@@ -56,7 +56,7 @@ export const ChainSpec = z.strictObject({
     .describe('For profile call: the ABI-encoded input.'),
   gas: whole(21_000, 2_000_000_000)
     .optional()
-    .describe('For profile call: the gas limit; the node’s estimate plus 20 % if left out.'),
+    .describe('EVM: the gas limit of each transaction of the load; estimated if left out.'),
   accounts: whole(1, ACCOUNTS_MAX)
     .optional()
     .describe(
@@ -68,10 +68,16 @@ export const ChainSpec = z.strictObject({
   feeCap: Amount.optional().describe(
     'Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.',
   ),
+  tip: Amount.optional().describe(
+    'Priority fee per unit of gas; the node’s suggestion if left out.',
+  ),
+  extraFee: Amount.optional().describe(
+    'Amount set aside for a transfer’s fees beside gas, such as a rollup’s for data; measured if left out.',
+  ),
 })
 export type ChainSpec = z.infer<typeof ChainSpec>
 
-/** Thrown when the settings of a load on another chain are invalid. No money has moved. */
+/** Thrown when the settings of a load on another chain are invalid. No sender was paid. */
 export class ChainInputError extends Error {
   override readonly name = 'ChainInputError'
   /**
@@ -179,8 +185,9 @@ export function problemsOfChain(
     ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
     ...needs(profile === 'call', 'contract', 'the address of the contract to call'),
     ...needs(profile === 'signed', 'file', 'a file of signed transactions'),
-    ...refuses(!isFunded, ['funder', 'accounts', 'spendMax', 'feeCap'], `profile ${profile}`),
-    ...refuses(profile !== 'call', ['contract', 'data', 'gas'], `profile ${profile}`),
+    ...refuses(!isFunded, ['funder', 'accounts', 'spendMax'], `profile ${profile}`),
+    ...refuses(!isFunded, ['feeCap', 'tip', 'extraFee', 'gas'], `profile ${profile}`),
+    ...refuses(profile !== 'call', ['contract', 'data'], `profile ${profile}`),
     ...refuses(profile !== 'signed', ['file'], `profile ${profile}`),
     ...refuses(kind !== 'evm', ['finality', 'confirmations'], 'cometbft, whose blocks are final'),
     ...refuses(spec.finality !== undefined, ['confirmations'], 'a finality tag'),

@@ -22,6 +22,7 @@ const Plan = z.object({
     data: Hex.exactOptional(),
     value: Wei.exactOptional(),
     gas: Wei,
+    extraFee: Wei.exactOptional(),
     fee: z.object({ cap: Wei, tip: Wei.nullable() }),
   }),
 })

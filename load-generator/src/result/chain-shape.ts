@@ -22,7 +22,9 @@ const ChainSetting = z.strictObject({
     .describe(
       'Whether committed means final. If false, it means included in the chain when the run ended.',
     ),
-  isIdle: z.boolean().describe('Whether the chain made no block while it had no load.'),
+  isIdle: z
+    .boolean()
+    .describe('Whether the chain makes blocks only on demand, or made none while it was watched.'),
   pollMs: ms.describe(
     'Interval between polls of the chain’s head, which is the resolution of latency.',
   ),
@@ -42,7 +44,7 @@ const BlockSample = z.strictObject({
   transactions: count,
   used: amount,
   limit: amount,
-  baseFee: amount,
+  baseFee: amount.nullable(),
   nextBaseFee: amount.nullable(),
 })
 export type BlockSample = z.infer<typeof BlockSample>

@@ -31,7 +31,9 @@ export function chainVerdictOf(
       ...notes.filter((note) => note !== SAFETY_NOTE),
       ...lost,
       ...(isIdle && lost.length > 0
-        ? ['The chain makes no empty blocks: give it a block time']
+        ? [
+            'The chain made no block without load. If it makes them only on demand, give it a block time',
+          ]
         : []),
     ],
     criteria: criteria.map((each) =>
@@ -95,9 +97,10 @@ function agreementText({
 /** Says how much of a funder's money was spent and refunded, or how to recover what was not. */
 export function moneyText({ funder, wei, problem }: Money): string {
   const text = (amount: string): string => amountText(BigInt(amount))
-  const left = wei === null ? 'an unknown sum' : text(wei.left)
+  const left =
+    wei === null || (problem !== null && wei.left === '0') ? 'an unknown sum' : text(wei.left)
   if (wei === null || problem !== null)
-    return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with the same key`
+    return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with the same --target, --chain-id and --key-file, and without --fee-cap`
   return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders`
 }
 

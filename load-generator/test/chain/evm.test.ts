@@ -76,6 +76,7 @@ test('a budget pays for its load, and exceeds neither spendMax nor the balance',
     gasUsed: gas,
     fundingGas: gas,
     tokenGas: 0n,
+    extraFee: 500n,
   }
   const chain = { blockMs: 1_000, funder: '' }
   fc.assert(
@@ -85,9 +86,11 @@ test('a budget pays for its load, and exceeds neither spendMax nor the balance',
         const { accounts, perSender } = budgetOf(prices, volume, chain, {
           spendMax: `${spendMax}wei`,
         })
-        const leaves = BigInt(accounts) * (perSender + gas * cap)
+        const leaves = BigInt(accounts) * (perSender + gas * cap + 500n)
         assert.ok(leaves <= spendMax && leaves <= balance)
-        assert.ok(BigInt(accounts) * perSender >= BigInt(volume.count + accounts) * gas * cap)
+        assert.ok(
+          BigInt(accounts) * perSender >= BigInt(volume.count + accounts) * (gas * cap + 500n),
+        )
       } catch (error) {
         if (!(error instanceof ChainInputError)) throw error
         fc.pre(false)

@@ -76,6 +76,11 @@ export class Agreement {
     for (const other of this.#views) if (other !== view) this.#compare(view, other, height)
   }
 
+  /** The header that an endpoint has reported for a height. */
+  headerAt(endpoint: number, height: number): Header | undefined {
+    return this.#views[endpoint]?.blocks.get(height)?.header
+  }
+
   /** The next change to the confirmed chain, or null. Only endpoints for which `isUp` count. */
   step(isUp: (endpoint: number) => boolean): Step | null {
     const tip = this.#confirmed.get(this.height)

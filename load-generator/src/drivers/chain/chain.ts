@@ -12,9 +12,9 @@ export interface Chain {
   identify(endpoint: Endpoint): Promise<Identity>
   /** The height of the newest block with that tag. */
   head(endpoint: Endpoint, tag: 'latest' | 'safe' | 'finalized'): Promise<number>
-  header(endpoint: Endpoint, height: number): Promise<Header>
-  /** Reads the outcomes of all transactions of a block. */
-  outcomes(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]>
+  headers(endpoint: Endpoint, heights: readonly number[]): Promise<readonly Header[]>
+  /** Reads the outcomes of all transactions, by block. */
+  outcomes(endpoint: Endpoint, headers: readonly Header[]): Promise<readonly (readonly Outcome[])[]>
   submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]>
   encode(bytes: Buffer): Encoded
 }
@@ -32,6 +32,8 @@ export interface Header {
   readonly hash: string
   readonly parent: string
   readonly transactions: number
+  /** The hashes of its transactions, on a chain whose headers list them. */
+  readonly ids?: readonly string[]
   /** Null on a chain whose headers have no gas. */
   readonly gas: BlockGas | null
 }
@@ -54,6 +56,8 @@ export type Answer =
   | {
       readonly kind: 'known' | 'nonceUsed' | 'invalid' | 'full' | 'fee' | 'other' | 'limited'
       readonly text: string
+      /** The node's own words, where `text` has their numbers masked. */
+      readonly words?: string
     }
 
 /** A transaction as the RPC takes it (`wire`), with its hash and its length. */
@@ -95,5 +99,9 @@ export function answerOfError(
   words: ErrorWords,
 ): Exclude<Answer, { kind: 'accepted' }> {
   const kind = words.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'
-  return { kind, text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N') }
+  return {
+    kind,
+    words: error,
+    text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N'),
+  }
 }

@@ -73,6 +73,9 @@ export class ChainDriver implements Driver {
   #next: Signed | null = null
   #heightFirst = 0
   #roundMs = 0
+  /** The chain's head when the last round was counted. */
+  #roundHead = 0
+  #hasEnded = false
   #wokenMs = 0
   #gathersUntilMs = 0
 
@@ -139,10 +142,7 @@ export class ChainDriver implements Driver {
     this.#timeLine.onEndpoints(nowMs, follower.problems())
     this.#submitter.reroute((endpoint) => follower.isCurrent(endpoint))
     // A chain that makes blocks on demand makes none for what it has dropped.
-    if (nowMs - this.#roundMs > this.#timeLine.stallMs) {
-      this.#roundMs = nowMs
-      this.#outbox.onRound()
-    }
+    if (nowMs - this.#roundMs > this.#timeLine.stallMs) this.#endRound(follower.height, true)
     if (nowMs - this.#wokenMs > Math.max(WAIT_MS_MIN, this.#options.network.blockMs / 2)) {
       this.#wokenMs = nowMs
       this.#outbox.wake()
@@ -155,7 +155,9 @@ export class ChainDriver implements Driver {
   }
 
   heights(): readonly number[] {
-    return [this.#follower?.height ?? 0]
+    const { head = 0, height = 0 } = this.#follower ?? {}
+    // The pace of blocks is that of the heads, but a result covers only the blocks that were read.
+    return [this.#hasEnded ? height : Math.max(head, height)]
   }
 
   inFlight(): InFlight {
@@ -164,6 +166,7 @@ export class ChainDriver implements Driver {
 
   end(sentByMs: number): DriverEnd {
     const [follower, timeLine] = [this.#follower, this.#timeLine]
+    this.#hasEnded = true
     void this.close()
     this.#countUpTo(Number.POSITIVE_INFINITY)
     if (this.#next !== null) this.#options.source.giveBack(this.#next)
@@ -221,10 +224,16 @@ export class ChainDriver implements Driver {
     this.#included.push({ height, seenMs, entries })
     this.#countUpTo(this.#options.network.isFinal ? height : height - DEPTH_MAX)
     this.#timeLine.onBlock(block)
-    const nowMs = this.#context.clock.nowMs()
-    if (nowMs - this.#roundMs < WAIT_MS_MIN) return
-    this.#roundMs = nowMs
     const hasRoom = gas === null ? transactions === 0 : !isFull({ ...gas, transactions })
+    if (this.#context.clock.nowMs() - this.#roundMs >= WAIT_MS_MIN) this.#endRound(height, hasRoom)
+  }
+
+  /** A block that is not read yet has passed nobody over, so a round waits for the one before. */
+  #endRound(heightRead: number, hasRoom: boolean): void {
+    const { head } = must(this.#follower, 'a run that goes on has begun')
+    if (heightRead < Math.min(head, this.#roundHead)) return
+    this.#roundMs = this.#context.clock.nowMs()
+    this.#roundHead = head
     if (hasRoom) this.#outbox.onRound()
   }
 

@@ -1,18 +1,21 @@
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Agreement, DEPTH_MAX, type Sighting, type Step } from './agreement.ts'
-import type { Outcome } from './chain.ts'
+import type { Header, Outcome } from './chain.ts'
 import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
 import { ask, finalHead, type Network } from './network.ts'
 
 /** Blocks before the start that are read too: a reorganisation may put the load into them. */
 const HISTORY_BLOCKS = 8
-const HEADERS_AT_ONCE = 6
+/** The most blocks that are read at once, and the transactions after which no block is added. */
+const AT_ONCE = { blocks: 64, transactions: 1_000 }
+/** The head is the highest of this many polls, since one URL may lead to nodes that lag. */
+const HEAD_POLLS = 32
 /** The silence after which an endpoint counts as down, after one failed poll or after more. */
 const DOWN_AFTER_MS = { once: 5_000, twice: 500 }
 /** An endpoint whose head is this much older than the confirmed one gets no transactions. */
 const BEHIND_MS = 10_000
-/** How many blocks a head may fall back harmlessly, as it does behind a load balancer. */
+/** How many blocks a head may fall back harmlessly. */
 const FALL_BLOCKS = 2
 /** Bounds what is kept of an endpoint that runs ahead of the quorum. */
 const AHEAD_BLOCKS_MAX = 1_024
@@ -32,7 +35,13 @@ interface Watched {
   readonly endpoint: Endpoint
   /** The heads that were seen and are not read yet, rising. */
   readonly heads: { readonly height: number; readonly seenMs: number }[]
+  /** The heights that the last polls returned. */
+  readonly polled: number[]
   head: number
+  /** How many blocks the next read asks for: one after a failure, and twice as many after none. */
+  readonly window: { headers: number; outcomes: number }
+  /** Why it does not give the next header, although it answers; null if it does. */
+  headerProblem: string | null
   failures: number
   answeredMs: number
   /** Null while it is up. */
@@ -45,14 +54,15 @@ interface Watched {
  */
 export class Follower {
   readonly agreement: Agreement
-  /** Why the next confirmed block cannot be read; null while blocks can. */
-  readProblem: string | null = null
   readonly #network: Network
   readonly #nowMs: () => number
   readonly #events: FollowerEvents
   readonly #watched: readonly Watched[]
   /** Blocks up to here were there before the load. */
   #historyHeight: number
+  /** By hash, the outcomes of the blocks that were read last. */
+  #outcomes = new Map<string, readonly Outcome[]>()
+  #outcomesProblem: string | null = null
   #isConfirming = false
   #isClosed = false
 
@@ -79,7 +89,10 @@ export class Follower {
       return {
         endpoint,
         heads: [],
+        polled: [],
         head,
+        window: { headers: 1, outcomes: 1 },
+        headerProblem: null,
         failures: 0,
         answeredMs: performance.now(),
         problem: null,
@@ -92,10 +105,21 @@ export class Follower {
     return Math.max(this.#historyHeight, this.agreement.height)
   }
 
+  /** The height that a quorum of endpoints has reached, whether it is read or not. */
+  get head(): number {
+    const heads = this.#watched.map(({ head }) => head).sort((a, b) => b - a)
+    return heads[this.#network.quorum - 1] ?? 0
+  }
+
   /** Blocks that a quorum of endpoints has, and that are not read yet. */
   get unread(): number {
-    const heads = this.#watched.map(({ head }) => head).sort((a, b) => b - a)
-    return Math.max(0, (heads[this.#network.quorum - 1] ?? 0) - this.agreement.height)
+    return Math.max(0, this.head - this.agreement.height)
+  }
+
+  /** Why the next block cannot be read; null while blocks can. */
+  get readProblem(): string | null {
+    const problems = this.unread > 0 ? this.#watched.map((each) => each.headerProblem) : []
+    return this.#outcomesProblem ?? problems.find((each) => each !== null) ?? null
   }
 
   /** Why the last blocks that counted may not be the chain's, in words; null if nothing says so. */
@@ -145,7 +169,7 @@ export class Follower {
             sinceMs: Math.max(0, this.#nowMs() - silentMs),
           }
       }
-      if (next <= watched.head || wasUp !== this.isUp(index) || this.readProblem !== null)
+      if (next <= watched.head || wasUp !== this.isUp(index) || this.#outcomesProblem !== null)
         void this.#confirm()
       const after = this.agreement.nextOf(index)
       const isCatchingUp = after > next && after <= watched.head
@@ -155,9 +179,10 @@ export class Follower {
   }
 
   async #poll(watched: Watched, index: number): Promise<undefined> {
-    const { endpoint, heads } = watched
+    const { endpoint, heads, polled, window } = watched
     const { agreement } = this
-    const head = await finalHead(this.#network, endpoint)
+    if (polled.push(await finalHead(this.#network, endpoint)) > HEAD_POLLS) polled.shift()
+    const head = Math.max(...polled)
     const seenMs = this.#nowMs()
     const next = agreement.nextOf(index)
     while ((heads[0]?.height ?? next) < next) heads.shift()
@@ -165,14 +190,22 @@ export class Follower {
     if (head !== heads.at(-1)?.height && heads.length < AHEAD_BLOCKS_MAX)
       heads.push({ height: head, seenMs })
     // After a restart or a rollback, a height that was read may have another block.
-    const isInDoubt = head !== watched.head || watched.failures > 0
+    const isInDoubt =
+      head !== watched.head || watched.failures > 0 || watched.headerProblem !== null
     const first = head < next && isInDoubt && next - head <= DEPTH_MAX ? head : next
-    const last = Math.min(head, first + HEADERS_AT_ONCE - 1, agreement.height + AHEAD_BLOCKS_MAX)
+    const last = Math.min(head, first + window.headers - 1, agreement.height + AHEAD_BLOCKS_MAX)
     watched.head = head
-    const headers = Array.from({ length: last - first + 1 }, (_, i) =>
-      this.#network.chain.header(endpoint, first + i),
-    )
-    for (const header of await Promise.all(headers)) {
+    if (last < first) return undefined
+    const heights = Array.from({ length: last - first + 1 }, (_, i) => first + i)
+    const headers = await this.#network.chain.headers(endpoint, heights).catch(rpcErrorOf)
+    window.headers = this.#nextWindow(window.headers, headers)
+    watched.headerProblem = headers instanceof RpcError ? headers.message : null
+    if (headers instanceof RpcError) {
+      // Another node behind the URL may not have the block yet.
+      if (['refused', 'malformed'].includes(headers.code)) return undefined
+      throw headers
+    }
+    for (const header of headers) {
       const seen = heads.find(({ height }) => height >= header.height)
       agreement.report(index, { header, seenMs: seen?.seenMs ?? seenMs })
     }
@@ -186,7 +219,7 @@ export class Follower {
     for (let step = agreement.step(isUp); step !== null; step = agreement.step(isUp)) {
       const isNew = step.kind === 'confirm' && step.header.height > this.#historyHeight
       const outcomes = isNew ? await this.#outcomesOf(step) : []
-      this.readProblem = outcomes instanceof RpcError ? outcomes.message : null
+      this.#outcomesProblem = outcomes instanceof RpcError ? outcomes.message : null
       if (outcomes instanceof RpcError || this.#isClosed) break
       if (step.kind === 'rewind') {
         this.#historyHeight = Math.min(this.#historyHeight, step.height)
@@ -199,13 +232,34 @@ export class Follower {
 
   /** Results may come later than the header: after an error the next poll asks again. */
   async #outcomesOf(step: Step): Promise<readonly Outcome[] | RpcError> {
-    let read: readonly Outcome[] | RpcError = []
-    if (step.kind === 'rewind' || step.header.transactions === 0) return read
+    if (step.kind === 'rewind' || step.header.transactions === 0) return []
+    let problem: RpcError | null = null
     for (const index of step.endpoints) {
-      const { endpoint } = must(this.#watched[index], 'an endpoint of the run')
-      read = await this.#network.chain.outcomes(endpoint, step.header).catch(rpcErrorOf)
-      if (!(read instanceof RpcError)) break
+      if (this.#outcomes.has(step.header.hash)) break
+      const { endpoint, window } = must(this.#watched[index], 'an endpoint of the run')
+      const headers = this.#withFollowing(step.header, index, window.outcomes)
+      const read = await this.#network.chain.outcomes(endpoint, headers).catch(rpcErrorOf)
+      window.outcomes = this.#nextWindow(window.outcomes, read)
+      if (read instanceof RpcError) problem = read
+      else this.#outcomes = new Map(headers.map(({ hash }, place) => [hash, read[place] ?? []]))
     }
-    return read
+    return this.#outcomes.get(step.header.hash) ?? must(problem, 'a read that failed')
+  }
+
+  /** A header, and those behind it at an endpoint that have transactions. */
+  #withFollowing(first: Header, endpoint: number, blocks: number): readonly Header[] {
+    const headers = [first]
+    for (let { height, transactions } = first; headers.length < blocks;) {
+      const header = this.agreement.headerAt(endpoint, ++height)
+      transactions += header?.transactions ?? 0
+      if (header === undefined || transactions > AT_ONCE.transactions) break
+      if (header.transactions > 0) headers.push(header)
+    }
+    return headers
+  }
+
+  #nextWindow(blocks: number, read: unknown): number {
+    const most = Math.min(AT_ONCE.blocks, this.#network.chain.callsMax)
+    return read instanceof RpcError ? 1 : Math.min(most, 2 * blocks)
   }
 }

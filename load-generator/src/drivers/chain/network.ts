@@ -8,8 +8,14 @@ import { type Endpoint, LIMIT_WAIT_MS, RpcError, rpcErrorOf } from './endpoint.t
 const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
 const WATCH_EVERY_MS = 20
-/** The time without a block after which a chain counts as idle or stalled. */
-const IDLE_MS = 15_000
+/** The longest interval between blocks that is waited for on a chain that is not timed yet. */
+export const SLOW_BLOCK_MS = 60_000
+/** How long a chain is watched for a block, if a transaction can time it afterwards, and if not. */
+const QUIET_MS = { withFunder: 3_000, without: 15_000 }
+/** The requests for the first height, since one URL may lead to nodes that lag. */
+const START_LOOKS = 4
+const MISSING_METHOD =
+  /method.{0,60}(?:not (?:found|supported|available|allowed|implemented)|does not exist)|(?:unsupported|unknown) method/i
 /** Blocks are timed for at least this long, and over one interval. */
 const TIMED_MS = 1_500
 const ASSUMED_BLOCK_MS = 1_000
@@ -29,9 +35,10 @@ export interface Access {
 
 /** How a chain made blocks before the load. */
 export interface BlockTiming {
-  /** The measured block interval, or an assumed one if `isIdle`. */
+  /** The block interval, or the wait for a block on demand. It is assumed unless `isTimed`. */
   readonly blockMs: number
-  /** No block was seen. */
+  readonly isTimed: boolean
+  /** The chain made no block without a transaction. */
   readonly isIdle: boolean
   /** The most blocks by which the newest block that counts lagged behind the head. */
   readonly lagBlocks: number
@@ -53,12 +60,17 @@ export async function finalHead(access: Access, endpoint: Endpoint): Promise<num
   return Math.max(0, (await access.chain.head(endpoint, access.tag)) - access.confirmations)
 }
 
+/** Whether a node has answered that it lacks a method. */
+export function isMissingMethod({ code, message }: RpcError): boolean {
+  return code === 'refused' && MISSING_METHOD.test(message)
+}
+
 /** The endpoint of a list that answered last: one that hangs is waited for only once. */
 const preferred = new WeakMap<readonly Endpoint[], number>()
 
 /**
  * Asks one endpoint after the other, until one answers.
- * @throws {LoadError} when none has for 15 seconds.
+ * @throws {LoadError} when none has for 15 seconds, or at once when they lack a method.
  */
 export async function ask<Result>(
   { endpoints }: Pick<Access, 'endpoints'>,
@@ -73,9 +85,12 @@ export async function ask<Result>(
       preferred.set(endpoints, index)
       return result
     } catch (error) {
-      const { message } = rpcErrorOf(error)
-      if (performance.now() > untilMs && tries + 1 >= endpoints.length)
-        throw new LoadError('unreachable', `${endpoint.name} does not answer (${message}).`)
+      const failure = rpcErrorOf(error)
+      const isOver = performance.now() > untilMs || isMissingMethod(failure)
+      if (isOver && tries + 1 >= endpoints.length) {
+        const what = failure.code === 'silent' ? 'does not answer' : 'answers with an error'
+        throw new LoadError('unreachable', `${endpoint.name} ${what} (${failure.message}).`)
+      }
       await delay(ASK_AGAIN_MS)
     }
   }
@@ -142,19 +157,29 @@ export async function identify({ chain, endpoints }: Access, spec: ChainSpec): P
 /**
  * Times blocks by this machine's clock, since their timestamps may be whole seconds or made up, and
  * waits for the finality tag to advance.
+ * @param hasFunder whether a transaction can time a chain that makes no block for a few seconds.
  * @throws {ChainInputError} for a tag that a node lacks or that stands still.
  */
-export async function timeBlocks(access: Access, signal: AbortSignal): Promise<BlockTiming> {
+export async function timeBlocks(
+  access: Access,
+  hasFunder: boolean,
+  signal: AbortSignal,
+): Promise<BlockTiming> {
   const { chain, tag, confirmations } = access
   const headOf = (wanted: Access['tag']) => ask(access, (each) => chain.head(each, wanted))
   await mustKnowTag(access)
+  const looks = await Promise.all(Array.from({ length: START_LOOKS }, () => headOf('latest')))
   const start = {
-    height: await headOf('latest'),
+    height: Math.max(...looks),
     final: await headOf(tag),
     atMs: performance.now(),
   }
   const seen: (typeof start)[] = []
-  for (let last = start; performance.now() - last.atMs < IDLE_MS;) {
+  const quietMs = (): number => {
+    if (tag !== 'latest' || confirmations > 0) return SLOW_BLOCK_MS
+    return hasFunder ? QUIET_MS.withFunder : seen.length > 0 ? SLOW_BLOCK_MS : QUIET_MS.without
+  }
+  for (let last = start; performance.now() - last.atMs < quietMs();) {
     await delay(WATCH_EVERY_MS, undefined, { signal })
     const height = await headOf('latest')
     if (height <= last.height) continue
@@ -165,16 +190,25 @@ export async function timeBlocks(access: Access, signal: AbortSignal): Promise<B
     if (last.final <= start.final || last.atMs - first.atMs < TIMED_MS) continue
     const lags = tag === 'latest' ? [] : [start, ...seen].map((each) => each.height - each.final)
     const blockMs = (last.atMs - first.atMs) / (height - first.height)
-    return { blockMs, isIdle: false, lagBlocks: Math.max(confirmations, ...lags) }
+    return { blockMs, isTimed: true, isIdle: false, lagBlocks: Math.max(confirmations, ...lags) }
   }
   const blocks = (seen.at(-1) ?? start).height - start.height
   if (tag !== 'latest') {
     const got = `${tag}, which stayed at block ${start.final} while the chain made ${blocks} blocks`
     throw ChainInputError.of('finality', 'a tag that advances (try latest)', got)
   }
-  if (confirmations === 0) return { blockMs: ASSUMED_BLOCK_MS, isIdle: true, lagBlocks: 0 }
-  const expected = 'none on a chain that makes no empty blocks (give it a block time)'
+  if (confirmations === 0)
+    return { blockMs: ASSUMED_BLOCK_MS, isTimed: false, isIdle: true, lagBlocks: 0 }
+  const expected = 'none on a chain that makes no block for a minute (or give it a block time)'
   throw ChainInputError.of('confirmations', expected, String(confirmations))
+}
+
+/**
+ * The timing of a chain that `timeBlocks` saw without blocks, from the wait of a transaction that
+ * was sent right after a block. Blocks that come sooner than that silence lasted come on demand.
+ */
+export function timingByWait(blockMs: number): BlockTiming {
+  return { blockMs, isTimed: true, isIdle: blockMs < QUIET_MS.withFunder, lagBlocks: 0 }
 }
 
 async function mustKnowTag({ chain, endpoints, tag }: Access): Promise<void> {

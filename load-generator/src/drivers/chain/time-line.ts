@@ -43,7 +43,7 @@ export class TimeLine {
     }
     this.#blockMs = seenMs
     if (gas === null) return
-    const baseFee = Number(gas.baseFee ?? 0)
+    const baseFee = gas.baseFee === null ? null : Number(gas.baseFee)
     const parent = this.blocks.at(-1)
     if (parent?.height === height - 1) parent.nextBaseFee = baseFee
     if (height % this.#stride !== 0) return

@@ -81,25 +81,8 @@ export const cometbftChain: Chain = {
   async head(endpoint) {
     return (await endpoint.read(Status, 'status', {})).sync_info.latest_block_height
   },
-  async header(endpoint, height) {
-    const range = { minHeight: String(height), maxHeight: String(height) }
-    const [meta] = (await endpoint.read(Metas, 'blockchain', range)).block_metas
-    if (meta.header.height !== height)
-      throw new RpcError('malformed', 'blockchain: the node returned a different block')
-    const parent = meta.header.last_block_id.hash
-    return { height, hash: meta.block_id.hash, parent, transactions: meta.num_txs, gas: null }
-  },
-  async outcomes(endpoint, header) {
-    // First, because they may be stored later than the block.
-    const results = await endpoint.read(Results, 'block_results', { height: String(header.height) })
-    if (results.height !== header.height)
-      throw new RpcError('malformed', 'block_results: the node returned a different block')
-    return (await includedIn(endpoint, header)).map(({ id }, index) => {
-      const result = results.txs_results[index]
-      if (result === undefined) throw new RpcError('malformed', 'block_results: too few results')
-      return { id, failure: failureOf(endpoint, result) }
-    })
-  },
+  headers: (endpoint, heights) => Promise.all(heights.map((each) => headerOf(endpoint, each))),
+  outcomes: (endpoint, headers) => Promise.all(headers.map((each) => outcomesOf(endpoint, each))),
   async submit(endpoint, transactions) {
     // broadcast_tx_async would answer code 0 for what the application refuses.
     const calls = transactions.map(({ wire }) => ['broadcast_tx_sync', { tx: wire }] as const)
@@ -107,6 +90,27 @@ export const cometbftChain: Chain = {
       'kind' in reply ? { kind: 'limited', text: reply.words } : answerOf(endpoint, reply),
     )
   },
+}
+
+async function headerOf(endpoint: Endpoint, height: number): Promise<Header> {
+  const range = { minHeight: String(height), maxHeight: String(height) }
+  const [meta] = (await endpoint.read(Metas, 'blockchain', range)).block_metas
+  if (meta.header.height !== height)
+    throw new RpcError('malformed', 'blockchain: the node returned a different block')
+  const parent = meta.header.last_block_id.hash
+  return { height, hash: meta.block_id.hash, parent, transactions: meta.num_txs, gas: null }
+}
+
+async function outcomesOf(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]> {
+  // First, because they may be stored later than the block.
+  const results = await endpoint.read(Results, 'block_results', { height: String(header.height) })
+  if (results.height !== header.height)
+    throw new RpcError('malformed', 'block_results: the node returned a different block')
+  return (await includedIn(endpoint, header)).map(({ id }, index) => {
+    const result = results.txs_results[index]
+    if (result === undefined) throw new RpcError('malformed', 'block_results: too few results')
+    return { id, failure: failureOf(endpoint, result) }
+  })
 }
 
 /** The transactions of a block, each as a success. @throws {RpcError} */

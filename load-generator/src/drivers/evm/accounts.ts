@@ -1,155 +1,135 @@
-import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
-import { ask, type Network, submitAll } from '../chain/network.ts'
-import { Count, Quantity, quantityOf } from './evm-chain.ts'
-import type { Draft, Fee, Hex, Key } from './signing.ts'
+import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
+import { ask, isMissingMethod, type Network, SLOW_BLOCK_MS } from '../chain/network.ts'
+import { Block, Count, Quantity, quantityOf } from './evm-chain.ts'
+import type { Market } from './fees.ts'
+import type { Draft, Hex, Key } from './signing.ts'
 
-/** Transactions of `deliver` that are in a pool at once. */
-const WINDOW = 512
-/**
- * How long a wait for the chain lasts without progress: the longer of this time and these blocks.
- */
+/** A wait for the chain ends after this time and this many blocks without progress. */
 const STUCK = { ms: 20_000, blocks: 10 }
-const RESEND_BLOCKS = 3
-const LOOK_MS_MIN = 100
+const LOOK_MS = { ofUntimed: 10, min: 100, max: 1_000 }
+/** How geth, Erigon, Besu, Nethermind, anvil and Hardhat say that they lack a block. */
+const BEHIND =
+  /(?:header|block|resource).{0,80}not (?:be )?found|unknown block|out ?of ?range|invalid block tag|future block/i
 
-export function noncesOf(
+/** By list of endpoints, the greatest height at which state was read. */
+const heightsRead = new WeakMap<readonly Endpoint[], number>()
+
+/**
+ * Reads state that is at least as new as all state that was read before, since one URL may lead to
+ * nodes at different heights. A node that serves no state by block number is asked for `latest`.
+ */
+async function readState<Result>(
   network: Network,
-  keys: readonly Key[],
-  tag = 'latest',
-): Promise<number[]> {
-  const params = keys.map(({ address }) => [address, tag])
-  return ask(network, (endpoint) => endpoint.readAll(Count, 'eth_getTransactionCount', params))
+  read: (endpoint: Endpoint, block: string) => Promise<Result>,
+  readLatest = (endpoint: Endpoint) => read(endpoint, 'latest'),
+): Promise<Result> {
+  const { endpoints, chain } = network
+  const head = await ask(network, (each) => chain.head(each, 'latest'))
+  const height = Math.max(head, heightsRead.get(endpoints) ?? 0)
+  heightsRead.set(endpoints, height)
+  for (const startMs = performance.now(); ; await pause(network, startMs)) {
+    const result = await ask(network, (each) => read(each, quantityOf(height)).catch(refusalOf))
+    if (!(result instanceof RpcError)) return result
+    if (!BEHIND.test(result.message)) break
+    if (performance.now() - startMs < stuckMsOf(network)) continue
+    // The chain was rolled back.
+    heightsRead.delete(endpoints)
+    break
+  }
+  return ask(network, readLatest)
+}
+
+/** For `catch`: a node's own error becomes the value, and any other error goes on. */
+function refusalOf(error: unknown): RpcError {
+  if (rpcErrorOf(error).code === 'refused') return rpcErrorOf(error)
+  throw error
+}
+
+function readEach<Result>(shape: z.ZodType<Result>, method: string, keys: readonly Key[]) {
+  return (endpoint: Endpoint, block: string) => {
+    const params = keys.map(({ address }) => [address, block])
+    return endpoint.readAll(shape, method, params)
+  }
+}
+
+export function noncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
+  return readState(network, readEach(Count, 'eth_getTransactionCount', keys))
+}
+
+/** The nonces after the transactions that wait in the pool; none if the node does not tell. */
+export async function pendingNoncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
+  const read = readEach(Count, 'eth_getTransactionCount', keys)
+  const nonces = await ask(network, (each) => read(each, 'pending').catch(refusalOf))
+  return nonces instanceof RpcError ? [] : nonces
 }
 
 export function balancesOf(network: Network, keys: readonly Key[]): Promise<bigint[]> {
-  const params = keys.map(({ address }) => [address, 'latest'])
-  return ask(network, (endpoint) => endpoint.readAll(Quantity, 'eth_getBalance', params))
+  return readState(network, readEach(Quantity, 'eth_getBalance', keys))
 }
 
 /** Whether a contract is deployed at an address. */
 export async function hasCode(network: Network, address: Hex): Promise<boolean> {
-  const params = [address, 'latest']
-  return (await ask(network, (each) => each.read(z.string(), 'eth_getCode', params))) !== '0x'
+  const read = (each: Endpoint, block: string) =>
+    each.read(z.string(), 'eth_getCode', [address, block])
+  return (await readState(network, read)) !== '0x'
 }
 
 export function sumOf(amounts: readonly bigint[]): bigint {
   return amounts.reduce((sum, amount) => sum + amount, 0n)
 }
 
-/** The gas limit and base fee of the newest block, and the tip that the node suggests. */
-export interface Market {
-  readonly gasLimit: number
-  readonly baseFee: bigint | null
-  /** The whole price on a chain without a base fee. */
-  readonly tip: bigint
-}
-
+/** Reads the prices of the moment. The tip is zero if the node has no method that suggests one. */
 export function marketOf(network: Network): Promise<Market> {
-  const { chain } = network
   return ask(network, async (endpoint) => {
-    const { gas } = await chain.header(endpoint, await chain.head(endpoint, 'latest'))
-    const { limit: gasLimit, baseFee } = must(gas, 'an EVM block has gas')
-    const method = baseFee === null ? 'eth_gasPrice' : 'eth_maxPriorityFeePerGas'
-    return { gasLimit, baseFee, tip: await endpoint.read(Quantity, method, []) }
+    const block = await endpoint.read(Block, 'eth_getBlockByNumber', ['latest', false])
+    const { gasLimit, baseFeePerGas: baseFee = null } = block
+    const tip =
+      baseFee === null
+        ? null
+        : await endpoint.read(Quantity.nullish(), 'eth_maxPriorityFeePerGas', []).catch(refusalOf)
+    if (typeof tip === 'bigint') return { gasLimit, baseFee, tip }
+    const price = await endpoint.read(Quantity, 'eth_gasPrice', []).catch(refusalOf)
+    const above = price instanceof RpcError ? 0n : price - (baseFee ?? 0n)
+    return { gasLimit, baseFee, tip: above > 0n ? above : 0n }
   })
 }
 
-/** A fee that is enough until the base fee has grown by a factor. */
-export function feeOf({ baseFee, tip }: Market, factor: bigint): Fee {
-  return baseFee === null ? { cap: tip, tip: null } : { cap: factor * baseFee + 2n * tip, tip }
-}
-
-/** The gas that the node expects a call to need, or its objection. */
+/** The gas that the node expects a call to need, or its objection; null if it makes no estimates. */
 export function estimate(
   network: Network,
   from: Hex,
   { to, data, value = 0n }: Omit<Draft, 'gas' | 'fee'>,
-): Promise<bigint | string> {
-  const params = [{ from, to, data, value: quantityOf(value) }]
-  return ask(network, async (endpoint) => {
-    const gas = await endpoint.read(Quantity, 'eth_estimateGas', params).catch(rpcErrorOf)
-    if (gas instanceof RpcError && gas.code !== 'refused') throw gas
-    return gas instanceof RpcError ? gas.message : gas
-  })
+): Promise<bigint | string | null> {
+  const call = { from, to, data, value: quantityOf(value) }
+  return readState<bigint | string | null>(
+    network,
+    (each, block) => each.read(Quantity, 'eth_estimateGas', [call, block]),
+    async (each) => {
+      const gas = await each.read(Quantity, 'eth_estimateGas', [call]).catch(refusalOf)
+      if (!(gas instanceof RpcError)) return gas
+      return isMissingMethod(gas) ? null : gas.message
+    },
+  )
 }
 
-/** Polls twice a block until a condition holds; returns false after a timeout. */
+/** Polls until a condition holds; returns false after a timeout. */
 export async function waitFor(network: Network, holds: () => Promise<boolean>): Promise<boolean> {
-  for (const untilMs = performance.now() + stuckMsOf(network); !(await holds());) {
-    if (performance.now() > untilMs) return false
-    await pause(network)
-  }
+  for (const startMs = performance.now(); !(await holds()); await pause(network, startMs))
+    if (performance.now() - startMs > stuckMsOf(network)) return false
   return true
 }
 
-/** The transactions of one account with the nonces from `from` to below `until`. */
-export interface Delivery {
-  readonly key: Key
-  readonly from: number
-  readonly until: number
-  readonly draftOf: (nonce: number) => Draft
+/** How long a wait for the chain lasts without progress. */
+export function stuckMsOf({ blockMs, isTimed }: Network): number {
+  return isTimed ? Math.max(STUCK.ms, STUCK.blocks * blockMs) : STUCK.ms + SLOW_BLOCK_MS
 }
 
-/**
- * Gets transactions into blocks outside of a measurement: sends them, and sends them again, until
- * their nonces are used. Once `signal` is aborted, it only completes what it has sent.
- * @returns why some are in no block; null if all are.
- * @throws {LoadError} when no endpoint answers.
- */
-export async function deliver(
-  network: Network,
-  deliveries: readonly Delivery[],
-  signal?: AbortSignal,
-): Promise<string | null> {
-  let open = deliveries.map((each) => ({
-    ...each,
-    used: each.from,
-    next: each.from,
-    sent: each.from,
-  }))
-  let [movedMs, sentMs, objection] = [performance.now(), performance.now(), '']
-  for (; ; await pause(network)) {
-    const nonces = await noncesOf(
-      network,
-      open.map(({ key }) => key),
-    )
-    const nowMs = performance.now()
-    if (open.some(({ used }, index) => (nonces[index] ?? 0) > used)) movedMs = nowMs
-    const isDue = nowMs - Math.max(movedMs, sentMs) > RESEND_BLOCKS * network.blockMs
-    for (const [index, each] of open.entries()) {
-      each.used = Math.max(each.from, nonces[index] ?? 0)
-      each.next = isDue ? each.used : Math.max(each.next, each.used)
-      if (signal?.aborted === true) each.until = each.sent
-    }
-    open = open.filter(({ used, until }) => used < until)
-    if (open.length === 0) return null
-    if (nowMs - movedMs > stuckMsOf(network)) {
-      const count = open.reduce((sum, { used, until }) => sum + until - used, 0)
-      return `${count} transactions were not included in any block${objection}`
-    }
-    const window = Math.ceil(WINDOW / open.length)
-    const batch = open.flatMap((each) => {
-      const length = Math.min(each.until, each.used + window) - each.next
-      const signed = Array.from({ length }, () =>
-        each.key.sign(each.draftOf(each.next), each.next++),
-      )
-      each.sent = Math.max(each.sent, each.next)
-      return signed
-    })
-    if (batch.length === 0) continue
-    for (const answer of await submitAll(network, batch))
-      if ('text' in answer && answer.kind !== 'known') objection = ` (${answer.text})`
-    sentMs = performance.now()
-  }
-}
-
-function stuckMsOf({ blockMs }: Network): number {
-  return Math.max(STUCK.ms, STUCK.blocks * blockMs)
-}
-
-function pause({ blockMs }: Network): Promise<void> {
-  return delay(Math.max(LOOK_MS_MIN, blockMs / 2))
+/** Waits for half a block, or on an untimed chain for a tenth of the time since `startMs`. */
+export function pause({ blockMs, isTimed }: Network, startMs: number): Promise<void> {
+  const ms = isTimed
+    ? Math.max(LOOK_MS.min, blockMs / 2)
+    : Math.max(LOOK_MS.ofUntimed, (performance.now() - startMs) / 10)
+  return delay(Math.min(LOOK_MS.max, ms))
 }

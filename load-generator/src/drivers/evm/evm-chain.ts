@@ -1,6 +1,8 @@
 import { z } from 'zod'
-import { answerOfError, type Chain, type ErrorWords } from '../chain/chain.ts'
-import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
+import { ChainInputError } from '../../chain/spec.ts'
+import { answerOfError, type Chain, type ErrorWords, type Header } from '../chain/chain.ts'
+import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
+import { isMissingMethod } from '../chain/network.ts'
 import { encode } from './signing.ts'
 
 /** A number of Ethereum's JSON-RPC. */
@@ -11,33 +13,46 @@ export const Quantity = z
 export const Count = Quantity.transform(Number)
 const Height = Count.pipe(z.int())
 const Hash = z.string().regex(/^0x[\da-f]{64}$/)
-const Block = z.object({
+export const Block = z.object({
   number: Height,
   hash: Hash,
   parentHash: Hash,
   gasUsed: Count,
   gasLimit: Count,
   baseFeePerGas: Quantity.nullish(),
-  transactions: z.array(z.unknown()),
+  transactions: z.array(z.string()),
 })
-const Receipts = z.array(
-  z.object({
-    blockHash: z.string(),
-    transactionHash: Hash,
-    status: z.string().regex(/^0x0*[01]$/),
-  }),
-)
+const Status = z.object({
+  blockHash: z.string(),
+  transactionHash: Hash,
+  status: z.string().regex(/^0x0*[01]$/),
+})
+export const Receipt = Status.extend({
+  blockNumber: Height,
+  gasUsed: Quantity.nullish(),
+  effectiveGasPrice: Quantity.nullish(),
+})
 
-/** The error messages of geth and anvil by kind, since the protocol has no codes for them. */
+/** How often in a row `eth_getBlockReceipts` may fail where single receipts work. */
+const MISSES_MAX = 3
+/** By endpoint, the number of such failures. */
+const misses = new WeakMap<Endpoint, number>()
+
+/** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes for them. */
 const ERRORS: ErrorWords = [
-  ['known', /already known|already imported/i],
+  ['known', /already known|already imported|\bknown transaction/i],
   ['nonceUsed', /nonce too low/i],
   ['full', /pool is full|account limit exceeded|future transaction tries to replace/i],
   ['other', /replacement/i],
   // A full pool of geth says this of what pays no more than its cheapest transaction.
   ['full', /^transaction underpriced$/i],
-  ['fee', /less than block base fee|underpriced|below minimum/i],
+  ['fee', /less than block base fee|underpriced|below minimum|too low for the next block/i],
+  ['fee', /(?:gas ?price|tip|fee).{0,40}too low|insufficient fee/i],
   ['invalid', /insufficient funds|intrinsic gas|floor data gas|gas limit|configured cap/i],
+  [
+    'invalid',
+    /enough funds|insufficient balance|at least \d+ gas|(?:transaction|tx) type|eip-?1559/i,
+  ],
   ['invalid', /invalid (?:sender|chain|signature)|oversized|not supported|decode|rlp|too short/i],
 ]
 
@@ -52,12 +67,11 @@ export const evmChain: Chain = {
   encode,
   async identify(endpoint) {
     const chainId = String(await endpoint.read(Height, 'eth_chainId', []))
-    await endpoint.read(z.unknown(), 'eth_getBlockReceipts', ['latest'])
-    const first = await this.header(endpoint, 0).catch(rpcErrorOf)
+    const first = await this.headers(endpoint, [0]).catch(rpcErrorOf)
     const client = await endpoint.read(z.string(), 'web3_clientVersion', []).catch(rpcErrorOf)
     return {
       chainId,
-      genesis: first instanceof RpcError ? null : first.hash,
+      genesis: first instanceof RpcError ? null : (first[0]?.hash ?? null),
       client: client instanceof RpcError ? 'unknown' : endpoint.printable(client),
     }
   },
@@ -65,21 +79,26 @@ export const evmChain: Chain = {
     if (tag === 'latest') return endpoint.read(Height, 'eth_blockNumber', [])
     return (await endpoint.read(Block, 'eth_getBlockByNumber', [tag, false])).number
   },
-  async header(endpoint, height) {
-    const block = await endpoint.read(Block, 'eth_getBlockByNumber', [quantityOf(height), false])
-    if (block.number !== height)
-      throw new RpcError('malformed', 'eth_getBlockByNumber: the node returned a different block')
-    const { hash, parentHash: parent, gasUsed: used, gasLimit: limit, baseFeePerGas } = block
-    const gas = { used, limit, baseFee: baseFeePerGas ?? null }
-    return { height, hash, parent, transactions: block.transactions.length, gas }
-  },
-  async outcomes(endpoint, { hash, transactions }) {
-    const receipts = await endpoint.read(Receipts, 'eth_getBlockReceipts', [hash])
-    if (receipts.length < transactions || receipts.some(({ blockHash }) => blockHash !== hash))
-      throw new RpcError('malformed', 'eth_getBlockReceipts: not the receipts of that block')
-    return receipts.map(({ transactionHash: id, status }) => {
-      return { id, failure: Number(status) === 1 ? null : 'reverted' }
+  async headers(endpoint, heights) {
+    const params = heights.map((height) => [quantityOf(height), false])
+    return (await endpoint.readAll(Block, 'eth_getBlockByNumber', params)).map((block, index) => {
+      const { number: height, hash, parentHash: parent, transactions: ids } = block
+      if (height !== heights[index])
+        throw new RpcError('malformed', 'eth_getBlockByNumber: the node returned a different block')
+      const gas = {
+        used: block.gasUsed,
+        limit: block.gasLimit,
+        baseFee: block.baseFeePerGas ?? null,
+      }
+      return { height, hash, parent, transactions: ids.length, ids, gas }
     })
+  },
+  async outcomes(endpoint, headers) {
+    return (await receiptsOf(endpoint, headers)).map((receipts) =>
+      receipts.map(({ transactionHash: id, status }) => {
+        return { id, failure: Number(status) === 1 ? null : 'reverted' }
+      }),
+    )
   },
   async submit(endpoint, transactions) {
     const calls = transactions.map(({ wire }) => ['eth_sendRawTransaction', [wire]] as const)
@@ -90,4 +109,53 @@ export const evmChain: Chain = {
       throw new RpcError('malformed', 'eth_sendRawTransaction: no hash')
     })
   },
+}
+
+/** @throws {ChainInputError} for an endpoint without `eth_getTransactionReceipt`. */
+export async function mustHaveReceipts(endpoints: readonly Endpoint[]): Promise<void> {
+  const call = ['eth_getTransactionReceipt', [`0x${'11'.repeat(32)}`]] as const
+  for (const endpoint of endpoints) {
+    const error = await endpoint.read(z.unknown(), ...call).catch(rpcErrorOf)
+    if (!(error instanceof RpcError) || !isMissingMethod(error)) continue
+    const got = `${endpoint.name}, which returns ${error.message}`
+    throw ChainInputError.of('endpoints', 'nodes that give receipts', got)
+  }
+}
+
+/** Reads receipts by block, or one by one where that method is missing or incomplete. */
+async function receiptsOf(endpoint: Endpoint, headers: readonly Header[]) {
+  const single = (ids: readonly string[]) => {
+    const params = ids.map((id) => [id])
+    return endpoint.readAll(Status, 'eth_getTransactionReceipt', params)
+  }
+  const ids = headers.flatMap((header) => header.ids ?? [])
+  const missed = misses.get(endpoint) ?? 0
+  if (missed < MISSES_MAX) {
+    const params = headers.map(({ hash }) => [hash])
+    const whole = await endpoint
+      .readAll(z.array(Status), 'eth_getBlockReceipts', params)
+      .then((lists) => checked(headers, lists.flat()))
+      .catch(rpcErrorOf)
+    if (!(whole instanceof RpcError)) {
+      misses.delete(endpoint)
+      return whole
+    }
+    if (!['refused', 'malformed'].includes(whole.code)) throw whole
+    // A node that does not have the blocks yet fails here, after a single call.
+    await single(ids.slice(-1))
+    misses.set(endpoint, isMissingMethod(whole) ? MISSES_MAX : missed + 1)
+  }
+  return checked(headers, await single(ids))
+}
+
+/** The receipts of each block. @throws {RpcError} unless each transaction has its own. */
+function checked(headers: readonly Header[], receipts: readonly z.infer<typeof Status>[]) {
+  const byId = new Map(receipts.map((each) => [each.transactionHash, each]))
+  return headers.map(({ hash, ids = [] }) =>
+    ids.map((id) => {
+      const receipt = byId.get(id)
+      if (receipt?.blockHash === hash) return receipt
+      throw new RpcError('malformed', 'the receipts are not those of their block')
+    }),
+  )
 }

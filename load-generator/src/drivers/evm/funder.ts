@@ -1,67 +1,115 @@
 import { must } from '@shardnet/protocol/primitives'
 import * as ContractAddress from 'ox/ContractAddress'
-import { amountText } from '../../chain/amount.ts'
-import { ACCOUNTS_MAX, ChainInputError } from '../../chain/spec.ts'
+import { ACCOUNTS_MAX, ChainInputError, type ChainSpec } from '../../chain/spec.ts'
 import { LoadError } from '../../network.ts'
 import type { Money } from '../../result/chain-shape.ts'
 import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
-import { ask, type Network } from '../chain/network.ts'
+import { ask, type Network, networkOf } from '../chain/network.ts'
 import {
   balancesOf,
-  deliver,
   estimate,
-  feeOf,
   hasCode,
-  marketOf,
   noncesOf,
+  pause,
+  pendingNoncesOf,
+  stuckMsOf,
   sumOf,
   waitFor,
 } from './accounts.ts'
-import { type Budget, leastOf, type Prices, TRANSFER_GAS, withMargin } from './plan.ts'
+import { deliver, undeliveredText } from './delivery.ts'
+import { feeSettingsOf, leastOf, withMargin } from './fees.ts'
+import { type Budget, loadDraftOf, type Prices } from './plan.ts'
+import { clearPool, sweep, type Terms } from './refund.ts'
+import { rehearse } from './rehearsal.ts'
 import { type SendingPlan, tokenTransfer } from './senders.ts'
-import type { Draft, Fee, Hex, Key } from './signing.ts'
+import type { Draft, Hex, Key } from './signing.ts'
 import { TOKEN_CODE } from './token-code.ts'
 
 const TOKENS_PER_SENDER = 2n ** 64n
 /** The number of senders that are scanned at once. As many unused ones in a row end the scan. */
 const SCAN_STEP = 200
-/** How often refunds are sent, since a transaction of an earlier run may take a refund's nonce. */
-const REFUND_ROUNDS = 3
-/** A refund's fee cap in base fees. It is small, since the unused part stays with the sender. */
-const REFUND_FEE_FACTOR = 4n
+/** How long accounts are watched at least, since a pool is empty for a moment after a block. */
+const QUIET_MS = 500
+/** Transactions count as stuck when this time and this many blocks have included none of them. */
+const PASSED_OVER = { ms: 5_000, blocks: 4 }
+/** Concurrent requests for an endpoint's head, so that they reach the nodes behind its URL. */
+const HEAD_LOOKS = 8
 
 /** Pays the senders, and takes back what they have left. Nothing else spends the funder's money. */
 export class Funder {
-  readonly #network: Network
+  #network: Network
+  #terms: Terms
   readonly #key: Key
-  readonly #feeCap: bigint | null
+  readonly #spec: ChainSpec
+  readonly #say: (text: string) => void
   /** All known senders, including those of earlier loads. */
   #senders: readonly Key[] = []
-  /** What funder and senders had together; null until money may have moved. */
+  /** What funder and senders had together; null until the senders are found. */
   #before: bigint | null = null
   /** Why a payment of the funder may still be in a pool. */
   #unsettled: string | null = null
 
-  /** @param feeCap the most that a refund pays for a unit of gas, in wei; null for any price. */
-  constructor(network: Network, key: Key, feeCap: bigint | null) {
-    this.#feeCap = feeCap
+  constructor(network: Network, key: Key, spec: ChainSpec, say: (text: string) => void) {
+    const settings = feeSettingsOf(spec)
+    this.#terms = { ...settings, baseFeeMax: settings.cap, loadFee: null }
     this.#network = network
     this.#key = key
+    this.#spec = spec
+    this.#say = say
+  }
+
+  /**
+   * Finds the senders that earlier loads have left money with. It has to come first.
+   * @throws {ChainInputError} while the key is in use.
+   */
+  async findSenders(signal: AbortSignal): Promise<void> {
+    // Payments of a killed load may still be on their way to senders that have nothing yet.
+    await this.#mustBeUnused([this.#key], signal)
+    this.#senders = await this.#scan(signal)
+    if (this.#senders.length > 0) await this.#mustBeUnused(this.#senders, signal)
+    this.#before = sumOf(await balancesOf(this.#network, [this.#key, ...this.#senders]))
+  }
+
+  /**
+   * Replaces what is stuck in the pool, and tries a transfer. No money leaves the funder but fees.
+   * @returns prices and block timing as the chain has shown them.
+   * @throws as {@link rehearse}.
+   */
+  async prepare(planned: Prices, signal: AbortSignal): Promise<[Prices, Network]> {
+    const stuck = await clearPool(this.#network, [this.#key, ...this.#senders], this.#terms)
+    if (stuck !== null) {
+      const advice = 'Use another key, and get this one’s money back with --refund'
+      const text = `Transactions of an earlier load could not be replaced: ${stuck}. ${advice}.`
+      throw new LoadError('accounts', text)
+    }
+    const { prices, timing } = await rehearse(
+      this.#network,
+      this.#key,
+      planned,
+      this.#terms,
+      signal,
+    )
+    const { extraFee, draft } = prices
+    this.#terms = { ...this.#terms, extraFee, loadFee: draft.fee, baseFeeMax: draft.fee.cap }
+    this.#network = networkOf({ ...this.#network, ...timing }, this.#spec)
+    return [prices, this.#network]
   }
 
   /**
    * Tops the senders up to the budget; for `erc20` it also deploys the token and hands it out.
    * `refund` has to follow, also after an error.
-   * @throws {ChainInputError} while the key is in use; {LoadError} when the chain takes no payment.
+   * @throws {LoadError} when the chain takes no payment.
    */
   async fund(
     prices: Prices,
     { accounts, perSender }: Budget,
     signal: AbortSignal,
   ): Promise<SendingPlan> {
-    const { profile, fundingGas: gas, draft } = prices
+    const [{ profile, fundingGas: gas }, draft] = [prices, loadDraftOf(prices)]
     const senders = this.#derive(0, accounts)
-    const balances = await this.#begin(senders, signal)
+    const all = [...senders, ...this.#senders].map((key) => [key.address, key] as const)
+    this.#senders = [...new Map(all).values()]
+    const balances = await balancesOf(this.#network, senders)
     const payments = senders.flatMap(({ address: to }, index) => {
       const value = perSender - (balances[index] ?? 0n)
       return value > 0n ? { to, value, gas, fee: draft.fee } : []
@@ -72,13 +120,8 @@ export class Funder {
     return { profile, accounts, perSender, draft: { ...draft, ...token } }
   }
 
-  /** Finds the senders of earlier runs, for `refund`. @throws as `fund`. */
-  async findSenders(signal: AbortSignal): Promise<void> {
-    await this.#begin([], signal)
-  }
-
   /**
-   * Pays the senders' balances back to the funder; null if no money has moved. A chain that does
+   * Pays the senders' balances back to the funder; null before `findSenders`. A chain that does
    * not answer gives a `problem`, not an error.
    * @param settle gets the last transactions of the load into blocks.
    */
@@ -87,8 +130,13 @@ export class Funder {
     const funder = this.#key.address
     try {
       await settle?.()
+      // Payments that wait in a pool would reach the senders after their refunds.
+      const paying = await clearPool(this.#network, [this.#key], this.#terms)
       const [had = 0n] = await balancesOf(this.#network, [this.#key])
-      const problem = (await this.#sweep()) ?? this.#unsettled
+      const problem =
+        (await sweep(this.#network, this.#senders, funder, this.#terms)) ??
+        paying ??
+        this.#unsettled
       const [has = 0n, ...left] = await balancesOf(this.#network, [this.#key, ...this.#senders])
       const spent = String(this.#before - has - sumOf(left))
       return {
@@ -106,10 +154,10 @@ export class Funder {
     return Array.from({ length }, (_, index) => this.#key.derive(first + index))
   }
 
-  /** The senders from an index on that earlier loads have left money with. */
-  async #scan(first: number, signal: AbortSignal): Promise<readonly Key[]> {
+  /** The senders that earlier loads have left money with. */
+  async #scan(signal: AbortSignal): Promise<readonly Key[]> {
     const found: Key[] = []
-    for (let index = first; index < ACCOUNTS_MAX + SCAN_STEP; index += SCAN_STEP) {
+    for (let index = 0; index < ACCOUNTS_MAX + SCAN_STEP; index += SCAN_STEP) {
       signal.throwIfAborted()
       const keys = this.#derive(index, SCAN_STEP)
       const balances = await balancesOf(this.#network, keys)
@@ -120,37 +168,34 @@ export class Funder {
   }
 
   /**
-   * Finds all senders, `own` first, and returns their balances once none has a pending transaction.
+   * Waits until the accounts have no transaction in the pool, or only such as no block includes.
+   * @throws {ChainInputError} when they keep getting transactions into blocks.
    */
-  async #begin(own: readonly Key[], signal: AbortSignal): Promise<readonly bigint[]> {
-    // Payments of a killed load may still be on their way to senders that have nothing yet.
-    await this.#mustBeQuiet([this.#key, ...own], signal)
-    const earlier = await this.#scan(own.length, signal)
-    if (earlier.length > 0) await this.#mustBeQuiet(earlier, signal)
-    this.#senders = [...own, ...earlier]
-    const balances = await balancesOf(this.#network, [this.#key, ...this.#senders])
-    this.#before = sumOf(balances)
-    return balances.slice(1)
-  }
-
-  /** Waits until no account has a transaction in the pool. */
-  async #mustBeQuiet(keys: readonly Key[], signal: AbortSignal): Promise<void> {
-    const network = this.#network
-    let earlier = await noncesOf(network, keys)
-    let looks = 0
-    const isQuiet = await waitFor(network, async () => {
-      signal.throwIfAborted()
-      const pending = await noncesOf(network, keys, 'pending')
-      // A pool is empty for a moment after each block.
-      if (pending.every((nonce, index) => nonce <= (earlier[index] ?? 0))) return ++looks > 1
-      ;[looks, earlier] = [0, await noncesOf(network, keys)]
-      return false
-    })
-    if (!isQuiet) {
-      const expected = 'a key that nothing else uses (wait for the other load, or use another key)'
-      const got = `${this.#key.address}: it or its senders keep having transactions in the pool`
-      throw ChainInputError.of('funder', expected, got)
+  async #mustBeUnused(keys: readonly Key[], signal: AbortSignal): Promise<void> {
+    const [network, startMs] = [this.#network, performance.now()]
+    const look = async () => {
+      const nonces = await noncesOf(network, keys)
+      const height = await ask(network, (each) => network.chain.head(each, 'latest'))
+      return { nonces, height, atMs: performance.now() }
     }
+    for (let [moved, hasSaid] = [await look(), false]; ;) {
+      signal.throwIfAborted()
+      const [{ nonces }, pending] = [moved, await pendingNoncesOf(network, keys)]
+      const now = await look()
+      const hasMoved = now.nonces.some((nonce, index) => nonce > (nonces[index] ?? 0))
+      const isQuiet = !hasMoved && pending.every((nonce, index) => nonce <= (nonces[index] ?? 0))
+      if (isQuiet && now.atMs - moved.atMs > QUIET_MS) return
+      if (hasMoved) moved = now
+      if (moved.atMs - startMs > stuckMsOf(network)) break
+      const hasBlocks = now.height - moved.height >= PASSED_OVER.blocks
+      if (now.atMs - moved.atMs > (hasBlocks ? PASSED_OVER.ms : stuckMsOf(network))) return
+      if (!isQuiet && !hasSaid) this.#say('Waiting for earlier transactions of this key.')
+      hasSaid ||= !isQuiet
+      await pause(network, startMs)
+    }
+    const expected = 'a key that nothing else uses (wait for the other load, or use another key)'
+    const got = `${this.#key.address}: it or its senders keep sending transactions`
+    throw ChainInputError.of('funder', expected, got)
   }
 
   /** Sends the funder's transactions until blocks have them, and returns the first one's nonce. */
@@ -159,14 +204,11 @@ export class Funder {
     const draftOf = (nonce: number) => must(drafts[nonce - from], 'a nonce of this delivery')
     const delivery = { key: this.#key, from, until: from + drafts.length, draftOf }
     this.#unsettled = 'payments to the senders may still be in a pool'
-    const stuck = await deliver(this.#network, [delivery], signal)
-    if (stuck !== null) {
-      const hint = this.#network.isIdle
-        ? ' Give the chain a block time (anvil --block-time 1).'
-        : ''
-      throw new LoadError('accounts', `The senders could not be funded: ${stuck}.${hint}`)
-    }
-    this.#unsettled = null
+    const failures = await deliver(this.#network, [delivery], { signal, completes: true })
+    if (!failures.some(({ mayBeHeld }) => mayBeHeld)) this.#unsettled = null
+    const stuck = undeliveredText(failures)
+    if (stuck !== null)
+      throw new LoadError('accounts', `The senders could not be funded: ${stuck}.`)
     signal.throwIfAborted()
     return from
   }
@@ -192,51 +234,20 @@ export class Funder {
     })
     if (typeof gas === 'string')
       throw new LoadError('accounts', `The senders got no tokens (${gas}).`)
-    return { to, gas: leastOf(withMargin(gas), draft.gas) }
+    const isFixed = gas === null || this.#spec.gas !== undefined
+    return { to, gas: isFixed ? draft.gas : leastOf(withMargin(gas), draft.gas) }
   }
 
   /** Waits until all endpoints have the funding blocks, without which they would refuse senders. */
   async #letEndpointsFollow(): Promise<void> {
     const { chain, endpoints } = this.#network
-    const height = await ask(this.#network, (each) => chain.head(each, 'latest'))
-    await waitFor(this.#network, async () => {
-      const heads = endpoints.map((each) => chain.head(each, 'latest').catch(rpcErrorOf))
-      return (await Promise.all(heads)).every((head) => head instanceof RpcError || head >= height)
-    })
-  }
-
-  /** Waits for the base fee to fall to the cap; resolves with the reason if it does not. */
-  async #refundFee(): Promise<Fee | string> {
-    const [network, cap] = [this.#network, this.#feeCap]
-    let market = await marketOf(network)
-    if (cap === null) return feeOf(market, REFUND_FEE_FACTOR)
-    const isAffordable = async () => ((market = await marketOf(network)).baseFee ?? 0n) <= cap
-    if (!(await waitFor(network, isAffordable)))
-      return `the base fee, ${amountText(market.baseFee ?? 0n)}, is above the fee cap of ${amountText(cap)}`
-    const wanted = feeOf(market, REFUND_FEE_FACTOR)
-    return { cap: leastOf(wanted.cap, cap), tip: wanted.tip && leastOf(wanted.tip, cap) }
-  }
-
-  /** Sends the refunds. Resolves with the reason if money that is worth a transfer is left. */
-  async #sweep(): Promise<string | null> {
-    const [network, senders, to] = [this.#network, this.#senders, this.#key.address]
-    const fee = await this.#refundFee()
-    if (typeof fee === 'string') return fee
-    const needed = await estimate(network, this.#key.derive(-1).address, { to })
-    const gas = typeof needed === 'bigint' && needed > TRANSFER_GAS ? needed : TRANSFER_GAS
-    for (let round = 0; ; round++) {
-      const nonces = await noncesOf(network, senders)
-      const balances = await balancesOf(network, senders)
-      const refunds = senders.flatMap((key, index) => {
-        const [from, value] = [nonces[index] ?? 0, (balances[index] ?? 0n) - gas * fee.cap]
-        return value > 0n
-          ? { key, from, until: from + 1, draftOf: () => ({ to, value, gas, fee }) }
-          : []
-      })
-      if (refunds.length === 0) return null
-      if (round === REFUND_ROUNDS) return `${refunds.length} senders still have money`
-      const stuck = await deliver(network, refunds)
-      if (stuck !== null) return stuck
+    const heads = async () => {
+      const looks = endpoints.flatMap((each) =>
+        Array.from({ length: HEAD_LOOKS }, () => chain.head(each, 'latest').catch(rpcErrorOf)),
+      )
+      return (await Promise.all(looks)).flatMap((head) => (head instanceof RpcError ? [] : head))
     }
+    const height = Math.max(...(await heads()))
+    await waitFor(this.#network, async () => (await heads()).every((head) => head >= height))
   }
 }

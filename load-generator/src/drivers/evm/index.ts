@@ -1,5 +1,5 @@
 /** All that needs Ethereum's libraries. It is imported on first use. */
-export { evmChain } from './evm-chain.ts'
+export { evmChain, mustHaveReceipts } from './evm-chain.ts'
 export { Funder } from './funder.ts'
 export { budgetOf, readGasPrices } from './plan.ts'
 export { Senders } from './senders.ts'

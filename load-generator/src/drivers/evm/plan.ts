@@ -1,14 +1,30 @@
 import { amountText, weiOf } from '../../chain/amount.ts'
 import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
 import type { Network } from '../chain/network.ts'
-import { balancesOf, estimate, feeOf, hasCode, type Market, marketOf } from './accounts.ts'
-import { needOf, type SendingPlan } from './senders.ts'
+import { balancesOf, estimate, hasCode, marketOf } from './accounts.ts'
+import {
+  costOf,
+  feeOf,
+  type FeeSettings,
+  feeSettingsOf,
+  greatestOf,
+  leastOf,
+  type Market,
+  TRANSFER_GAS,
+  withMargin,
+} from './fees.ts'
+import { needOf, type SendingPlan, tokenTransfer } from './senders.ts'
 import type { Draft, Fee, Hex, Key } from './signing.ts'
 import { TOKEN_CODE } from './token-code.ts'
 
-export const TRANSFER_GAS = 21_000n
-/** The default fee cap lets the base fee grow through thirty full blocks. */
-const FEE_FACTOR = 32n
+/** The default fee cap, in eighths of the base fee, lets it grow through thirty full blocks. */
+const CAP_EIGHTHS = 32n * 8n
+/** The length of a signed transfer. A fee beside gas is taken to grow with the length. */
+const TRANSFER_BYTES = 110n
+/** The transfers of the funder to itself before a load, at most. */
+const REHEARSALS = 2n
+/** The gas for a token transfer and for deploying the token, where a node makes no estimates. */
+const UNESTIMATED_GAS = { transfer: 100_000n, token: 600_000n }
 const ACCOUNTS = { min: 10, max: 2_000 }
 /**
  * Creation code that fills one storage slot, the dearest part of a token transfer. Its price
@@ -27,6 +43,8 @@ export interface Prices {
   readonly fundingGas: bigint
   /** The gas for deploying the token; zero without a token. */
   readonly tokenGas: bigint
+  /** What is set aside for a plain transfer's fees beside gas, in wei. */
+  readonly extraFee: bigint
   readonly gasLimit: number
   /** The funder's balance in wei. */
   readonly balance: bigint
@@ -58,50 +76,51 @@ export async function readGasPrices(
 ): Promise<Prices> {
   const market = await marketOf(network)
   const { gasLimit } = market
-  const fee = chosenFee(market, spec.feeCap)
+  const settings = feeSettingsOf(spec)
+  const fee = chosenFee(market, settings)
+  const given = spec.gas === undefined ? null : BigInt(spec.gas)
+  if (given !== null && given > gasLimit)
+    throw ChainInputError.of('gas', `at most ${gasLimit}, the gas limit of a block`, String(given))
   const [balance = 0n] = await balancesOf(network, [funder])
   // No sender has this index, so the account is new to the chain and to every contract.
   const stranger = funder.derive(-1).address
   const value = balance > 0n ? 1n : 0n
   const paying = await estimate(network, funder.address, { to: stranger, value })
-  const fundingGas = typeof paying === 'string' ? TRANSFER_GAS : paying
-  const common = { fundingGas, tokenGas: 0n, gasLimit, balance }
-  if (spec.profile === 'call') {
+  const { profile = 'transfer' } = spec
+  const fundingGas = greatestOf(
+    typeof paying === 'bigint' ? withMargin(paying) : TRANSFER_GAS,
+    profile === 'transfer' || typeof paying !== 'bigint' ? (given ?? 0n) : 0n,
+  )
+  const common = { fundingGas, tokenGas: 0n, extraFee: settings.extraFee ?? 0n, gasLimit, balance }
+  if (profile === 'call') {
     const { gasUsed, ...call } = await callOf(network, stranger, spec, BigInt(gasLimit))
-    return { ...common, profile: 'call', gasUsed, draft: { ...call, fee } }
+    return { ...common, profile, gasUsed, draft: { ...call, fee } }
   }
-  if (spec.profile !== 'erc20')
-    return {
-      ...common,
-      profile: 'transfer',
-      gasUsed: TRANSFER_GAS,
-      draft: { gas: fundingGas, value, fee },
-    }
-  const creationGas = async (data: Hex): Promise<bigint> => {
-    const gas = await estimate(network, funder.address, { data })
-    if (typeof gas === 'bigint') return gas
-    throw ChainInputError.of(
-      'profile',
-      'another profile, since the token cannot be deployed',
-      `erc20 (${gas})`,
-    )
+  const own = await estimate(network, funder.address, { to: funder.address, value })
+  const gasUsed = typeof own === 'bigint' ? own : TRANSFER_GAS
+  if (profile !== 'erc20') {
+    const draft = { gas: given ?? fundingGas, value, fee }
+    return { ...common, profile: 'transfer', gasUsed, draft }
   }
-  const [gas, tokenGas] = [await creationGas(NEW_SLOT_CODE), await creationGas(TOKEN_CODE)]
-  return {
-    ...common,
-    profile: 'erc20',
-    gasUsed: TRANSFER_GAS,
-    tokenGas,
-    draft: { gas: withMargin(gas), fee },
+  const creationGas = async (data: Hex, unestimated: bigint): Promise<bigint> => {
+    const gas = (await estimate(network, funder.address, { data })) ?? unestimated
+    if (typeof gas === 'bigint') return leastOf(withMargin(gas), BigInt(gasLimit))
+    const expected = 'another profile, since the token cannot be deployed'
+    throw ChainInputError.of('profile', expected, `erc20 (${gas})`)
   }
+  const gas = given ?? (await creationGas(NEW_SLOT_CODE, UNESTIMATED_GAS.transfer))
+  const tokenGas = await creationGas(TOKEN_CODE, UNESTIMATED_GAS.token)
+  return { ...common, profile, gasUsed, tokenGas, draft: { gas, fee } }
 }
 
-export function withMargin(gas: bigint): bigint {
-  return gas + gas / 5n
+/** The load's transaction, with what is set aside for its fees beside gas. */
+export function loadDraftOf({ draft, extraFee, profile }: Prices): Draft {
+  const data = profile === 'erc20' ? tokenTransfer(`0x${'ff'.repeat(20)}`, 1n) : draft.data
+  return { ...draft, extraFee: extraFeeFor(data ?? '0x', extraFee) }
 }
 
-export function leastOf(first: bigint, ...others: readonly bigint[]): bigint {
-  return others.reduce((least, each) => (each < least ? each : least), first)
+function extraFeeFor(data: Hex, ofTransfer: bigint): bigint {
+  return ofTransfer + (ofTransfer * BigInt(data.length / 2 - 1)) / TRANSFER_BYTES
 }
 
 /**
@@ -110,19 +129,22 @@ export function leastOf(first: bigint, ...others: readonly bigint[]): bigint {
  * @throws {ChainInputError} when that is more than `spendMax` or than the funder has.
  */
 export function budgetOf(
-  { draft, gasUsed, gasLimit, fundingGas, tokenGas, balance }: Prices,
+  prices: Prices,
   { peakRate, count, runs, generators }: Volume,
   { blockMs, funder }: { readonly blockMs: number; readonly funder: string },
   spec: Pick<ChainSpec, 'accounts' | 'spendMax'>,
 ): Budget {
+  const { gasUsed, gasLimit, fundingGas, tokenGas, extraFee, balance } = prices
+  const draft = loadDraftOf(prices)
   const inBlock = Math.min((peakRate * blockMs) / 1_000, gasLimit / Number(gasUsed))
   const wanted = spec.accounts ?? Math.min(ACCOUNTS.max, Math.max(ACCOUNTS.min, inBlock))
   const accounts = generators * Math.ceil(wanted / generators)
   const senders = BigInt(accounts)
-  const setUp =
-    draft.fee.cap * (tokenGas + senders * (fundingGas + (tokenGas > 0n ? draft.gas : 0n)))
-  const refund = draft.fee.cap * fundingGas
-  const totalOf = (all: number) => setUp + senders * (needOf(draft, all, accounts) + refund)
+  const transfer = costOf({ gas: fundingGas, fee: draft.fee, extraFee })
+  const deployment = { gas: tokenGas, fee: draft.fee, extraFee: extraFeeFor(TOKEN_CODE, extraFee) }
+  const token = tokenGas > 0n ? costOf(deployment) + senders * costOf(draft) : 0n
+  const setUp = token + (REHEARSALS + senders) * transfer
+  const totalOf = (all: number) => setUp + senders * (needOf(draft, all, accounts) + transfer)
   const least = totalOf(count)
   const spendMax = spec.spendMax === undefined ? null : weiOf(spec.spendMax)
   const less = runs > 1 ? 'the highest rate of the search' : 'rate, duration'
@@ -140,12 +162,18 @@ export function budgetOf(
   return { accounts, perSender, total: setUp + senders * perSender }
 }
 
-function chosenFee(market: Market, feeCap: string | undefined): Fee {
-  if (feeCap === undefined) return feeOf(market, FEE_FACTOR)
-  const [cap, { baseFee, tip }] = [weiOf(feeCap), market]
+function chosenFee(market: Market, settings: FeeSettings): Fee {
+  const [{ baseFee }, { cap, tip }] = [market, settings]
+  if (baseFee === null && tip !== null) {
+    const expected = 'none on a chain without a base fee, where the fee cap is the price'
+    throw ChainInputError.of('tip', expected, amountText(tip))
+  }
+  if (cap === null) return feeOf(market, CAP_EIGHTHS, settings)
   if (baseFee === null) return { cap, tip: null }
-  if (cap >= baseFee) return { cap, tip: leastOf(tip, cap) }
-  throw ChainInputError.of('feeCap', `at least the base fee, ${amountText(baseFee)}`, feeCap)
+  const least = baseFee + (tip ?? 0n)
+  if (cap >= least) return { cap, tip: tip ?? leastOf(market.tip, cap) }
+  const expected = `at least the base fee${tip === null ? '' : ' plus the tip'}, ${amountText(least)}`
+  throw ChainInputError.of('feeCap', expected, amountText(cap))
 }
 
 async function callOf(network: Network, from: Hex, spec: ChainSpec, gasLimit: bigint) {
@@ -161,11 +189,11 @@ async function callOf(network: Network, from: Hex, spec: ChainSpec, gasLimit: bi
   if (spec.gas === undefined) {
     if (typeof needed === 'bigint')
       return { ...call, gasUsed: needed, gas: leastOf(withMargin(needed), gasLimit) }
+    if (needed === null)
+      throw ChainInputError.of('gas', 'a gas limit, since the node makes no estimates', 'none')
     const expected = 'a call that succeeds for any account (or give its gas, to send it anyway)'
     throw ChainInputError.of('data', expected, needed)
   }
   const gas = BigInt(spec.gas)
-  if (gas > gasLimit)
-    throw ChainInputError.of('gas', `at most ${gasLimit}, the gas limit of a block`, String(gas))
   return { ...call, gas, gasUsed: typeof needed === 'bigint' ? leastOf(needed, gas) : TRANSFER_GAS }
 }

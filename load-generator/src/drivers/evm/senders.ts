@@ -5,7 +5,9 @@ import type { ChainSetting } from '../../result/chain-shape.ts'
 import type { Share } from '../../workload/share.ts'
 import type { Signed, Source } from '../chain/chain.ts'
 import type { Network } from '../chain/network.ts'
-import { balancesOf, deliver, marketOf, noncesOf, waitFor } from './accounts.ts'
+import { balancesOf, marketOf, noncesOf, waitFor } from './accounts.ts'
+import { deliver, undeliveredText } from './delivery.ts'
+import { costOf } from './fees.ts'
 import { type Draft, type Hex, type Key, signerName } from './signing.ts'
 
 /** A trial begins when the base fee can grow by this factor: twenty full blocks make ten of it. */
@@ -27,8 +29,8 @@ export function tokenTransfer(to: Hex, amount: bigint): Hex {
 }
 
 /** What a sender has to own for its part of `count` transactions, in wei. */
-export function needOf({ gas, fee, value = 0n }: Draft, count: number, senders: number): bigint {
-  return BigInt(Math.ceil(count / senders) + 1) * (gas * fee.cap + value)
+export function needOf(draft: Draft, count: number, senders: number): bigint {
+  return BigInt(Math.ceil(count / senders) + 1) * (costOf(draft) + (draft.value ?? 0n))
 }
 
 interface Account {
@@ -74,7 +76,7 @@ export class Senders implements Source {
     const [network, keys] = [this.#network, this.#accounts.map(({ key }) => key)]
     const stuck = await this.settle()
     if (stuck !== null) return `From the previous trial, ${stuck}.`
-    if (this.#turn > 0) await this.#letFeeFall(signal)
+    if (this.#turn > 0 && !network.isIdle) await this.#letFeeFall(signal)
     const nonces = await noncesOf(network, keys)
     for (const [index, account] of this.#accounts.entries()) {
       account.first = account.next = nonces[index] ?? 0
@@ -107,13 +109,13 @@ export class Senders implements Source {
 
   /**
    * Gets all that a node may still hold into blocks, uncounted: it would else be mined in the next
-   * trial, or take the nonce of a refund. Resolves as `deliver`.
+   * trial, or take the nonce of a refund. Resolves with the reason if some are in no block.
    */
-  settle(): Promise<string | null> {
+  async settle(): Promise<string | null> {
     const deliveries = this.#accounts.flatMap(({ key, first, next, draft }) =>
       first === next ? [] : { key, from: first, until: next, draftOf: () => draft },
     )
-    return deliver(this.#network, deliveries)
+    return undeliveredText(await deliver(this.#network, deliveries))
   }
 
   /** Waits for the base fee to fall, so that a trial does not pay for the one before. */

@@ -25,6 +25,8 @@ export interface Draft {
   readonly value?: bigint
   readonly gas: bigint
   readonly fee: Fee
+  /** Wei that are set aside for fees beside gas, such as a rollup's for data. It is not signed. */
+  readonly extraFee?: bigint
 }
 
 /** The part of libsecp256k1's binding that is used. */
@@ -113,7 +115,9 @@ export class Key {
 }
 
 /** The RLP list that is signed, with the nonce zero. */
-function fieldsOf({ fee: { cap, tip }, ...call }: Draft, chainId: number): readonly Uint8Array[] {
+function fieldsOf(draft: Draft, chainId: number): readonly Uint8Array[] {
+  const { fee, extraFee: _, ...call } = draft
+  const { cap, tip } = fee
   const list =
     tip === null
       ? TxEnvelopeLegacy.serialize({ chainId, gasPrice: cap, ...call }).slice(2)

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { evmAddressOf } from '@shardnet/load-generator/bench'
@@ -9,10 +9,12 @@ import { until } from '@shardnet/node/until'
 import { BenchError } from '../bench-error.ts'
 import { toolFolder } from './tools.ts'
 
-const LISTENING = /(?:Listening on |HTTP server started +endpoint=)(127\.0\.0\.1:\d+)\s/
+const LISTENING =
+  /(?:Listening on |HTTP server started +endpoint=|server at http:\/\/)(127\.0\.0\.1:\d+)[\s/]/
 const FLAGS = {
   anvil: '--port 0',
-  geth: '--dev --http --http.addr 127.0.0.1 --http.port 0 --ipcdisable --cache 128',
+  geth: '--dev --http --http.addr 127.0.0.1 --http.port 0 --http.api eth,net,web3,miner --ipcdisable --cache 128',
+  hardhat: 'node_modules/hardhat/dist/src/cli.js node --hostname 127.0.0.1 --port 0',
 }
 const POLL_EVERY_MS = 100
 
@@ -23,16 +25,22 @@ export async function evmProgram(name: 'anvil' | 'geth', signal: AbortSignal): P
   return join(await toolFolder(name, signal), inside, name)
 }
 
-/** A running anvil or geth development node on a free loopback port. Disposing kills it. */
+/** A running anvil, geth or Hardhat node on a free loopback port. Disposing kills it. */
 export class EvmNode implements Disposable {
   url = ''
   readonly child: ChildProcess
   /** A temporary home folder for the node, because anvil writes old states below its home. */
   readonly #home = mkdtempSync(join(tmpdir(), 'shardnet-evm-'))
 
-  private constructor(program: string, flags: string) {
+  /** @param modules the `node_modules` of Hardhat, which runs only in a project of its own. */
+  private constructor(program: string, flags: string, modules?: string) {
+    if (modules !== undefined) {
+      symlinkSync(modules, join(this.#home, 'node_modules'))
+      writeFileSync(join(this.#home, 'package.json'), '{ "type": "module" }')
+      writeFileSync(join(this.#home, 'hardhat.config.js'), 'export default {}')
+    }
     const env = { HOME: this.#home, TMPDIR: this.#home }
-    this.child = spawn(program, flags.trim().split(' '), { env, detached: true })
+    this.child = spawn(program, flags.trim().split(' '), { env, cwd: this.#home, detached: true })
     process.once('exit', this[Symbol.dispose])
   }
 
@@ -40,8 +48,16 @@ export class EvmNode implements Disposable {
    * Starts a node and waits until it listens.
    * @throws {BenchError} when it exits before that.
    */
-  static async start(name: 'anvil' | 'geth', flags: string, signal: AbortSignal): Promise<EvmNode> {
-    const node = new EvmNode(await evmProgram(name, signal), `${FLAGS[name]} ${flags}`)
+  static async start(
+    name: keyof typeof FLAGS,
+    flags: string,
+    signal: AbortSignal,
+  ): Promise<EvmNode> {
+    const all = `${FLAGS[name]} ${flags}`
+    const node =
+      name === 'hardhat'
+        ? new EvmNode(process.execPath, all, join(await toolFolder(name, signal), 'node_modules'))
+        : new EvmNode(await evmProgram(name, signal), all)
     const { promise, resolve } = Promise.withResolvers<void>()
     let log = ''
     for (const stream of [node.child.stdout, node.child.stderr])

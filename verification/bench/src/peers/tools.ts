@@ -13,10 +13,10 @@ export const PINS_FOLDER = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster')
  * @throws {InputError} without Go; {BenchError} when the build fails.
  */
 export async function toolFolder(
-  name: 'CometBFT' | 'geth' | 'anvil',
+  name: 'CometBFT' | 'geth' | 'anvil' | 'hardhat',
   signal: AbortSignal,
 ): Promise<string> {
-  if (name !== 'anvil' && spawnSync('go', ['version']).status !== 0)
+  if (['CometBFT', 'geth'].includes(name) && spawnSync('go', ['version']).status !== 0)
     throw new InputError([
       `${name}: expected Go 1.26 or newer on the PATH, to build it (https://go.dev/dl)`,
     ])

@@ -175,6 +175,11 @@ const anvilTools: ToolSet = {
   name: 'anvil',
   module: join(import.meta.dirname, '..', 'anvil'),
 }
+const hardhatTools: ToolSet = {
+  kind: 'npm',
+  name: 'hardhat',
+  module: join(import.meta.dirname, '..', 'hardhat'),
+}
 
 export const toolSets: readonly ToolSet[] = [
   kubernetesTools(KUBERNETES_DEFAULT),
@@ -189,4 +194,5 @@ export const toolSets: readonly ToolSet[] = [
   cometbftTools,
   gethTools,
   anvilTools,
+  hardhatTools,
 ]

@@ -5,6 +5,8 @@ import type { TestContext } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { User, WAIT_MS } from './user.ts'
 
+type NodeName = Parameters<typeof EvmNode.start>[0]
+
 interface Transaction {
   readonly hash: string
   readonly from: string
@@ -12,14 +14,14 @@ interface Transaction {
   readonly maxFeePerGas?: string
 }
 
-export async function startNode(context: TestContext, name: 'anvil' | 'geth', flags: string) {
+export async function startNode(context: TestContext, name: NodeName, flags: string) {
   const node = await EvmNode.start(name, flags, context.signal)
   context.after(() => node[Symbol.dispose]())
   return node
 }
 
 /** A node, and a user with a funded key. It counts with no code of the load generator. */
-export async function evm(context: TestContext, name: 'anvil' | 'geth', flags: string) {
+export async function evm(context: TestContext, name: NodeName, flags: string) {
   const node = await startNode(context, name, flags)
   const { key, address } = await node.newFunder()
   const user = new User(context)
@@ -54,6 +56,7 @@ export async function evm(context: TestContext, name: 'anvil' | 'geth', flags: s
     async mustBePaidBack(feeCapWei = Infinity) {
       const all = await transactionsOf(node, 0, await height())
       const paid = new Set(all.flatMap(({ from, to }) => (from === address ? (to ?? []) : [])))
+      paid.delete(address)
       let left = 0n
       for (const account of paid) {
         const last = all.findLast(({ from }) => from === account)

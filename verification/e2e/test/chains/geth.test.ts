@@ -32,3 +32,29 @@ test('tokens move on geth, where a new storage slot costs three times as much', 
   assert.match(output, /refused: intrinsic gas too low/)
   await chain.mustBePaidBack()
 })
+
+test('geth’s minimum tip ends a load at once, and the advice works', async (context) => {
+  const chain = await evm(context, 'geth', '--dev.period 1')
+  await chain.node.call('miner_setGasPrice', `0x${(3e9).toString(16)}`)
+  const { code, output } = await chain.load('--rate 10 --duration 3s --tip 1gwei').ended
+  assert.match(`${code} ${output}`, /^2 .*--tip: expected a higher tip.*3000000000/s)
+  assert.doesNotMatch(output, /NOT PAID BACK/)
+  assert.equal((await chain.load('--rate 10 --duration 3s --tip 3gwei').report()).code, 0)
+  await chain.mustBePaidBack()
+})
+
+test('--refund gets the money back after geth has raised its minimum tip', async (context) => {
+  const chain = await evm(
+    context,
+    'geth',
+    '--dev.period 1 --dev.gaslimit 420000 --miner.gaslimit 420000',
+  )
+  const load = chain.load('--rate 40 --duration 1h --accounts 2 --fee-cap 2gwei --tip 1gwei')
+  await chain.loaded(20)
+  await chain.node.call('miner_setGasPrice', `0x${(3e9).toString(16)}`)
+  load.kill('SIGKILL')
+  await load.ended
+  const { code, output } = await chain.load('--refund').ended
+  assert.equal(code, 0, output)
+  await chain.mustBePaidBack()
+})

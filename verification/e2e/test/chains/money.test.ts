@@ -29,6 +29,7 @@ test('bad input ends with 2, its field and its remedy, before any money moves', 
     '--finality finalized': /--finality: expected a tag that advances/,
     '--slo p99=5s --duration 6s --confirmations 20': /--duration: expected at least .* 20 blocks/,
     '--fee-cap 1wei': /--fee-cap: expected at least the base fee/,
+    '--fee-cap 5gwei --tip 6gwei': /--fee-cap: expected at least the base fee plus the tip/,
     'faults.json': /spec.faults: expected none with/,
     '--profile payments': /--profile: expected one of transfer, erc20, call, signed/,
     [`--profile call --contract ${address}`]: /--contract: expected a contract/,
@@ -80,7 +81,8 @@ test('Ctrl-C while senders are funded pays back those in the pool too', async (c
   const chain = await evm(context, 'anvil', '--block-time 1 --gas-limit 420000')
   const load = chain.load('--rate 10 --duration 10m --accounts 100')
   const paid = () => chain.node.call('eth_getTransactionCount', chain.address, 'latest')
-  await until('a payment', async () => (await paid()) !== '0x0', { withinMs: WAIT_MS })
+  // The first transaction is the trial transfer.
+  await until('a payment', async () => Number(await paid()) > 1, { withinMs: WAIT_MS })
   load.kill('SIGINT')
   assert.equal((await load.ended).code, 130)
   assert.deepEqual(await chain.node.call('txpool_status'), { pending: '0x0', queued: '0x0' })

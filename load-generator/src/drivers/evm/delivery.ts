@@ -1,0 +1,134 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { Answer } from '../chain/chain.ts'
+import { type Network, submitAll } from '../chain/network.ts'
+import { noncesOf, pause, stuckMsOf } from './accounts.ts'
+import { objectionOf, type Objection } from './fees.ts'
+import type { Draft, Key } from './signing.ts'
+
+/** Transactions of `deliver` that are in a pool at once. */
+const WINDOW = 512
+/** What was accepted is sent again after this time and this many blocks without progress. */
+const RESEND = { ms: 1_000, blocks: 3 }
+/** The pause before a refused transaction is sent again. */
+const RETRY_MS = 500
+/** The number of unknown errors in a row after which a refusal counts as permanent. */
+const UNKNOWN_ERRORS_MAX = 6
+
+/** The transactions of one account with the nonces from `from` to below `until`. */
+export interface Delivery {
+  readonly key: Key
+  readonly from: number
+  readonly until: number
+  readonly draftOf: (nonce: number) => Draft
+}
+
+/** A delivery that is not complete. */
+export interface Undelivered {
+  readonly key: Key
+  /** The number of its transactions that are in no block. */
+  readonly count: number
+  /** The node's last objection, in its own words; null if it accepted everything. */
+  readonly words: string | null
+  /** Why the node refuses the next transaction for good; `stuck` if time ran out. */
+  readonly objection: Objection
+  /** Whether a node may hold one of those transactions. */
+  readonly mayBeHeld: boolean
+}
+
+interface Progress extends Omit<Delivery, 'until'> {
+  until: number
+  /** The nonces below these are used, need no sending now, were sent, and were accepted. */
+  used: number
+  next: number
+  sent: number
+  held: number
+  retryMs: number
+  unknownErrors: number
+  words: string | null
+  objection: Objection | null
+}
+
+/**
+ * Gets transactions into blocks outside of a measurement: sends them, and sends them again, until
+ * their nonces are used, the node refuses them for good, or no block takes any.
+ * @param stop once its signal is aborted, nothing new is sent, and what was sent is waited for only
+ * if it `completes`.
+ * @throws {LoadError} when no endpoint answers.
+ */
+export async function deliver(
+  network: Network,
+  deliveries: readonly Delivery[],
+  stop?: { readonly signal: AbortSignal; readonly completes: boolean },
+): Promise<readonly Undelivered[]> {
+  const all = deliveries.map((each): Progress => {
+    const nonces = { used: each.from, next: each.from, sent: each.from, held: each.from }
+    return { ...each, ...nonces, retryMs: 0, unknownErrors: 0, words: null, objection: null }
+  })
+  const resendMs = Math.max(RESEND.ms, RESEND.blocks * network.blockMs)
+  let [movedMs, sentMs] = [performance.now(), performance.now()]
+  for (let open = all; open.length > 0; await pause(network, movedMs)) {
+    const keys = open.map(({ key }) => key)
+    const nonces = await noncesOf(network, keys)
+    const nowMs = performance.now()
+    if (open.some(({ used }, index) => (nonces[index] ?? 0) > used)) movedMs = nowMs
+    const isDue = nowMs - Math.max(movedMs, sentMs) > resendMs
+    for (const [index, each] of open.entries()) {
+      each.used = Math.max(each.used, nonces[index] ?? 0)
+      each.next = isDue ? each.used : Math.max(each.next, each.used)
+      if (stop?.signal.aborted === true) each.until = stop.completes ? each.sent : each.used
+    }
+    open = open.filter(({ used, until }) => used < until)
+    if (nowMs - movedMs > stuckMsOf(network)) break
+    if (await sendNext(network, open)) sentMs = performance.now()
+    // The wait for an endpoint's limit is not the chain's.
+    if (sentMs - nowMs > RESEND.ms) movedMs += sentMs - nowMs
+    open = open.filter(({ objection }) => objection === null)
+    if (open.length === 0) break
+  }
+  return all.flatMap(({ key, used, until, held, words, objection }): Undelivered[] => {
+    const rest = { key, words, count: until - used, mayBeHeld: held > used }
+    return used < until ? [{ ...rest, objection: objection ?? 'stuck' }] : []
+  })
+}
+
+/** Says why transactions are in no block; null if all are. */
+export function undeliveredText(failures: readonly Undelivered[]): string | null {
+  const failure = failures.find(({ words }) => words !== null) ?? failures[0]
+  if (failure === undefined) return null
+  const count = failures.reduce((sum, each) => sum + each.count, 0)
+  const what = count === 1 ? 'a transaction' : `${count} transactions`
+  const words = failure.words === null ? '' : ` (${failure.words})`
+  return `${failure.objection === 'stuck' ? 'no block included' : 'the node refused'} ${what}${words}`
+}
+
+/** Sends what is due, and returns whether there was any. */
+async function sendNext(network: Network, open: readonly Progress[]): Promise<boolean> {
+  const [window, nowMs] = [Math.ceil(WINDOW / open.length), performance.now()]
+  const batch = open.flatMap((each) => {
+    const length = nowMs < each.retryMs ? 0 : Math.min(each.until, each.used + window) - each.next
+    return Array.from({ length }, () => ({ each, nonce: each.next++ }))
+  })
+  if (batch.length === 0) return false
+  const signed = batch.map(({ each, nonce }) => each.key.sign(each.draftOf(nonce), nonce))
+  const answers = await submitAll(network, signed)
+  for (const [index, { each, nonce }] of batch.entries())
+    onAnswer(each, nonce, must(answers[index], 'an answer for each transaction'))
+  return true
+}
+
+function onAnswer(progress: Progress, nonce: number, answer: Answer): void {
+  const isTaken = ['accepted', 'known', 'nonceUsed'].includes(answer.kind)
+  progress.sent = Math.max(progress.sent, nonce + 1)
+  if (nonce === progress.used)
+    progress.unknownErrors = answer.kind === 'other' ? progress.unknownErrors + 1 : 0
+  if (isTaken) progress.held = Math.max(progress.held, nonce + 1)
+  // The answers for the nonces behind a refused one say nothing new.
+  if (isTaken || answer.kind === 'accepted' || nonce >= progress.next) return
+  progress.next = nonce
+  progress.retryMs = performance.now() + RETRY_MS
+  progress.words = answer.words ?? answer.text
+  // A transaction that was accepted before may be in a block by now.
+  if (nonce > progress.used || progress.held > nonce) return
+  const isUnknown = progress.unknownErrors >= UNKNOWN_ERRORS_MAX
+  progress.objection = objectionOf(answer.kind, progress.words) ?? (isUnknown ? 'unknown' : null)
+}

@@ -1,0 +1,136 @@
+import { weiOf } from '../../chain/amount.ts'
+import type { ChainSpec } from '../../chain/spec.ts'
+import type { Answer } from '../chain/chain.ts'
+import type { Draft, Fee } from './signing.ts'
+
+export const TRANSFER_GAS = 21_000n
+/** The raises of a replacement that leave its tip low, since only the tip is paid in full. */
+const CAP_RAISES = 6
+/** The first guess at a fee beside gas is this part of a balance. */
+const EXTRA_FEE_DIVISOR = 2n ** 20n
+
+/** The gas limit and base fee of the newest block, and the tip that the node suggests. */
+export interface Market {
+  readonly gasLimit: number
+  readonly baseFee: bigint | null
+  /** The whole price on a chain without a base fee. */
+  readonly tip: bigint
+}
+
+/** The parts of a fee that the user has set, in wei. */
+export interface FeeSettings {
+  readonly cap: bigint | null
+  readonly tip: bigint | null
+  readonly extraFee: bigint | null
+}
+
+/** All that a transaction offers to pay. */
+export type Offer = Required<Pick<Draft, 'gas' | 'fee' | 'extraFee'>>
+
+/**
+ * Why a transaction is in no block. `replacement`: another one waits with its nonce. `type`: the
+ * node takes no transactions of EIP-1559. `stuck`: the node has not refused it for good.
+ */
+export type Objection = 'replacement' | 'price' | 'funds' | 'gas' | 'type' | 'unknown' | 'stuck'
+
+const OBJECTIONS = [
+  ['funds', /funds|balance/i],
+  ['gas', /intrinsic gas|floor data gas|at least \d+ gas/i],
+  ['type', /type|1559|not supported|decode|rlp/i],
+] as const
+
+/** What a node's answer objects to for good; null if the same transaction may be taken later. */
+export function objectionOf(kind: Answer['kind'], words: string): Objection | null {
+  if (kind === 'other') return /replacement/i.test(words) ? 'replacement' : null
+  if (kind === 'fee') return /base ?fee/i.test(words) ? null : 'price'
+  if (kind !== 'invalid') return null
+  return OBJECTIONS.find(([, pattern]) => pattern.test(words))?.[0] ?? 'unknown'
+}
+
+export function feeSettingsOf({ feeCap, tip, extraFee }: ChainSpec): FeeSettings {
+  const wei = (amount: string | undefined) => (amount === undefined ? null : weiOf(amount))
+  return { cap: wei(feeCap), tip: wei(tip), extraFee: wei(extraFee) }
+}
+
+/** A fee that is enough until the base fee has grown by `eighths` / 8, within the user's cap. */
+export function feeOf(market: Market, eighths: bigint, settings: FeeSettings): Fee {
+  const [{ baseFee }, tip] = [market, settings.tip ?? market.tip]
+  const fee =
+    baseFee === null ? { cap: tip, tip: null } : { cap: (eighths * baseFee) / 8n + 2n * tip, tip }
+  return limitedTo(fee, settings.cap ?? fee.cap)
+}
+
+export function limitedTo({ cap, tip }: Fee, most: bigint): Fee {
+  return { cap: leastOf(cap, most), tip: tip && leastOf(tip, cap, most) }
+}
+
+/** A fee in the form before EIP-1559. Its cap is paid in full, so it leaves little room. */
+export function legacyFeeOf({ cap, tip }: Fee, { baseFee }: Market): Fee {
+  return { cap: tip === null ? cap : leastOf(cap, 2n * (baseFee ?? 0n) + tip), tip: null }
+}
+
+/** The most that a transaction costs, without its value. */
+export function costOf({ gas, fee, extraFee = 0n }: Omit<Draft, 'to'>): bigint {
+  return gas * fee.cap + extraFee
+}
+
+/**
+ * The offer that follows one which failed; null if no change can help. Pure.
+ * @param context.tries the number of offers that failed before this one.
+ */
+export function nextOffer(
+  offer: Offer,
+  { objection, words }: { readonly objection: Objection; readonly words: string | null },
+  context: { readonly market: Market; readonly balance: bigint; readonly tries: number },
+): Offer | null {
+  const { gas, fee, extraFee } = offer
+  const { cap, tip } = fee
+  const moreExtra = 4n * extraFee + context.balance / EXTRA_FEE_DIVISOR + 1n
+  const withTip = (next: bigint): Fee =>
+    tip === null ? { cap: next, tip } : { cap: bumped(cap) + next - tip, tip: next }
+  switch (objection) {
+    case 'replacement': {
+      // Pools want both parts a tenth higher than those of a transaction that they do not show.
+      if (context.tries >= CAP_RAISES) return { ...offer, fee: withTip(2n * (tip ?? cap) + 1n) }
+      const next = tip === null ? null : bumped(tip)
+      return { ...offer, fee: { cap: greatestOf(bumped(cap + cap / 3n), next ?? 0n), tip: next } }
+    }
+    case 'price': {
+      const price = tip ?? cap
+      const named = (words?.match(/\b\d+\b/g) ?? []).map(BigInt).filter((each) => each > price)
+      const least = leastOf(named[0] ?? 0n, ...named)
+      return { ...offer, fee: withTip(greatestOf(2n * price + 1n, least)) }
+    }
+    case 'funds': {
+      // geth names what is missing, be it for a rollup's data or for transactions that wait.
+      const missing = /overshot (\d+)/.exec(words ?? '')?.[1]
+      const more = missing === undefined ? moreExtra : extraFee + bumped(BigInt(missing))
+      return { ...offer, extraFee: more }
+    }
+    case 'gas':
+      return { ...offer, gas: 2n * gas }
+    case 'stuck':
+      return { gas, fee: withTip(4n * (tip ?? cap) + 1n), extraFee: moreExtra }
+    default:
+      return tip === null ? null : { ...offer, fee: legacyFeeOf(fee, context.market) }
+  }
+}
+
+/** An amount plus an eighth, which is more than pools demand of a replacement. */
+export function bumped(amount: bigint): bigint {
+  return amount + amount / 8n + 1n
+}
+
+/** The gas limit for an estimate. A plain transfer's 21,000 is exact; any other figure may move. */
+export function withMargin(gas: bigint): bigint {
+  // See findings/hardhat-transfer-estimate.sh.
+  return gas <= TRANSFER_GAS + 1n ? TRANSFER_GAS : gas + gas / 5n
+}
+
+export function leastOf(first: bigint, ...others: readonly bigint[]): bigint {
+  return others.reduce((least, each) => (each < least ? each : least), first)
+}
+
+export function greatestOf(first: bigint, second: bigint): bigint {
+  return first > second ? first : second
+}

@@ -1,0 +1,203 @@
+import { amountText } from '../../chain/amount.ts'
+import type { Network } from '../chain/network.ts'
+import { balancesOf, estimate, marketOf, noncesOf, pendingNoncesOf, waitFor } from './accounts.ts'
+import { deliver, type Undelivered, undeliveredText } from './delivery.ts'
+import {
+  bumped,
+  costOf,
+  feeOf,
+  type FeeSettings,
+  greatestOf,
+  leastOf,
+  legacyFeeOf,
+  limitedTo,
+  type Market,
+  nextOffer,
+  type Offer,
+  TRANSFER_GAS,
+  withMargin,
+} from './fees.ts'
+import type { Fee, Hex, Key } from './signing.ts'
+
+/** How often balances are swept, since a transaction of an earlier run may take a refund's nonce. */
+const ROUNDS = 3
+/** The most offers for one transaction, and the most of them that may wait in a pool in vain. */
+const OFFERS = { max: 32, stuck: 2 }
+/**
+ * A refund's fee cap in eighths of the base fee. The unused part stays with the sender, so a small
+ * balance offers only what the next block can demand.
+ */
+const CAP_EIGHTHS = { usual: 32n, tight: 9n }
+/** A fee counts as small beside a balance of this many times as much. */
+const SMALL_FEE_DIVISOR = 16n
+
+/** What refunds and replacements may pay, and what is known of the chain's charges. */
+export interface Terms extends FeeSettings {
+  /** The base fee above which nothing is sent; null for no limit. */
+  readonly baseFeeMax: bigint | null
+  /** The fee of the load's transactions; null if they are those of an earlier command. */
+  readonly loadFee: Fee | null
+}
+
+interface Account {
+  readonly key: Key
+  readonly nonce: number
+  /** The number of its transactions that wait in the pool. */
+  readonly waiting: number
+  readonly balance: bigint
+}
+
+/** `count` transfers of an account. With `to` there is one, of all that its fee leaves. */
+interface Order extends Account {
+  readonly count: number
+  readonly to: Hex | null
+  readonly offer: Offer
+}
+
+/**
+ * Sends the balances of accounts to an address, in place of whatever they have waiting in a pool.
+ * @returns why money that is worth a transfer is left; null if none is.
+ * @throws {LoadError} when no endpoint answers.
+ */
+export async function sweep(
+  network: Network,
+  keys: readonly Key[],
+  to: Hex,
+  terms: Terms,
+): Promise<string | null> {
+  const served = new Set<Key>()
+  for (let round = 0; ; round++) {
+    const accounts = (await accountsOf(network, keys)).filter(({ balance }) => balance > 0n)
+    if (accounts[0] === undefined) return null
+    const market = await marketOf(network)
+    const gas = await transferGasOf(network, accounts[0].key, to)
+    const usual = costOf(firstOffer({ waiting: 0, balance: null }, gas, market, terms))
+    // A refund leaves the unused part of its own fee, which is not worth another.
+    const owing = accounts.filter(({ key, balance }) => !served.has(key) || balance > 2n * usual)
+    if (owing.length === 0) return null
+    if (round === ROUNDS) return `${owing.length} senders still have money`
+    const affordable = await affordableMarket(network, terms)
+    if (typeof affordable === 'string') return affordable
+    const orders = owing.flatMap((account): Order[] => {
+      const { waiting, balance } = account
+      const offer = firstOffer(account, gas, affordable, terms)
+      const price = leastOf(offer.fee.cap, (affordable.baseFee ?? 0n) + (offer.fee.tip ?? 0n))
+      const clearing = BigInt(waiting) * costOf({ ...offer, fee: { cap: price, tip: null } })
+      // geth keeps back the money for all that waits, so that is replaced first if it is cheap.
+      if (round === 0 && waiting > 1 && SMALL_FEE_DIVISOR * clearing < balance)
+        return [{ ...account, offer, count: waiting, to: null }]
+      return waiting > 0 || balance > costOf(offer) ? [{ ...account, offer, count: 1, to }] : []
+    })
+    if (orders.length === 0) return null
+    const problem = await negotiate(network, orders, affordable, terms)
+    if (problem !== null && orders.every((each) => each.to !== null)) return problem
+    const cleared = new Set(orders.flatMap((each) => (each.to === null ? each.key : [])))
+    for (const { key } of owing) if (problem === null && !cleared.has(key)) served.add(key)
+  }
+}
+
+/**
+ * Replaces all that accounts have waiting in a pool by transfers of nothing to themselves.
+ * @returns why that failed; null if nothing waits any more.
+ * @throws {LoadError} when no endpoint answers.
+ */
+export async function clearPool(
+  network: Network,
+  keys: readonly Key[],
+  terms: Terms,
+): Promise<string | null> {
+  const accounts = (await accountsOf(network, keys)).filter(({ waiting }) => waiting > 0)
+  if (accounts[0] === undefined) return null
+  const market = await affordableMarket(network, terms)
+  if (typeof market === 'string') return market
+  const gas = await transferGasOf(network, accounts[0].key, accounts[0].key.address)
+  const orders = accounts.map((account) => {
+    const offer = firstOffer(account, gas, market, terms)
+    return { ...account, offer, count: account.waiting, to: null }
+  })
+  return negotiate(network, orders, market, terms)
+}
+
+async function accountsOf(network: Network, keys: readonly Key[]): Promise<readonly Account[]> {
+  const pending = await pendingNoncesOf(network, keys)
+  const [nonces, balances] = [await noncesOf(network, keys), await balancesOf(network, keys)]
+  return keys.map((key, index) => {
+    const nonce = nonces[index] ?? 0
+    const waiting = Math.max(0, (pending[index] ?? 0) - nonce)
+    return { key, nonce, waiting, balance: balances[index] ?? 0n }
+  })
+}
+
+async function transferGasOf(network: Network, from: Key, to: Hex): Promise<bigint> {
+  const gas = await estimate(network, from.address, { to, value: 1n })
+  return typeof gas === 'bigint' ? withMargin(gas) : TRANSFER_GAS
+}
+
+/** Waits for the base fee to fall to its limit; resolves with the reason if it does not. */
+async function affordableMarket(network: Network, { baseFeeMax }: Terms): Promise<Market | string> {
+  let market = await marketOf(network)
+  if (baseFeeMax === null || (market.baseFee ?? 0n) <= baseFeeMax) return market
+  const hasFallen = async () => ((market = await marketOf(network)).baseFee ?? 0n) <= baseFeeMax
+  if (await waitFor(network, hasFallen)) return market
+  return `the base fee, ${amountText(market.baseFee ?? 0n)}, is above the fee cap of ${amountText(baseFeeMax)}`
+}
+
+function firstOffer(
+  { waiting, balance }: { readonly waiting: number; readonly balance: bigint | null },
+  gas: bigint,
+  market: Market,
+  terms: Terms,
+): Offer {
+  const { loadFee } = terms
+  const usual = feeOf(market, CAP_EIGHTHS.usual, terms)
+  const isTight = balance !== null && SMALL_FEE_DIVISOR * gas * usual.cap > balance
+  let fee = isTight ? feeOf(market, CAP_EIGHTHS.tight, terms) : usual
+  if (loadFee?.tip === null) fee = legacyFeeOf(fee, market)
+  if (loadFee !== null && waiting > 0) {
+    const tip = fee.tip === null ? null : greatestOf(fee.tip, bumped(loadFee.tip ?? 0n))
+    fee = { cap: greatestOf(fee.cap, bumped(loadFee.cap)), tip }
+  }
+  return { gas, fee: limitedTo(fee, terms.cap ?? fee.cap), extraFee: terms.extraFee ?? 0n }
+}
+
+/** Delivers orders, and changes their offers as the node objects. Resolves as `sweep`. */
+async function negotiate(
+  network: Network,
+  orders: readonly Order[],
+  market: Market,
+  { cap }: Terms,
+): Promise<string | null> {
+  const givenUp: Undelivered[] = []
+  let open = orders.map((order) => ({ ...order, offer: withinMeans(order, order.offer, cap) }))
+  for (let tries = 0, stuck = 0; open.length > 0; tries++) {
+    const failures = await deliver(network, open.map(deliveryOf))
+    if (failures.some(({ objection }) => objection === 'stuck')) stuck += 1
+    const byKey = new Map(failures.map((each) => [each.key, each]))
+    open = open.flatMap((order) => {
+      const failure = byKey.get(order.key)
+      if (failure === undefined) return []
+      const isOver = tries >= OFFERS.max || stuck >= OFFERS.stuck
+      const { balance, offer: last } = order
+      const wanted = isOver ? null : nextOffer(last, failure, { market, balance, tries })
+      const offer = wanted && withinMeans(order, wanted, cap)
+      const isSame = offer && costOf(offer) === costOf(last) && offer.fee.tip === last.fee.tip
+      if (offer && !isSame && offer.fee.cap >= (market.baseFee ?? 0n) && costOf(offer) < balance)
+        return { ...order, offer }
+      givenUp.push(failure)
+      return []
+    })
+  }
+  return undeliveredText(givenUp)
+}
+
+/** Lowers an offer's fee to the user's cap, and to what the account can pay. */
+function withinMeans({ balance, count }: Order, offer: Offer, cap: bigint | null): Offer {
+  const most = greatestOf(0n, ((balance - 1n) / BigInt(count) - offer.extraFee) / offer.gas)
+  return { ...offer, fee: limitedTo(offer.fee, leastOf(most, cap ?? most)) }
+}
+
+function deliveryOf({ key, nonce, count, to, balance, offer }: Order) {
+  const value = to === null ? 0n : greatestOf(0n, balance - costOf(offer))
+  const draft = { ...offer, to: to ?? key.address, value }
+  return { key, from: nonce, until: nonce + count, draftOf: () => draft }
+}

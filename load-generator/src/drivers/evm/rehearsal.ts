@@ -1,0 +1,103 @@
+import { amountText } from '../../chain/amount.ts'
+import { ChainInputError } from '../../chain/spec.ts'
+import { LoadError } from '../../network.ts'
+import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
+import { ask, type BlockTiming, type Network, timingByWait } from '../chain/network.ts'
+import { balancesOf, marketOf, noncesOf, pause, stuckMsOf } from './accounts.ts'
+import { deliver, type Undelivered, undeliveredText } from './delivery.ts'
+import { Receipt } from './evm-chain.ts'
+import { type FeeSettings, greatestOf, legacyFeeOf } from './fees.ts'
+import type { Prices } from './plan.ts'
+import type { Draft, Key } from './signing.ts'
+
+/** A fee beside gas may grow by this factor during a load. */
+const EXTRA_FEE_FACTOR = 4n
+
+/**
+ * Tries a transfer of the funder to itself before any money leaves it. That shows whether the chain
+ * takes the fee and gives receipts, and what it charges beside gas. A second one times a chain that
+ * made no block while it was watched.
+ * @throws {ChainInputError} with the setting that helps; {LoadError} when none does.
+ */
+export async function rehearse(
+  network: Network,
+  funder: Key,
+  planned: Prices,
+  settings: FeeSettings,
+  signal: AbortSignal,
+): Promise<{ readonly prices: Prices; readonly timing: BlockTiming }> {
+  let draft: Draft = { to: funder.address, gas: planned.fundingGas, fee: planned.draft.fee }
+  const [before = 0n] = await balancesOf(network, [funder])
+  let sent = await send(network, funder, draft, signal)
+  if (draft.fee.tip !== null && ['type', 'unknown'].includes(sent.failure?.objection ?? '')) {
+    const legacy = { ...draft, fee: legacyFeeOf(draft.fee, await marketOf(network)) }
+    const fee = { cap: settings.cap ?? legacy.fee.cap, tip: null }
+    const again = await send(network, funder, { ...legacy, fee }, signal)
+    if (again.failure === undefined || sent.failure?.objection === 'type')
+      [draft, sent] = [{ ...legacy, fee }, again]
+  }
+  if (sent.failure !== undefined) throw errorOf(sent.failure, draft)
+  const second = network.isTimed ? null : await send(network, funder, draft, signal)
+  if (second?.failure !== undefined) throw errorOf(second.failure, draft)
+  const receipts = [await receiptOf(network, sent.id)]
+  if (second !== null) receipts.push(await receiptOf(network, second.id))
+  const [after = 0n] = await balancesOf(network, [funder])
+  const forGas = receipts.reduce(
+    (sum, each) => sum + (each.gasUsed ?? draft.gas) * (each.effectiveGasPrice ?? draft.fee.cap),
+    0n,
+  )
+  const extra = greatestOf(0n, before - after - forGas) / BigInt(receipts.length)
+  const extraFee = settings.extraFee ?? EXTRA_FEE_FACTOR * extra
+  const blocks = (receipts[1]?.blockNumber ?? 0) - (receipts[0]?.blockNumber ?? 0)
+  return {
+    prices: { ...planned, draft: { ...planned.draft, fee: draft.fee }, extraFee },
+    timing: second === null ? network : timingByWait(second.waitedMs / Math.max(1, blocks)),
+  }
+}
+
+async function send(network: Network, key: Key, draft: Draft, signal: AbortSignal) {
+  const startMs = performance.now()
+  const [from = 0] = await noncesOf(network, [key])
+  const delivery = { key, from, until: from + 1, draftOf: () => draft }
+  // Nothing is at stake, so an interruption does not wait for the block.
+  const [failure] = await deliver(network, [delivery], { signal, completes: false })
+  signal.throwIfAborted()
+  return { failure, id: key.sign(draft, from).id, waitedMs: performance.now() - startMs }
+}
+
+async function receiptOf(network: Network, id: string) {
+  for (const startMs = performance.now(); ; await pause(network, startMs)) {
+    const receipt = await ask(network, async (each) => {
+      const read = await each.read(Receipt, 'eth_getTransactionReceipt', [id]).catch(rpcErrorOf)
+      if (read instanceof RpcError && !['refused', 'malformed'].includes(read.code)) throw read
+      return read
+    })
+    if (!(receipt instanceof RpcError)) {
+      if (Number(receipt.status) === 1) return receipt
+      const got = 'one with which a transfer of the funder to itself failed'
+      throw ChainInputError.of('gas', 'a gas limit that is enough for a transfer', got)
+    }
+    if (performance.now() - startMs < stuckMsOf(network)) continue
+    const got = `one that returns ${receipt.message}`
+    throw ChainInputError.of('endpoints', 'nodes that give receipts with a status', got)
+  }
+}
+
+function errorOf(failure: Undelivered, { fee, gas }: Draft): Error {
+  const why = `with which ${undeliveredText([failure])}`
+  const { objection, words } = failure
+  if (objection === 'gas') return ChainInputError.of('gas', 'a higher gas limit', `${gas}, ${why}`)
+  if (objection === 'funds')
+    return ChainInputError.of('funder', 'an account with more money', `one ${why}`)
+  const isAboutCap = fee.tip === null || /base ?fee/i.test(words ?? '')
+  if (objection === 'price' || (objection === 'stuck' && words !== null && isAboutCap))
+    return isAboutCap
+      ? ChainInputError.of('feeCap', 'a higher fee', `${amountText(fee.cap)}, ${why}`)
+      : ChainInputError.of('tip', 'a higher tip', `${amountText(fee.tip ?? 0n)}, ${why}`)
+  const advice =
+    objection === 'stuck' && words === null
+      ? ` If the chain makes blocks, it wants a higher ${fee.tip === null ? 'fee cap (--fee-cap)' : 'tip (--tip)'} than ${amountText(fee.tip ?? fee.cap)}.`
+      : ''
+  const text = `The funder’s trial transfer failed: ${undeliveredText([failure])}.${advice}`
+  return new LoadError('accounts', text)
+}

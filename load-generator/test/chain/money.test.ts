@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import type { ChainSpec } from '../../src/chain/spec.ts'
+import { Funder } from '../../src/drivers/evm/funder.ts'
+import { readGasPrices } from '../../src/drivers/evm/plan.ts'
+import { sweep } from '../../src/drivers/evm/refund.ts'
+import { Key, parseSecret } from '../../src/drivers/evm/signing.ts'
+import { type Charges, FeeNode, GWEI } from './fee-node.ts'
+
+const ETHER = 10n ** 18n
+const FUNDER = new Key(parseSecret('46'.repeat(32)), 1)
+const SENDER = FUNDER.derive(0)
+const UNSET = { cap: null, tip: null, extraFee: null, baseFeeMax: null, loadFee: null }
+const CHAINS: Record<string, Charges> = {
+  'a fee for data': { dataFee: 300_000n * GWEI },
+  'a minimum tip': { tipMin: 30n * GWEI },
+  'dear transfers, and no estimates': { gas: 70_000n, lacks: ['eth_estimateGas'] },
+  'only legacy transactions': { isLegacyOnly: true },
+  'no suggestion of a price': { tipMin: GWEI, lacks: ['eth_maxPriorityFeePerGas', 'eth_gasPrice'] },
+}
+
+for (const [name, charges] of Object.entries(CHAINS))
+  test(`money comes back from a chain with ${name}`, async (context) => {
+    const node = new FeeNode(charges)
+    node.balances.set(SENDER.address, ETHER)
+    assert.equal(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
+    assert.ok(node.balanceOf(FUNDER.address) > (995n * ETHER) / 1_000n)
+  })
+
+/** A sender whose transactions offer less than the base fee. */
+function withWaiting(count: number, balance: bigint): FeeNode {
+  const node = new FeeNode({})
+  node.baseFee = 100n * GWEI
+  node.balances.set(SENDER.address, balance)
+  const draft = { to: SENDER.address, gas: 21_000n, fee: { cap: 90n * GWEI, tip: 20n * GWEI } }
+  for (let nonce = 0; nonce < count; nonce++) node.take(SENDER.sign(draft, nonce).wire)
+  assert.equal(node.pool.length, count)
+  return node
+}
+
+test('a refund replaces what waits in the pool, whose fees it does not know', async (context) => {
+  for (const count of [1, 5]) {
+    const node = withWaiting(count, ETHER)
+    assert.equal(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
+    assert.deepEqual(node.pool, [])
+    assert.ok(node.balanceOf(FUNDER.address) > (95n * ETHER) / 100n)
+  }
+})
+
+test('what a pool keeps back is reported, and a part comes back at once', async (context) => {
+  const node = withWaiting(20, ETHER / 10n)
+  assert.notEqual(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
+  assert.ok(node.balanceOf(FUNDER.address) > ETHER / 40n)
+})
+
+test('a refund offers no more than the fee cap, and says what the node wants', async (context) => {
+  const node = new FeeNode({ tipMin: 30n * GWEI })
+  node.balances.set(SENDER.address, ETHER)
+  const terms = { ...UNSET, cap: 10n * GWEI }
+  const problem = await sweep(await node.listen(context), [SENDER], FUNDER.address, terms)
+  assert.match(problem ?? '', /refused a transaction .*tip cap 10000000000, .* 30000000000/)
+})
+
+async function prepare(context: TestContext, charges: Charges, settings: Partial<ChainSpec> = {}) {
+  const [node, spec] = [new FeeNode(charges), { ...settings, kind: 'evm' } as const]
+  node.balances.set(FUNDER.address, ETHER)
+  const network = await node.listen(context)
+  const funder = new Funder(network, FUNDER, spec, () => undefined)
+  return (await funder.prepare(await readGasPrices(network, FUNDER, spec), context.signal))[0]
+}
+
+test('a trial transfer finds the type, the price and the fee for data', async (context) => {
+  const legacy = await prepare(context, { isLegacyOnly: true, lacks: ['eth_maxPriorityFeePerGas'] })
+  assert.deepEqual([legacy.draft.fee, legacy.extraFee], [{ cap: 4n * GWEI, tip: null }, 0n])
+  assert.equal((await prepare(context, { dataFee: 1_000n })).extraFee, 4_000n)
+  assert.equal((await prepare(context, { dataFee: 1_000n }, { extraFee: '7wei' })).extraFee, 7n)
+})
+
+test('a refusal names the setting and the node’s numbers, and its advice works', async (context) => {
+  const tipMin = 3n * GWEI
+  await assert.rejects(prepare(context, { tipMin }), /tip: expected a higher tip.* 3000000000\)/)
+  assert.equal((await prepare(context, { tipMin }, { tip: '3gwei' })).draft.fee.tip, tipMin)
+  const dear = { gas: 70_000n, lacks: ['eth_estimateGas'] }
+  await assert.rejects(prepare(context, dear), /gas: expected a higher gas limit.* want 70000/)
+  assert.equal((await prepare(context, dear, { gas: 70_000 })).fundingGas, 70_000n)
+})
