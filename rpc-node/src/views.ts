@@ -18,8 +18,8 @@ export interface Overview {
   } | null
   /** The figures of the last ten seconds. Each is null if nothing was seen that gives it. */
   readonly figures: {
-    /** Transactions that were executed with the result OK, per second. */
-    readonly executedPerSecond: number | null
+    /** Committed transactions per second: results OK, and one for each settled deal. */
+    readonly committedPerSecond: number | null
     /** Median time from the proposal of a transaction's block until f + 1 validators confirm it. */
     readonly insideMs: number | null
     /** Median time from the same proposal until they confirm the credit in the payee's shard. */
@@ -32,7 +32,7 @@ export interface Overview {
   /** One entry for each whole second of the last ten minutes, in columns, oldest first. */
   readonly series: {
     readonly timesMs: readonly number[]
-    readonly executed: readonly (number | null)[]
+    readonly committed: readonly (number | null)[]
     readonly insideMs: readonly (number | null)[]
     readonly acrossMs: readonly (number | null)[]
   }

@@ -22,7 +22,7 @@ test('figures count results that are OK, and time a credit from the proposal of 
   const activity = new Activity()
   const { ok, stale } = resultCode
   assert.deepEqual(activity.figuresAt(0), {
-    executedPerSecond: null,
+    committedPerSecond: null,
     insideMs: null,
     acrossMs: null,
   })
@@ -32,8 +32,12 @@ test('figures count results that are OK, and time a credit from the proposal of 
   const credits = [{ source: 0, first: 0, count: 2, tags: tagsOf(2, 9) }]
   activity.add('n', block({ shard: 1, timeMs: 1_300, credits }), 1_400)
   activity.observe(3_000)
-  assert.deepEqual(activity.figuresAt(4_000), { executedPerSecond: 1, insideMs: 60, acrossMs: 400 })
-  assert.deepEqual(activity.seriesAt(4_000).executed, [2, null, 0])
+  assert.deepEqual(activity.figuresAt(4_000), {
+    committedPerSecond: 1,
+    insideMs: 60,
+    acrossMs: 400,
+  })
+  assert.deepEqual(activity.seriesAt(4_000).committed, [2, null, 0])
   assert.equal(activity.shardOf('n', 0)?.blocks.at(-1)?.skippedViews, 2)
   activity.observe(60_000)
   assert.equal(activity.seriesAt(61_000).acrossMs[0], 400)

@@ -1581,7 +1581,7 @@ spec:
                   format: int64
                 committedPerSecond:
                   type: integer
-                  description: Transactions executed per second.
+                  description: "Committed transactions per second over the last half minute: results OK, and one for each settled deal."
                   minimum: 0
                   maximum: 1000000000
                   format: int32

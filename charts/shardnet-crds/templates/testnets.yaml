@@ -1556,7 +1556,7 @@ spec:
                   format: int64
                 committedPerSecond:
                   type: integer
-                  description: Transactions executed per second, summed over the shards that report a rate.
+                  description: Committed transactions per second, summed over the shards that report a rate.
                   minimum: 0
                   maximum: 1000000000
                   format: int32

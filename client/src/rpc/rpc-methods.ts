@@ -91,6 +91,10 @@ const methods = {
         disk: z
           .enum(['ample', 'low', 'full', 'exhausted'])
           .describe('unless it is `ample`, transactions are refused with DISK_LOW'),
+        cpuWait: z
+          .number()
+          .optional()
+          .describe('the share of the last 30 seconds in which it waited for a processor'),
         notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
         ...reshardingStatus(),
         messages: z

@@ -115,6 +115,10 @@ export const shardBoard: Board = {
           perValidator(from(instance.cpu)),
         ),
         plot(
+          { title: 'Waiting for CPU', description: validator.cpuWait.help, unit: 'percentunit' },
+          perValidator(raw(validator.cpuWait)),
+        ),
+        plot(
           { title: 'Memory', description: validator.residentBytes.help, unit: 'bytes' },
           perValidator(raw(validator.residentBytes)),
         ),

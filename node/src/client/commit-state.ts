@@ -18,6 +18,8 @@ export interface ShardObservation {
    * `needed`, validators vote that do not count as ready.
    */
   readonly readyAtRise?: number | undefined
+  /** The result of {@link starvationOf}; null or absent unless its validators lack CPU. */
+  readonly starvation?: number | null
 }
 
 /** Whether a shard commits. It is `unknown` if the observation shows neither blocks nor a stall. */
@@ -29,6 +31,30 @@ export const RISES_KEPT = 5
 const GAP_FACTOR = 1.5
 /** A gap of more than this many usual stall limits was an outage, and says nothing about pace. */
 const OUTAGE_FACTOR = 3
+/** The share of its time that a validator may wait for a processor before it counts as starved. */
+const STARVED_FROM = 0.5
+
+/**
+ * The share of their time that a shard's validators wait for a processor, if more than a third of
+ * them wait at least half of it; otherwise null.
+ */
+export function starvationOf(cpuWaits: readonly number[]): number | null {
+  const share = reachedByAThird(cpuWaits, (each) => each) ?? 0
+  return share >= STARVED_FROM ? Math.min(1, share) : null
+}
+
+/** The sentence that names a lack of CPU, without advice. */
+export function starvationText(share: number): string {
+  return `Its validators are short of CPU: they wait for a processor ${10 * Math.round(10 * share)} % of the time.`
+}
+
+/**
+ * A time limit for a shard's blocks or answers. Starved validators get three times as long, so that
+ * a slow shard is not reported as stopped and running in turns.
+ */
+export function patienceMsOf(usualMs: number, starvation: number | null = null): number {
+  return starvation === null ? usualMs : OUTAGE_FACTOR * usualMs
+}
 
 /**
  * Decides whether a shard commits. It does while its height keeps rising, however old the blocks
@@ -44,11 +70,13 @@ export function commitStateOf(seen: ShardObservation, stallAfterMs: number): Com
 }
 
 function progressOf(
-  { answeredAtMs, sinceMs, riseTimesMs }: ShardObservation,
+  { answeredAtMs, sinceMs, riseTimesMs, starvation }: ShardObservation,
   usualLimitMs: number,
 ): Exclude<CommitState, 'noQuorum'> {
   if (answeredAtMs === null) return 'unknown'
-  if (answeredAtMs > stallsAtMs({ sinceMs, riseTimesMs }, usualLimitMs)) return 'stalled'
+  const atLeastMs = (riseTimesMs[0] ?? sinceMs) + patienceMsOf(usualLimitMs, starvation)
+  if (answeredAtMs > Math.max(atLeastMs, stallsAtMs({ sinceMs, riseTimesMs }, usualLimitMs)))
+    return 'stalled'
   return riseTimesMs.length > 0 ? 'committing' : 'unknown'
 }
 

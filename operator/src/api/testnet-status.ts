@@ -90,7 +90,7 @@ export const TestnetStatus = z.strictObject({
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Lowest block height among the shards.'),
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
-    .describe('Transactions executed per second, summed over the shards that report a rate.'),
+    .describe('Committed transactions per second, summed over the shards that report a rate.'),
   p99: z.string().max(16).optional().describe('The p99 of the slowest Shard.'),
   costPerHour: z
     .string()
@@ -194,7 +194,9 @@ export const ShardStatus = z.strictObject({
     .describe('Blocks by which the slowest scraped validator is behind the fastest.'),
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
-    .describe('Transactions executed per second.'),
+    .describe(
+      'Committed transactions per second over the last half minute: results OK, and one for each settled deal.',
+    ),
   p99: z
     .string()
     .max(16)

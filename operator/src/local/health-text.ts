@@ -1,3 +1,4 @@
+import { starvationText } from '@shardnet/node/commit-state'
 import { seatName } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
 import type { FaultStatus } from './fault-status.ts'
@@ -22,6 +23,12 @@ export function diskSentences(seen: Observation, members: readonly ValidatorStat
     `Transactions are refused for lack of disk space by ${namesText(names)}.`,
     `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
   ]
+}
+
+/** What to say about a shard with this result of `starvationOf`. */
+export function cpuSentences(starvation: number | null): string[] {
+  if (starvation === null) return []
+  return [starvationText(starvation), 'Stop other programs, lower the load, or use --mode dense.']
 }
 
 /** Why the testnet's URL does not answer; nothing while the RPC node runs. */

@@ -1,10 +1,16 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf, seatName } from '@shardnet/protocol/wire'
-import { commitStateOf, reachedByAThird, stallsAtMs } from '@shardnet/node/commit-state'
+import {
+  commitStateOf,
+  reachedByAThird,
+  stallsAtMs,
+  starvationOf,
+} from '@shardnet/node/commit-state'
 import { networkPlanOf } from '../plan/network-plan.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
+  cpuSentences,
   diskSentences,
   faultSentence,
   isShortOfSpace,
@@ -51,6 +57,7 @@ export interface Health {
     | 'FaultActive'
     | 'QuorumMissing'
     | 'NotCommitting'
+    | 'CpuStarved'
     | 'DiskLow'
     | 'ValidatorsNotReady'
     | 'Resharding'
@@ -239,7 +246,11 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
     const since =
       roseAtMs === undefined ? 'since the start' : `for ${secondsText(nowMs - roseAtMs)}`
     const text = `Shard ${shard} has committed no block ${since}, with ${ready} of ${size} validators ready.`
-    return unavailable(isHit ? 'FaultActive' : 'NotCommitting', text)
+    const other = blocks.starvation === null ? 'NotCommitting' : 'CpuStarved'
+    return unavailable(
+      isHit ? 'FaultActive' : other,
+      [text, ...cpuSentences(blocks.starvation)].join(' '),
+    )
   }
   const message = `Too few validators of shard ${shard} answer to tell whether it commits.`
   return { state: 'Unknown', reason: 'NoAnswer', message, commits: null }
@@ -266,6 +277,7 @@ function observeBlocks(
     answeredAtMs: answering.length > 0 ? nowMs : null,
     sinceMs: Math.min(nowMs, ...answering.map(({ upAtMs }) => upAtMs ?? status.createdAtMs)),
     riseTimesMs: history?.riseTimesMs ?? [],
+    starvation: starvationOf(answering.map(({ name }) => answers.get(name)?.cpuWait ?? 0)),
   }
 }
 

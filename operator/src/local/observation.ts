@@ -9,6 +9,7 @@ export type ValidatorAnswer = Pick<
   | 'epoch'
   | 'votesFromEpoch'
   | 'disk'
+  | 'cpuWait'
   | 'notReady'
   | 'accounts'
   | 'drain'

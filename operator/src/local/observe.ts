@@ -26,7 +26,7 @@ export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
 
 type AnsweredField = Exclude<
   keyof ValidatorAnswer,
-  'committedHeight' | 'commitTimesMs' | 'reconfiguration' | keyof Seat
+  'committedHeight' | 'commitTimesMs' | 'cpuWait' | 'reconfiguration' | keyof Seat
 >
 
 /**

@@ -1,19 +1,15 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { PORTS, validatorHost } from '../objects/names.ts'
-import { commitStateOf } from '@shardnet/node/commit-state'
-import {
-  type CommitWatch,
-  commitWatchAfter,
-  isSilent,
-  observationOfWatch,
-} from '../plan/commit-watch.ts'
-import { figuresOf, type ShardReading } from '../plan/shard-figures.ts'
+import { commitStateOf, patienceMsOf } from '@shardnet/node/commit-state'
+import { type CommitWatch, commitWatchAfter, observationOfWatch } from '../plan/commit-watch.ts'
+import { figuresOf, recentReadings, type ShardReading } from '../plan/shard-figures.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import { type Figures, NO_FIGURES, type SeatsReport } from '../plan/shard-snapshot.ts'
-import { type Scrape, scrapeValidator } from './validator-scrape.ts'
+import { ANSWER_MS, type Scrape, scrapeValidator } from './validator-scrape.ts'
 
 interface Memory {
-  readonly reading: ShardReading
+  /** The recent readings, oldest first. */
+  readonly readings: readonly ShardReading[]
   readonly figures: Figures
   readonly commits: CommitWatch
   readonly rounds: number
@@ -43,21 +39,24 @@ export class ShardScraper {
     if (known !== undefined && this.dueInMs(key, set.ready) > 0) return known
     const asked = namesToAsk(set.committee ?? validatorsOf(shard).map(({ name }) => name), known)
     const atMs = Date.now()
-    const scrapes = await readingsOf(asked, key.split('/')[0] ?? '')
+    const answerMs = patienceMsOf(ANSWER_MS, known?.commits.starvation)
+    const scrapes = await readingsOf(asked, key.split('/')[0] ?? '', answerMs)
     const names = asked.filter((name) => !isMoving(scrapes.get(name), shard, set))
     const reading = { atMs, of: new Map([...scrapes].filter(([name]) => names.includes(name))) }
     const of = new Map(names.map((name) => [name, reading.of.get(name)?.height ?? null]))
     const stalledMs = stallAfterMsOf(shard.network.protocol, shard.network.validatorsPerShard)
     const lowOnDisk = names.filter((name) => reading.of.get(name)?.isDiskLow)
-    const heights = { atMs, of, lowOnDisk, ready: set.ready }
+    const cpuWaits = [...reading.of.values()].map(({ cpuWait }) => cpuWait)
+    const heights = { atMs, of, lowOnDisk, cpuWaits, ready: set.ready }
     const commits = commitWatchAfter(known?.commits ?? null, heights, stalledMs)
     const rounds = (known?.rounds ?? 0) + 1
     const pauseMs =
       commits.answered === null && !set.wasReached
         ? Math.min(PAUSE_MS_MAX, PAUSE_MS.troubled * 2 ** (rounds - 1))
         : pauseMsOf(commits, stalledMs)
-    const figures = figuresOf(known?.reading ?? null, reading, known?.figures ?? NO_FIGURES)
-    const memory = { reading, figures, commits, rounds, pauseMs }
+    const earlier = recentReadings(known?.readings ?? [], atMs)
+    const figures = figuresOf(earlier, reading, known?.figures ?? NO_FIGURES)
+    const memory = { readings: [...earlier, reading], figures, commits, rounds, pauseMs }
     this.#memories.set(key, memory)
     return memory
   }
@@ -86,7 +85,7 @@ function isMoving(scrape: Scrape | undefined, { shard }: ShardPlan, seats: Seats
 
 function pauseMsOf(commits: CommitWatch, stalledMs: number): number {
   const state = commitStateOf(observationOfWatch(commits, { needed: 0, ready: 0 }), stalledMs)
-  if (state === 'unknown' && !isSilent(commits)) return PAUSE_MS.unknown
+  if (state === 'unknown' && !commits.isSilent) return PAUSE_MS.unknown
   return isWell(commits) ? PAUSE_MS.committing : PAUSE_MS.troubled
 }
 
@@ -104,7 +103,7 @@ function namesToAsk(all: readonly string[], known: Memory | undefined): readonly
     const place = (known?.rounds ?? 0) + Math.floor((index * all.length) / count)
     return all[place % all.length] ?? []
   })
-  const answered = [...(known?.reading.of.keys() ?? [])].slice(0, 1)
+  const answered = [...(known?.readings.at(-1)?.of.keys() ?? [])].slice(0, 1)
   const suspects = [...(known?.commits.suspects.keys() ?? [])].slice(0, ASKED.usually)
   return [...new Set([...spread.flat(), ...answered, ...suspects])].filter((name) =>
     all.includes(name),
@@ -115,11 +114,12 @@ function namesToAsk(all: readonly string[], known: Memory | undefined): readonly
 export async function readingsOf(
   names: readonly string[],
   namespace: string,
+  answerMs = ANSWER_MS,
 ): Promise<Map<string, Scrape>> {
   const answers = await Promise.all(
     names.map(async (name) => {
       const host = validatorHost(name, namespace)
-      return [name, await scrapeValidator(host, PORTS.http)] as const
+      return [name, await scrapeValidator(host, PORTS.http, answerMs)] as const
     }),
   )
   return new Map(answers.flatMap(([name, reading]) => (reading === null ? [] : [[name, reading]])))

@@ -6,15 +6,22 @@ import type { Reading } from '../plan/shard-figures.ts'
 export interface Scrape extends Reading {
   /** The shard of its seat; absent if its metrics do not say. */
   readonly shard?: number
+  /** The share of its time that it waits for a processor. */
+  readonly cpuWait: number
 }
 
-const ANSWER_MS = 2_000
+/** The usual time that a validator has for its answer. */
+export const ANSWER_MS = 2_000
 const ANSWER_BYTES_MAX = 4 * 2 ** 20
 
 /** Scrapes a validator's metrics; null if it sends no valid answer in time. */
-export async function scrapeValidator(host: string, port: number): Promise<Scrape | null> {
+export async function scrapeValidator(
+  host: string,
+  port: number,
+  answerMs = ANSWER_MS,
+): Promise<Scrape | null> {
   try {
-    return validatorFiguresOf(await bodyOf(host, port))
+    return validatorFiguresOf(await bodyOf(host, port, answerMs))
   } catch {
     // It may be starting, or out of reach from here: its figures are unknown, which is no fault.
     return null
@@ -26,7 +33,14 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const metrics = parseMetrics(text)
   const { value: height, labels } = metrics.samples(catalogue.height.name)[0] ?? {}
   const results = metrics.total(catalogue.results.name)
-  if (height === undefined || !Number.isFinite(height + results)) return null
+  const committed =
+    metrics.total(catalogue.results.name, { result: 'OK' }) +
+    metrics.total(catalogue.decisions.name, { decision: 'SETTLED' })
+  const executedHeight = metrics.total(catalogue.executedHeight.name)
+  const cpuWait = metrics.total(catalogue.cpuWait.name)
+  const figures = { executedHeight, results, committed, cpuWait }
+  if (height === undefined || ![height, ...Object.values(figures)].every(Number.isFinite))
+    return null
   const orderSeconds = [...metrics.buckets(catalogue.batchOrderSeconds.name)]
     .map(([bound, count]) => ({ bound, count }))
     .sort((one, other) => one.bound - other.bound)
@@ -40,12 +54,12 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const disk = budget > 0 && used >= budget ? ({ isDiskLow: true } as const) : {}
   const counts = { ...count('accounts'), ...count('epochStartHeight') }
   const seat = labels?.get('shard') === undefined ? {} : { shard: Number(labels.get('shard')) }
-  return { ...seat, height, results, orderSeconds, ...counts, ...disk }
+  return { ...seat, height, ...figures, orderSeconds, ...counts, ...disk }
 }
 
-function bodyOf(host: string, port: number): Promise<string> {
+function bodyOf(host: string, port: number, answerMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(ANSWER_MS)
+    const signal = AbortSignal.timeout(answerMs)
     const sent = request({ host, port, path: '/metrics', signal }, (response) => {
       let text = ''
       response.setEncoding('utf8')

@@ -1,4 +1,10 @@
-import { reachedByAThird, RISES_KEPT, type ShardObservation } from '@shardnet/node/commit-state'
+import {
+  patienceMsOf,
+  reachedByAThird,
+  RISES_KEPT,
+  type ShardObservation,
+  starvationOf,
+} from '@shardnet/node/commit-state'
 
 /** The committed heights that some validators of a set gave at one time. */
 export interface Heights {
@@ -7,6 +13,8 @@ export interface Heights {
   readonly of: ReadonlyMap<string, number | null>
   /** Those that refuse transactions for lack of disk space. They may still commit empty blocks. */
   readonly lowOnDisk?: readonly string[]
+  /** For each validator that answered, the share of its time that it waits for a processor. */
+  readonly cpuWaits?: readonly number[]
   /** Ready pods of the set at that time. */
   readonly ready: number
 }
@@ -27,6 +35,10 @@ export interface CommitWatch {
   readonly riseTimesMs: readonly number[]
   /** The most pods that were ready while the height last rose; undefined before that. */
   readonly readyAtRise?: number | undefined
+  /** The result of `starvationOf` at the last answer. */
+  readonly starvation: number | null
+  /** Whether no validator has answered for as long as the shard may take for a block. */
+  readonly isSilent: boolean
   /** Validators that did not answer, were behind or were low on disk, the last time. */
   readonly suspects: ReadonlyMap<string, Suspicion>
 }
@@ -47,19 +59,22 @@ export function commitWatchAfter(
   const height = heightOf(now)
   const known = before?.answered ?? null
   const suspects = suspectsAfter(before, now)
-  const seen = { last: now, suspects, peaks: peaksAfter(before, now) }
+  const starvation =
+    height === null ? (before?.starvation ?? null) : starvationOf(now.cpuWaits ?? [])
+  const isOverdue = known === null || atMs - known.atMs > patienceMsOf(stalledMs, starvation)
+  const isSilent = height === null && isOverdue && suspects.values().some((one) => one.isRepeated)
+  const seen = { last: now, suspects, starvation, isSilent, peaks: peaksAfter(before, now) }
   const anew = { ...seen, sinceMs: atMs, riseTimesMs: [] }
   if (height === null) return before === null ? { ...anew, answered: null } : { ...before, ...seen }
   const answered = { height, atMs }
-  if (before === null || known === null || atMs - known.atMs > 2 * stalledMs)
+  if (before === null || known === null || (isOverdue && height < known.height))
     return { ...anew, answered, peaks: peaksAfter(null, now) }
   // The height of a shard that stands still goes up and down with who answers, and how truly.
   const peaks = [...now.of].map(([name, given]) => {
     return [name, given === null ? null : (before.peaks.get(name) ?? known.height)] as const
   })
   const earlier = Math.max(known.height, heightOf({ of: new Map(peaks) }) ?? 0)
-  // A rise at some time during a silence says nothing about now.
-  if (height <= earlier || known.atMs !== before.last.atMs) return { ...before, ...seen, answered }
+  if (height <= earlier) return { ...before, ...seen, answered }
   const riseTimesMs = [atMs, ...before.riseTimesMs].slice(0, RISES_KEPT)
   const readyAtRise = Math.max(before.last.ready, now.ready)
   return { ...before, ...seen, answered, riseTimesMs, readyAtRise }
@@ -92,11 +107,6 @@ function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['s
   )
 }
 
-/** Whether no validator answered the last poll, and one of them was a suspect before it too. */
-export function isSilent({ last, answered, suspects }: CommitWatch): boolean {
-  return answered?.atMs !== last.atMs && suspects.values().some(({ isRepeated }) => isRepeated)
-}
-
 /**
  * The observation of a shard in a cluster, as input to `commitStateOf`.
  * @param watch null if no validator was polled.
@@ -105,7 +115,7 @@ export function observationOfWatch(
   watch: CommitWatch | null,
   pods: Pick<ShardObservation, 'needed' | 'ready'>,
 ): ShardObservation {
-  const answeredAtMs = watch === null || isSilent(watch) ? null : (watch.answered?.atMs ?? null)
-  const { sinceMs = 0, riseTimesMs = [], readyAtRise } = watch ?? {}
-  return { ...pods, unseen: 0, answeredAtMs, sinceMs, riseTimesMs, readyAtRise }
+  const answeredAtMs = watch === null || watch.isSilent ? null : (watch.answered?.atMs ?? null)
+  const { sinceMs = 0, riseTimesMs = [], readyAtRise, starvation = null } = watch ?? {}
+  return { ...pods, unseen: 0, answeredAtMs, sinceMs, riseTimesMs, readyAtRise, starvation }
 }

@@ -19,6 +19,19 @@ export function degradedBy(problem: Cause | null): ConditionUpdate {
   return { type: 'Degraded', status: problem === null ? 'False' : 'True', reason, message }
 }
 
+/**
+ * The condition `Ready`, given one that only counts pods: it does not hold while `Available` shows
+ * that no transactions commit, or that the validators have stopped answering.
+ */
+export function readyIfAvailable(
+  ofPods: ConditionUpdate,
+  available: ConditionUpdate,
+): ConditionUpdate {
+  // An operator outside of the cluster never sees a block, and can only count pods.
+  const isOut = available.status !== 'True' && available.reason !== 'NotObserved'
+  return ofPods.status === 'True' && isOut ? { ...available, type: 'Ready' } : ofPods
+}
+
 /** Whether a shard has lost its quorum: a count of ready validators then must not lag. */
 export function lacksQuorum(conditions: readonly Condition[]): boolean {
   return conditions.some(({ type, reason }) => type === 'Available' && reason === 'QuorumMissing')
@@ -91,13 +104,15 @@ export function conditionEvents(before: readonly Condition[], updates: readonly 
   const isOutage = ({ reason }: Cause): boolean =>
     reason === 'QuorumMissing' || reason === 'NotCommitting'
   const problem = updates.find(({ type, status }) => type === 'Degraded' && status === 'True')
+  const available = updates.find(({ type }) => type === 'Available')
   const wasOut = before.some((each) => each.type === 'Available' && isOutage(each))
   return changedConditions(before, updates).flatMap((update) => {
     const { type, status, reason, message: note } = update
     const isNew = reason !== problem?.reason
     const isBad = update === problem || (type === 'Available' && isOutage(update) && isNew)
     const isResumed = type === 'Available' && status === 'True' && wasOut
-    if (!isBad && !isResumed && !(type === 'Ready' && isNew)) return []
+    const isReadiness = type === 'Ready' && isNew && update.message !== available?.message
+    if (!isBad && !isResumed && !isReadiness) return []
     return [{ type: isBad ? 'Warning' : 'Normal', reason, action: 'Reconcile', note } as const]
   })
 }

@@ -33,8 +33,7 @@ export function obstacleToLoad(testnet: AwaitedTestnet, nowMs: number): Cause | 
   }
   const problem = degraded?.status === 'True' ? degraded : null
   if (progressing?.reason === 'RollingOut') return said(problem ?? progressing)
-  if (ready.status === 'True')
-    return available?.status === 'False' ? said(problem ?? available) : null
+  if (ready.status === 'True') return null
   const moving = progressing?.status === 'True' ? progressing : null
   if (!hasStarted) return said(problem ?? moving ?? ready)
   if (available?.status !== 'True') return said(problem ?? available ?? ready)

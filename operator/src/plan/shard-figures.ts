@@ -1,10 +1,14 @@
+import { reachedByAThird } from '@shardnet/node/commit-state'
 import { type Figures, NO_FIGURES } from './shard-snapshot.ts'
 
 /** The figures from one validator's metrics. */
 export interface Reading {
   readonly height: number
-  /** Results of executed transactions since its start. */
+  readonly executedHeight: number
+  /** Results of executed transactions since its start, including failures and copies. */
   readonly results: number
+  /** Committed transactions since its start: results OK, and one for each settled deal. */
+  readonly committed: number
   /** The number of accounts in its state; absent if it does not report it. */
   readonly accounts?: number
   readonly epochStartHeight?: number
@@ -22,20 +26,33 @@ export interface ShardReading {
 }
 
 const SHARE = 0.99
+/** The time over which a rate is taken, and a little more than that between status writes. */
+const RATE_WINDOW_MS = 35_000
 
-/**
- * The figures of a shard from two readings. Each validator executes everything, so the rate is that
- * of the fastest one; one that was restarted in between counts anew and says nothing.
- */
-export function figuresOf(before: ShardReading | null, now: ShardReading, last: Figures): Figures {
+/** The earlier readings that the figures at `nowMs` need, oldest first. */
+export function recentReadings(
+  all: readonly ShardReading[],
+  nowMs: number,
+): readonly ShardReading[] {
+  return all.filter(({ atMs }, at) => nowMs - atMs <= RATE_WINDOW_MS || at === all.length - 1)
+}
+
+/** The figures of a shard from a reading and the recent ones before it, oldest first. */
+export function figuresOf(
+  earlier: readonly ShardReading[],
+  now: ShardReading,
+  last: Figures,
+): Figures {
+  const before = earlier.at(-1) ?? null
   const readings = [...now.of.values()]
   if (readings.length === 0) return { ...NO_FIGURES, lastCommitMs: last.lastCommitMs }
   const heights = readings.map(({ height }) => height)
   const height = Math.max(...heights)
-  const rate = executedPerSecond(before, now)
   const results = Math.max(...readings.map((reading) => reading.results))
   const isFirst = before === null || before.of.size === 0
-  const hasCommitted = isFirst ? results > 0 : (rate ?? 0) > 0
+  const hasCommitted = isFirst
+    ? results > 0
+    : pairsOf(before, now).some(([old, fresh]) => fresh.results > old.results)
   const accounts = lowerMedian(readings.flatMap((each) => each.accounts ?? []))
   const epochStartHeight = lowerMedian(readings.flatMap((each) => each.epochStartHeight ?? []))
   return {
@@ -43,7 +60,7 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
     ...(epochStartHeight === undefined ? {} : { epochStartHeight }),
     height,
     lag: height - Math.min(...heights),
-    committedPerSecond: rate,
+    committedPerSecond: committedPerSecond(earlier, now),
     ...p99BetweenReadings(before, now),
     lastCommitMs: hasCommitted ? now.atMs : last.lastCommitMs,
   }
@@ -54,12 +71,24 @@ function lowerMedian(numbers: readonly number[]): number | undefined {
   return numbers.toSorted((one, other) => one - other)[Math.floor((numbers.length - 1) / 2)]
 }
 
-function executedPerSecond(before: ShardReading | null, now: ShardReading): number | null {
-  if (before === null || now.atMs <= before.atMs) return null
-  const seconds = (now.atMs - before.atMs) / 1_000
-  const gains = pairsOf(before, now).map(([old, fresh]) => fresh.results - old.results)
-  const grown = gains.filter((gain) => gain >= 0)
-  return grown.length === 0 ? null : Math.max(...grown) / seconds
+/**
+ * The median of the validators' rates, as on the boards. Each is taken from the first reading in
+ * which that validator was not behind, so that catching up does not count. A validator that was
+ * restarted since then counts anew, and has no rate.
+ */
+function committedPerSecond(earlier: readonly ShardReading[], now: ShardReading): number | null {
+  const rates = new Map<string, number>()
+  let reached = 0
+  for (const before of earlier.filter(({ atMs }) => atMs < now.atMs)) {
+    const heights = [...before.of.values()].map(({ executedHeight }) => executedHeight)
+    reached = Math.max(reached, reachedByAThird(heights, (height) => height) ?? 0)
+    for (const [name, old] of before.of) {
+      const gain = (now.of.get(name)?.committed ?? -1) - old.committed
+      if (gain >= 0 && old.executedHeight >= reached && !rates.has(name))
+        rates.set(name, (1_000 * gain) / (now.atMs - before.atMs))
+    }
+  }
+  return lowerMedian([...rates.values()]) ?? null
 }
 
 /**

@@ -1,7 +1,7 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
-import { commitStateOf } from '@shardnet/node/commit-state'
-import { isSilent, observationOfWatch } from './commit-watch.ts'
+import { commitStateOf, starvationText } from '@shardnet/node/commit-state'
+import { observationOfWatch } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
 import { hasMoves, type NetworkPlan } from './network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
@@ -24,6 +24,14 @@ export function isSymptom(reason: string): boolean {
 }
 
 const NAMES_MAX = 3
+
+/** The end of every message that names a lack of CPU. */
+export const CPU_ADVICE = 'Raise spec.resources.requests.cpu and any limits.cpu, or lower the load.'
+
+function withStarvation(message: string, { commits }: ShardSnapshot): string {
+  const share = commits?.starvation ?? null
+  return share === null ? message : `${message} ${starvationText(share)} ${CPU_ADVICE}`
+}
 
 /** Whether the validators of a Shard commit blocks, as far as the member saw. */
 export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): ConditionUpdate {
@@ -50,7 +58,7 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
       return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
     }
     case 'committing':
-      return available('True', 'Committing', 'The shard commits blocks.')
+      return available('True', 'Committing', withStarvation('The shard commits blocks.', snapshot))
     case 'stalled': {
       const detail = isMixed
         ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
@@ -59,7 +67,7 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
       return available('False', 'NotCommitting', message)
     }
     case 'unknown':
-      if (commits === null || !isSilent(commits)) return undecided(snapshot)
+      if (commits?.isSilent !== true) return undecided(snapshot)
       if (isMixed)
         return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
       return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
@@ -89,7 +97,7 @@ function available(
 const NO_ANSWER = available(
   'Unknown',
   'NoAnswer',
-  'No validator answers the operator, although pods are ready. Check their nodes.',
+  'No validator answers the operator, although pods are ready. They may be paused, short of CPU, or on a dead node.',
 )
 const NEVER_REACHED = available(
   'Unknown',
@@ -114,15 +122,32 @@ function undecided({ before, commits }: ShardSnapshot): ConditionUpdate {
     : NEVER_REACHED
 }
 
+type ShardStage = 'starting' | 'rollingOut' | 'running'
+
 /** The most specific thing that is wrong with a Shard; null if nothing is. */
 export function shardProblem(
   snapshot: ShardSnapshot,
   availability: ConditionUpdate,
-  phase: 'starting' | 'rollingOut' | 'running',
+  phase: ShardStage,
 ): Cause | null {
-  const { shard, set, podProblem } = snapshot
+  const { podProblem, commits, before } = snapshot
   const cause = podProblem ?? recoveryProblem(snapshot, availability)
   if (cause !== null) return cause
+  const symptom = symptomOf(snapshot, availability, phase)
+  if ((commits?.starvation ?? null) === null || symptom?.reason === 'DiskLow') return symptom
+  // The symptoms of starved validators come and go with each poll, so their cause stays instead.
+  const wasNamed = before.conditions?.some(({ reason }) => reason === 'CpuStarved') === true
+  if (symptom === null && !(wasNamed && availability.status === 'True')) return null
+  const message = withStarvation(symptom?.message ?? 'The shard is slow.', snapshot)
+  return { reason: 'CpuStarved', message }
+}
+
+function symptomOf(
+  snapshot: ShardSnapshot,
+  availability: ConditionUpdate,
+  phase: ShardStage,
+): Cause | null {
+  const { shard, set } = snapshot
   if (isSymptom(availability.reason)) return availability
   // Validators are expected to be away, or to stop, at these times.
   if (phase !== 'running' || availability.reason === 'Resharding') return null

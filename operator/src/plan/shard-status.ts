@@ -4,6 +4,7 @@ import {
   lacksQuorum,
   mergeConditions,
   momentText,
+  readyIfAvailable,
   type ConditionUpdate,
 } from './conditions.ts'
 import { hasDrawnSeats } from './network-plan.ts'
@@ -180,14 +181,17 @@ export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpda
     : `${set?.ready ?? 0} of ${wanted} validators are ready.`
   const isExplained = problem !== null && !isSymptom(problem.reason)
   return [
-    {
-      type: 'Ready',
-      status: isReady ? 'True' : 'False',
-      reason: isReady
-        ? 'AllValidatorsReady'
-        : (problem?.reason ?? (isRollOut ? 'RollingOut' : waiting)),
-      message: isExplained ? `${count} ${problem.message}` : count,
-    },
+    readyIfAvailable(
+      {
+        type: 'Ready',
+        status: isReady ? 'True' : 'False',
+        reason: isReady
+          ? 'AllValidatorsReady'
+          : (problem?.reason ?? (isRollOut ? 'RollingOut' : waiting)),
+        message: isExplained ? `${count} ${problem.message}` : count,
+      },
+      available,
+    ),
     available,
     {
       type: 'Progressing',

@@ -4,13 +4,15 @@ import {
   type ConditionUpdate,
   degradedBy,
   kstatusConditions,
+  readyIfAvailable,
   shortened,
 } from './conditions.ts'
 import type { Blocker } from './hub-plan.ts'
 import type { PodProblem } from './pod-problem.ts'
+import { CPU_ADVICE } from './shard-health.ts'
 import { placementKey } from './shard-plan.ts'
 import { servingShards, type StatusSnapshot } from './status-snapshot.ts'
-import { availableCondition, obstacleOf, whyUnseen } from './testnet-health.ts'
+import { availableCondition, EVERY_SHARD_COMMITS, obstacleOf, whyUnseen } from './testnet-health.ts'
 
 const STEADY_AFTER_MS = 60_000
 
@@ -37,7 +39,7 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   const obstacle = obstacleOf(snapshot, available)
   const degraded = degradedBy(obstacle)
   const progressing = explained(progressingCondition(snapshot), obstacle)
-  const ready = explained(readyCondition(snapshot, progressing), obstacle)
+  const ready = explained(readyCondition(snapshot, progressing, available), obstacle)
   const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
   // Without this a testnet whose pods are all ready would count as healthy while it stands.
   const isOut = available.status !== 'True' && obstacle !== null
@@ -62,7 +64,11 @@ function explained(condition: ConditionUpdate, obstacle: Cause | null): Conditio
   return { ...condition, reason: obstacle.reason, message }
 }
 
-function readyCondition(snapshot: StatusSnapshot, progressing: ConditionUpdate): ConditionUpdate {
+function readyCondition(
+  snapshot: StatusSnapshot,
+  progressing: ConditionUpdate,
+  available: ConditionUpdate,
+): ConditionUpdate {
   const { conditions } = snapshot.hub.plan
   const planned = must(
     conditions.find(({ type }) => type === 'Ready'),
@@ -71,8 +77,14 @@ function readyCondition(snapshot: StatusSnapshot, progressing: ConditionUpdate):
   const [unseen] = snapshot.shards.flatMap((shard) => whyUnseen(snapshot, shard) ?? [])
   if (planned.status === 'True' && unseen !== undefined)
     return { type: 'Ready', status: 'Unknown', ...unseen }
+  const was = snapshot.before.conditions?.find(({ type }) => type === 'Ready')
+  // Validators that answer will soon show a block or a stall, so Ready waits for that.
+  const isWatched = servingShards(snapshot).every(({ status }) => status.observedTime !== undefined)
+  const isEarly = available.reason === 'NotObserved' && isWatched && was?.status === 'False'
+  if (planned.status === 'True' && isEarly)
+    return { ...planned, status: 'False', reason: was.reason, message: available.message }
   const isRollOut = planned.reason === 'StartingValidators' && progressing.reason === 'RollingOut'
-  return isRollOut ? { ...planned, reason: 'RollingOut' } : planned
+  return isRollOut ? { ...planned, reason: 'RollingOut' } : readyIfAvailable(planned, available)
 }
 
 /**
@@ -89,7 +101,10 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
     )
   const [available, progressing, degraded] = [of('Available'), of('Progressing'), of('Degraded')]
   const problems = degraded.status === 'True' ? [degraded] : []
-  const parts = [available, ...(progressing.status === 'True' ? [progressing] : []), ...problems]
+  // A problem that names the lack of CPU need not be preceded by the same advice.
+  const isRepeated = available.status === 'True' && degraded.message.includes(CPU_ADVICE)
+  const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
+  const parts = [commits, ...(progressing.status === 'True' ? [progressing] : []), ...problems]
   const sentences = [...new Set(parts.map(({ message }) => message.replace(/\.?$/, '.')))]
   const message = shortened(
     sentences

@@ -2,7 +2,7 @@ import { quorumOf } from '@shardnet/protocol/wire'
 import type { Condition } from '../api/condition.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
-import { areSeatsMixed, isSymptom, SYMPTOMS } from './shard-health.ts'
+import { areSeatsMixed, CPU_ADVICE, isSymptom, SYMPTOMS } from './shard-health.ts'
 import type { ShardPlan } from './shard-plan.ts'
 import {
   type ActiveFault,
@@ -57,6 +57,9 @@ const AVAILABILITY = {
 } as const
 const ORDER: readonly string[] = Object.keys(AVAILABILITY)
 
+/** How the message of a Testnet's `Available` begins while it is True. */
+export const EVERY_SHARD_COMMITS = 'Every shard commits blocks.'
+
 /** Whether every shard of the network that serves commits: what users of a testnet ask. */
 export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
   const { serving, resharding } = snapshot.hub.plan
@@ -78,7 +81,9 @@ export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
     .filter(({ reason }) => reason !== 'Committing')
     .sort((one, other) => ORDER.indexOf(one.reason) - ORDER.indexOf(other.reason))
   if (first === undefined) {
-    const message = 'Every shard commits blocks.'
+    const starved = shards.find(({ message }) => message.endsWith(CPU_ADVICE))
+    const note = starved?.message.replace(/^[^.]*\./, ` Shard ${starved.shard} is slow.`) ?? ''
+    const message = `${EVERY_SHARD_COMMITS}${note}`
     return { type: 'Available', status: 'True', reason: 'Committing', message }
   }
   const { shard, reason } = first
@@ -153,6 +158,8 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
     cut?.result === 'NotChecked' ? { reason: 'CutNotChecked', message: cut.message } : null
   const found = blocker ?? withKeyProblem(shardObstacle(snapshot), snapshot.keyProblem)
   const fault = faultCause(snapshot.faults ?? [])
+  if (found?.reason === 'CpuStarved' && fault !== null)
+    return { ...fault, message: `${found.message} ${fault.message}` }
   if (found !== null && !isSymptom(found.reason))
     return fault === null ? found : { ...found, message: `${found.message} ${fault.message}` }
   const symptom = isSymptom(available.reason) ? available : found
@@ -183,7 +190,8 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const { resharding, sets, serving } = hub.plan
   const kept = new Set([serving, ...sets.map(({ network }) => network)].map((n) => n.generation))
   const others = older.filter(({ plan }) => kept.has(plan.network.generation))
-  const rank = ({ reason }: Cause): number => SYMPTOMS.findIndex((each) => each === reason)
+  // A lack of CPU explains symptoms, but no other cause.
+  const rank = ({ reason }: Cause): number => ['CpuStarved', ...SYMPTOMS].indexOf(reason)
   const [first, ...more] = [...shards, ...others]
     .flatMap((shard) => {
       const bad = reportedShardProblem(snapshot, shard)

@@ -10,7 +10,7 @@ const CASES: readonly (readonly [string, 'new' | 'old' | 'first start', string |
   ['Ready True All, Available True Committing', 'new', null],
   ['Ready True All, Available Unknown NotObserved', 'new', null],
   ['Ready True All, Available True Committing, Degraded True TooFewClusters', 'new', null],
-  ['Ready True All, Available False NotCommitting', 'old', 'NotCommitting'],
+  ['Ready False NotCommitting, Available False NotCommitting', 'old', 'NotCommitting'],
   ['Ready True All, Available True Committing, Progressing True RollingOut', 'old', 'RollingOut'],
   ['Ready False Few, Available True Committing, Degraded True VolumeLost', 'new', 'VolumeLost'],
   ['Ready False Few, Available True Committing, Degraded True VolumeLost', 'old', null],

@@ -37,6 +37,7 @@ export interface Situation {
   /** The StatefulSet was changed, and its status is still that of before. */
   readonly isSetUnseen?: boolean
   readonly isLowOnDisk?: boolean
+  readonly isStarved?: boolean
   readonly hasFault?: boolean
   /** Clusters whose operator is away, and whose API server is. */
   readonly withoutOperator?: readonly string[]
@@ -99,9 +100,10 @@ export class OutageWorld {
       ]),
     )
     const before = this.shards.get(plan) ?? {}
+    const lowOnDisk = situation.isLowOnDisk ? [...of.keys()] : []
     const watch = commitWatchAfter(
       this.#watches.get(plan) ?? null,
-      { atMs: this.#nowMs, of, ready, lowOnDisk: situation.isLowOnDisk ? [...of.keys()] : [] },
+      { atMs: this.#nowMs, of, ready, lowOnDisk, cpuWaits: [situation.isStarved ? 0.8 : 0] },
       stallAfterMsOf(plan.network.protocol, 4),
     )
     this.#watches.set(plan, watch)

@@ -46,15 +46,15 @@ const TABLE: readonly Row[] = [
   [{ validators: ['cutOff'] }, 'Degraded: ValidatorsBehind', 'TTFTF', 'Degraded'],
   [{ isLowOnDisk: true }, 'Degraded: DiskLow', 'TTFTF', 'Degraded', /Refusing transactions/],
   [{ validators: ['down', 'down'] }, 'Unavailable: QuorumMissing', 'FFTTF', 'Unavailable'],
-  [{ validators: ['dead', 'dead'] }, 'Unavailable: NotCommitting', 'TFFTF', 'Unavailable'],
+  [{ validators: ['dead', 'dead'] }, 'Unavailable: NotCommitting', 'FFFTF', 'Unavailable'],
   [
     { validators: four('cutOff') },
     'Unavailable: NotCommitting',
-    'TFFTF',
+    'FFFTF',
     'Unavailable',
     /since 1970-01-01T00:01:40Z/,
   ],
-  [{ validators: four('dead') }, 'Unknown: NoAnswer', 'TUFTF', 'Unknown'],
+  [{ validators: four('dead') }, 'Unknown: NoAnswer', 'UUFTF', 'Unknown'],
   [{ validators: four('unlisted') }, 'Degraded: ValidatorsNotReady', 'FTTTF', 'Degraded'],
   [
     { validators: four('down'), podProblem: 'Unschedulable' },
@@ -65,7 +65,7 @@ const TABLE: readonly Row[] = [
   [
     { validators: four('cutOff'), hasFault: true },
     'Unavailable: NotCommitting, FaultActive',
-    'TFFTF',
+    'FFFTF',
     'Unavailable',
     /Fault cut \(partition\) is active until 1970-01-01T01:00:00Z/,
   ],
@@ -82,6 +82,20 @@ const TABLE: readonly Row[] = [
     'FFTTF',
     'Unavailable',
     /cannot end until/,
+  ],
+  [
+    { isStarved: true },
+    'Available',
+    'TTFFT',
+    'Serving',
+    /Shard 1 is slow\. .* 80 % .*requests\.cpu/,
+  ],
+  [
+    { validators: four('cutOff'), isStarved: true },
+    'Unavailable: NotCommitting, CpuStarved',
+    'FFFTF',
+    'Unavailable',
+    /short of CPU.*requests\.cpu/,
   ],
   [{ isSetUnseen: true }, 'Updating 4/8', 'TTTFF', 'Serving'],
   [{ validators: ['down'], isRollingOut: true }, 'Updating 4/8', 'FTTFF', 'Serving'],
@@ -109,9 +123,23 @@ test('each outage has its STATUS, conditions and PHASE, and all of them recover'
     const seen = [status.state, lettersOf(status), [...world.shards.values()][1]?.phase]
     assert.deepEqual(seen, [state, letters, phase], JSON.stringify(situation))
     assert.match(status.message ?? '', message)
-    assert.equal(status.committedPerSecond, letters.startsWith('U') ? 5 : 10, 'no stale rate')
+    assert.equal(
+      status.committedPerSecond,
+      /Stale|Unreachable/.test(state) ? 5 : 10,
+      'no stale rate',
+    )
     assert.deepEqual([world.live({}).status.state, lettersOf(world.status)], ['Available', 'TTFFT'])
   }
+})
+
+test('a starved shard keeps one STATUS while its symptoms come and go, and still shows a stop', () => {
+  const world = new OutageWorld('Shards').live({})
+  const stateAfter = (validators: readonly ValidatorState[], seconds: number) =>
+    world.live({ validators, isStarved: true }, seconds).status.state
+  const symptoms = [['dead'], [], four('dead'), [], four('cutOff'), ['down'], []] as const
+  for (const validators of symptoms)
+    assert.equal(stateAfter(validators, 30), 'Degraded: CpuStarved')
+  assert.equal(stateAfter(four('cutOff'), 40), 'Unavailable: NotCommitting, CpuStarved')
 })
 
 test('a message counts apart the shards that have another reason', () => {
@@ -149,7 +177,8 @@ test('neither one validator’s height nor a validator that comes and goes shows
   }
   assert.equal(stateAfter([5, 5, 5, 5], [6, 6, 5, 5], [7, 7, 5, 5]), 'committing')
   assert.equal(stateAfter([5, 5, 5, 5], [6, 5, 5, 5], [7, 5, 5, 5]), 'stalled')
-  assert.notEqual(stateAfter([5, 5, 5, 5], [null, null], [7, 7, 7, 7]), 'committing')
+  assert.equal(stateAfter([5, 5, 5, 5], [null], [null], [null], [7, 7, 7, 7]), 'committing')
+  assert.equal(stateAfter([5, 5, 5, 5], [null], [null], [null], [5, 5, 5, 5]), 'stalled')
   for (const other of [null, 0]) {
     const [up, down] = [
       [6, 6, 5, 5],
@@ -214,7 +243,14 @@ test('the how-to lists every condition, phase and reason, and no other', () => {
     new Set(documented('`PHASE`')),
     new Set(ShardStatus.shape.phase.unwrap().options),
   )
-  const others = ['FaultActive', 'StatusStale', 'NotObserved', 'NoMember', 'TooFewClusters']
+  const others = [
+    'FaultActive',
+    'CpuStarved',
+    'StatusStale',
+    'NotObserved',
+    'NoMember',
+    'TooFewClusters',
+  ]
   const ofKeys = ['CeremonyWaiting', 'CeremonyRefused', 'KeyRegistering', 'KeyRefused']
   const ofCuts = ['CutNotChecked', 'CutCheckFailed']
   const reasons = [...Object.keys(CAUSES), ...SYMPTOMS, ...ofKeys, ...ofCuts, ...others]
@@ -248,6 +284,7 @@ function assertConsistent(status: TestnetStatus): void {
   }
   if (available.status === 'False')
     assert.ok(is('Degraded') && (is('Reconciling') || is('Stalled')))
+  if (is('Ready')) assert.ok(is('Available') || available.reason === 'NotObserved')
   if (is('Steady')) assert.ok(is('Ready') && !is('Degraded') && !is('Progressing'))
   assert.notEqual(conditionOf(status, 'Ready').reason, 'StartingValidators', 'they had started')
 }

@@ -280,7 +280,7 @@ test('what keeps validators from starting is told with the next step', () => {
   )
 })
 
-test('figures are the difference of two readings, without validators that restarted', () => {
+test('figures are the difference of two readings, without validators that restarted or catch up', () => {
   const reading = (
     atMs: number,
     rows: Readonly<Record<string, readonly [number, number]>>,
@@ -291,7 +291,9 @@ test('figures are the difference of two readings, without validators that restar
         name,
         {
           height,
-          results,
+          executedHeight: height,
+          results: 3 * results,
+          committed: results,
           orderSeconds: [
             { bound: 0.1, count: results / 2 },
             { bound: 0.25, count: results },
@@ -302,8 +304,8 @@ test('figures are the difference of two readings, without validators that restar
     ),
   })
   const before = reading(0, { a: [10, 1_000], b: [10, 1_000], c: [10, 5_000] })
-  const now = reading(10_000, { a: [30, 3_000], b: [25, 2_500], c: [29, 100] })
-  const figures = figuresOf(before, now, NO_FIGURES)
+  const now = reading(10_000, { a: [30, 3_000], b: [25, 3_000], c: [29, 100] })
+  const figures = figuresOf([before], now, NO_FIGURES)
   assert.deepEqual(figures, {
     height: 30,
     lag: 5,
@@ -311,8 +313,14 @@ test('figures are the difference of two readings, without validators that restar
     p99Ms: 250,
     lastCommitMs: 10_000,
   })
-  const silent = figuresOf(now, reading(20_000, {}), figures)
+  const silent = figuresOf([now], reading(20_000, {}), figures)
   assert.deepEqual(silent, { ...NO_FIGURES, lastCommitMs: 10_000 })
+  const ahead = reading(0, { a: [50, 5_000], b: [50, 5_000], c: [10, 1_000] })
+  const behind = reading(9_000, { c: [10, 1_000] })
+  const rateAt = (rows: Parameters<typeof reading>[1]) =>
+    figuresOf([ahead, behind], reading(10_000, rows), NO_FIGURES).committedPerSecond
+  assert.equal(rateAt({ a: [52, 5_200], c: [52, 5_200] }), 20)
+  assert.equal(rateAt({ c: [52, 5_200] }), null)
 })
 
 test('a part’s disruption budget is in force once it is current and no pod is leaving', () => {

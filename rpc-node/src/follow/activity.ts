@@ -1,4 +1,4 @@
-import { type CommitEvent, resultCode, TAG_BYTES } from '@shardnet/protocol/wire'
+import { type CommitEvent, decisionNameOf, resultCode, TAG_BYTES } from '@shardnet/protocol/wire'
 import type { BlockMark, Overview } from '../views.ts'
 
 /** The length of the chart's series, and of the list of faults and reshardings. */
@@ -14,7 +14,7 @@ const TIMED_MAX = 32_768
 type Sample = readonly [ms: number, weight: number]
 
 interface Second {
-  executed: number
+  committed: number
   inside: Sample[]
   across: Sample[]
   /** The medians, once the second has left the window of the figures and lost its samples. */
@@ -70,9 +70,9 @@ export class Activity {
   /** The rate and the latencies of the last ten whole seconds. */
   figuresAt(nowMs: number): Omit<Overview['figures'], 'inFlight'> {
     const seconds = this.#wholeSeconds(nowMs, FIGURE_SECONDS).flatMap(([, second]) => second ?? [])
-    const executed = seconds.reduce((sum, second) => sum + second.executed, 0)
+    const committed = seconds.reduce((sum, second) => sum + second.committed, 0)
     return {
-      executedPerSecond: seconds.length === 0 ? null : executed / seconds.length,
+      committedPerSecond: seconds.length === 0 ? null : committed / seconds.length,
       insideMs: medianOf(seconds.flatMap(({ inside }) => inside)),
       acrossMs: medianOf(seconds.flatMap(({ across }) => across)),
     }
@@ -85,7 +85,7 @@ export class Activity {
     const medians = rows.map(([, second]) => second && (second.medians ?? mediansOf(second)))
     return {
       timesMs: rows.map(([at]) => at * 1_000),
-      executed: rows.map(([, second]) => second?.executed ?? null),
+      committed: rows.map(([, second]) => second?.committed ?? null),
       insideMs: medians.map((each) => each?.inside ?? null),
       acrossMs: medians.map((each) => each?.across ?? null),
     }
@@ -105,22 +105,23 @@ export class Activity {
       else if (now - at > FIGURE_SECONDS && old.medians === undefined)
         Object.assign(old, { medians: mediansOf(old), inside: [], across: [] })
     }
-    const second = { executed: 0, inside: [], across: [] }
+    const second = { committed: 0, inside: [], across: [] }
     this.#seconds.set(now, second)
     return second
   }
 
-  #measure({ batches, credits, timeMs }: CommitEvent, confirmedAtMs: number): void {
+  #measure({ batches, credits, decisions, timeMs }: CommitEvent, confirmedAtMs: number): void {
     const second = this.#secondAt(confirmedAtMs)
-    let executed = 0
+    let committed = 0
     for (const { tags, results } of batches) {
       for (let at = 0; at < results.length; at++) {
         if (results[at] !== resultCode.ok) continue
-        if (executed++ < TIMED_PER_BLOCK) this.#proposedAtMs.set(tagKeyAt(tags, at), timeMs)
+        if (committed++ < TIMED_PER_BLOCK) this.#proposedAtMs.set(tagKeyAt(tags, at), timeMs)
       }
     }
-    second.executed += executed
-    if (executed > 0) second.inside.push([confirmedAtMs - timeMs, executed])
+    const settled = decisions.filter(({ code }) => decisionNameOf(code) === 'SETTLED')
+    second.committed += committed + settled.length
+    if (committed > 0) second.inside.push([confirmedAtMs - timeMs, committed])
     for (const { tags, count } of credits) {
       for (let at = 0; at < count; at++) {
         const proposedAtMs = this.#proposedAtMs.get(tagKeyAt(tags, at))

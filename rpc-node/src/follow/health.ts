@@ -1,5 +1,5 @@
 /** The state of a testnet and its shards, from what the RPC node has seen. It has no clock. */
-import { commitStateOf } from '@shardnet/node/commit-state'
+import { commitStateOf, starvationOf, starvationText } from '@shardnet/node/commit-state'
 import { quorumOf, type Seat, seatName } from '@shardnet/protocol/wire'
 import type { FaultDescription, TestnetDescription } from '../description.ts'
 import type { Overview, ShardRow, ValidatorMark } from '../views.ts'
@@ -38,12 +38,17 @@ export function shardHealthOf(seen: SeenShard, around: Circumstances): ShardHeal
   const ready = Math.max(countOf('ready'), countOf('cutOff'))
   const needed = quorumOf(members.length)
   const riseTimesMs = activity?.riseTimesMs ?? []
-  const isAnswered = members.some(({ status }) => status?.kind === 'answered')
+  const isRecent = nowMs - (riseTimesMs[0] ?? -Infinity) <= stallAfterMs
+  const isAnswered = isRecent || members.some(({ status }) => status?.kind === 'answered')
+  const starvation = starvationOf(
+    members.flatMap(({ status }) => (status?.kind === 'answered' ? (status.cpuWait ?? 0) : [])),
+  )
+  const isSlow = faults.length === 0 && countOf('unknown') > 0 && countOf('down') === 0
   const observation = {
     ...{ answeredAtMs: isAnswered ? nowMs : null, sinceMs, riseTimesMs },
-    ...{ needed, ready, unseen: countOf('unknown') },
-    // Members in other clusters cannot be asked, and their votes show only in the blocks.
-    readyAtRise: members.some(({ status }) => status === undefined) ? 0 : undefined,
+    ...{ needed, ready, unseen: countOf('unknown'), starvation },
+    // The votes of members in other clusters, and of slow ones, show only in the blocks.
+    readyAtRise: members.some(({ status }) => status === undefined) || isSlow ? 0 : undefined,
   }
   const found = commitStateOf(observation, stallAfterMs)
   const isNew = activity === undefined && faults.length === 0 && nowMs - sinceMs <= stallAfterMs
@@ -60,7 +65,7 @@ export function shardHealthOf(seen: SeenShard, around: Circumstances): ShardHeal
     committing:
       withSpace < needed ? `Shard ${shard} orders no transactions, for lack of disk space.` : null,
     noQuorum: `Shard ${shard} has stopped: ${absent} of its ${members.length} validators ${absent === 1 ? 'is' : 'are'} ${absence}, and it needs ${needed} that are ready${cause}.`,
-    stalled: `Shard ${shard} has stopped: it has committed no block for ${silence}${cause}.`,
+    stalled: `Shard ${shard} has stopped: it has committed no block for ${silence}${cause}.${starvation === null ? '' : ` ${starvationText(starvation)}`}`,
     unknown: `Too few validators of shard ${shard} answer to tell whether it commits${cause}.`,
     starting: `No block of shard ${shard} has been seen yet.`,
     paused: `Shard ${shard} is paused for a resharding.`,
@@ -89,7 +94,9 @@ export function testnetHealthOf(
   const ready = marks.filter(({ state }) => state === 'ready').length
   const faults = activeFaultsOf(around)
   const cause = faults.length === 0 ? '' : ` (${faultsText(faults, nowMs)})`
-  const sentence = `Every shard commits, with ${ready} of ${marks.length} validators ready${cause}.`
+  const unknown = marks.filter(({ state }) => state === 'unknown').length
+  const rest = unknown === 0 ? '' : ` and no answer from ${unknown}`
+  const sentence = `Every shard commits, with ${ready} of ${marks.length} validators ready${rest}${cause}.`
   if (resharding !== null)
     return { state: 'Resharding', sentence: `${sentence} ${change}: ${resharding.message}` }
   const isImpaired = marks.some(({ state, note }) => state !== 'ready' && note !== NOT_ASKED)

@@ -6,7 +6,7 @@ import type { Network } from './network.ts'
 export type PolledStatus =
   | ({ readonly kind: 'answered' } & Pick<
       RpcReply<'shardnet_status'>,
-      'notReady' | 'disk' | 'messages'
+      'notReady' | 'disk' | 'cpuWait' | 'messages'
     >)
   | { readonly kind: 'unreachable' | 'silent' }
 
@@ -58,9 +58,9 @@ export class StatusPoller {
     if (address === null || this.#pending.has(name)) return
     this.#pending.add(name)
     const status = await new RpcClient(address).status(ANSWER).then(
-      ({ networkId, notReady, disk, messages }): PolledStatus =>
+      ({ networkId, notReady, disk, cpuWait = 0, messages }): PolledStatus =>
         networkId === this.#network.id
-          ? { kind: 'answered', notReady: notReady?.slice(0, 200) ?? null, disk, messages }
+          ? { kind: 'answered', notReady: notReady?.slice(0, 200) ?? null, disk, cpuWait, messages }
           : { kind: 'unreachable' },
       (error: unknown): PolledStatus => {
         if (!(error instanceof RpcCallError)) throw error

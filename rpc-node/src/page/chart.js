@@ -39,9 +39,9 @@ export function drawChart(overview) {
     drawn = element === null ? null : { element, plots: createPlots(element) }
   }
   if (drawn === null) return
-  const { timesMs, executed, insideMs, acrossMs } = overview.series
+  const { timesMs, committed, insideMs, acrossMs } = overview.series
   const width = element.clientWidth
-  const columns = [[executed], [insideMs, acrossMs]]
+  const columns = [[committed], [insideMs, acrossMs]]
   for (const [at, plot] of drawn.plots.entries()) {
     if (plot.width !== width) plot.setSize({ width, height: plot.height })
     plot.setData([timesMs, ...columns[at]])
@@ -51,8 +51,8 @@ export function drawChart(overview) {
 }
 
 /** The time axis begins with the first second that has data. */
-function timeRangeOf({ series: { timesMs, executed }, nowMs }) {
-  const firstMs = timesMs[executed.findIndex((count) => count !== null)] ?? nowMs
+function timeRangeOf({ series: { timesMs, committed }, nowMs }) {
+  const firstMs = timesMs[committed.findIndex((count) => count !== null)] ?? nowMs
   return [Math.min(firstMs, nowMs - SPAN_MS_MIN), nowMs]
 }
 
@@ -178,7 +178,7 @@ function showReading(index) {
       ? '(median latencies, from block proposal)'
       : [clockText(atMs), ...labels].join(' · ')
   render(
-    html`${entry('ink', 'executed', numberText, series.executed)}
+    html`${entry('ink', 'committed', numberText, series.committed)}
       ${entry('blue', 'inside a shard', durationText, series.insideMs)}
       ${entry('orange', 'across shards', durationText, series.acrossMs)}
       <li>${moment}</li>`,

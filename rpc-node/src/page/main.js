@@ -114,7 +114,7 @@ function nameView() {
 
 function overviewView() {
   if (overview === null) return nothing
-  const { executedPerSecond, insideMs, acrossMs, inFlight } = overview.figures
+  const { committedPerSecond, insideMs, acrossMs, inFlight } = overview.figures
   const figure = (name, value, note) =>
     html`<div>
       <dt>${name}</dt>
@@ -122,7 +122,7 @@ function overviewView() {
       <dd class="quiet">${note}</dd>
     </div>`
   return html`<dl id="figures">
-      ${figure('Executed per second', rateText(executedPerSecond), 'over the last ten seconds')}
+      ${figure('Committed per second', rateText(committedPerSecond), 'over the last ten seconds')}
       ${figure('Latency inside a shard', durationText(insideMs), 'median, from block proposal')}
       ${figure('Latency across shards', durationText(acrossMs), 'median, from block proposal')}
       ${figure('In flight', numberText(inFlight), 'messages between shards')}

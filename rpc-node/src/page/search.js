@@ -138,12 +138,13 @@ function blocksView({ height, blocks }) {
 
 function listView(transactions) {
   const rows = transactions.map(({ id, kind, payer, payees, result, timeMs }) => {
-    const tone = result === null ? 'open' : result === 'OK' ? 'good' : 'bad'
+    // A used nonce is nearly always a second copy of a committed transaction, and no failure.
+    const tone = result === null ? 'open' : ({ OK: 'good', STALE: 'quiet' }[result] ?? 'bad')
     const payee = payees.length === 1 ? shortLinkTo(payees[0].address) : `${payees.length} payees`
     return html`<li>
       <span>${shortLinkTo(id)}</span>
       <span>${kind}${payer.amount > 0 ? ` of ${numberText(payer.amount)}` : ''}</span>
-      <span class=${tone}>${result ?? 'waiting'}</span>
+      <span class=${tone}>${result === 'STALE' ? 'duplicate' : (result ?? 'waiting')}</span>
       <span>from ${shortLinkTo(payer.address)}${payees.length > 0 ? html` to ${payee}` : ''}</span>
       <span class="quiet">${clockText(timeMs)}</span>
     </li>`

@@ -236,6 +236,12 @@ const processMetrics = {
     help: 'Processor time used.',
     labels: { mode: ['user', 'system'] },
   },
+  cpuWait: {
+    kind: 'gauge',
+    name: 'shardnet_process_cpu_wait_ratio',
+    isLean: true,
+    help: 'Share of the last 30 seconds in which the main thread waited for a processor; 0 outside of Linux.',
+  },
   eventLoopDelaySeconds: {
     kind: 'gauge',
     name: 'shardnet_process_event_loop_delay_p99_seconds',

@@ -1,4 +1,5 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { cpuWaitShare } from '../common/cpu-wait.ts'
 import type { NodeCatalogue } from './catalogue.ts'
 import type { Metrics } from './create-metrics.ts'
 
@@ -34,6 +35,7 @@ export function watchProcess(
   const delaySeconds = () => (Number.isFinite(delay.mean) ? delay.percentile(99) / 1e9 : 0)
   let earlierSeconds = 0
   delay.enable()
+  handles.cpuWait.set(cpuWaitShare())
   // Not the start of the process: after a join the validator and its counters begin anew in it.
   handles.startTimeSeconds.set(Date.now() / 1000)
   onScrape(() => {
@@ -41,6 +43,7 @@ export function watchProcess(
     const { user, system } = use.cpuSeconds()
     handles.cpuSeconds.total(user, { mode: 'user' })
     handles.cpuSeconds.total(system, { mode: 'system' })
+    handles.cpuWait.set(cpuWaitShare())
     const memory = use.memory()
     handles.residentBytes.set(memory.rss)
     handles.heapBytes.set(memory.heapUsed)

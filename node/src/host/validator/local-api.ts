@@ -6,6 +6,7 @@ import { configurationStatusOf } from '../rpc/configuration-lookups.ts'
 import type { Transport } from '../network/transport.ts'
 import { drainView } from '../rpc/drain-status.ts'
 import { CachedValue } from '../common/cached-value.ts'
+import { cpuWaitShare } from '../common/cpu-wait.ts'
 import { type LookupSources, lookupsOf, lowestResultHeightOf } from '../rpc/lookups.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { Lookups, PreparedNotice, Unsubscribe, ValidatorApi } from '../rpc/validator-api.ts'
@@ -76,6 +77,7 @@ export class LocalApi implements ValidatorApi {
       epoch: replica.parameters.epoch,
       votesFromEpoch: chain.index.moved === null ? votingEpochOf(replica) : null,
       disk: this.#parts.disk.state,
+      cpuWait: cpuWaitShare(),
       notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
       accounts: chain.hasState ? ledger.accountCount : null,
       ...configurationStatusOf(chain),

@@ -42,7 +42,7 @@ test('the page shows what an RPC node answers', async (context) => {
     await assertReadable(page, 'four-shards')
     assert.equal(await page.evaluate('document.documentElement.scrollHeight'), 800)
     await page.locator('.u-over').last().hover()
-    await untilShown(page, '#reading', /executed\s+1\d,\d{3}[^]*inside a shard\s+\d\d ms/)
+    await untilShown(page, '#reading', /committed\s+1\d,\d{3}[^]*inside a shard\s+\d\d ms/)
     await page.mouse.move(0, 0)
   })
 

@@ -12,9 +12,9 @@ export const NO_DATA: Overview = {
   state: 'Starting',
   sentence: 'The testnet has no genesis yet.',
   network: null,
-  figures: { executedPerSecond: null, insideMs: null, acrossMs: null, inFlight: null },
+  figures: { committedPerSecond: null, insideMs: null, acrossMs: null, inFlight: null },
   shards: [],
-  series: { timesMs: [], executed: [], insideMs: [], acrossMs: [] },
+  series: { timesMs: [], committed: [], insideMs: [], acrossMs: [] },
   periods: [],
 }
 
@@ -47,11 +47,11 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
     state: 'Unavailable',
     sentence: `Shard ${shards - 1} has stopped: too few of its validators are ready (fault f2).`,
     network: { generation: 1, networkId: hex('9e'), shards, validatorsPerShard },
-    figures: { executedPerSecond: 12_504.3, insideMs: 61, acrossMs: 1420, inFlight: 37 },
+    figures: { committedPerSecond: 12_504.3, insideMs: 61, acrossMs: 1420, inFlight: 37 },
     shards: listOf(shards, rowOf),
     series: {
       timesMs: listOf(600, (at) => NOW_MS - (600 - at) * 1000),
-      executed: wave(12_000),
+      committed: wave(12_000),
       insideMs: wave(60),
       acrossMs: wave(420),
     },

@@ -111,7 +111,7 @@ describe('outages of a monitored testnet of real pods', () => {
     await untilAccount(pods, {
       // The dead pods stay ready, and the living ones cease to be once they miss their peers.
       testnet: /^(8\/8 Unavailable: NotCommitting|4\/8 Unavailable: QuorumMissing)$/,
-      conditions: /^(Ready )?Degraded$/,
+      conditions: 'Degraded',
       shards: 'Unavailable Unavailable',
       tiles: '0% red, 50% red, 1 green',
       alerts: 'ShardNotCommitting/0 ShardNotCommitting/1 ValidatorLagging/0 ValidatorLagging/1',
