@@ -78,6 +78,7 @@
     - get
     - list
     - patch
+    - watch
 - apiGroups:
     - ""
   resources:

@@ -62,6 +62,7 @@
     - delete
     - get
     - list
+    - watch
 - apiGroups:
     - shardnet.dev
   resources:

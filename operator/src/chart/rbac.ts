@@ -77,7 +77,7 @@ const member: readonly Right[] = [
   right('member', '/services', [...FOLLOW, ...APPLY, 'delete'], 'their names and gateways'),
   right('member', 'policy/poddisruptionbudgets', [...FOLLOW, ...APPLY], 'at most f away'),
   right('member', '/secrets', ['get', 'patch'], 'records whether an empty disk may be activated'),
-  right('member', '/pods', ['get', 'list'], 'rollouts, and why a validator does not start'),
+  right('member', '/pods', [...FOLLOW, 'get'], 'rollouts, and why a validator does not start'),
   right(
     'member',
     'shardnet.dev/faults',

@@ -9,6 +9,7 @@ const kinds = [
   'Fault',
   'Cluster',
   'StatefulSet',
+  'Pod',
   'Service',
   'ConfigMap',
   'Job',

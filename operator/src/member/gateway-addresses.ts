@@ -5,7 +5,6 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { gatewayName } from '../objects/names.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import type { ApiClient } from '../client/api-client.ts'
-import type { PodSurvey } from './pod-survey.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 
 /** What a machine is called from outside, the best first. */
@@ -19,7 +18,7 @@ export async function gatewayAddresses(
   client: ApiClient,
   services: readonly KubernetesObject[],
   shard: ShardPlan,
-  machines: PodSurvey['machines'],
+  machines: ReadonlyMap<string, string>,
 ): Promise<NonNullable<ShardStatus['gateways']>> {
   const ports = new Map(services.map((service) => [service.metadata.name, portsOf(service)]))
   const addresses = new Map<string, string | null>()

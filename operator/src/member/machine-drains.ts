@@ -5,7 +5,6 @@ import type { Wire } from '../api/wire.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
-import type { Survey } from './pod-survey.ts'
 import { RESOURCES } from '../client/resource.ts'
 
 /**
@@ -15,12 +14,14 @@ import { RESOURCES } from '../client/resource.ts'
 export async function isDraining(
   shard: Shard,
   { activated, draining }: ShardStatus,
-  { client, survey }: { readonly client: ApiClient; readonly survey: Survey },
+  {
+    client,
+    machines,
+  }: { readonly client: ApiClient; readonly machines: ReadonlyMap<string, string> },
 ): Promise<boolean> {
   const { ordinals, network } = shard.spec
   const isPart = ordinals.count < network.validatorsPerShard
   if (!isPart || activated !== true || (budgetIn(shard) > 0 && draining !== true)) return false
-  const { machines } = await survey()
   const names = [...new Set(machines.values())]
   return (await Promise.all(names.map((name) => isCordoned(client, name)))).some(Boolean)
 }

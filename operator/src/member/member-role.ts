@@ -9,6 +9,7 @@ import { RESOURCES } from '../client/resource.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 import { ShardController } from './shard-controller.ts'
 import { claimSummary } from './shard-disks.ts'
+import { podSummary } from './shard-pods.ts'
 import { noteUnclaimed } from './unclaimed-faults.ts'
 
 /**
@@ -36,15 +37,18 @@ function faultRole(options: RoleOptions, shards: KindInformers, hasHub: boolean)
 
 function shardRole(options: RoleOptions, shards: KindInformers): Role {
   const { session } = options
+  const labelSelector = `${LABEL.testnet},app.kubernetes.io/component=${COMPONENT.validator}`
   const informers = {
     shards,
     statefulSets: session.follow(RESOURCES.statefulSets, { labelSelector: OURS }),
     services: session.follow(RESOURCES.services, { labelSelector: OURS }),
     budgets: session.follow(RESOURCES.budgets, { labelSelector: OURS }),
     claims: session.follow(RESOURCES.persistentVolumeClaims, {
-      labelSelector: `${LABEL.testnet},app.kubernetes.io/component=${COMPONENT.validator}`,
+      labelSelector,
       project: claimSummary,
     }),
+    // A pod's events start no reconcile: its StatefulSet reports them, many at a time.
+    pods: session.follow(RESOURCES.pods, { labelSelector, project: podSummary }),
   }
   const controller = new ShardController({ ...options, informers, wake: (key) => role.add(key) })
   const reconcile = (key: string) => controller.reconcile(key)

@@ -13,13 +13,13 @@ export interface GatewaysFound {
   readonly isPartial: boolean
 }
 
-/** Minimum time between gateway lookups, each of which lists all pods of the set. */
+/** Minimum time between gateway lookups, each of which reads the gateways' nodes. */
 const GATEWAYS_PAUSE_MS = 5_000
 const GATEWAYS_PAUSE_MS_PER_VALIDATOR = 100
 /** The interval of routine gateway lookups, since node addresses change without an event. */
 const GATEWAYS_EVERY_MS = 600_000
 
-/** Per-Shard state that decides when pods and gateway addresses are read again. */
+/** Per-Shard state that decides when pods are inspected and gateways are looked up again. */
 export class PodPolling {
   hasKeys = true
   gateways: GatewaysFound | null = null
@@ -33,7 +33,7 @@ export class PodPolling {
     this.#validators = validators
   }
 
-  /** The problem that the last pod listing found, or null. */
+  /** The problem that the last inspection of the pods found, or null. */
   get podProblem(): PodProblem | null {
     return this.#podProblem
   }
@@ -43,7 +43,7 @@ export class PodPolling {
     return performance.now() - (this.#history?.grewMs ?? Number.NEGATIVE_INFINITY)
   }
 
-  /** Milliseconds until the pods and their key Secret are polled again. */
+  /** Milliseconds until the pods are inspected and their key Secret is read again. */
   get dueInMs(): number {
     if (this.#history === undefined) return 0
     const hasProblem = this.#podProblem !== null || !this.hasKeys

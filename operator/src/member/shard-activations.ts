@@ -37,13 +37,8 @@ export class ShardActivations {
   /**
    * Closes the activations of the ready validators, which may have votes that they must not forget.
    */
-  async closeFor(
-    ready: ReadonlySet<string>,
-    object: KubernetesObject,
-    shard: Shard,
-  ): Promise<void> {
-    const keys = await readShardKeys(this.#client, object)
-    if (keys === null || keys.activations === null) return
+  async closeFor(ready: ReadonlySet<string>, keys: ShardKeysFound, shard: Shard): Promise<void> {
+    if (keys.activations === null) return
     const activations = activationsAfter(keys.activations, shardPlanOf(shard), ready)
     if (activations !== keys.activations) await this.set(keys, shard, activations)
   }

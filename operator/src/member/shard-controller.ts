@@ -30,7 +30,6 @@ import {
 import { Trusts } from './drain-watch.ts'
 import { isDraining } from './machine-drains.ts'
 import { PodPolling } from './pod-polling.ts'
-import { type PodSurvey, type Survey, surveyPods } from './pod-survey.ts'
 import { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { ReshardingWatch } from './resharding-watch.ts'
 import { SeatWatch } from './seat-watch.ts'
@@ -39,13 +38,14 @@ import { ShardActivations } from './shard-activations.ts'
 import { type ChildInformers, ShardChildren } from './shard-children.ts'
 import { gatewaysOfShard } from './shard-gateways.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
+import { machinesOf, type Pod, podsOfShard } from './shard-pods.ts'
 import { ShardRecovery } from './shard-recovery.ts'
 import { rollOut } from './shard-rollout.ts'
 import { ShardScraper } from './shard-scraper.ts'
 
 export interface ShardControllerOptions {
   readonly session: ClusterSession
-  readonly informers: ChildInformers & { readonly shards: KindInformers }
+  readonly informers: ChildInformers & Readonly<Record<'shards' | 'pods', KindInformers>>
   readonly events: EventRecorder
   readonly metrics: OperatorMetrics
   readonly defaultImage: string
@@ -129,11 +129,10 @@ export class ShardController {
       // In a dry run a Shard that is not made yet has no keys either: both come together.
       polling.hasKeys = keys !== null || (this.#writer.isDry && object.metadata.uid === undefined)
     }
-    let taken: Promise<PodSurvey> | null = null
-    const survey = (): Promise<PodSurvey> =>
-      (taken ??= surveyPods(client, object.metadata.namespace ?? '', shardPlanOf(shard)))
+    const { namespace = '' } = object.metadata
+    const pods = podsOfShard(this.#options.informers.pods, namespace, shardPlanOf(shard))
     const hadSet = set !== null
-    const found = { object, shard, before, polling, keys, hadSet, survey, watch, resharding }
+    const found = { object, shard, before, polling, keys, hadSet, pods, watch, resharding }
     return { ...found, seats, done: new Set(), refused: null }
   }
 
@@ -204,34 +203,37 @@ export class ShardController {
   }
 
   async #rollOut({ object, shard }: Run): Promise<void> {
-    const { session, informers } = this.#options
-    const parts = { client: session.client, writer: this.#writer, sets: informers.statefulSets }
+    const { pods, statefulSets: sets } = this.#options.informers
+    const parts = { writer: this.#writer, pods, sets }
     await rollOut(object, shard, { ...parts, budget: this.#children.budget(object, shard) })
   }
 
   async #inspectPods(run: Run): Promise<void> {
-    const { object, shard, before, polling } = run
-    const pods = await run.survey()
-    if (before.activated !== true) await this.#activations.closeFor(pods.ready, object, shard)
-    polling.looked(await this.#podProblem(run, pods), pods.count)
+    const { object, shard, before, polling, pods } = run
+    if (before.activated !== true) {
+      const keys = run.keys ?? (await readShardKeys(this.#options.session.client, object))
+      const ready = pods.filter((pod) => pod.areContainersReady).map((pod) => pod.metadata.name)
+      if (keys !== null) await this.#activations.closeFor(new Set(ready), keys, shard)
+    }
+    polling.looked(await this.#podProblem(run), pods.length)
   }
 
-  async #recover({ object, shard, survey, done }: Run): Promise<void> {
+  async #recover({ object, shard, pods, done }: Run): Promise<void> {
     const set = this.#children.set(object)
     if (set === undefined || set.metadata.deletionTimestamp !== undefined) return
-    const { session, informers, events } = this.#options
-    const parts = { client: session.client, writer: this.#writer, claims: informers.claims, events }
+    const { informers, events } = this.#options
+    const parts = { writer: this.#writer, claims: informers.claims, pods: informers.pods, events }
     const recovery = this.#recoveries.get(objectKey(object)) ?? new ShardRecovery(parts)
     this.#recoveries.set(objectKey(object), recovery)
-    const pods = done.has('inspectPods') ? await survey() : null
-    const unready = [...(pods?.machines.keys() ?? [])].filter((name) => !pods?.ready.has(name))
+    const inspected = done.has('inspectPods') ? pods : []
+    const unready = [...machinesOf(inspected.filter((pod) => !pod.areContainersReady)).keys()]
     const committees = this.#seats.fixedCommitteesOf(shard)
     await recovery.advance({ object, shard, set, committees }, unready)
   }
 
-  async #podProblem({ object, polling }: Run, pods: PodSurvey): Promise<PodProblem | null> {
-    const { suspects, count } = pods
-    const problem = podProblemOf(suspects, Date.now(), polling.calmMs)
+  async #podProblem({ object, polling, pods }: Run): Promise<PodProblem | null> {
+    const count = pods.length
+    const problem = podProblemOf(pods, Date.now(), polling.calmMs)
     const { replicas = 0 } = (this.#children.set(object)?.['spec'] ?? {}) as { replicas?: number }
     if (problem !== null || count >= replicas || !polling.isStuckAt(count)) return problem
     const { namespace = '', name } = object.metadata
@@ -241,7 +243,7 @@ export class ShardController {
 
   /** What is reported of a Shard, with what only its validators and machines know. */
   async #snapshotOf(
-    { object, shard, before, polling, survey, refused, resharding, seats }: Run,
+    { object, shard, before, polling, pods, refused, resharding, seats }: Run,
     { set, defaultImage }: ShardObservation,
     problem: PodProblem | null,
   ): Promise<ShardSnapshot> {
@@ -250,7 +252,8 @@ export class ShardController {
     const isUp = before.activated === true || (set?.ready ?? 0) > 0
     const { session, informers } = this.#options
     const { client } = session
-    const sources = { client, services: informers.services, polling, survey }
+    const machines = machinesOf(pods)
+    const sources = { client, services: informers.services, polling, machines }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
     const recovery = this.#recoveries.get(objectKey(object))
     const asked = { ready: set?.ready ?? 0, wasReached: before.observedTime !== undefined }
@@ -273,7 +276,7 @@ export class ShardController {
       commits,
       recovery: recovery?.phase ?? null,
       gateways: gateways ?? before.gateways ?? [],
-      isDraining: isBorrowing || (await isDraining(shard, before, { client, survey })),
+      isDraining: isBorrowing || (await isDraining(shard, before, { client, machines })),
     }
   }
 
@@ -317,7 +320,8 @@ interface Run {
   /** Null when they were not read this time, or are not there. */
   readonly keys: ShardKeysFound | null
   readonly hadSet: boolean
-  readonly survey: Survey
+  /** The Shard's pods when the reconciliation began. */
+  readonly pods: readonly Pod[]
   readonly watch: ReshardingWatch
   readonly resharding: ReshardingReport
   readonly seats: SeatsReport

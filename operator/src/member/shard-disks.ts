@@ -7,9 +7,9 @@ import { RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 import { claimNames, claimOfSize, diskSizeOf } from '../objects/disk-claims.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { shardSelector } from '../objects/labels.ts'
 import { disksCannotGrow, type PodProblem } from '../plan/pod-problem.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
-import { podsSelector } from './shard-pods.ts'
 
 interface Claim extends KubernetesObject {
   readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } }
@@ -95,7 +95,8 @@ async function claimsOf(
   set: KubernetesObject,
 ): Promise<readonly Claim[] | null> {
   const { namespace = '' } = set.metadata
-  const query = { labelSelector: podsSelector(shardPlanOf(shard)) }
+  const labels = Object.entries(shardSelector(shardPlanOf(shard)))
+  const query = { labelSelector: labels.map((label) => label.join('=')).join() }
   const items = await client.list<Claim>(RESOURCES.persistentVolumeClaims, namespace, query)
   // Disks that were kept of an earlier testnet have the same labels.
   const names = new Set(claimNames(shard, set))

@@ -8,13 +8,13 @@ import { isApiError } from '../client/api-error.ts'
 import { gatewayAddresses } from './gateway-addresses.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { PodPolling } from './pod-polling.ts'
-import type { PodSurvey, Survey } from './pod-survey.ts'
 
 export interface GatewaySources {
   readonly client: ApiClient
   readonly services: KindInformers
   readonly polling: PodPolling
-  readonly survey: Survey
+  /** The node of each scheduled pod, by the pod's name. */
+  readonly machines: ReadonlyMap<string, string>
 }
 
 /**
@@ -28,35 +28,34 @@ export async function gatewaysOfShard(
 ): Promise<ShardStatus['gateways'] | null> {
   const wanted = shard.spec.gateways ?? 0
   if (wanted === 0 || set === undefined) return []
-  const { polling, survey } = sources
-  const of = gatewayVersions(shard, set, sources.services)
+  const { polling } = sources
+  const of = gatewayVersions(shard, set, sources)
   if (polling.gateways !== null && polling.gatewaysDueInMs(of) > 0)
     return polling.gateways.addresses
-  const addresses = await fetchGatewayAddresses(shard, set, await survey(), sources)
+  const addresses = await fetchGatewayAddresses(shard, set, sources)
   const isPartial = (addresses?.length ?? 0) < wanted
   polling.gateways = { of, atMs: performance.now(), addresses, isPartial }
   return addresses
 }
 
-/** The resource versions of the set and its gateway Services, which change when an address may. */
+/** The versions of the set and its gateway Services, and its nodes: what an address depends on. */
 function gatewayVersions(
   shard: Shard,
   { metadata }: KubernetesObject,
-  services: KindInformers,
+  { services, machines }: GatewaySources,
 ): string {
   const plan = shardPlanOf(shard)
   const versions = Array.from({ length: shard.spec.gateways ?? 0 }, (_, index) => {
     const name = gatewayName(plan, plan.ordinals.start + index)
     return services.get(`${metadata.namespace ?? ''}/${name}`)?.metadata.resourceVersion
   })
-  return [metadata.resourceVersion, ...versions].join()
+  return [metadata.resourceVersion, ...versions, ...machines.values()].join()
 }
 
 async function fetchGatewayAddresses(
   shard: Shard,
   { metadata: { namespace } }: KubernetesObject,
-  { machines }: PodSurvey,
-  { client, services }: GatewaySources,
+  { client, services, machines }: GatewaySources,
 ): Promise<NonNullable<ShardStatus['gateways']> | null> {
   const own = services.all().filter(({ metadata }) => metadata.namespace === namespace)
   try {

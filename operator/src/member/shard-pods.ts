@@ -1,73 +1,74 @@
-import { LABEL } from '../objects/labels.ts'
-import type { ObjectMetadata } from '../objects/kubernetes-object.ts'
+import type { V1Pod } from '@kubernetes/client-node'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
+import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import type { PodReport } from '../plan/pod-problem.ts'
 import type { ObservedPod } from '../plan/rollout.ts'
-import type { ShardPlan } from '../plan/shard-plan.ts'
-import type { ApiClient } from '../client/api-client.ts'
-import { collectionPath, RESOURCES } from '../client/resource.ts'
+import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 
-/** A pod as far as the operator reads it. */
-export interface Pod extends PodReport {
-  readonly metadata: ObjectMetadata
+/** What the operator caches of a validator's pod: a few hundred bytes while the pod is healthy. */
+export interface Pod extends KubernetesObject, Pick<PodReport, 'status'> {
+  /** The revision of the StatefulSet that it was created from. */
+  readonly revision: string | undefined
+  /** The name of its node; undefined until it is scheduled. */
+  readonly machine: string | undefined
+  readonly isReady: boolean
+  /** Unlike `isReady`, this stays true when its node is lost. */
+  readonly areContainersReady: boolean
+  readonly isUnscheduled: boolean
 }
 
-const REVISION_LABEL = 'controller-revision-hash'
+/** Reduces a pod to what is cached. Only one that may have a problem keeps parts of its status. */
+export function podSummary(pod: KubernetesObject): Pod {
+  const { name, namespace, uid, resourceVersion, creationTimestamp, deletionTimestamp, labels } =
+    pod.metadata
+  const { spec, status } = pod as Wire<V1Pod>
+  const { conditions = [], containerStatuses = [] } = status ?? {}
+  const unscheduled = conditions.filter((each) => isAt(each, 'PodScheduled', 'False'))
+  const waiting = containerStatuses.flatMap(({ state, lastState = {} }) =>
+    state?.waiting === undefined ? [] : [{ state, lastState }],
+  )
+  const isSuspect = deletionTimestamp === undefined && unscheduled.length + waiting.length > 0
+  const times = { creationTimestamp, deletionTimestamp }
+  return {
+    apiVersion: pod.apiVersion,
+    kind: pod.kind,
+    metadata: withoutUndefined<ObjectMetadata>({ name, namespace, uid, resourceVersion, ...times }),
+    revision: labels?.['controller-revision-hash'],
+    machine: spec?.nodeName,
+    isReady: conditions.some((each) => isAt(each, 'Ready', 'True')),
+    areContainersReady:
+      containerStatuses.length > 0 && containerStatuses.every(({ ready }) => ready),
+    isUnscheduled: unscheduled.length > 0,
+    ...(isSuspect && { status: { conditions: unscheduled, containerStatuses: waiting } }),
+  }
+}
 
-/** The page size of pod listings. */
-const PAGE = '100'
-
-/** Chooses the pods of a set. */
-export function podsSelector({ network, shard }: ShardPlan): string {
-  return [
-    `${LABEL.testnet}=${network.testnet}`,
-    `${LABEL.generation}=${network.generation}`,
-    `${LABEL.shard}=${shard}`,
-    'app.kubernetes.io/component=validator',
-  ].join(',')
+function isAt(condition: { type: string; status: string }, type: string, status: string): boolean {
+  return condition.type === type && condition.status === status
 }
 
 /**
- * The pods of a set as they are now, for decisions about them; `surveyPods` tells less, and costs
- * less.
+ * The pods of a set that exist, in the order of their ordinals.
+ * @param pods informers that project with {@link podSummary}.
  */
-export async function podsOfShard(
-  client: ApiClient,
+export function podsOfShard(
+  pods: KindInformers,
   namespace: string,
   shard: ShardPlan,
-): Promise<readonly Pod[]> {
-  const labelSelector = podsSelector(shard)
-  const path = collectionPath(RESOURCES.pods, namespace)
-  const pods: Pod[] = []
-  let next = ''
-  do {
-    const query = { labelSelector, limit: PAGE, ...(next === '' ? {} : { continue: next }) }
-    const page = (await client.request({ verb: 'list', path, query })) as {
-      readonly items?: readonly Pod[]
-      readonly metadata?: { readonly continue?: string }
-    }
-    for (const pod of page.items ?? []) pods.push(readPart(pod))
-    next = page.metadata?.continue ?? ''
-  } while (next !== '')
-  return pods
+): readonly Pod[] {
+  return validatorsOf(shard).flatMap(
+    ({ name }) => (pods.get(`${namespace}/${name}`) as Pod | undefined) ?? [],
+  )
 }
 
-/** Copies only the fields of a pod that the operator reads, to save memory. */
-export function readPart({ metadata, status }: Pod): Pod {
-  const { name, uid, labels, creationTimestamp, deletionTimestamp } = metadata
-  const { conditions, containerStatuses } = status ?? {}
-  return {
-    metadata: {
-      name,
-      ...(uid === undefined ? {} : { uid }),
-      ...(labels === undefined ? {} : { labels }),
-      ...(creationTimestamp === undefined ? {} : { creationTimestamp }),
-      ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
-    },
-    status: {
-      ...(conditions === undefined ? {} : { conditions }),
-      ...(containerStatuses === undefined ? {} : { containerStatuses }),
-    },
-  }
+/** The node of each scheduled pod, by the pod's name. */
+export function machinesOf(pods: readonly Pod[]): ReadonlyMap<string, string> {
+  return new Map(
+    pods.flatMap(({ metadata, machine }) =>
+      machine === undefined ? [] : [[metadata.name, machine] as const],
+    ),
+  )
 }
 
 /** What the StatefulSet, the validator and the disruption budget report about a pod. */
@@ -83,18 +84,17 @@ export interface PodContext {
 
 /** A pod as a rollout sees it. */
 export function observedPod(
-  pod: Pod,
+  { metadata, isReady, revision }: Pod,
   { updateRevision, height, evictedAt }: PodContext,
 ): ObservedPod {
-  const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready')
   return {
-    name: pod.metadata.name,
-    uid: pod.metadata.uid ?? '',
-    isReady: ready?.status === 'True',
-    isLeaving: pod.metadata.deletionTimestamp !== undefined,
-    isUpdated: pod.metadata.labels?.[REVISION_LABEL] === updateRevision,
+    name: metadata.name,
+    uid: metadata.uid ?? '',
+    isReady,
+    isLeaving: metadata.deletionTimestamp !== undefined,
+    isUpdated: revision === updateRevision,
     // One that was made later is its successor.
-    isHalfEvicted: Date.parse(pod.metadata.creationTimestamp ?? '') < Date.parse(evictedAt ?? ''),
+    isHalfEvicted: Date.parse(metadata.creationTimestamp ?? '') < Date.parse(evictedAt ?? ''),
     height,
   }
 }

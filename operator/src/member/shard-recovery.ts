@@ -1,6 +1,5 @@
 import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import type { Shard } from '../api/shard.ts'
-import type { ApiClient } from '../client/api-client.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
@@ -23,10 +22,10 @@ import { statefulSetReport } from './set-report.ts'
 import { type Pod, podsOfShard } from './shard-pods.ts'
 
 export interface RecoveryOptions {
-  readonly client: ApiClient
   readonly writer: Writer
   readonly events: Pick<EventRecorder, 'report'>
   readonly claims: KindInformers
+  readonly pods: KindInformers
   /** In place of `shardnet_status` at a host; null is no answer. */
   readonly ask?: (host: string) => Promise<VotingReport | null>
 }
@@ -89,7 +88,7 @@ export class ShardRecovery {
   }
 
   async #evict(activated: ActivatedShard): Promise<void> {
-    const { client, writer } = this.#options
+    const { pods: cached, writer } = this.#options
     const { shard, object } = activated
     const { namespace = '' } = object.metadata
     const plan = shardPlanOf(shard)
@@ -97,7 +96,7 @@ export class ShardRecovery {
     const sets = setsMixedWith(plan)
     const pods: PodOnDisk[] = []
     for (const set of sets) {
-      const found = await podsOfShard(client, namespace, set)
+      const found = podsOfShard(cached, namespace, set)
       pods.push(...(await Promise.all(found.map((pod) => this.#observe(activated, pod)))))
     }
     const budget = shard.spec.network.protocol.epochBlocks === 0 ? 0 : budgetIn(shard)
@@ -106,23 +105,22 @@ export class ShardRecovery {
         const members = pods.filter(({ name }) => names.includes(name))
         return planRecovery(members, names.length, budget)
       }) ?? planRecovery(pods, sets.length * plan.ordinals.count, budget)
-    for (const { name, uid } of evicted)
-      if (name.startsWith(`${plan.name}-`)) await writer.evict({ name, namespace, uid })
+    for (const { name, uid } of evicted.filter((pod) => pod.name.startsWith(`${plan.name}-`)))
+      if (await writer.evict({ name, namespace, uid })) await cached.refresh({ name, namespace })
   }
 
-  async #observe(activated: ActivatedShard, { metadata, status }: Pod): Promise<PodOnDisk> {
-    const { name, uid = '', deletionTimestamp } = metadata
+  async #observe(activated: ActivatedShard, pod: Pod): Promise<PodOnDisk> {
+    const { name, uid = '', deletionTimestamp } = pod.metadata
     // A claim is made before its pod, but the cache may be older than both.
     if (this.#claimOf(activated, name) !== 'there')
       await this.#options.claims.refresh(claimAddress(activated, name))
-    const conditionOf = (type: string) => status?.conditions?.find((each) => each.type === type)
     // The pod's own readiness is a quarter of a minute late.
-    const report = conditionOf('Ready')?.status === 'True' ? await this.#ask(activated, name) : null
+    const report = pod.isReady ? await this.#ask(activated, name) : null
     return {
       name,
       uid,
       claim: this.#claimOf(activated, name),
-      isUnscheduled: conditionOf('PodScheduled')?.status === 'False',
+      isUnscheduled: pod.isUnscheduled,
       isLeaving: deletionTimestamp !== undefined,
       isVoting: report?.notReady === null,
       configuration: report?.configuration,

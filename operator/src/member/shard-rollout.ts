@@ -1,5 +1,4 @@
 import type { Shard } from '../api/shard.ts'
-import type { ApiClient } from '../client/api-client.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
@@ -12,9 +11,9 @@ import { observedPod, podsOfShard } from './shard-pods.ts'
 import { readingsOf } from './shard-scraper.ts'
 
 interface RolloutParts {
-  readonly client: ApiClient
   readonly writer: Writer
   readonly sets: KindInformers
+  readonly pods: KindInformers
   /** The PodDisruptionBudget that covers the Shard. */
   readonly budget: KubernetesObject | undefined
 }
@@ -43,22 +42,23 @@ export async function rollOut(object: KubernetesObject, shard: Shard, parts: Rol
   for (const { name, uid, isHalfEvicted } of replaced) {
     const metadata = { name, namespace, uid }
     if (isHalfEvicted) await parts.writer.remove({ apiVersion: 'v1', kind: 'Pod', metadata })
-    else await parts.writer.evict(metadata)
+    else if (!(await parts.writer.evict(metadata))) continue
+    // The next pass has to count this pod as away, however late the watch is.
+    await parts.pods.refresh(metadata)
   }
 }
 
 async function observePods(
   plan: ShardPlan,
   namespace: string,
-  { client, sets, budget }: RolloutParts,
+  { pods, sets, budget }: RolloutParts,
 ): Promise<readonly ObservedPod[]> {
   const set = sets.get(`${namespace}/${plan.name}`)
   const { updateRevision = '' } = set === undefined ? {} : setStatus(set)
   const evictions = budget === undefined ? {} : evictionsIn(budget)
-  const pods = await podsOfShard(client, namespace, plan)
   const names = validatorsOf(plan).map(({ name }) => name)
   const readings = await readingsOf(names, namespace)
-  return pods.map((pod) => {
+  return podsOfShard(pods, namespace, plan).map((pod) => {
     const { height = null, shard } = readings.get(pod.metadata.name) ?? {}
     const evictedAt = evictions[pod.metadata.name] ?? null
     return { ...observedPod(pod, { updateRevision, height, evictedAt }), shard }

@@ -1,6 +1,6 @@
 /**
- * When the number of a set's ready validators changed and its pods were last read. It decides when
- * to read them again.
+ * When the number of a set's ready validators changed and its pods were last inspected. It decides
+ * when to inspect them again.
  */
 export interface ReadinessHistory {
   readonly seenMs: number
@@ -12,17 +12,17 @@ export interface ReadinessHistory {
    * since.
    */
   readonly grewMs: number | null
-  /** When its pods were last listed; null if never. */
+  /** When its pods were last inspected; null if never. */
   readonly lookedMs: number | null
 }
 
-/** How long the pods of a new set, and of one whose ready count grows, are not listed. */
+/** How long the pods of a new set, and of one whose ready count grows, are not inspected. */
 const FRESH_MS = 5_000
 const GROWING_MS = 15_000
-/** Minimum time between pod listings. Their cost grows with the number of pods. */
+/** Minimum time between inspections. Each may rewrite the Secret that all pods of the set mount. */
 const POLL_INTERVAL_MS_MIN = 5_000
 const POLL_INTERVAL_MS_PER_VALIDATOR = 50
-/** Maximum back-off of pod listings, which otherwise is half the time since the last change. */
+/** Maximum back-off of inspections, which otherwise is half the time since the last change. */
 const BACK_OFF_MS_MAX = 120_000
 
 /** Updates the history with the current number of ready validators. */
@@ -38,7 +38,7 @@ export function recordReadiness(
   return { ...before, ready, changedMs: nowMs, grewMs: ready > before.ready ? nowMs : null }
 }
 
-/** When to list the pods of an unready set next, to find what keeps them from starting. */
+/** When to inspect the pods of an unready set next, to find what keeps them from starting. */
 export function pollAtMs(
   { seenMs, changedMs, grewMs, lookedMs }: ReadinessHistory,
   validators: number,

@@ -28,6 +28,13 @@ function isTrue(server: FakeApiServer, type: string): boolean {
   return conditions.some((each) => each.type === type && each.status === 'True')
 }
 
+function putPod(server: FakeApiServer, ordinal: number, ready: boolean): void {
+  const metadata = { name: `${NAME}-${ordinal}`, namespace: 'default' }
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { nodeName: 'machine' } }
+  const path = `${PODS.replace('GET ', '')}/${metadata.name}`
+  server.put(path, { ...pod, status: { containerStatuses: [{ ready }] } })
+}
+
 /** What the cluster's controller says of the set once so many of its pods are ready. */
 function becomeReady(server: FakeApiServer, ready: number): void {
   const set = server.get(SET) as KubernetesObject
@@ -53,7 +60,7 @@ function activationsIn(server: FakeApiServer): string {
   return Buffer.from(data['activations'] ?? '', 'base64').toString()
 }
 
-test('validators that become ready one by one cause two status writes, no pod listing and no event', async (context) => {
+test('validators that become ready one by one cause two status writes, no further pod listing and no event', async (context) => {
   // Figures and pods become due with time.
   stillClock(context)
   const turnWith = followTurns(context)
@@ -71,7 +78,7 @@ test('validators that become ready one by one cause two status writes, no pod li
   await until('Ready', () => isTrue(server, 'Ready'))
   const calls = (what: string) => server.requests.filter((request) => request === what).length
   assert.equal(calls(`PATCH ${SHARD}/status`), 2)
-  assert.equal(calls(PODS), 0)
+  assert.equal(calls(PODS), 2, 'one list and one watch')
   assert.deepEqual(
     server.requests.filter((request) => request.startsWith('POST')),
     [],
@@ -103,25 +110,16 @@ test('activations are closed and the disruption budget exists before the status 
 test('while one validator never comes up, those that were ready are not activated again', async (context) => {
   const server = await startMember(context)
   await until('the set', () => server.get(SET) !== undefined)
-  const columnDefinitions = ['Name', 'Ready', 'Status', 'Node'].map((name) => ({ name }))
-  let ready = [0, 1, 2]
-  server.interfere = (method, path) => {
-    if (`${method} ${path}` !== PODS) return null
-    const rows = [0, 1, 2, 3].map((ordinal) => {
-      const isReady = ready.includes(ordinal)
-      const machine = ordinal === 3 ? '<none>' : 'machine'
-      const state = isReady ? ['1/1', 'Running'] : ['0/1', 'Pending']
-      return { cells: [`${NAME}-${ordinal}`, ...state, machine] }
-    })
-    return { status: 200, body: { columnDefinitions, rows } }
-  }
+  for (const ordinal of [0, 1, 2, 3]) putPod(server, ordinal, ordinal < 3)
   becomeReady(server, 3)
   await until('an end of their activations', () => activationsIn(server) !== 'open')
   assert.equal(activationsIn(server), '3')
   // A disk is lost, and the one that was missing comes: whoever was ready stays out for ever.
-  ready = [1, 2, 3]
+  putPod(server, 0, false)
+  putPod(server, 3, true)
   await until('the end of the last activation', () => activationsIn(server) !== '3')
   assert.equal(activationsIn(server), 'closed')
+  assert.equal(server.requests.filter((each) => each === PODS).length, 2, 'a list and a watch')
 })
 
 test('a changed Shard has its StatefulSet applied once, even without drift', async (context) => {
@@ -188,10 +186,7 @@ test('a part without its own disruption budget reports draining while its node i
   const machine = '/api/v1/nodes/machine'
   const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'machine' } }
   server.put(machine, { ...node, spec: { unschedulable: true } })
-  const columnDefinitions = ['Name', 'Status', 'Node'].map((name) => ({ name }))
-  const rows = [{ cells: [`${NAME}-3`, 'Running', 'machine'] }]
-  server.interfere = (method, path) =>
-    `${method} ${path}` === PODS ? { status: 200, body: { columnDefinitions, rows } } : null
+  putPod(server, 3, true)
   await until('the set', () => server.get(SET) !== undefined)
   const set = server.get(SET) as KubernetesObject
   server.put(SET, { ...set, status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 } })

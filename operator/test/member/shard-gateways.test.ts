@@ -31,10 +31,9 @@ test('testnets of one name in two namespaces report the ports of their own gatew
     services.note({ apiVersion: 'v1', kind: 'Service', metadata, spec })
   }
   const machines = new Map([[`${plan.name}-0`, 'a']])
-  const survey = async () => ({ count: 1, machines, ready: new Set<string>(), suspects: [] })
   for (const [namespace, nodePort] of ports) {
     const set = { ...RESOURCES.statefulSets, metadata: { name: plan.name, namespace } }
-    const sources = { client, services, polling: new PodPolling(4), survey }
+    const sources = { client, services, polling: new PodPolling(4), machines }
     const found = await gatewaysOfShard(hubShard(plan, { networkId: null, parts }), set, sources)
     assert.deepEqual(found, [{ validator: 0, address: `192.0.2.7:${nodePort}` }])
   }

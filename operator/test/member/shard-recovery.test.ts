@@ -5,6 +5,7 @@ import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { EventInput } from '../../src/client/event-recorder.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
+import { podSummary } from '../../src/member/shard-pods.ts'
 import { ShardRecovery } from '../../src/member/shard-recovery.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { LABEL } from '../../src/objects/labels.ts'
@@ -66,12 +67,13 @@ async function startRecovery(
   const server = await serverFor(context)
   const { session } = createSession(server)
   const claims = session.follow(RESOURCES.persistentVolumeClaims)
+  const pods = session.follow(RESOURCES.pods, { project: podSummary })
   const reports: (VotingReport | null)[] = ALL.map(() => VOTING)
   const notes: EventInput[] = []
   const recovery = new ShardRecovery({
-    client: session.client,
     writer: session.writer('test'),
     claims,
+    pods,
     events: { report: async (_about, note) => void notes.push(note) },
     ask: async (host) => reports[Number(/(\d)\./.exec(host)?.[1])] ?? null,
   })
@@ -89,6 +91,9 @@ async function startRecovery(
   const advance = async (...unready: readonly string[]): Promise<void> => {
     for (const ordinal of ALL)
       await claims.refresh({ namespace: 'default', name: `data-${NAME}-${ordinal}` })
+    for (const set of [NAME, 'demo-g1-shard-1'])
+      for (const ordinal of ALL)
+        await pods.refresh({ namespace: 'default', name: `${set}-${ordinal}` })
     await recovery.advance(
       { object, shard, set: { ...object, kind: 'StatefulSet' }, committees },
       unready,
@@ -163,7 +168,9 @@ test('a member replaces a pod that waits for a claim that is gone, and grows a s
   )
   putPod(server, 2, 'PodScheduled', 'False')
   putClaim(server, 2, DELETED)
-  await until('that the deletion is seen', () => server.requests.includes(`GET ${CORE}/pods`))
+  await until('that the deletion is seen', () =>
+    JSON.stringify(server.get(SHARD)).includes('VolumeLost'),
+  )
   report(3)
   server.remove(claimPath(2))
   await until('the eviction', () => evicted.length > 0)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { recordReadiness, pollAtMs } from '../../src/plan/readiness-history.ts'
 
-test('pods are not listed while more validators keep becoming ready', () => {
+test('pods are not inspected while more validators keep becoming ready', () => {
   let history = recordReadiness(undefined, 0, 0)
   for (let second = 1; second <= 60; second++) {
     history = recordReadiness(history, second, second * 1_000)

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { podSummary } from '../../src/member/shard-pods.ts'
+import { podProblemOf } from '../../src/plan/pod-problem.ts'
+
+const BULK = 'x'.repeat(5_000)
+
+function summaryOf(status: object, more = {}) {
+  const labels = { 'controller-revision-hash': 'one', other: BULK }
+  const metadata = { name: 'demo-0', namespace: 'default', labels, ...more }
+  const spec = { nodeName: 'machine', containers: [{ name: BULK }] }
+  return podSummary({ apiVersion: 'v1', kind: 'Pod', metadata, spec, status })
+}
+
+test('a healthy pod is cached in a few hundred bytes, however large it is', () => {
+  const pod = summaryOf({
+    conditions: [{ type: 'Ready', status: 'True', message: BULK }],
+    containerStatuses: [{ ready: true, imageID: BULK, state: { running: {} } }],
+  })
+  assert.deepEqual([pod.isReady, pod.machine, pod.revision], [true, 'machine', 'one'])
+  assert.ok(JSON.stringify(pod).length < 300)
+})
+
+test('a cached pod still shows why it does not start, unless it is being deleted', () => {
+  const crashing = {
+    containerStatuses: [
+      {
+        state: { waiting: { reason: 'CrashLoopBackOff' } },
+        lastState: { terminated: { exitCode: 3, message: 'no genesis' } },
+      },
+    ],
+  }
+  const unscheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }
+  const problemOf = (status: object, more = {}) => podProblemOf([summaryOf(status, more)], 0)
+  assert.match(problemOf(crashing)?.message ?? '', /exited with code 3: no genesis/)
+  assert.equal(problemOf({ conditions: [unscheduled] })?.reason, 'Unschedulable')
+  assert.equal(problemOf(crashing, { deletionTimestamp: '2026-01-01T00:00:00Z' }), null)
+})
