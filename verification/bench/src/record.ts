@@ -22,13 +22,18 @@ export function committedHead(): string {
   throw new InputError([`--record: expected committed sources, got a change of ${changed}`])
 }
 
+/** Replaces the recording of one section of the benchmarks page, and returns its file. */
+export function saveRecording(name: string, recording: Recording): string {
+  const file = recordingFile(name)
+  writeFileSync(file, `${JSON.stringify(recording, null, 2)}\n`)
+  return file
+}
+
 /** Replaces the recording of each bench that the command names, and returns the files. */
 export function record(command: MeasureCommand, result: BenchResult, commit: string): string[] {
   return command.names.map((name) => {
-    const file = recordingFile(name)
     const made = { command: commandLineOf(name, command), commit, ...recordingOf(name, result) }
-    writeFileSync(file, `${JSON.stringify(made, null, 2)}\n`)
-    return file
+    return saveRecording(name, made)
   })
 }
 

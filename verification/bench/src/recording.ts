@@ -11,7 +11,7 @@ export type Curve = z.infer<typeof Curve>
 
 /**
  * A file of `results/`: one table of docs/reference/benchmarks.md and where it comes from.
- * `--record` writes those of the runner's benches. The operator's is entered by hand.
+ * `--record` writes it.
  */
 export const Recording = z
   .strictObject({

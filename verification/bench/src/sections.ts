@@ -257,7 +257,7 @@ export const sections: readonly Section[] = [
   {
     name: 'operator',
     heading: 'Operator at scale',
-    text: `The operator creates 41,440 pods on a real control plane with fake nodes. The same
-      StatefulSets are also applied by hand.`,
+    text: `The operator creates a Testnet on a real control plane with fake nodes, which all share
+      the machine's cores. The same objects are then applied by hand to a new cluster.`,
   },
 ]

@@ -9,6 +9,7 @@ export interface Layout {
  * 370 is the split without a rest that is closest to it.
  */
 export const layouts: Readonly<Record<number, Layout>> = {
+  200: { shards: 5, validatorsPerShard: 40 },
   1_000: { shards: 25, validatorsPerShard: 40 },
   7_400: { shards: 20, validatorsPerShard: 370 },
   41_440: { shards: 112, validatorsPerShard: 370 },

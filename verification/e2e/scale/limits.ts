@@ -9,9 +9,9 @@ const LIMITS = { steadyWrites: 0, residentBytes: 256 * MEBIBYTE, planSeconds: 1 
 
 /** What a scale run showed that is above a limit, in words. Pure. */
 export function missedLimits({ operator, planSeconds }: ScaleRow): readonly string[] {
-  const { steadyWrites, residentBytesMax, readyMsBehindScheduled } = operator
+  const { steadyWrites, residentBytesMax, readySeconds } = operator
   const said: readonly (readonly [boolean, string])[] = [
-    [readyMsBehindScheduled === null, 'the Testnet did not become ready'],
+    [readySeconds === null, 'the Testnet did not become ready'],
     [
       steadyWrites > LIMITS.steadyWrites,
       `half a minute of steady state had ${steadyWrites} writes, the limit is 0`,

@@ -1,3 +1,5 @@
+import { committedHead, saveRecording } from '@shardnet/bench/record'
+import { InputError } from '@shardnet/cli'
 import { Testnet } from '@shardnet/operator/api'
 import { NOTHING_OBSERVED, planTestnet } from '@shardnet/operator/plan'
 import { CommanderError } from 'commander'
@@ -9,8 +11,10 @@ import { type ScaleOptions, parseOptions } from './options.ts'
 import { type Layout, layouts } from './layout.ts'
 import { missedLimits } from './limits.ts'
 import { runAtScale, BaselineRun } from './scale-run.ts'
-import { type ScaleRow, textOf } from './scale-text.ts'
+import { cellsOf, COLUMNS, type ScaleRow, sizeOf, textOf } from './scale-text.ts'
 import type { PodTimes } from './sets.ts'
+
+const PROCESSOR = `${cpus().length} x ${cpus()[0]?.model ?? 'unknown'}`
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`)
 const stop = new AbortController()
@@ -51,7 +55,7 @@ async function* rowsOf(
   await using byHand = new BaselineRun(run)
   const fitsTwice = layout.shards * layout.validatorsPerShard <= PODS_MAX_TWICE
   let timesByHand: PodTimes | null = null
-  const { sets, operator, ...times } = await runAtScale(run, async (made) => {
+  const { manifests, operator, ...times } = await runAtScale(run, async (made) => {
     if (!isCompared) return
     await byHand.bringUp()
     if (fitsTwice) timesByHand = await byHand.measure(made)
@@ -60,7 +64,7 @@ async function* rowsOf(
   yield { ...row, byHand: timesByHand }
   if (!isCompared || fitsTwice) return
   stop.signal.throwIfAborted()
-  yield { ...row, byHand: await byHand.measure(sets) }
+  yield { ...row, byHand: await byHand.measure(manifests) }
 }
 
 async function runAll(
@@ -95,14 +99,38 @@ async function runAll(
   return done
 }
 
+/** Replaces the operator's table of the benchmarks page. */
+function record(row: ScaleRow, commit: string): void {
+  const { shards, validatorsPerShard, clusters, versions } = row
+  const kubernetes = process.env['SHARDNET_KUBERNETES']
+  const words = [
+    ...(kubernetes === undefined ? [] : [`SHARDNET_KUBERNETES=${kubernetes}`]),
+    `npm run bench -- --operator --validators ${shards * validatorsPerShard}`,
+    ...(clusters === 1 ? [] : [`--clusters ${clusters}`]),
+  ]
+  const file = saveRecording('operator', {
+    command: words.join(' '),
+    commit,
+    date: new Date().toISOString().slice(0, 10),
+    machine: `${PROCESSOR}, ${versions}`,
+    columns: COLUMNS,
+    rows: cellsOf(row),
+    notes: [`${sizeOf(row)}.`],
+  })
+  say(`Recorded ${file}. Run \`npm run generate\` to update docs/reference/benchmarks.md.`)
+}
+
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2))
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, stopWith)
-  const machine = `${cpus().length} cores, ${cpus()[0]?.model ?? 'unknown'}`
-  const rows = await runAll(options, machine)
+  // Before the run, so that nobody waits for figures that cannot be recorded.
+  const commit = options.isRecorded ? committedHead() : null
+  const rows = await runAll(options, PROCESSOR)
   const people = options.json === '-' ? process.stderr : process.stdout
-  people.write(`${machine}\n\n${rows.map(textOf).join('\n')}`)
+  people.write(`${PROCESSOR}\n\n${rows.map(textOf).join('\n')}`)
   if (stop.signal.aborted) return 130
+  const last = rows.at(-1)
+  if (commit !== null && last !== undefined) record(last, commit)
   const missed = options.isChecked ? rows.flatMap(missedLimits) : []
   for (const each of missed) people.write(`MISSED: ${each}\n`)
   return missed.length > 0 ? 1 : 0
@@ -112,7 +140,11 @@ try {
   process.exitCode = await main()
 } catch (error) {
   if (error instanceof CommanderError) process.exitCode = error.exitCode && 2
-  else if (error instanceof E2eError || error instanceof StuckError) {
+  else if (
+    error instanceof E2eError ||
+    error instanceof StuckError ||
+    error instanceof InputError
+  ) {
     say(error.message)
     process.exitCode = 3
   } else throw error

@@ -9,9 +9,17 @@ export interface ScaleOptions {
   readonly json: string | null
   /** Whether to check the limits instead of measuring the baseline without an operator. */
   readonly isChecked: boolean
+  /** Whether the run replaces the table of the benchmarks page. */
+  readonly isRecorded: boolean
 }
 
-type Flags = Partial<{ validators: number[]; clusters: (1 | 3)[]; json: string; check: true }>
+type Flags = Partial<{
+  validators: number[]
+  clusters: (1 | 3)[]
+  json: string
+  check: true
+  record: true
+}>
 
 const SIZES = Object.keys(layouts).map(Number)
 
@@ -22,7 +30,7 @@ const SIZES = Object.keys(layouts).map(Number)
 export function parseOptions(words: readonly string[]): ScaleOptions {
   const flags = new Command('npm run bench -- --operator')
     .description(
-      'Measures the operator with one large Testnet on real API servers and fake nodes, then applies the same StatefulSets by hand as a baseline. 1,000 validators take minutes; 41,440 take an hour and 8 GB of memory.',
+      'Measures the operator with one large Testnet on real API servers and fake nodes, then applies the same objects by hand as a baseline. 1,000 validators take minutes; 41,440 take hours and 8 GB of memory. SHARDNET_KUBERNETES=newest compiles and uses a current Kubernetes and etcd.',
     )
     .addOption(new Option('--operator').hideHelp())
     .option('--validators <n>', `${SIZES.join(' or ')}; repeatable (default: 1000)`, oneOf(SIZES))
@@ -32,12 +40,17 @@ export function parseOptions(words: readonly string[]): ScaleOptions {
       '--check',
       'skip the baseline, and exit with 1 if writes in steady state, memory or planning time exceed their limits',
     )
+    .addOption(
+      new Option('--record', 'write the last run into verification/bench/results').conflicts(
+        'check',
+      ),
+    )
     .showSuggestionAfterError(false)
     .exitOverride()
     .parse(words, { from: 'user' })
     .opts<Flags>()
-  const { validators = [1_000], clusters = [1], json = null, check = false } = flags
-  return { validators, clusters, json, isChecked: check }
+  const { validators = [1_000], clusters = [1], json = null, check = false, record = false } = flags
+  return { validators, clusters, json, isChecked: check, isRecorded: record }
 }
 
 /** Collects the values of a repeatable flag. */

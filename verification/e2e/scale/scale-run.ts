@@ -15,7 +15,7 @@ import { TestnetHandle } from '../operator/testnets.ts'
 import { appliedBetween, appliedIn } from './applied.ts'
 import type { Layout } from './layout.ts'
 import { processUse } from './process-use.ts'
-import { applyByHand, podTimes, type PodTimes, type SetSeen, setsOf } from './sets.ts'
+import { applyByHand, type Manifest, manifestsOf, podTimes, type PodTimes } from './sets.ts'
 
 /** The parameters of a scale run. */
 export interface ScaleRun extends Layout {
@@ -32,7 +32,8 @@ export interface OperatorFigures {
   readonly writesPerShard: number
   /** Objects applied on the way to ready, by resource; all Shards together. */
   readonly applied: Readonly<Record<string, number>>
-  readonly readyMsBehindScheduled: number | null
+  /** Seconds from the start until the Testnet was Ready; null if it never was. */
+  readonly readySeconds: number | null
   /**
    * Calls in half a minute before the Testnet called itself steady: all, and writes but for the
    * lease.
@@ -41,12 +42,14 @@ export interface OperatorFigures {
   readonly steadyWrites: number
 }
 
-/** The StatefulSets of each cluster. */
-export type SetsByCluster = readonly (readonly SetSeen[])[]
+/** What the operators created in each cluster. */
+export type ManifestsByCluster = readonly (readonly Manifest[])[]
 
 export interface ScaleResult extends PodTimes {
   readonly operator: OperatorFigures
-  readonly sets: SetsByCluster
+  readonly manifests: ManifestsByCluster
+  /** The versions of Kubernetes and etcd, in words. */
+  readonly versions: string
 }
 
 const TESTNET = 'scale'
@@ -76,7 +79,7 @@ interface Watched {
  */
 export async function runAtScale(
   run: ScaleRun,
-  meanwhile: (sets: SetsByCluster) => Promise<void>,
+  meanwhile: (manifests: ManifestsByCluster) => Promise<void>,
 ): Promise<ScaleResult> {
   const { shards, validatorsPerShard, say, signal } = run
   const validators = shards * validatorsPerShard
@@ -98,30 +101,34 @@ export async function runAtScale(
     // What is deleted with its set gets an owner: two more writes of the cluster's own for each
     // validator.
     const storage = { retention: 'Retain' }
+    const startMs = performance.now()
     await handle.apply({ shards, validatorsPerShard, placement, storage })
     const times = await podTimes(apis, { pods: validators, maxMs: PODS_MAX_MS, say, signal })
-    const scheduledMs = performance.now()
     const isReady = await becomesReady(handle, say, signal)
-    const readyMs = performance.now() - scheduledMs
+    const readySeconds = (performance.now() - startMs) / 1_000
     const after = await counted(operators)
     const applied = appliedBetween(appliedBefore, await appliedIn(apis))
     const uses = operators.map(({ pid }) => processUse(pid))
-    const sets = await Promise.all(apis.map(setsOf))
+    const manifests = await Promise.all(apis.map(manifestsOf))
     say('until the Testnet is steady')
     const stillness = isReady
       ? handle.becomes('Steady', 'True', STEADY_MAX_MS)
       : delay((STEADY_COUNTS + 2) * COUNT_EVERY_MS, undefined, { signal })
-    const [steady] = await Promise.all([steadyState(operators, stillness, signal), meanwhile(sets)])
+    const [steady] = await Promise.all([
+      steadyState(operators, stillness, signal),
+      meanwhile(manifests),
+    ])
     return {
       ...times,
-      sets,
+      manifests,
+      versions: await versionsOf(hub),
       operator: {
         cpuSeconds: uses.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0),
         residentBytesMax: Math.max(...uses.map(({ residentBytesMax }) => residentBytesMax)),
         callsPerValidator: (after.calls - before.calls) / validators,
         writesPerShard: (after.writes - before.writes) / shards,
         applied,
-        readyMsBehindScheduled: isReady ? readyMs : null,
+        readySeconds: isReady ? readySeconds : null,
         ...steady,
       },
     }
@@ -130,9 +137,14 @@ export async function runAtScale(
   }
 }
 
-/**
- * The baseline: the same StatefulSets, applied by hand to separate clusters without an operator.
- */
+async function versionsOf({ api, controlPlane }: Cluster): Promise<string> {
+  const { gitVersion } = (await api.must({ path: '/version' })) as { readonly gitVersion: string }
+  const answer = await fetch(`http://127.0.0.1:${controlPlane.ports.etcd}/version`)
+  const { etcdserver } = (await answer.json()) as { readonly etcdserver: string }
+  return `Kubernetes ${gitVersion.replace(/^v/, '')}, etcd ${etcdserver}`
+}
+
+/** The baseline: the same objects, applied by hand to separate clusters without an operator. */
 export class BaselineRun {
   readonly #run: ScaleRun
   readonly #clusters: Cluster[] = []
@@ -146,14 +158,16 @@ export class BaselineRun {
   }
 
   /** By then nothing else may be going on; a cluster that stands still may be there. */
-  async measure(sets: SetsByCluster): Promise<PodTimes> {
+  async measure(manifests: ManifestsByCluster): Promise<PodTimes> {
     const { shards, validatorsPerShard, say, signal } = this.#run
     const apis = this.#clusters.map(({ api }) => api)
     const pods = shards * validatorsPerShard
-    say(`the same ${sets.flat().length} StatefulSets by hand`)
-    const times = podTimes(apis, { pods, maxMs: PODS_MAX_MS, say, signal })
-    await Promise.all(apis.map((api, index) => applyByHand(api, sets[index] ?? [])))
-    return await times
+    say(`the same ${manifests.flat().length} objects by hand`)
+    const [times] = await Promise.all([
+      podTimes(apis, { pods, maxMs: PODS_MAX_MS, say, signal }),
+      ...apis.map((api, index) => applyByHand(api, manifests[index] ?? [])),
+    ])
+    return times
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -178,7 +192,7 @@ async function bringUp(
     clusters.push(cluster)
     const role = count === 1 || index === 0 ? 'both' : 'member'
     await install(cluster, { namespace: NAMESPACE, values: { role, gateways: count > 1 } })
-    // The chart's own pods would be counted among those that have to be scheduled.
+    // The chart's own pods would be a second operator on the fake nodes.
     const scale = ['scale', 'deployment', '--all', '--replicas=0', '--namespace', NAMESPACE]
     await cluster.mustRun('kubectl', scale)
   }

@@ -5,60 +5,62 @@ import type { PodTimes } from './sets.ts'
 /** One scale run with its comparison. */
 export interface ScaleRow extends Layout, PodTimes {
   readonly clusters: number
+  readonly versions: string
   readonly planSeconds: number
   readonly operator: OperatorFigures
   /** Null when it was stopped before. */
   readonly byHand: PodTimes | null
 }
 
+/** The heads of the columns of {@link cellsOf}. */
+export const COLUMNS = ['Figure', 'Operator', 'By hand']
+const NONE = '–'
+
+/** The table of a run, for the terminal and the benchmarks page. Times count from the start. */
+export function cellsOf(row: ScaleRow): string[][] {
+  const { operator, byHand } = row
+  const { readySeconds } = operator
+  const both = (time: keyof PodTimes) => [seconds(row[time]), byHand ? seconds(byHand[time]) : NONE]
+  const ratio = readySeconds && byHand && (readySeconds / byHand.readySeconds).toFixed(2)
+  const ofOperator = [
+    ['Testnet Ready', readySeconds === null ? 'never' : seconds(readySeconds)],
+    ['Testnet Ready, over all pods ready by hand', ratio ? `${ratio} ×` : NONE],
+    ['CPU time', seconds(operator.cpuSeconds)],
+    ['Peak memory', `${(operator.residentBytesMax / 2 ** 20).toFixed(0)} MiB`],
+    ['API calls per validator', operator.callsPerValidator.toFixed(2)],
+    ['Writes per shard', operator.writesPerShard.toFixed(1)],
+    ['Writes in 30 s of steady state, Lease aside', String(operator.steadyWrites)],
+  ]
+  return [
+    ['First StatefulSet, after keys and genesis', ...both('firstSetSeconds')],
+    ['All pods exist', ...both('createdSeconds')],
+    ['All pods are ready', ...both('readySeconds')],
+    ...ofOperator.map((cells) => [...cells, NONE]),
+  ]
+}
+
+/** The size of a run, in words. */
+export function sizeOf({ shards, validatorsPerShard, clusters }: ScaleRow): string {
+  const servers = clusters === 1 ? 'one API server' : `${clusters} API servers`
+  const pods = (shards * validatorsPerShard).toLocaleString('en-US')
+  return `${pods} pods in ${shards} shards on ${servers}`
+}
+
 /** A scale run as people read it. */
 export function textOf(row: ScaleRow): string {
-  const { shards, validatorsPerShard, clusters, operator, byHand } = row
-  const servers = clusters === 1 ? 'one API server' : `${clusters} API servers`
-  const afterGenesis = row.createdSeconds - row.firstSetSeconds
-  const { readyMsBehindScheduled: behindMs } = operator
-  const lines: readonly (readonly [string, string])[] = [
-    ['plan of all validators', `${(row.planSeconds * 1_000).toFixed(0)} ms`],
-    ['keys and genesis, to the first StatefulSet', seconds(row.firstSetSeconds)],
-    [
-      'all pods created',
-      `${seconds(row.createdSeconds)}, ${seconds(afterGenesis)} after the first`,
-    ],
-    ['all pods scheduled', seconds(row.scheduledSeconds)],
-    ...(byHand === null ? [] : linesByHand(byHand)),
-    [
-      'Testnet ready behind the last pod',
-      behindMs === null ? 'not ready' : seconds(behindMs / 1_000),
-    ],
-    ['operator, processor time', seconds(operator.cpuSeconds)],
-    ['operator, most memory', `${(operator.residentBytesMax / 2 ** 20).toFixed(0)} MiB`],
-    ['API calls per validator', operator.callsPerValidator.toFixed(3)],
-    ['writes per shard', operator.writesPerShard.toFixed(1)],
-    ['applied per shard', appliedText(operator.applied, shards)],
-    [
-      behindMs === null ? 'half a minute while not ready' : 'half a minute of steady state',
-      `${operator.steadyCalls} calls, ${operator.steadyWrites} writes`,
-    ],
-  ]
-  const width = Math.max(...lines.map(([name]) => name.length))
-  const table = lines.map(([name, value]) => `  ${name.padEnd(width)}  ${value}`).join('\n')
-  return `${shards} shards x ${validatorsPerShard} validators on ${servers}\n${table}\n`
-}
-
-function appliedText(applied: OperatorFigures['applied'], shards: number): string {
-  const parts = Object.entries(applied).map(([name, count]) => {
-    return `${name} ${(count / shards).toFixed(1)}`
-  })
-  return parts.join(', ')
-}
-
-function linesByHand(byHand: PodTimes): readonly (readonly [string, string])[] {
-  const { firstSetSeconds, createdSeconds, scheduledSeconds } = byHand
-  const afterFirst = seconds(createdSeconds - firstSetSeconds)
-  return [
-    ['the same by hand, created', `${seconds(createdSeconds)}, ${afterFirst} after the first`],
-    ['the same by hand, scheduled', seconds(scheduledSeconds)],
-  ]
+  const { applied, steadyCalls } = row.operator
+  const table = [COLUMNS, ...cellsOf(row)].map(
+    ([name = '', own = '', byHand = '']) => `  ${name.padEnd(45)}${own.padEnd(10)}${byHand}`,
+  )
+  const perShard = Object.entries(applied).map(
+    ([name, count]) => `${name} ${(count / row.shards).toFixed(1)}`,
+  )
+  return `${sizeOf(row)}, ${row.versions}
+${table.join('\n')}
+  Plan of all validators: ${(row.planSeconds * 1_000).toFixed(0)} ms
+  Calls in 30 s of steady state: ${steadyCalls}
+  Applied per shard: ${perShard.join(', ')}
+`
 }
 
 function seconds(value: number): string {

@@ -2,33 +2,21 @@ import { until } from '@shardnet/node/until'
 import type { ApiClient } from '../cluster/api/api-client.ts'
 import { NAMESPACE } from '../operator/install.ts'
 
-const SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets`
-const SERVICES = `/api/v1/namespaces/${NAMESPACE}/services`
-const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`
 const POLL_EVERY_MS = 1_000
 const SAY_EVERY_MS = 15_000
+/** The API server answers a list of version 0 from its cache, whatever etcd it has. */
+const CACHED = 'resourceVersion=0&labelSelector'
 
-/** A StatefulSet as far as a scale run looks. */
-export interface SetSeen {
-  readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> }
-  readonly spec: Readonly<Record<string, unknown>> & {
-    readonly serviceName: string
-    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> }
-  }
+/** The numbers of pods in the status of a StatefulSet. */
+interface SetSeen {
   readonly status?: { readonly replicas?: number; readonly readyReplicas?: number }
 }
 
-/** Seconds after the start at which so much was there. */
+/** Seconds after the start at which the first StatefulSet, all pods and all ready pods existed. */
 export interface PodTimes {
   readonly firstSetSeconds: number
   readonly createdSeconds: number
-  readonly scheduledSeconds: number
-}
-
-/** The validators' StatefulSets of a cluster. */
-export async function setsOf(api: ApiClient): Promise<readonly SetSeen[]> {
-  const selector = encodeURIComponent('app.kubernetes.io/component=validator')
-  return api.list<SetSeen>(`${SETS}?resourceVersion=0&labelSelector=${selector}`)
+  readonly readySeconds: number
 }
 
 export interface PodWait {
@@ -38,7 +26,12 @@ export interface PodWait {
   readonly signal: AbortSignal
 }
 
-/** Watches the pods of all clusters until each is scheduled. */
+function setsOf(api: ApiClient): Promise<readonly SetSeen[]> {
+  const path = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets`
+  return api.list<SetSeen>(`${path}?${CACHED}=app.kubernetes.io/component%3Dvalidator`)
+}
+
+/** Polls the validators' StatefulSets of all clusters until every pod is ready. */
 export async function podTimes(
   apis: readonly ApiClient[],
   { pods, maxMs, say, signal }: PodWait,
@@ -48,68 +41,79 @@ export async function podTimes(
   let firstSetSeconds = 0
   let createdSeconds = 0
   let saidMs = startMs
-  let created = 0
+  let seen = ''
   const poll = async () => {
     const sets = (await Promise.all(apis.map(setsOf))).flat()
-    created = sets.reduce((sum, { status }) => sum + (status?.replicas ?? 0), 0)
+    const created = sets.reduce((sum, { status }) => sum + (status?.replicas ?? 0), 0)
+    const ready = sets.reduce((sum, { status }) => sum + (status?.readyReplicas ?? 0), 0)
+    seen = `${sets.length} sets, ${created} pods, ${ready} ready`
     if (firstSetSeconds === 0 && sets.length > 0) firstSetSeconds = seconds()
     if (createdSeconds === 0 && created >= pods) createdSeconds = seconds()
-    const isCreated = createdSeconds > 0
-    if (isCreated && (await Promise.all(apis.map(hasNothingToSchedule))).every(Boolean)) {
-      return { firstSetSeconds, createdSeconds, scheduledSeconds: seconds() }
-    }
+    if (ready >= pods) return { firstSetSeconds, createdSeconds, readySeconds: seconds() }
     if (performance.now() - saidMs > SAY_EVERY_MS) {
       saidMs = performance.now()
-      const ready = sets.reduce((sum, { status }) => sum + (status?.readyReplicas ?? 0), 0)
-      say(`${Math.round(seconds())} s: ${sets.length} sets, ${created} pods, ${ready} ready`)
+      say(`${Math.round(seconds())} s: ${seen}`)
     }
     return null
   }
-  const explain = () => `${created} were created`
-  return until(`${pods} scheduled pods`, poll, {
+  return until(`${pods} ready pods`, poll, {
     withinMs: maxMs,
     everyMs: POLL_EVERY_MS,
-    explain,
+    explain: () => seen,
     signal,
   })
 }
 
-async function hasNothingToSchedule(api: ApiClient): Promise<boolean> {
-  const path = `${PODS}?fieldSelector=spec.nodeName%3D&limit=1`
-  const items = await api.list<unknown>(path)
-  return items.length === 0
+/** The kinds that the operator creates for a Testnet, those that pods depend on first. */
+const KINDS = [
+  ['v1', 'ConfigMap', 'configmaps'],
+  ['v1', 'Secret', 'secrets'],
+  ['networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'],
+  ['v1', 'Service', 'services'],
+  ['policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'],
+  ['apps/v1', 'StatefulSet', 'statefulsets'],
+] as const
+
+interface Served {
+  readonly metadata: {
+    readonly name: string
+    readonly labels: object
+    readonly annotations?: object
+  }
+  readonly spec?: { readonly clusterIP?: string }
 }
 
-/**
- * The same sets by hand, each with the Service that names its pods, into a cluster that has no
- * operator.
- */
-export async function applyByHand(api: ApiClient, sets: readonly SetSeen[]): Promise<void> {
-  const rest = [...sets]
-  const work = async (): Promise<void> => {
-    for (let set = rest.shift(); set !== undefined; set = rest.shift()) {
-      const { name, labels = {} } = set.metadata
-      const metadata = { name, namespace: NAMESPACE, labels }
-      const object = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: set.spec }
-      const service = serviceOf(set)
-      await api.apply(`${SERVICES}/${service.metadata.name}`, service, 'by-hand')
-      await api.apply(`${SETS}/${name}`, object, 'by-hand')
+/** An object as a user would write it, and its address. */
+export interface Manifest {
+  readonly path: string
+  readonly object: object
+}
+
+/** Everything that the operator has created for Testnets in a cluster, the RPC node included. */
+export async function manifestsOf(api: ApiClient): Promise<readonly Manifest[]> {
+  const manifests: Manifest[] = []
+  for (const [apiVersion, kind, plural] of KINDS) {
+    const root = apiVersion === 'v1' ? '/api' : '/apis'
+    const collection = `${root}/${apiVersion}/namespaces/${NAMESPACE}/${plural}`
+    for (const served of await api.list<Served>(`${collection}?${CACHED}=shardnet.dev/testnet`)) {
+      const { name, labels, annotations } = served.metadata
+      const metadata = { name, namespace: NAMESPACE, labels, annotations }
+      // The other cluster allocates a Service's address itself.
+      const clusterIP = served.spec?.clusterIP === 'None' ? 'None' : undefined
+      const spec = served.spec && { ...served.spec, clusterIP, clusterIPs: undefined }
+      const object = { ...served, apiVersion, kind, metadata, spec, status: undefined }
+      manifests.push({ path: `${collection}/${name}`, object })
     }
   }
-  await Promise.all(Array.from({ length: 8 }, work))
+  return manifests
 }
 
-function serviceOf({ spec }: SetSeen) {
-  const { serviceName: name, selector } = spec
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { name, namespace: NAMESPACE },
-    spec: {
-      clusterIP: 'None',
-      publishNotReadyAddresses: true,
-      selector: selector.matchLabels,
-      ports: [{ name: 'http', port: 80, targetPort: 'http', protocol: 'TCP' }],
-    },
+/** Applies the objects in their order, eight at a time, as many as the operator has workers. */
+export async function applyByHand(api: ApiClient, manifests: readonly Manifest[]): Promise<void> {
+  const rest = [...manifests]
+  const work = async (): Promise<void> => {
+    for (let next = rest.shift(); next !== undefined; next = rest.shift())
+      await api.apply(next.path, next.object, 'by-hand')
   }
+  await Promise.all(Array.from({ length: 8 }, work))
 }

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { parseOptions } from '../scale/options.ts'
 import { missedLimits } from '../scale/limits.ts'
 import type { OperatorFigures } from '../scale/scale-run.ts'
-import type { ScaleRow } from '../scale/scale-text.ts'
+import { cellsOf, type ScaleRow } from '../scale/scale-text.ts'
 
 const operator: OperatorFigures = {
   cpuSeconds: 3,
@@ -11,7 +11,7 @@ const operator: OperatorFigures = {
   callsPerValidator: 0.4,
   writesPerShard: 9,
   applied: {},
-  readyMsBehindScheduled: 700,
+  readySeconds: 66,
   steadyCalls: 14,
   steadyWrites: 0,
 }
@@ -22,26 +22,30 @@ const row: ScaleRow = {
   planSeconds: 1,
   firstSetSeconds: 1,
   createdSeconds: 60,
-  scheduledSeconds: 60,
+  readySeconds: 65,
+  versions: 'Kubernetes 1.36.1, etcd 3.6.10',
   operator,
   byHand: null,
 }
 const missedBy = (change: Partial<OperatorFigures>): readonly string[] =>
   missedLimits({ ...row, operator: { ...operator, ...change } })
 
+test('the Testnet’s whole time, keys and genesis included, is compared with ready pods by hand', () => {
+  const byHand = { firstSetSeconds: 1, createdSeconds: 30, readySeconds: 60 }
+  assert.ok(cellsOf({ ...row, byHand }).some(([, figure]) => figure === '1.10 ×'))
+})
+
 describe('a scale run with --check', () => {
   test('passes at its limits, however long pods took', () => {
     assert.deepEqual(missedLimits(row), [])
-    assert.deepEqual(missedLimits({ ...row, createdSeconds: 9_000, scheduledSeconds: 9_000 }), [])
+    assert.deepEqual(missedLimits({ ...row, createdSeconds: 9_000, readySeconds: 9_000 }), [])
   })
 
   test('fails by each write in steady state, and by a testnet that is not ready', () => {
     assert.deepEqual(missedBy({ steadyWrites: 1 }), [
       'half a minute of steady state had 1 writes, the limit is 0',
     ])
-    assert.deepEqual(missedBy({ readyMsBehindScheduled: null }), [
-      'the Testnet did not become ready',
-    ])
+    assert.deepEqual(missedBy({ readySeconds: null }), ['the Testnet did not become ready'])
   })
 
   test('fails above the memory and the time of a plan that are allowed, and reports both', () => {
