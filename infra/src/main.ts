@@ -12,7 +12,7 @@ import { LaunchedTestnet, type Member } from './platform/launch-testnet.ts'
 import { type Monitoring, Platform } from './platform/platform.ts'
 import { changeProblems } from './preflight/change-check.ts'
 import { type Deployed, exportState, parseDeployed } from './preflight/deployed.ts'
-import type { CheckedImage } from './preflight/image-check.ts'
+import { type CheckedImage, unloadedImageWarnings } from './preflight/image-check.ts'
 import { checkLaunch } from './preflight/launch-check.ts'
 import { preflight } from './preflight/preflight.ts'
 import { askCloud } from './preflight/quota-answers.ts'
@@ -40,7 +40,7 @@ export async function program(
   const { config, end } = parsed
   const estimated = estimateOf(config)
   const hasEnd = config.clouds.some(isMade)
-  await pulumi.log.info(estimateText(estimated))
+  if (hasEnd || config.estimateOnly) await pulumi.log.info(estimateText(estimated))
   if (hasEnd)
     await pulumi.log.info(wholeCostText(wholeCostOf(config, estimated), end, now.getTime()))
   if (config.estimateOnly) {
@@ -56,6 +56,9 @@ export async function program(
   const layouts = layoutsOf(config, servers)
   refuse([...ofLaunch, ...quotas.problems, ...changeProblems(config, layouts, deployed)])
   if (image === null) throw new Error('a launch without problems has an image')
+  for (const { name, place } of layouts.filter((_, index) => servers.has(index)))
+    await pulumi.log.info(`${name} is the existing cluster at ${place}.`)
+  for (const text of await unloadedImageWarnings(config, image)) await pulumi.log.warn(text)
   await warnOfRollout(image, deployed)
   const decided = { end, zones: zonesOf(config, recorded.zones) }
   if (hasEnd) await saveRecord({ ...decided, taken: quotas.taken })

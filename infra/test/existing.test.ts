@@ -12,6 +12,7 @@ import { after, before, describe, test } from 'node:test'
 import { refusalOf } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import { MockRunner } from './mock-runner.ts'
+import { stackOf } from './stack-file.ts'
 
 const runner = new MockRunner()
 after(() => runner.close())
@@ -73,6 +74,16 @@ describe('an existing cluster', () => {
       takers.map(({ name }) => name),
       ['k0-platform-crds'],
     )
+  })
+
+  test('needs no owner, addresses or registry, and is warned of an image that it may lack', async () => {
+    const { clouds } = configOf(kubeconfig('right', address(), 'right'))
+    const { asked, said } = await runner.launch({ ...stackOf('local'), clouds })
+    const testnet = asked.find(({ type }) => type.endsWith('v1alpha1:Testnet'))
+    assert.match(JSON.stringify(testnet?.inputs), /"image":"localhost\/shardnet:\d/)
+    assert.match(said, /No node of k0 reports the image localhost\/shardnet:/)
+    const mixed = { ...stackOf('local'), clouds: [...clouds, ...threeClouds.clouds] }
+    for (const key of ['owner', 'apiAllowedCidrs', 'image']) refusalOf(await runner.run(mixed), key)
   })
 
   test('is reached by the hub at the server of its current context', async () => {

@@ -49,7 +49,7 @@ function pricesIn(said: string): readonly string[] {
 }
 
 describe('a first stack', () => {
-  const rows = rowsOf('A first stack')
+  const rows = rowsOf('A first stack in a cloud')
 
   test('is there for each cloud', () => {
     const files = readdirSync(INFRA).filter((file) => file.startsWith('Pulumi.first-'))
@@ -98,7 +98,7 @@ describe('a first stack', () => {
 
   test('comes with the passphrase and the place of the state', () => {
     for (const word of ['pulumi login --local', 'PULUMI_CONFIG_PASSPHRASE', '~/.pulumi'])
-      assert.ok(sectionOf('A first stack').includes(word), word)
+      assert.ok(sectionOf('A first stack in a cloud').includes(word), word)
   })
 })
 

@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { gatewaysAmong, type Placed, placementOf } from '../../../operator/src/plan/placement.ts'
 import { GATEWAY_PORTS } from '../clusters/cluster.ts'
 import { tooManyMachines, unfitType } from '../clusters/pools.ts'
@@ -10,6 +11,7 @@ import { keyOf, problemsOf, type Problem } from './problem.ts'
 import {
   budgetOf,
   clusterNameOf,
+  ExistingStackConfig,
   hubNameOf,
   isMade,
   loadSpecOf,
@@ -23,6 +25,9 @@ export type Parsed =
   | { readonly kind: 'problems'; readonly problems: readonly Problem[] }
 
 const HOURS_PER_DAY = 24
+const OnlyExisting = z.object({
+  clouds: z.array(z.object({ cloud: z.literal('existing') })).min(1),
+})
 
 /**
  * Checks a configuration as a whole: form first, then what its parts say about each other and about
@@ -34,7 +39,8 @@ export function parseConfig(
   deployed: { readonly name: string; readonly spec: object } | null = null,
   endBefore: EndBefore = { end: null, timersMs: [] },
 ): Parsed {
-  const parsed = StackConfig.safeParse(withoutEmptySections(raw), { reportInput: true })
+  const schema = OnlyExisting.safeParse(raw).success ? ExistingStackConfig : StackConfig
+  const parsed = schema.safeParse(withoutEmptySections(raw), { reportInput: true })
   if (!parsed.success) return { kind: 'problems', problems: problemsOf(parsed.error) }
   const config = parsed.data
   const estimated = estimate(config)

@@ -106,7 +106,11 @@ const Cloud = z.discriminatedUnion('cloud', [
     cloud: z.literal('existing'),
     name: resourceName,
     region: z.string().min(1).default('unknown'),
-    kubeconfigFile: z.string().min(1).describe('Kubeconfig file of an existing cluster.'),
+    kubeconfigFile: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('Kubeconfig file of the cluster; kubectl’s current context when left out.'),
     validatorsMax: z.int().min(1).default(100),
     weight,
   }),
@@ -163,7 +167,9 @@ export const StackConfig = z.strictObject({
       'an image with its registry and a tag or digest, such as registry.example/shardnet:1.0, that the clusters can pull',
     )
     .optional()
-    .describe('When left out, each cluster gets a registry, to which `imageArchive` is pushed.'),
+    .describe(
+      'When left out, each cloud’s cluster gets a registry, to which `imageArchive` is pushed. A stack of existing clusters alone runs localhost/shardnet:VERSION, which their nodes have to have.',
+    ),
   imageArchive: z
     .string()
     .min(1)
@@ -263,6 +269,12 @@ export const StackConfig = z.strictObject({
   estimateOnly: z.boolean().default(false).describe('Print the estimate and make nothing.'),
 })
 export type StackConfig = z.infer<typeof StackConfig>
+
+/** The keys of a stack that creates no cluster, and so labels nothing and has no API to guard. */
+export const ExistingStackConfig = StackConfig.extend({
+  owner: StackConfig.shape.owner.default(''),
+  apiAllowedCidrs: StackConfig.shape.apiAllowedCidrs.default([]),
+})
 
 /** One entry of `clouds`. */
 export type CloudConfig = StackConfig['clouds'][number]

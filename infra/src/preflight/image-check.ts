@@ -1,18 +1,21 @@
 import { join, resolve } from 'node:path'
 import manifest from '../../package.json' with { type: 'json' }
 import { keyOf, type Problem } from '../config/problem.ts'
-import type { StackConfig } from '../config/stack-config.ts'
+import { isMade, type StackConfig } from '../config/stack-config.ts'
 import { type ImageArchive, loadArchive } from '../image/archive.ts'
 import { artifactRegistryLogin, ecrLogin } from '../image/cloud-login.ts'
 import type { Login } from '../image/docker-config.ts'
 import { inspectImage } from '../image/inspect.ts'
 import { isLoopback, parseReference, type Reference } from '../image/reference.ts'
+import { askKubectl } from './kubectl.ts'
 import { canRun } from './programs.ts'
 
 /** Of every pool that this program creates. */
 const POOL_PLATFORM = 'linux/amd64'
 const ROOT = join(import.meta.dirname, '..', '..', '..')
 const RELEASE_ARCHIVE = join(ROOT, 'dist', `shardnet-image-${manifest.version}.tar`)
+/** What `npm run image` calls the image. No registry has it, so it is loaded into the nodes. */
+const LOADED_IMAGE = `localhost/shardnet:${manifest.version}`
 const GO_ON = 'add image to skipChecks'
 const NO_SKOPEO =
   'needs skopeo, which is not on the PATH: install it with `apt install skopeo` or `brew install skopeo`'
@@ -38,7 +41,7 @@ export interface CheckedImage {
 
 type ImageCheck = CheckedImage | { readonly kind: 'problem'; readonly problem: Problem }
 
-/** Checks the named image in its registry, or else the archive. */
+/** Checks the named image in its registry, or else the archive for the clouds' registries. */
 export async function checkImage(config: ImageConfig): Promise<ImageCheck> {
   const { image, imageArchive, imageCredentials, clouds } = config
   if (image !== undefined && imageArchive !== undefined)
@@ -46,9 +49,34 @@ export async function checkImage(config: ImageConfig): Promise<ImageCheck> {
   if (image !== undefined) return checkNamed(image, config)
   if (imageCredentials !== undefined)
     return refused('imageCredentials', 'are for a named image: set image, or remove them')
-  if (clouds.some(({ cloud }) => cloud === 'existing'))
+  const existing = clouds.filter(({ cloud }) => cloud === 'existing').length
+  if (existing > 0 && existing === clouds.length && imageArchive === undefined)
+    return { kind: 'image', name: LOADED_IMAGE, archive: null }
+  if (existing > 0)
     return refused('image', 'an existing cluster gets no registry: name an image that it can pull')
   return checkArchive(imageArchive === undefined ? RELEASE_ARCHIVE : resolve(imageArchive))
+}
+
+/**
+ * A warning for each existing cluster whose nodes have to have the image and do not report it. It
+ * is no refusal, because a node reports only its 50 largest images, and up to a minute late.
+ */
+export async function unloadedImageWarnings(
+  { clouds }: StackConfig,
+  { name }: CheckedImage,
+): Promise<readonly string[]> {
+  const warnings: string[] = []
+  for (const cloud of name === LOADED_IMAGE ? clouds : []) {
+    if (isMade(cloud)) continue
+    const file = cloud.kubeconfigFile === undefined ? [] : [`--kubeconfig=${cloud.kubeconfigFile}`]
+    const output = '--output=jsonpath={.items[*].status.images[*].names[*]}'
+    const images = await askKubectl(['get', 'nodes', output, ...file])
+    if (!('text' in images && images.text.split(' ').includes(name)))
+      warnings.push(
+        `No node of ${cloud.name} reports the image ${name}, and the operator cannot start without it. Load it as “A local stack” in infra/README.md shows, or set image to one that the nodes can pull.`,
+      )
+  }
+  return warnings
 }
 
 async function checkArchive(file: string): Promise<ImageCheck> {

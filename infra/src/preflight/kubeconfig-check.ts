@@ -4,6 +4,7 @@ import { request as requestSecure } from 'node:https'
 import { text as textOf } from 'node:stream/consumers'
 import { problemOfVersion } from '../../../operator/src/client/server-version.ts'
 import { type CurrentContext, parseKubeconfig } from '../clusters/kubeconfig.ts'
+import { askKubectl } from './kubectl.ts'
 import { canRun } from './programs.ts'
 
 const TIMEOUT_MS = 5_000
@@ -16,15 +17,29 @@ export type KubeconfigCheck =
 /**
  * Reads a kubeconfig and asks its cluster for its version, so that nothing is made beside a cluster
  * that cannot be used.
+ * @param path undefined for kubectl's current context.
  */
-export async function checkKubeconfig(path: string): Promise<KubeconfigCheck> {
-  const text = await readFile(path, 'utf8').catch(() => null)
-  if (text === null) return problem(`cannot read ${path}`)
+export async function checkKubeconfig(path: string | undefined): Promise<KubeconfigCheck> {
+  if (path !== undefined) {
+    const text = await readFile(path, 'utf8').catch(() => null)
+    return text === null ? problem(`cannot read ${path}`) : checkText(text, path)
+  }
+  const cure = 'or set this key to a kubeconfig'
+  if (!canRun('kubectl')) return problem(`kubectl is not on the PATH: install it, ${cure}`)
+  // kubectl merges the files of KUBECONFIG, embeds certificates and leaves other clusters out.
+  const viewed = await askKubectl(['config', 'view', '--minify', '--flatten'])
+  if ('text' in viewed) return checkText(viewed.text, 'kubectl’s configuration')
+  return problem(
+    `kubectl has no usable context (${viewed.failure}): start a cluster, such as with \`kind create cluster\`, ${cure}`,
+  )
+}
+
+async function checkText(text: string, source: string): Promise<KubeconfigCheck> {
   const current = parseKubeconfig(text)
-  if (typeof current === 'string') return problem(`${path} ${current}`)
+  if (typeof current === 'string') return problem(`${source} ${current}`)
   const { cluster, user } = current
   if (user.exec && !canRun(user.exec.command))
-    return problem(`${path} runs ${user.exec.command}, which is not on the PATH: install it`)
+    return problem(`${source} runs ${user.exec.command}, which is not on the PATH: install it`)
   const file = cluster['certificate-authority']
   // The provider gets the kubeconfig's text, so a relative path does not count from its folder.
   const ca =

@@ -24,7 +24,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npx shardnet load --chain evm .* --search$/, 'chains'],
   [/^npx shardnet join NAME --context THIS --hub-context HUB /, 'control-plane'],
   [/^npx shardnet operator$/, 'control-plane'],
-  [/^pulumi up$/, 'infra:engine'],
+  [/^pulumi up$/, 'infra:local'],
   [/^npm run generate$/, 'check:generated'],
   [/^npm run image$/, 'pods'],
   [/^npm run pack$/, 'release:packages'],

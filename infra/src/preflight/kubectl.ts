@@ -1,0 +1,17 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+
+const TIMEOUT_MS = 10_000
+
+/** The output of a read-only kubectl command, or the last line of its complaint. */
+export async function askKubectl(
+  words: readonly string[],
+): Promise<{ readonly text: string } | { readonly failure: string }> {
+  try {
+    const options = { timeout: TIMEOUT_MS, maxBuffer: Infinity }
+    return { text: (await promisify(execFile)('kubectl', words, options)).stdout }
+  } catch (error) {
+    if (!(error instanceof Error)) throw error
+    return { failure: error.message.trim().split('\n').at(-1) ?? '' }
+  }
+}
