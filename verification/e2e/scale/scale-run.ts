@@ -15,7 +15,7 @@ import { TestnetHandle } from '../operator/testnets.ts'
 import { appliedBetween, appliedIn } from './applied.ts'
 import type { Layout } from './layout.ts'
 import { processUse } from './process-use.ts'
-import { applyByHand, type Manifest, manifestsOf, podTimes, type PodTimes } from './sets.ts'
+import { applyByHand, type Manifest, manifestsOf, podTimes, type PodTimes, warmUp } from './sets.ts'
 
 /** The parameters of a scale run. */
 export interface ScaleRun extends Layout {
@@ -195,6 +195,7 @@ async function bringUp(
     // The chart's own pods would be a second operator on the fake nodes.
     const scale = ['scale', 'deployment', '--all', '--replicas=0', '--namespace', NAMESPACE]
     await cluster.mustRun('kubectl', scale)
+    await warmUp(cluster.api)
   }
 }
 

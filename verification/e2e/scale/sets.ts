@@ -4,6 +4,7 @@ import { NAMESPACE } from '../operator/install.ts'
 
 const POLL_EVERY_MS = 1_000
 const SAY_EVERY_MS = 15_000
+const WARM_UP_MAX_MS = 300_000
 /** The API server answers a list of version 0 from its cache, whatever etcd it has. */
 const CACHED = 'resourceVersion=0&labelSelector'
 
@@ -62,6 +63,21 @@ export async function podTimes(
     explain: () => seen,
     signal,
   })
+}
+
+/**
+ * Runs one pod of a StatefulSet, so that no measurement includes the start of the controller
+ * manager, the scheduler or the fake nodes.
+ */
+export async function warmUp(api: ApiClient): Promise<void> {
+  const path = '/apis/apps/v1/namespaces/default/statefulsets/warm-up'
+  const labels = { app: 'warm-up' }
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'none', image: 'none' }] } }
+  const spec = { serviceName: 'warm-up', selector: { matchLabels: labels }, template }
+  const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'warm-up' }, spec }
+  await api.apply(path, set, 'by-hand')
+  const isReady = async () => ((await api.must({ path })) as SetSeen).status?.readyReplicas === 1
+  await until('a first pod', isReady, { withinMs: WARM_UP_MAX_MS, everyMs: POLL_EVERY_MS })
 }
 
 /** The kinds that the operator creates for a Testnet, those that pods depend on first. */
