@@ -25,8 +25,8 @@ const loadEvm = () => import('../drivers/evm/index.ts')
  * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
  * With a funder it pays senders first, and pays back what they have left, also after an aborted
  * `signal` or an error. The result has `chain`, and no key or part of a URL behind the port.
- * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not answer or
- * takes no payment.
+ * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not
+ * answer or takes no payment.
  */
 export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
   const result = await runChainPart(options, { share: WHOLE, rendezvous: alone })

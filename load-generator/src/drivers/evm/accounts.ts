@@ -96,7 +96,7 @@ export function marketOf(network: Network): Promise<Market> {
   })
 }
 
-/** The gas that the node expects a call to need, or its objection; null if it makes no estimates. */
+/** The node's estimate of a call's gas, or its objection; null if it makes no estimates. */
 export function estimate(
   network: Network,
   from: Hex,

@@ -38,7 +38,7 @@ const MISSES_MAX = 3
 /** By endpoint, the number of such failures. */
 const misses = new WeakMap<Endpoint, number>()
 
-/** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes for them. */
+/** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes. */
 const ERRORS: ErrorWords = [
   ['known', /already known|already imported|\bknown transaction/i],
   ['nonceUsed', /nonce too low/i],

@@ -111,7 +111,8 @@ export function nextOffer(
       return { ...offer, gas: 2n * gas }
     case 'stuck':
       return { gas, fee: withTip(4n * (tip ?? cap) + 1n), extraFee: moreExtra }
-    default:
+    case 'type':
+    case 'unknown':
       return tip === null ? null : { ...offer, fee: legacyFeeOf(fee, context.market) }
   }
 }

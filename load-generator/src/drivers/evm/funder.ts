@@ -82,13 +82,8 @@ export class Funder {
       const text = `Transactions of an earlier load could not be replaced: ${stuck}. ${advice}.`
       throw new LoadError('accounts', text)
     }
-    const { prices, timing } = await rehearse(
-      this.#network,
-      this.#key,
-      planned,
-      this.#terms,
-      signal,
-    )
+    const plan = { planned, settings: this.#terms }
+    const { prices, timing } = await rehearse(this.#network, this.#key, plan, signal)
     const { extraFee, draft } = prices
     this.#terms = { ...this.#terms, extraFee, loadFee: draft.fee, baseFeeMax: draft.fee.cap }
     this.#network = networkOf({ ...this.#network, ...timing }, this.#spec)

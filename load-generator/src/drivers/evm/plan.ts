@@ -136,7 +136,7 @@ export function budgetOf(
 ): Budget {
   const { gasUsed, gasLimit, fundingGas, tokenGas, extraFee, balance } = prices
   const draft = loadDraftOf(prices)
-  const inBlock = Math.min((peakRate * blockMs) / 1_000, gasLimit / Number(gasUsed))
+  const inBlock = Math.min((peakRate * blockMs) / 1_000, gasLimit / Number(gasUsed), count)
   const wanted = spec.accounts ?? Math.min(ACCOUNTS.max, Math.max(ACCOUNTS.min, inBlock))
   const accounts = generators * Math.ceil(wanted / generators)
   const senders = BigInt(accounts)

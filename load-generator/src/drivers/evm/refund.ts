@@ -19,7 +19,7 @@ import {
 } from './fees.ts'
 import type { Fee, Hex, Key } from './signing.ts'
 
-/** How often balances are swept, since a transaction of an earlier run may take a refund's nonce. */
+/** How often balances are swept, since an earlier transaction may take a refund's nonce. */
 const ROUNDS = 3
 /** The most offers for one transaction, and the most of them that may wait in a pool in vain. */
 const OFFERS = { max: 32, stuck: 2 }

@@ -22,8 +22,7 @@ const EXTRA_FEE_FACTOR = 4n
 export async function rehearse(
   network: Network,
   funder: Key,
-  planned: Prices,
-  settings: FeeSettings,
+  { planned, settings }: { readonly planned: Prices; readonly settings: FeeSettings },
   signal: AbortSignal,
 ): Promise<{ readonly prices: Prices; readonly timing: BlockTiming }> {
   let draft: Draft = { to: funder.address, gas: planned.fundingGas, fee: planned.draft.fee }

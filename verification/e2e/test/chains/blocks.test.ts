@@ -35,6 +35,8 @@ async function loadThrough(
     .load(`--chain evm --target ${target} --key-file key ${flags}`)
     .report()
   assert.deepEqual([run.code, run.counts.committed], [0, run.counts.sent])
+  // The checks read every block, so the node makes no more.
+  await chain.node.call('evm_setIntervalMining', 0)
   await chain.recount(run)
   assert.partialDeepStrictEqual(run.chain?.money?.wei, await chain.mustBePaidBack())
   return run
@@ -43,8 +45,8 @@ async function loadThrough(
 test('blocks that are quicker than a round trip are read as they come', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.02')
   const run = await loadThrough(context, chain, '--rate 100 --duration 8s', () => delay(60, null))
-  const [{ heightFirst = 0, heightLast = 0 } = {}] = run.shards
-  const trueMs = 8_000 / (heightLast - heightFirst)
+  const [heights] = run.shards
+  const trueMs = 8_000 / ((heights?.heightLast ?? 0) - (heights?.heightFirst ?? 0))
   assert.ok((run.steadyState.blockIntervalMs ?? Infinity) < 1.5 * trueMs)
   assert.ok(run.admission.resent < run.counts.sent / 10, `${run.admission.resent} sent again`)
 })
