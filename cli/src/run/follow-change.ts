@@ -46,8 +46,8 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   const startMs = first.steps[0] && change.knownSteps === 0 ? first.steps[0].atMs : Date.now()
   let { knownSteps } = change
   let isHandedOver = false
-  const outages = new OutageWatch(say)
   const phases = new PhaseLog(say, startMs)
+  const outages = new OutageWatch(phases)
   const tell = (step: ReshardingStatus, atMs: number): void => {
     isHandedOver ||= step.phase === 'starting'
     phases.tell(step, atMs)
@@ -73,12 +73,11 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
 
 /** Reports shards that do not commit, since a standby would otherwise wait for them silently. */
 class OutageWatch {
-  readonly #say: (text: string) => void
+  readonly #log: PhaseLog
   #notBeforeMs = 0
-  #said = ''
 
-  constructor(say: (text: string) => void) {
-    this.#say = say
+  constructor(log: PhaseLog) {
+    this.#log = log
   }
 
   /** The text to end with, if waiting cannot help. */
@@ -91,10 +90,8 @@ class OutageWatch {
     if (isStalled(seen))
       return `Testnet ${seen.name}: ${seen.summary}. ${seen.message}${takeBackText(status)}`
     // A successor takes over before its first block, and before its last validators are ready.
-    const isNews = !isHandedOver && seen.summary !== this.#said
-    if (isNews && seen.state !== 'Available' && seen.state !== 'Resharding')
-      this.#say(stateText(seen))
-    this.#said = seen.summary
+    if (!isHandedOver && seen.state !== 'Available' && seen.state !== 'Resharding')
+      this.#log.tellOutage(seen.summary, stateText(seen))
     return null
   }
 }

@@ -19,6 +19,7 @@ export class PhaseLog {
   readonly #startMs: number
   #last: { readonly step: ReshardingStatus; readonly atMs: number } | null = null
   #explained = ''
+  readonly #outages = new Set<string>()
 
   /** @param startMs the Unix time from which the printed seconds count. */
   constructor(say: (text: string) => void, startMs: number) {
@@ -43,6 +44,12 @@ export class PhaseLog {
     if (step.message === this.#explained) return
     this.#explained = step.message
     this.#print(nowMs, phaseText(step), step.message)
+  }
+
+  /** Prints each kind of outage once, because on a busy machine they alternate for minutes. */
+  tellOutage(kind: string, text: string): void {
+    if (!this.#outages.has(kind)) this.#say(text)
+    this.#outages.add(kind)
   }
 
   #print(atMs: number, phase: string, message: string): void {

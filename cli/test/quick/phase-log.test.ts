@@ -17,3 +17,11 @@ test('a resharding prints one line for each phase, and explains a long wait once
     ' 23.0 s draining 0/2 Attempt 1 waits.',
   ])
 })
+
+test('outages that alternate are printed once each', () => {
+  const lines: string[] = []
+  const log = new PhaseLog((line) => lines.push(line), 0)
+  for (const [index, kind] of ['NoAnswer', 'QuorumMissing', 'NoAnswer', 'QuorumMissing'].entries())
+    log.tellOutage(kind, `${kind} ${index}`)
+  assert.deepEqual(lines, ['NoAnswer 0', 'QuorumMissing 1'])
+})
