@@ -53,7 +53,10 @@ export function arrangeHelp(program: Command, all: readonly Command[]): void {
     const lines = EXAMPLES[path.join(' ')]?.map((rest) => ['  $ shardnet', ...path, rest].join(' '))
     if (lines !== undefined) command.addHelpText('after', `\nExamples:\n${lines.join('\n')}`)
   }
-  program.addHelpText('after', '\nEach command has its own --help.')
+  program.addHelpText(
+    'after',
+    '\nEach command has its own --help. SHARDNET_HOME sets the folder for testnets and reports.',
+  )
 }
 
 /** The words that name a command, such as `fault` and `kill`. */
