@@ -35,7 +35,7 @@ const SEAT = /^(\d{1,5})\/(\d{1,5})$/
 const NAME = /^(?:pods?\/)?([a-z0-9-]+)-g(\d{1,9})-shard-(\d{1,5})-(\d{1,5})$/
 
 /**
- * Reads `shard/index`, a name as `logs` and kubectl print it, or the RPC address of a validator
+ * Reads `shard/index`, a name as kubectl prints it, or the RPC address of a validator
  * of this machine. Null when the text is none of these.
  */
 export async function parseValidator(
@@ -78,6 +78,20 @@ export async function findValidator(
 /** A validator's id, such as `0/2`, from its name. */
 export function idOfName(name: string): string {
   return name.replace(NAME, '$3/$4')
+}
+
+/**
+ * Writes the validators of the serving generation in a text as ids, such as `0/2`. Those of other
+ * generations keep their names, because an id would mean another validator. Paths stay as they are.
+ */
+export function withIds(
+  text: string,
+  { name, network }: { name: string; network: { generation: number } | null },
+): string {
+  const serving = `${name}-g${network?.generation ?? 1}-shard-`
+  return text.replaceAll(/[\w/-]+(?:\.\w+)*/g, (word) =>
+    word.startsWith(serving) ? idOfName(word) : word,
+  )
 }
 
 /** Reads a name as kubectl prints it; null for any other spelling. */

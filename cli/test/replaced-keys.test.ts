@@ -11,7 +11,7 @@ import { mustPassAudit, signalAll, startScale } from './reshard/steps.ts'
 import { LocalTestnet } from './local-testnet.ts'
 
 const UP = 'up --detach --keys distributed'
-const REPLACED = /^0 .*votes with new keys/s
+const REPLACED = /^0 .* \d\/\d votes with new keys/s
 /** Only ends a test that fails. */
 const PATIENCE_MS = 180_000
 const PAYEE = 'f'.repeat(64)

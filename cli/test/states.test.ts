@@ -71,7 +71,7 @@ test('every command reports the same testnet state, under faults and after the s
     await command.says(/Testnet st: Unavailable: FaultActive\.\nShard 0 needs/)
     command.child.kill('SIGKILL')
   }
-  await testnet.expect('logs', /^0 .*st-g1-shard-0-0/s)
+  await testnet.expect('logs', /^0 .*Z {2}0\/0 /s)
   await testnet.expect('fault clear', /^0 /)
   await untilSummary(testnet, 'Available')
   process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')

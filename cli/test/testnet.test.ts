@@ -175,7 +175,7 @@ describe('in steps', () => {
     )
     assert.match(
       (await testnet.run(['logs', 'steps', '0/2', '--lines', '200'])).output,
-      /^\S+Z {2}steps-g1-shard-0-2 {2}info +ready/m,
+      /^\S+Z {2}0\/2 {2}info +ready/m,
     )
 
     const snapshots = join(

@@ -15,8 +15,13 @@ import { LogTail } from '../log-tail.ts'
 import { localPlace } from '../place.ts'
 import { testnetName } from '../testnet-name.ts'
 import { gzipNameProblems, newFileProblems, writeTyped } from '../typed-file.ts'
-import { parseValidator, type TypedValidator, VALIDATOR_EXPECTED } from '../typed-validator.ts'
-import { logJson, logText, mergedByTime, parseLogLine } from '../view/log-lines.ts'
+import {
+  parseValidator,
+  type TypedValidator,
+  VALIDATOR_EXPECTED,
+  withIds,
+} from '../typed-validator.ts'
+import { type LogEntry, logJson, logText, mergedByTime, parseLogLine } from '../view/log-lines.ts'
 
 /** The flags of `shardnet logs`, as unparsed text. */
 export interface LogFlags {
@@ -45,10 +50,12 @@ export async function runLogs(
   const print = (now: Status): void => {
     for (const { name, logFile } of chosenOf(now, validator))
       if (!tails.has(name)) tails.set(name, tailOf(logFile))
-    const width = Math.max(...[...tails.keys()].map(({ length }) => length))
+    const width = Math.max(...[...tails.keys()].map((name) => withIds(name, now).length))
+    const textOf = ({ source, message, ...rest }: LogEntry) =>
+      logText({ ...rest, source: withIds(source, now), message: withIds(message, now) }, width)
     const lines = mergedByTime(
       [...tails].map(([name, tail]) => tail.read().map((line) => parseLogLine(name, line))),
-    ).map((entry) => `${flags.json === undefined ? logText(entry, width) : logJson(entry)}\n`)
+    ).map((entry) => `${flags.json === undefined ? textOf(entry) : logJson(entry)}\n`)
     writeTyped(flags.json ?? '-', lines.join(''))
   }
   print(status)

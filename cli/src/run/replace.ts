@@ -1,4 +1,4 @@
-import { replaceValidators } from '@shardnet/operator/local'
+import { type ObservedStatus, replaceValidators } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
 import { clusterChoiceOf, type ClusterFlags, strayClusterFlags } from '../cluster-flags.ts'
@@ -7,7 +7,7 @@ import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
 import { localPlace } from '../place.ts'
 import { parseDuration } from '../typed-number.ts'
-import { findValidator, parsePodName } from '../typed-validator.ts'
+import { findValidator, parsePodName, withIds } from '../typed-validator.ts'
 import { isInterruption } from './interrupt.ts'
 
 /** The flags of `shardnet validator replace`. */
@@ -56,16 +56,19 @@ async function replaceHere(
 ): Promise<string[]> {
   const place = localPlace()
   const names = new Set<string>()
-  let testnet = flags.name
+  let found: ObservedStatus | undefined
   for (const one of typed) {
+    const testnet = found?.name ?? flags.name
     const { status, validator } = await findValidator(place, one, { testnet })
-    testnet = status.name
+    found = status
     names.add(validator.name)
   }
-  const target = { testnet: must(testnet, 'a validator is given'), names: [...names] }
-  return (await replaceValidators(place, target, follower)).map(
+  const status = must(found, 'a validator is given')
+  const target = { testnet: status.name, names: [...names] }
+  const onState = (text: string) => follower.onState(withIds(text, status))
+  return (await replaceValidators(place, target, { ...follower, onState })).map(
     ({ name, seat, configuration }) =>
-      `${name} votes with new keys, in seat ${seatName(seat)} of configuration ${configuration}.`,
+      `${withIds(name, status)} votes with new keys, in seat ${seatName(seat)} of configuration ${configuration}.`,
   )
 }
 

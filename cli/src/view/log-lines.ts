@@ -1,6 +1,6 @@
 /** One line of a log, of whatever form. */
 export interface LogEntry {
-  /** The validator's name, or `supervisor`. */
+  /** The validator's name or id, or `supervisor`. */
   readonly source: string
   /** In Unix milliseconds; null for a line that has none, such as one of a stack trace. */
   readonly timeMs: number | null
@@ -80,7 +80,7 @@ export function logJson({ source, timeMs, level, message, fields }: LogEntry): s
 
 /** Whether a log field only repeats the shard or index in its source's name. */
 function isInSource(source: string, name: string, value: unknown): boolean {
-  const [, shard, validator] = /-shard-(\d+)-(\d+)$/.exec(source) ?? []
+  const [, shard, validator] = /(?:^|-shard-)(\d+)[/-](\d+)$/.exec(source) ?? []
   const own = name === 'shard' ? shard : name === 'validator' ? validator : undefined
   return own !== undefined && value === Number(own)
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { LogTail } from '../../src/log-tail.ts'
+import { withIds } from '../../src/typed-validator.ts'
 import { logJson, logText, mergedByTime, parseLogLine } from '../../src/view/log-lines.ts'
 
 const SOURCE = 'a-g1-shard-0-2'
@@ -21,6 +22,15 @@ test('a line shows time, validator, level, message and the first fields', () => 
   ] as const
   for (const [record, expected] of cases)
     assert.equal(textOf(JSON.stringify({ ...own, ...record })), `${head}  ${expected}`)
+})
+
+test('validators of the serving generation are written as they are typed', () => {
+  const testnet = { name: 'a', network: { generation: 1 } }
+  assert.equal(withIds(`kill ${SOURCE}, ${SOURCE}: ${SOURCE}.`, testnet), 'kill 0/2, 0/2: 0/2.')
+  const kept = `a-g2-shard-0-2 ba-g1-shard-0-2 a-g1-shard-0 logs/${SOURCE} ${SOURCE}.log`
+  assert.equal(withIds(kept, testnet), kept)
+  const line = JSON.stringify({ ...own, msg: 'ready' })
+  assert.match(logText(parseLogLine('0/2', line)), /Z {2}0\/2 {2}warn +ready$/)
 })
 
 test('any line stays one line that cannot steer a terminal, and its JSON loses nothing', () => {
