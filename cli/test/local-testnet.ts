@@ -122,7 +122,11 @@ export class LocalTestnet {
     const printed = { output: '', errors: '' }
     child.stdout.setEncoding('utf8').on('data', (text: string) => (printed.output += text))
     child.stderr.setEncoding('utf8').on('data', (text: string) => (printed.errors += text))
-    const ended = once(child, 'close').then(() => ({ code: child.exitCode, ...printed }))
+    const ended = once(child, 'close').then(() => {
+      // Which waits are long enough to be printed depends on the machine; `says` sees them.
+      const errors = printed.errors.replaceAll(/^Waiting \(\d+ s\): .*\n/gm, '')
+      return { code: child.exitCode, output: printed.output, errors }
+    })
     const during = <Result>(work: Promise<Result>, what = 'early') => {
       const early = ended.then((outcome) => {
         throw new Error(`${String(command)} exited ${what}: ${textOf(outcome)}`)

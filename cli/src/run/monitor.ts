@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, open, writeFile } from 'node:fs/promises'
@@ -110,6 +111,7 @@ async function waitUntilReady(
       ]),
     ),
   )
+  using _ = printWaits(`Prometheus does not answer on ${address} yet`)
   const until = performance.now() + READY_WITHIN_MS
   while (!(await Promise.race([isReady(address), failure.promise]))) {
     if (performance.now() > until)

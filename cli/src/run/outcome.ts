@@ -4,6 +4,7 @@ import {
   type SendOptions,
   type TransactionState,
 } from '@shardnet/client'
+import { printWaits } from '@shardnet/node/waits'
 import { commandText } from '../command-text.ts'
 import { describeError } from '../error-report.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -37,6 +38,12 @@ export async function followToEnd(
       process.stderr.write(`Sending ${what} ${id}\n`)
     }
   }
+  using _ = printWaits(() => {
+    const { state } = known
+    if (state === null) return 'the validators of the payer’s shard have not answered'
+    const { payerNames = [] } = sendable
+    return ('locks' in state ? dealLines(state, payerNames) : transactionLines(state)).join('; ')
+  })
   try {
     const options = { signal: interrupt.signal, timeoutMs: target.timeoutMs, onProgress }
     const end = await sendable.run(options).then(

@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import type { SafetyCheck } from '@shardnet/load-generator'
 import type { AuditInput } from '@shardnet/audit'
 import { tokenOf } from '@shardnet/node/config'
@@ -53,6 +54,7 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
   const stopped = auditInputOf(status).predecessors?.filter(({ generation = 0 }) =>
     generations.every((running) => generation < running.generation),
   )
+  using _ = printWaits('the safety check copies and replays the files of all validators')
   const scratch = createScratchFolder('shardnet-check-')
   const folder = scratch.path
   const input = {
@@ -112,5 +114,6 @@ function auditInputOf(status: TestnetStatus): AuditInput {
  */
 export async function checkFiles(files: AuditInput): Promise<SafetyCheck> {
   const { auditTestnet, outcomeOf } = await import('@shardnet/audit')
+  using _ = printWaits('the safety check replays the files of all validators')
   return outcomeOf(await auditTestnet(files))
 }

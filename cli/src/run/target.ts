@@ -1,5 +1,6 @@
 import { connect, type Testnet } from '@shardnet/client'
 import { BlsVerifier } from '@shardnet/node/client'
+import { printWaits } from '@shardnet/node/waits'
 import { commandsFor, statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { placeProblemsOf } from '../output.ts'
@@ -45,6 +46,7 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
     problems.push(flagProblem('--name', 'no name together with --target', name))
   refuse(problems)
   const bls = new BlsVerifier()
+  using _ = printWaits('no validator of the testnet has sent its genesis')
   if (target !== undefined) {
     const pinned = networkId === undefined ? [] : ['--genesis', networkId]
     const words = ['--target', urls.join(','), ...pinned]

@@ -93,6 +93,11 @@ export class ClusterSession {
     return this.#informers.every(({ isSynced }) => isSynced)
   }
 
+  /** The kinds whose first list is not complete. */
+  get unlistedKinds(): readonly string[] {
+    return [...new Set(this.#informers.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind))]
+  }
+
   /** Milliseconds since the stalest watch last received anything. */
   get oldestWatchMs(): number {
     return Math.max(0, ...this.#informers.map(({ ageMs }) => ageMs))

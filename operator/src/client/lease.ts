@@ -53,6 +53,7 @@ export class Lease {
   /** The Lease as we last wrote it, which saves a read before each renewal. */
   #ours: KubernetesObject | null = null
   #loop: Promise<void> | null = null
+  #holder: string | null = null
 
   constructor(options: LeaseOptions) {
     this.#options = options
@@ -62,6 +63,11 @@ export class Lease {
   /** Whether we may write now. Asked before every write. */
   get isHeld(): boolean {
     return performance.now() - this.#renewedAt < this.#timing.renewDeadlineMs
+  }
+
+  /** The identity of the holder that was last seen; null before the Lease could be read. */
+  get holder(): string | null {
+    return this.#holder
   }
 
   /**
@@ -129,6 +135,7 @@ export class Lease {
   async #take(found: KubernetesObject): Promise<KubernetesObject | null> {
     const spec = leaseSpecOf(found)
     const { identity } = this.#options
+    this.#holder = spec.holderIdentity ?? null
     const isOurs = spec.holderIdentity === identity
     if (!isOurs && !this.#isFree(found, spec)) return null
     const now = microTime()

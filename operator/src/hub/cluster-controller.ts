@@ -186,6 +186,16 @@ export function areClustersKnown(
     .every((each) => members.wasAsked(objectKey(each)))
 }
 
+/** Names the Clusters that are not ready, with the reason of the first; null if all are. */
+export function unreadyClustersText(clusters: KindInformers): string | null {
+  const unready = clusters.all().flatMap((object) => {
+    const ready = servedStatus(ClusterStatus, object).conditions?.find((c) => c.type === 'Ready')
+    return ready?.status === 'False' ? [`Cluster ${objectKey(object)}: ${ready.message}`] : []
+  })
+  const more = unready.length > 1 ? ` ${unready.length - 1} more Clusters are not ready.` : ''
+  return unready[0] === undefined ? null : unready[0] + more
+}
+
 function inUse(
   { metadata }: KubernetesObject,
   [first = '', ...more]: readonly string[],

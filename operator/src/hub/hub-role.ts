@@ -1,7 +1,8 @@
+import { logWaits } from '@shardnet/node/waits'
 import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { NodePorts } from '../objects/network-policy.ts'
 import { LABEL } from '../objects/labels.ts'
-import { ClusterController } from './cluster-controller.ts'
+import { ClusterController, unreadyClustersText } from './cluster-controller.ts'
 import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { HubFaultController, type HubFaultControllerOptions } from './fault-controller.ts'
@@ -36,6 +37,8 @@ export class HubRole implements Role {
   readonly #clusters: Controlled
   readonly #loadTests: Controlled
   readonly #faults: Controlled
+  readonly #logWaits: () => Disposable
+  #waits: Disposable | null = null
 
   constructor(options: HubRoleOptions, shards: KindInformers) {
     const { session } = options
@@ -45,6 +48,7 @@ export class HubRole implements Role {
       faults: session.follow(RESOURCES.faults),
       ...followRpcNodes(session),
     }
+    this.#logWaits = () => logWaits(options.logger, () => unreadyClustersText(informers.clusters))
     const networks = followNetworks(session)
     this.#members = new MemberClusters({
       own: { session, shards, networks },
@@ -119,6 +123,7 @@ export class HubRole implements Role {
   }
 
   begin(): void {
+    this.#waits = this.#logWaits()
     this.#clusters.begin()
     this.#testnets.begin()
     this.#loadTests.begin()
@@ -133,6 +138,7 @@ export class HubRole implements Role {
   }
 
   async stop(): Promise<void> {
+    this.#waits?.[Symbol.dispose]()
     const controlled = [this.#clusters, this.#testnets, this.#loadTests, this.#faults]
     await Promise.all(controlled.map((each) => each.stop()))
     await this.#members.stop()

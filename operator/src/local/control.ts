@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { z } from 'zod'
@@ -110,6 +111,7 @@ async function sendControlRequest(
   timeoutMs: number,
 ): Promise<Exclude<ControlAnswer, { kind: 'refused' }>> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
+  using _ = printWaits('the supervisor of the testnet has not answered')
   const socket = connect(path)
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error('it did not answer in time')))
   socket.once('error', reject)

@@ -3,7 +3,7 @@ import { seatName } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
 import type { FaultStatus } from './fault-status.ts'
 import type { Observation } from './observation.ts'
-import type { ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 
 /** The most validators that a message names one by one. */
 export const NAMES_MAX = 4
@@ -52,6 +52,16 @@ export function faultSentence(
 ): string {
   const hit = seen.status.validators.filter(({ name }) => targets.includes(name)).map(seatName)
   return `Fault ${id} (${faultText(fault)}) affects ${namesText(hit)} and ends in ${secondsText(endsAtMs - seen.nowMs)}.`
+}
+
+/** What a testnet waits for whose validators do not all accept clients yet. */
+export function startingText({ ceremony, validators }: TestnetStatus): string | null {
+  // The steps of a ceremony are printed as they happen.
+  if (ceremony !== undefined) return null
+  if (validators.length === 0) return 'keys, accounts and genesis are being generated'
+  const late = validators.filter(({ state }) => state !== 'running')
+  if (late[0] === undefined) return null
+  return `${namesText(late.map(seatName))} did not open a port for clients yet; see ${late[0].logFile}`
 }
 
 function namesText(names: readonly string[]): string {

@@ -1,4 +1,5 @@
 import { originFileOf, programFile } from '@shardnet/node/config'
+import { printWaits } from '@shardnet/node/waits'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -9,6 +10,7 @@ import { commandsFor } from './advice.ts'
 import { claimFolder, passClaim, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
 import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
+import { startingText } from './health-text.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
 import { type Mode, modeBySize } from './mode.ts'
@@ -22,7 +24,7 @@ import {
   refuseSharedProcess,
   refuseSmallDisks,
 } from './refuse-change.ts'
-import { killTestnet } from './take-down.ts'
+import { killTestnet, STOPPING } from './take-down.ts'
 import { LEDGER_FILES } from './testnet-files.ts'
 import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 import {
@@ -257,9 +259,12 @@ export class LaunchedTestnet {
     onStatus?: (status: TestnetStatus) => void,
   ): Promise<TestnetStatus> {
     let first: TestnetStatus | null = null
+    let last: TestnetStatus | null = null
+    using _ = printWaits(() => (last ? startingText(last) : 'the supervisor is starting'))
     for (;;) {
       const status = await this.status()
       if (status !== null) {
+        last = status
         onStatus?.(status)
         const late = status.validators.filter(({ state }) => state !== 'running')
         const isServing =
@@ -282,10 +287,13 @@ export class LaunchedTestnet {
   async waitUntilCommitting(signal: AbortSignal): Promise<ObservedStatus> {
     const first = await this.waitUntilReady(signal)
     let limitMs = performance.now() + STALLS_AT_LAUNCH_MAX * stallMsOf(first)
+    let reason = 'every shard has to commit a block'
+    using _ = printWaits(() => reason)
     for (; ; await delay(OBSERVE_EVERY_MS, undefined, { signal })) {
       const status = await this.status()
       if (status === null) continue
       const seen = await observeStatus(status)
+      reason = `${seen.summary}. ${seen.message}`
       const nowMs = performance.now()
       if (seen.commits === true || seen.reason === 'DiskLow') {
         limitMs = Math.min(limitMs, nowMs + STRAGGLERS_MS)
@@ -303,6 +311,7 @@ export class LaunchedTestnet {
    */
   async waitForRpcNode(signal: AbortSignal): Promise<TestnetStatus> {
     const limitMs = performance.now() + RPC_NODE_START_MS_MAX
+    using _ = printWaits('the RPC node is starting')
     for (; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
       const status = await this.status()
       if (!status?.rpcNode) continue
@@ -322,6 +331,7 @@ export class LaunchedTestnet {
   /** Stops all processes gracefully, and kills them after 30 seconds. */
   async stop(): Promise<void> {
     if (this.#child.connected) this.#child.disconnect()
+    using _ = printWaits(STOPPING)
     if (await waitForEnd([this.supervisor], END_TIMEOUT_MS)) return
     await killTestnet(this.folder)
   }

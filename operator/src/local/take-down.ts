@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import { rmSync } from 'node:fs'
 import { commandsFor } from './advice.ts'
 import { claimFolder, holderOf, releaseClaim } from './claim.ts'
@@ -15,6 +16,9 @@ import type { Testnet } from '../api/testnet.ts'
 
 const END_TIMEOUT_MS = 30_000
 const KILL_TIMEOUT_MS = 5_000
+
+/** What a command waits for that stops a testnet. */
+export const STOPPING = `the processes are stopping, and are killed after ${END_TIMEOUT_MS / 1_000} s`
 
 /** The result of {@link takeDown}. */
 export interface TakenDown {
@@ -41,6 +45,7 @@ export async function takeDown(
 }
 
 async function endAll(folder: TestnetFolder): Promise<number> {
+  using _ = printWaits(STOPPING)
   const before = runningProcesses(folder)
   const supervisor = holderOf(folder.root)
   if (supervisor !== null) {

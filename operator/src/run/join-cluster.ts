@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import { setTimeout as delay } from 'node:timers/promises'
 import { servedStatus } from '../api/cluster-object.ts'
 import type { Cluster } from '../api/cluster.ts'
@@ -59,12 +60,15 @@ export async function joinCluster(
   say(`The hub (context ${hub.context}) now has the credentials for ${access.server}.`)
   const endMs = performance.now() + request.timeoutMs
   const path = objectPath(RESOURCES.clusters, { namespace, name })
+  let reason = `no operator in namespace ${namespace} of the hub has seen the Cluster`
+  using _ = printWaits(() => reason)
   for (;;) {
     const object = (await client.request({ verb: 'get', path })) as KubernetesObject
     const { conditions = [] } = servedStatus(ClusterStatus, object)
     const ready = conditions.find(({ type }) => type === 'Ready')
     const isNew = ready?.observedGeneration === object.metadata.generation
     if (isNew && ready?.status === 'True') return { isReached: true, words: ready.message }
+    reason = ready?.message ?? reason
     if (performance.now() > endMs)
       return {
         isReached: false,

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { logWaits } from '@shardnet/node/waits'
 import type { Logger } from 'pino'
 import type { OperatorConfig } from '../operator-config.ts'
 import { errorMessage } from '../error-message.ts'
@@ -88,7 +89,9 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
     notReady: () => (session.isSynced ? null : 'the initial lists of objects are not complete'),
     metrics: () => metrics.render(mayWrite()),
   })
-  logger.info({ identity, port: server.port, server: access.server }, 'started')
+  const namespaces = session.namespaces ?? 'all'
+  logger.info({ identity, port: server.port, server: access.server, namespaces }, 'started')
+  using _ = logWaits(logger, () => (isLeading ? null : whyNotLeading(session, lease)))
   const lost = new Promise<string>((resolve) => {
     const lead = async (): Promise<void> => {
       await session.synced()
@@ -108,6 +111,15 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   isLeading = false
   await lease.release()
   await Promise.all([session.stop(), server.stop()])
+}
+
+/** What keeps an operator from leading, as a clause for its log. */
+function whyNotLeading({ unlistedKinds }: ClusterSession, { holder }: Lease): string {
+  if (unlistedKinds.length > 0)
+    return `the API server has yet to list every ${unlistedKinds.join(', ')}; that needs the CRDs and the chart’s roles`
+  return holder
+    ? `this replica stands by, and ${holder} has the lease`
+    : 'the lease cannot be taken'
 }
 
 interface RolesContext {

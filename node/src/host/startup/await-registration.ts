@@ -10,6 +10,7 @@ import {
   type ValidatorId,
 } from '@shardnet/protocol/wire'
 import { CLAIM_PATH } from '../../client/key-claim.ts'
+import { logWaits } from '../../client/waits.ts'
 import { loadAddressBook, loadNodeConfig } from '../../config/node-config.ts'
 import { loadNodeSetup, type NodeSetup } from '../../config/node-setup.ts'
 import { ConfigError } from '../../config/problems.ts'
@@ -69,6 +70,10 @@ export async function awaitRegistration(
   const logger = program.createLogger(config)
   logger.warn({ peerKey: keys.peerKey }, WAITING)
   onWaiting()
+  using _waits = logWaits(
+    logger,
+    () => `its new keys are in no configuration up to number ${configurations.newest}`,
+  )
   for await (const proofs of followProofs(setup, trust, program.stopped)) {
     await file.append({ configurations: proofs, link: null })
     metrics = await metricsOf(config, configurations)

@@ -63,6 +63,16 @@ export class Participant {
     return this.#shown && { ...this.#shown, registry: this.#accepted, proof: this.#proof }
   }
 
+  /** What the ceremony waits for, as a clause for the validator's log. */
+  waitsFor(): string {
+    if (this.#shown === null) return 'the coordinator has yet to publish the ceremony’s parameters'
+    const { refusal } = this.#shown
+    if (refusal !== null) return `it refuses the registry: ${REGISTRY_REFUSALS[refusal]}`
+    if (this.#accepted === null) return 'the registry needs the keys of all validators'
+    if (this.#root === null) return 'the coordinator has yet to publish the genesis'
+    return `the genesis needs the root group’s draw: ${this.#root.waitsFor() ?? 'it is under way'}`
+  }
+
   /** Answers parameters with an entry, and a registry by taking part or with a refusal. */
   async onDraft(draft: Genesis): Promise<void> {
     const isRegistry = draft.committees.length > 0

@@ -3,6 +3,7 @@ import { rm, stat } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Genesis } from '@shardnet/client/genesis'
 import { CEREMONY_PATH } from '../../client/ceremony-report.ts'
+import { logWaits } from '../../client/waits.ts'
 import { readText } from '../../config/files.ts'
 import { parseDraft, parseGenesis } from '../../config/genesis.ts'
 import { loadNodeConfig, type NodeConfig } from '../../config/node-config.ts'
@@ -44,6 +45,7 @@ async function takePart(config: NodeConfig, draftFile: string, program: Validato
   const onFatal = (error: unknown): void => program.die(error)
 
   participant = await Participant.open(config, { logger, onFatal, resources: program.resources })
+  using _waits = logWaits(logger, () => participant.waitsFor())
   const stop = new AbortController()
   void program.stopped.then(() => stop.abort())
   let seen: string | null = null

@@ -1,6 +1,7 @@
 import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type { Logger, LoggerOptions } from 'pino'
+import { logWaits } from '../../client/waits.ts'
 import { type AddressBook, loadAddressBook, type NodeConfig } from '../../config/node-config.ts'
 import { loadNodeSetup, type NodeSetup } from '../../config/node-setup.ts'
 import { FaultApi } from '../admin/fault-api.ts'
@@ -50,9 +51,15 @@ export async function runValidator(configFile: string, program: ValidatorProgram
   })
   // A function of its own, so that nothing holds the old ledger while the next one is read.
   const runOnce = async (isFirst: boolean): Promise<'joined' | 'stopped'> => {
+    let step = 'its data folder is being read'
+    using _ = logWaits(logger, () => (running === null ? step : running.waitsFor()))
     const validator = await Validator.open({ ...setup, ...book }, context)
     program.onCreated?.(validator)
-    await validator.start(async () => isFirst && program.awaitPeers())
+    step = 'the blocks of its log are being executed'
+    await validator.start(async () => {
+      step = 'the other validators have yet to open their ports'
+      if (isFirst) await program.awaitPeers()
+    })
     running = validator
     validator.updateAddressBook(book)
     logger.info(validator.addresses, 'ready')

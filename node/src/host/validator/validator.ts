@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import { stallAfterMsOf } from '@shardnet/client/genesis'
 import manifest from '../../../package.json' with { type: 'json' }
 import type { NodeSetup } from '../../config/node-setup.ts'
 import type { AddressBook } from '../../config/node-config.ts'
@@ -15,6 +16,7 @@ import { RpcServer } from '../rpc/rpc-server.ts'
 import { ShardHost } from './shard-host.ts'
 import { liveKernel } from '../crypto/kernel.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
+import { waitReasonOf } from './wait-reason.ts'
 
 /** What the program around a validator provides. */
 export interface ValidatorContext {
@@ -44,6 +46,7 @@ export class Validator {
   #replacing = Promise.resolve()
   #isRunning = false
   #isAbandoned = false
+  #shardStartedAtMs = 0
 
   private constructor(
     setup: NodeSetup,
@@ -124,6 +127,15 @@ export class Validator {
     return this.#joined.promise
   }
 
+  /** What the running validator waits for, as a clause; null while it is ready and commits. */
+  waitsFor(): string | null {
+    const { protocol, validatorsPerShard } = this.#setup.genesis
+    const status = this.#shard.api.status()
+    const quietMs = Date.now() - (status.commitTimesMs[0] ?? this.#shardStartedAtMs)
+    const isStalled = quietMs > stallAfterMsOf(protocol, validatorsPerShard)
+    return waitReasonOf(status, isStalled, this.#services.network)
+  }
+
   updateAddressBook(book: AddressBook): void {
     const { membership } = this.#services
     this.#committee.book = book
@@ -178,6 +190,7 @@ export class Validator {
 
   #startShard(): void {
     const { membership } = this.#services
+    this.#shardStartedAtMs = Date.now()
     membership?.seat(this.#shard.seated)
     if (membership?.isNewcomer(this.#shard.seated) === true) this.#shard.stopConsensus()
     else this.#shard.start()
