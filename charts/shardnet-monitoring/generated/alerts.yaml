@@ -164,3 +164,12 @@ groups:
           summary: The clusters of hub {{ $labels.cluster }} have used 80 % of their budget
           description: The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.
           runbook_url: docs/how-to/runbooks/budget-exceeded.md
+      - alert: ShardnetFaultActive
+        expr: max by (namespace, testnet) (max_over_time(shardnet_fault_active[5m]))
+        for: 0s
+        labels:
+          severity: info
+        annotations:
+          summary: A fault is injected into testnet {{ $labels.testnet }}, or has just ended
+          description: Stopped validators and stalled shards of this testnet may be planned. An Alertmanager can inhibit their alerts by this one.
+          runbook_url: docs/how-to/runbooks/fault-active.md

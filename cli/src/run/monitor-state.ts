@@ -10,7 +10,7 @@ const STATUS_AGE_MS_MAX = 30_000
 
 type Reported = Pick<
   ObservedStatus,
-  'name' | 'folder' | 'state' | 'createdAtMs' | 'network' | 'validators'
+  'name' | 'folder' | 'state' | 'createdAtMs' | 'network' | 'validators' | 'faults'
 >
 
 /** What a hub would export of this testnet. The monitor begins once the testnet has started. */
@@ -30,7 +30,11 @@ async function localFacts(status: Reported): Promise<StateFacts> {
         }))
   const phase = state === 'Ending' ? 'ended' : 'started'
   const testnet = { namespace: '', name, createdMs: createdAtMs, pricePerHour: null }
-  return { testnets: [{ ...testnet, phase, conditions: [], shards, verdict }], clusters: [] }
+  const faults = status.faults.map(({ id, fault }) => ({ id, action: fault.action }))
+  return {
+    testnets: [{ ...testnet, phase, conditions: [], shards, faults, verdict }],
+    clusters: [],
+  }
 }
 
 /** Serves the operator's state metrics for a local testnet, so the same rules and boards apply. */

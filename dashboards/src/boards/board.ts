@@ -14,7 +14,7 @@ import {
   type Dashboard,
   type Panel,
 } from '@grafana/grafana-foundation-sdk/dashboard'
-import { validator } from '../catalogues.ts'
+import { state, validator } from '../catalogues.ts'
 import { byLevel, levelLabels } from '../rules/recording-rule.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import { laidOut } from './layout.ts'
@@ -132,6 +132,13 @@ function annotations(): readonly Builder<AnnotationQuery>[] {
       colour: 'blue',
       expression: `${isCurrent} == 1 and changes(${isCurrent}[$__rate_interval]) > 0`,
       text: 'generation {{generation}} of {{testnet}} took over',
+    }),
+    annotation({
+      name: 'Faults',
+      colour: 'dark-purple',
+      expression: raw(state.faultActive),
+      text: 'fault {{fault}} ({{action}}) is injected into {{testnet}}',
+      step: '5s',
     }),
     annotation({
       name: 'Restarts',

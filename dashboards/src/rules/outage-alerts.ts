@@ -35,6 +35,21 @@ export function notCommittingAlert({ short }: AlertPace): Alert {
   }
 }
 
+/** The alert by which an Alertmanager inhibits those that an injected fault raises. */
+export function faultAlert({ long }: AlertPace): Alert {
+  return {
+    name: 'ShardnetFaultActive',
+    severity: 'info',
+    for: '0s',
+    // It outlasts the fault, because the alerts that it inhibits take minutes to resolve.
+    expression: `max by (namespace, testnet) (max_over_time(${state.faultActive.name}[${long}]))`,
+    summary: 'A fault is injected into testnet {{ $labels.testnet }}, or has just ended',
+    description:
+      'Stopped validators and stalled shards of this testnet may be planned. An Alertmanager can inhibit their alerts by this one.',
+    page: 'fault-active',
+  }
+}
+
 /** The warnings for validators, testnets and operators that are wanted and not there. */
 export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
   const wanted = shard.validators.record

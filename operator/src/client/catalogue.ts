@@ -178,6 +178,12 @@ export const stateCatalogue = {
     help: '1 for the verdict of the testnet’s latest load test. Missing while the next one runs.',
     openLabels: [...ofTestnet, 'verdict'],
   },
+  faultActive: {
+    kind: 'gauge',
+    name: 'shardnet_fault_active',
+    help: '1 for each fault that is injected now. In a cluster, a shorter one counts for 30 s, so that a scrape sees it.',
+    openLabels: [...ofTestnet, 'fault', 'action'],
+  },
   clusterPrice: {
     kind: 'gauge',
     name: 'shardnet_cluster_price_per_hour_dollars',

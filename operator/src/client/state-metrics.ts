@@ -25,6 +25,8 @@ export interface TestnetFacts {
   readonly pricePerHour: number | null
   readonly conditions: Conditions
   readonly shards: readonly ShardFacts[]
+  /** The faults that are injected now. */
+  readonly faults?: readonly { readonly id: string; readonly action: string }[]
   /** The verdict of its latest load test, if that has ended. */
   readonly verdict?: string | undefined
 }
@@ -72,6 +74,8 @@ function setTestnet(handles: MetricHandles<typeof stateCatalogue>, facts: Testne
     handles.testnetCondition.set(1, { ...testnet, type, status, reason })
   if (facts.verdict !== undefined) handles.verdict.set(1, { ...testnet, verdict: facts.verdict })
   if (facts.phase === 'ended') return
+  for (const { id: fault, action } of facts.faults ?? [])
+    handles.faultActive.set(1, { ...testnet, fault, action })
   for (const { generation, shard: index, desired, ready, conditions } of facts.shards) {
     const shard = { ...testnet, generation: String(generation), shard: String(index) }
     handles.desiredValidators.set(desired, shard)

@@ -9,8 +9,12 @@ import {
   recordedNetworks,
   shardsEverywhere,
 } from './hub-snapshot.ts'
+import { describeFault } from './rpc-description.ts'
 
 type Sources = Omit<HubSources, 'idle'>
+
+/** Minimum time for which a Fault has its series: the longest scrape interval of the chart. */
+const FAULT_SHOWN_MS_MIN = 30_000
 
 /** What the hub exports as metrics: the statuses in its caches, beside what is wanted. */
 export function hubFacts(sources: Sources, loadTests: readonly KubernetesObject[]): StateFacts {
@@ -99,6 +103,13 @@ function testnetFacts(object: KubernetesObject, sources: Sources): TestnetFacts 
     phase: hasEnded ? 'ended' : isStarting ? 'starting' : 'started',
     pricePerHour: priceOf(status.costPerHour),
     conditions: status.conditions ?? [],
+    // By the clock, so that a Fault whose cluster has gone silent does not inhibit alerts for ever.
+    faults: sources.informers.faults
+      .all()
+      .flatMap((fault) => describeFault(fault, object.metadata) ?? [])
+      .filter(
+        (each) => Date.now() < Math.max(each.endsAtMs, each.startedAtMs + FAULT_SHOWN_MS_MIN),
+      ),
     shards: Array.from({ length: shards }, (_, shard) =>
       shardFacts({ generation, shard, desired: validatorsPerShard }, byShard.get(shard), isAnyAway),
     ),

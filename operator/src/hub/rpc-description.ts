@@ -79,8 +79,11 @@ function addressesOf(
   })
 }
 
-/** Null for a Fault of another testnet, or one that has hit no validator yet. */
-function describeFault(object: KubernetesObject, testnet: ObjectMetadata): FaultDescription | null {
+/** Targets and times of a Fault; null if it is of another testnet, or has hit nobody yet. */
+export function describeFault(
+  object: KubernetesObject,
+  testnet: ObjectMetadata,
+): FaultDescription | null {
   if (object.metadata.namespace !== testnet.namespace) return null
   const { testnetUid, startTime, endTime, targets = [] } = servedStatus(FaultStatus, object)
   const startedAtMs = msOf(startTime)

@@ -83,6 +83,38 @@ test('the verdict is that of the latest load test, and there is none while the n
   await becomes('Invalid')
 })
 
+test('a Fault has a series while it is injected, and for 30 s if it is shorter', async (context) => {
+  const metrics = new OperatorMetrics()
+  const { hub } = await startHub(context, { metrics })
+  // The hub leaves the statuses as they are.
+  hub.interfere = (method) => (method === 'GET' ? null : { status: 503, body: {} })
+  const ago = (seconds: number) => new Date(Date.now() - seconds * 1_000).toISOString()
+  const statuses = {
+    waiting: { state: 'Waiting' },
+    over: { state: 'Undone', startTime: ago(90), endTime: ago(5) },
+    overdue: { state: 'Unknown', startTime: ago(700) },
+    earlier: { state: 'Active', startTime: ago(60), testnetUid: 'earlier' },
+    active: { state: 'Active', startTime: ago(60) },
+    brief: { state: 'Undone', startTime: ago(2), endTime: ago(1) },
+  }
+  for (const [name, status] of Object.entries(statuses))
+    hub.put(`${OWN}/faults/${name}`, {
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault' },
+      metadata: { name, namespace: 'default' },
+      spec: { testnet: 'demo', action: 'pause', for: '10m' },
+      status: { testnetUid: 'one', ...status },
+    })
+  const text = await until('the last Fault', () => metrics.render(true), {
+    holds: (seen) => seen.includes('fault="brief"'),
+  })
+  assert.deepEqual(
+    text.match(/^shardnet_fault.*/gm),
+    ['active', 'brief'].map(
+      (name) => `shardnet_fault_active{${DEMO},fault="${name}",action="pause"} 1`,
+    ),
+  )
+})
+
 test('a testnet of 41,440 validators has a few series for each shard, and none once it has ended', async () => {
   const conditions = ['Ready', 'Progressing', 'Degraded'].map(
     (type) => ({ type, status: 'False', reason: 'Any' }) as const,

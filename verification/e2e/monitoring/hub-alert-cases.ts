@@ -50,6 +50,20 @@ export const hubAlertCases: readonly AlertCase[] = [
     ],
   },
   {
+    alert: 'ShardnetFaultActive',
+    title: 'two faults of one testnet make one alert, which outlasts them by five minutes',
+    series: {
+      [`shardnet_fault_active{${HUB}, testnet="demo", fault="a", action="kill"}`]: '_x4 1x1 stale',
+      [`shardnet_fault_active{${HUB}, testnet="demo", fault="b", action="loss"}`]: '_x4 1x8 stale',
+    },
+    expected: [
+      ['30s', 0],
+      ['1m', 1],
+      ['7m30s', 1],
+      ['8m30s', 0],
+    ],
+  },
+  {
     alert: 'ShardnetBudgetExceeded',
     title: 'five minutes of two idle clusters at 500 dollars an hour are most of a hundred',
     series: {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,6 +17,7 @@ import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { shortPace } from '../../monitoring/short-pace.ts'
 
 const MAX_MS = 180_000
+const RUNBOOK = join(import.meta.dirname, '../../../../docs/how-to/runbooks/fault-active.md')
 const ALERT = 'ShardnetOperatorDown'
 
 /** The arguments of the chart's container, with its files and its volume below a folder. */
@@ -117,4 +118,41 @@ test('the chart’s Prometheus pages through a real Alertmanager, and keeps its 
   processes.start('prometheus', command)
   await until('Prometheus', () => prometheus.isReady(), { withinMs: MAX_MS })
   assert.deepEqual(await history(), before)
+})
+
+test('the runbook’s inhibit rule silences the outages of the testnet with a fault, and nothing else', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-alertmanager-'))
+  const processes = new Processes(folder)
+  context.after(() => processes.stopAll().finally(() => rm(folder, { recursive: true })))
+  const [, example = ''] = /^```yaml\n(.*?)^```/ms.exec(await readFile(RUNBOOK, 'utf8')) ?? []
+  const config = { route: { receiver: 'none' }, receivers: [{ name: 'none' }], ...parse(example) }
+  await writeFile(join(folder, 'manager.yml'), stringify(config))
+  const address = `${LOCAL_HOST}:${(await findFreePorts(1, folder, new Set()))[0]}`
+  processes.start('alertmanager', [
+    ...['prometheus-alertmanager', '--config.file=manager.yml', '--storage.path=manager'],
+    ...[`--web.listen-address=${address}`, '--cluster.listen-address='],
+  ])
+  const url = `http://${address}/api/v2/alerts`
+  const names = alerts().map(({ name }) => name)
+  const firing = ['a/demo', 'a/other', 'b/demo'].flatMap((place) => {
+    const [namespace, testnet] = place.split('/')
+    const own = names.filter((name) => name !== 'ShardnetFaultActive' || place === 'a/demo')
+    return own.map((alertname) => ({ labels: { alertname, namespace, testnet } }))
+  })
+  const headers = { 'content-type': 'application/json' }
+  const inhibited = async (): Promise<readonly string[]> => {
+    await processes.mustRun('alertmanager')
+    const body = JSON.stringify(firing)
+    if (!(await fetch(url, { method: 'POST', headers, body }).catch(() => null))?.ok) return []
+    const found = (await (await fetch(`${url}?active=false`)).json()) as typeof firing
+    return found.map(({ labels }) => `${labels.namespace}/${labels.testnet} ${labels.alertname}`)
+  }
+  const holds = ({ length }: readonly string[]) => length > 0
+  assert.deepEqual(
+    (await until('inhibited alerts', inhibited, { holds, withinMs: MAX_MS })).toSorted(),
+    [
+      ...['OutboxStuck', 'QueueFull', 'ShardNotCommitting', 'SkipRateHigh'],
+      ...['ValidatorLagging', 'ValidatorsMissing'],
+    ].map((name) => `a/demo Shardnet${name}`),
+  )
 })

@@ -135,6 +135,8 @@ describe('a real Prometheus on a real testnet', () => {
     assert.equal(await monitored.prometheus.seriesOf(behind), 1)
     await isDrawn('Scrape failures')
     await isDrawn('Links shaped')
+    await isDrawn('Faults')
+    await fires({ name: 'ShardnetFaultActive', labels: { testnet: NAME } })
 
     await monitored.testnet.expect('fault clear', /^0 /)
     await Promise.all(all.map(resolves))
