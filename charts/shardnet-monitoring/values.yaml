@@ -49,7 +49,7 @@ prometheus:
     className: ''
   resources:
     requests: { cpu: 200m, memory: 512Mi }
-    limits: { memory: 2Gi }
+    limits: { cpu: '2', memory: 2Gi }
   # Where alerts go. Without an entry they reach nobody.
   # {url: 'http://alertmanager.monitoring:9093'}, or with basic authentication:
   # {url: 'https://alerts.example/alertmanager', username: lab, secret: alerts}, where the Secret has the key password.
@@ -76,6 +76,6 @@ grafana:
     pullPolicy: IfNotPresent
   resources:
     requests: { cpu: 100m, memory: 128Mi }
-    limits: { memory: 512Mi }
+    limits: { cpu: '1', memory: 512Mi }
   # Secret with the keys admin-user and admin-password. Empty: anonymous access, read-only.
   adminSecret: ''

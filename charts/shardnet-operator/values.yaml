@@ -53,7 +53,7 @@ extraEnv: []
 
 resources:
   requests: { cpu: 100m, memory: 192Mi }
-  limits: { memory: 512Mi }
+  limits: { cpu: '2', memory: 512Mi }
 
 # Keeps one replica running while nodes are drained.
 podDisruptionBudget: true

@@ -9,6 +9,6 @@ spec:
   genesis: { seed: demo, accountsPerShard: 1000 }
   resources:
     requests: { cpu: 100m, memory: 192Mi }
-    limits: { memory: 512Mi }
+    limits: { cpu: '1', memory: 512Mi }
   storage: { size: 1Gi, retention: Delete }
   ttl: 4h

@@ -9,3 +9,6 @@ spec:
   arrivals:
     schedule: [{ rate: 20, for: 10s }]
   criteria: { lostMax: 0 }
+  resources:
+    requests: { cpu: 100m, memory: 192Mi }
+    limits: { cpu: '1', memory: 1Gi }

@@ -1,4 +1,4 @@
-# Load that lasts while the testnet of cluster.yaml is scaled: docs/how-to/kubernetes.md#resharding
+# Load that lasts while the testnet of cluster.yaml is scaled: kubectl create -f operator/examples/long-load.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
 metadata:
@@ -9,3 +9,6 @@ spec:
   arrivals:
     schedule: [{ rate: 20, for: 9m }]
   criteria: { lostMax: 0 }
+  resources:
+    requests: { cpu: 100m, memory: 192Mi }
+    limits: { cpu: '1', memory: 1Gi }

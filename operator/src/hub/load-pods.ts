@@ -9,7 +9,7 @@ import { LABEL } from '../objects/labels.ts'
 import type { Cause } from '../plan/conditions.ts'
 import { COMPLETION_INDEX } from '../plan/generator-end.ts'
 import type { ObservedJob } from '../plan/load-test-plan.ts'
-import { podProblemOf } from '../plan/pod-problem.ts'
+import { podProblemOf, podsNotCreated } from '../plan/pod-problem.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
@@ -50,7 +50,7 @@ export async function problemOfJob(
   const isYoung = ageMsOf(job) < PODS_MADE_WITHIN_MS
   if (podProblem !== null || isYoung || pods.length >= completionsOf(job)) return podProblem
   const refusal = await failedCreates.of(job.metadata.namespace ?? '', job.metadata.name)
-  return refusal === null ? null : { reason: 'PodsRefused', message: refusal }
+  return refusal === null ? null : podsNotCreated(refusal)
 }
 
 function completionsOf(job: KubernetesObject): number {

@@ -1,6 +1,8 @@
+import type { V1StatefulSetStatus } from '@kubernetes/client-node'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import { isApiError } from '../client/api-error.ts'
 import { type ClusterSession, OURS } from '../client/cluster-session.ts'
+import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
@@ -17,7 +19,9 @@ import {
   rpcStatefulSet,
 } from '../objects/rpc-node.ts'
 import { imageInCluster } from '../plan/cluster-image.ts'
+import type { Cause } from '../plan/conditions.ts'
 import type { Plan } from '../plan/plan-testnet.ts'
+import { podsNotCreated } from '../plan/pod-problem.ts'
 import type { FoundShard, HubInformers, HubSources, TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import { hasSameData } from './network-informers.ts'
@@ -126,6 +130,25 @@ function servingHere(
     ({ plan, member }) =>
       member.session === own.session && plan.network.generation === serving.generation,
   )
+}
+
+/** The age of a StatefulSet from which its `FailedCreate` Events are not a namesake's. */
+const POD_MADE_WITHIN_MS = 5_000
+
+/** Why the API server refuses the pod of a testnet's RPC node; undefined if it does not. */
+export async function rpcNodeProblem(
+  { metadata: { name, namespace = '' } }: KubernetesObject,
+  { rpcSets }: HubInformers,
+  failedCreates: FailedCreateEvents,
+): Promise<Cause | undefined> {
+  const set = rpcSets.get(`${namespace}/${rpcNodeName(name)}`)
+  const { replicas } = (set?.['status'] ?? {}) as Partial<V1StatefulSetStatus>
+  const ageMs = Date.now() - Date.parse(set?.metadata.creationTimestamp ?? '')
+  if (replicas !== 0 || ageMs < POD_MADE_WITHIN_MS) return undefined
+  const refusal = await failedCreates.of(namespace, rpcNodeName(name))
+  if (refusal === null) return undefined
+  const { reason, message } = podsNotCreated(refusal)
+  return { reason, message: `The RPC node has no pod, so the URL does not answer: ${message}` }
 }
 
 /** The `endpoints` of a status; absent without the Service. */

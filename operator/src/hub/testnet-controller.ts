@@ -35,7 +35,7 @@ import { KeyCoordinators } from './key-coordinators.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
 import { NetworkReconciler } from './network-reconciler.ts'
 import { readRoot } from './root-secret.ts'
-import { endpointsIn, reconcileRpcNode } from './rpc-nodes.ts'
+import { endpointsIn, reconcileRpcNode, rpcNodeProblem } from './rpc-nodes.ts'
 import { CapacityTracker } from './capacity-tracker.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
@@ -63,6 +63,7 @@ export class TestnetController {
   readonly #networks: NetworkReconciler
   readonly #keys: KeyCoordinators
   readonly #cuts: CutChecker
+  readonly #refusedSets: FailedCreateEvents
   readonly #throttle = new StatusThrottle()
   readonly #idle = new IdleWatch()
   readonly #capacity = new CapacityTracker()
@@ -80,6 +81,7 @@ export class TestnetController {
     this.#actions = new HubActions({ own, genesisCache, networks: this.#networks })
     const { session } = own
     const failedCreates = new FailedCreateEvents(session.client, 'Job')
+    this.#refusedSets = new FailedCreateEvents(session.client, 'StatefulSet')
     this.#cuts = new CutChecker({ ...options, session, failedCreates }, this.#networks)
   }
 
@@ -266,6 +268,7 @@ export class TestnetController {
       older: reports.filter((each) => !isWanted(each)),
       clusters: snapshot.clusters,
       keyProblem: this.#keys.problemOf(snapshot),
+      rpcProblem: await rpcNodeProblem(object, this.#options.informers, this.#refusedSets),
       faults: activeFaults(object, this.#options.informers.faults.all()),
       networkId: networkIdOf(
         hub.plan.serving,

@@ -11,7 +11,7 @@ import type { Writer } from '../client/writer.ts'
 import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import { conditionEvents } from '../plan/conditions.ts'
-import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
+import { type PodProblem, podProblemOf, podsNotCreated } from '../plan/pod-problem.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard-phase.ts'
 import { NO_FIGURES, type SeatsReport, type ShardSnapshot } from '../plan/shard-snapshot.ts'
@@ -238,7 +238,7 @@ export class ShardController {
     if (problem !== null || count >= replicas || !polling.isStuckAt(count)) return problem
     const { namespace = '', name } = object.metadata
     const refusal = await this.#failedCreates.of(namespace, name)
-    return refusal === null ? null : { reason: 'PodsRefused', message: refusal }
+    return refusal === null ? null : podsNotCreated(refusal)
   }
 
   /** What is reported of a Shard, with what only its validators and machines know. */

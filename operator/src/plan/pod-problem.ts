@@ -176,6 +176,19 @@ export function podsRefused(words: string): PodProblem {
   }
 }
 
+/**
+ * The problem that a StatefulSet or Job gets no pods. For a quota it says what has to fit.
+ * @param words the message of its `FailedCreate` Event.
+ */
+export function podsNotCreated(words: string): PodProblem {
+  const advice = /quota: \S+ must specify/.test(words)
+    ? ' Set these in spec.resources.'
+    : words.includes('exceeded quota')
+      ? ' Beside the validators, the quota has to cover the RPC node (one more pod and volume claim in the cluster of the Testnet), the Jobs of load tests, and in a resharding both generations.'
+      : ''
+  return { reason: 'PodsRefused', message: `${words.replace(/\.?$/, '.')}${advice}` }
+}
+
 /** The last line of a message, shortened and ended as a sentence. */
 function short(text: string): string {
   const line = text.trim().split('\n').at(-1) ?? ''

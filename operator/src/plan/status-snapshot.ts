@@ -32,6 +32,8 @@ export interface StatusSnapshot {
   readonly faults?: readonly ActiveFault[]
   /** Without a dealer: what holds up a ceremony, or a new key. */
   readonly keyProblem?: Cause | undefined
+  /** Why the RPC node gets no pod. */
+  readonly rpcProblem?: Cause | undefined
   readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: string | null })[]
   /** Identity of the network that serves; null while it is not made. */
   readonly networkId: string | null

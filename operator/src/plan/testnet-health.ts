@@ -166,7 +166,8 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
   if (fault !== null && symptom !== null)
     return { ...fault, message: `${symptom.message} ${fault.message}` }
   const placement = plan.conditions.find(({ type }) => type === 'Degraded')
-  return fault ?? symptom ?? unchecked ?? (placement?.status === 'True' ? placement : null)
+  const rest = placement?.status === 'True' ? placement : snapshot.rpcProblem
+  return fault ?? symptom ?? unchecked ?? rest ?? null
 }
 
 /** Combines a member's finding with a problem of the keys, which explains an unready validator. */

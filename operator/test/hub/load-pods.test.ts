@@ -58,7 +58,7 @@ test('a load reports why its pods cannot start, or why their creation was refuse
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'one', namespace: 'default' } },
     ...{ involvedObject: { kind: 'Job', name: 'light-load' }, message: 'exceeded quota' },
   })
-  assert.deepEqual(await podProblem(), { reason: 'PodsRefused', message: 'exceeded quota' })
+  assert.match(JSON.stringify(await podProblem()), /PodsRefused.*exceeded quota\. .* RPC node/)
   const waiting = { reason: 'ErrImagePull', message: 'not found' }
   putPod(server, 'light-load-0', 'new', { containerStatuses: [{ state: { waiting } }] })
   assert.equal((await podProblem())?.reason, 'ImageCannotStart')

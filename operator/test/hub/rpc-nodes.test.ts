@@ -140,3 +140,20 @@ test('a Service of that name which is not ours stays, and the testnet runs witho
   assert.deepEqual([hub.get(SERVICE), hub.get(SET)], [undefined, undefined])
   assert.equal(endpointsOf(hub), undefined)
 })
+
+test('a quota that refuses only the pod of the RPC node is named in the status', async (context) => {
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  const { interfere } = hub
+  const items = [{ involvedObject: { name: 'demo-rpc' }, message: 'exceeded quota: full' }]
+  hub.interfere = (method, path, query) =>
+    method === 'GET' && path.endsWith('/events')
+      ? { status: 200, body: { items } }
+      : interfere(method, path, query)
+  const set = await until('the set', () => hub.get(SET))
+  const metadata = { ...set?.metadata, name: 'demo-rpc', creationTimestamp: '2020-01-01T00:00:00Z' }
+  hub.put(SET, { ...(set ?? assert.fail()), metadata, status: { replicas: 0 } })
+  const status = () => JSON.stringify(hub.get(TESTNET)?.['status'] ?? '')
+  await until('the refusal', () => /RPC node has no pod.*exceeded quota: full/.test(status()))
+  setStatus(hub, SET, { replicas: 1 })
+  await until('its end', () => !status().includes('PodsRefused'))
+})
