@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test, type TestContext } from 'node:test'
-import { EXAMPLES } from '../release/charts.ts'
 import { deliver, filesOf } from '../release/release-folder.ts'
 import { type Flags, parseSettings } from '../release/settings.ts'
 import { projectRoot } from '../run.ts'
@@ -66,8 +65,8 @@ describe('the folder of a release', () => {
   test('has every example that the README and the Kubernetes how-to create', () => {
     for (const page of ['README.md', 'docs/how-to/kubernetes.md']) {
       const text = readFileSync(join(projectRoot, page), 'utf8')
-      for (const path of text.match(/(?<=-f )operator\/examples\/\S+/g) ?? assert.fail(page))
-        assert.ok(path in EXAMPLES, `${path} of ${page}`)
+      for (const name of text.match(/(?<=kubectl .*-f )[^\s`]+/g) ?? assert.fail(page))
+        assert.ok(filesOf('1.0.0').all.includes(name), `${name} of ${page}`)
     }
   })
 

@@ -23,6 +23,8 @@ const SHARED_BY_PATH: ReadonlySet<string> = new Set([
   'infra: operator/src/plan/placement.ts',
   'tools: cli/packaged-nodes.json',
   'verification/e2e: tools/recently-used.ts',
+  'verification/e2e: tools/release/charts.ts',
+  'verification/e2e: tools/release/settings.ts',
   'verification/e2e: tools/suites/step.ts',
   'verification/e2e: tools/user-cache-folder.ts',
 ])

@@ -18,7 +18,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm test$/, 'test'],
   [/^npm start$/, 'test:start'],
   [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'release:packages'],
-  [/^npm run release$|^kubectl apply -f install\.yaml$/, 'release'],
+  [/^npm run release$/, 'release'],
   [/^npx shardnet sweep --vary shards=1,2,4,8,16 --simulate --search /, 'cli, with two points'],
   [/^npx shardnet scale 4$/, 'membership:reshard'],
   [/^npx shardnet load --chain evm .* --search$/, 'chains'],
@@ -91,9 +91,9 @@ describe('the commands that users are shown work', () => {
     await type(commandsInPage(section))
   })
 
-  test('the commands of the README succeed', async () => {
-    await type(commandsInPage(await pageOf('README.md')))
-    await sh('kubectl delete testnets,loadtests --all')
+  test('a suite runs each command of the README, and readme.test.ts those of kubectl', async () => {
+    const commands = commandsInPage(await pageOf('README.md'))
+    await type(commands.filter((command) => !/^kubectl (?!wait )/.test(command)))
   })
 
   test('the commands in the notes of the CRD chart and of the operator in each role succeed', async () => {
@@ -119,9 +119,7 @@ describe('the commands that users are shown work', () => {
   })
 })
 
-/** The suite's cluster has the release of the CRDs already, and a user's file is the README's. */
+/** The suite's cluster has the release of the CRDs already. */
 function runnable(command: string): string {
-  if (command === 'kubectl apply -n shardnet -f testnet.yaml')
-    return "sed -n '/^```yaml/,/^```/{/^```/!p}' README.md | kubectl apply -f -"
   return command.replace(/^helm (?:install|upgrade) (shardnet-crds )/, 'helm upgrade -n default $1')
 }

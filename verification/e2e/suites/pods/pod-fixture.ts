@@ -12,6 +12,7 @@ import { capture } from '../../cluster/process/capture.ts'
 import { install, type Values } from '../../operator/install.ts'
 import { NamespaceReader } from '../../operator/snapshot.ts'
 import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
+import { writeKubernetesFiles } from '../../release/kubernetes-files.ts'
 
 export const NAMESPACE = 'shardnet'
 export const MAX_MS = 300_000
@@ -27,7 +28,6 @@ export const SLOW = {
   batchAgeMs: 1_000,
 }
 const CLI = programFile('cli/src/main.ts')
-const ROOT = join(import.meta.dirname, '../../../..')
 const WAIT = `--timeout=${MAX_MS / 1_000}s`
 
 /** A pod as the API server has it, as far as tests look. */
@@ -45,6 +45,7 @@ export class PodFixture {
   readonly cluster: Cluster
   readonly folder: string
   readonly contents: NamespaceReader
+  #release: string | undefined
 
   /** Of a cluster without the charts. @param folder is removed by `stop` */
   constructor(cluster: Cluster, folder: string) {
@@ -72,7 +73,7 @@ export class PodFixture {
     return this.cluster.mustRun('kubectl', ['--namespace', NAMESPACE, ...words])
   }
 
-  /** A line as somebody types it in a clone, whose kubectl is set to our namespace. */
+  /** A line as somebody types it in the folder of a release, with kubectl set to our namespace. */
   async typed(command: string): Promise<string> {
     const kubeconfig = join(this.folder, 'kubeconfig')
     await copyFile(this.cluster.kubeconfig, kubeconfig)
@@ -80,8 +81,9 @@ export class PodFixture {
     await this.cluster.mustRun('kubectl', [...ours, `--kubeconfig=${kubeconfig}`])
     const PATH = `${this.cluster.tools}:${process.env['PATH'] ?? ''}`
     const env = { ...this.cluster.environment(), PATH, KUBECONFIG: kubeconfig }
+    this.#release ??= writeKubernetesFiles(this.cluster)
     // What is refused is an answer as well.
-    return (await capture('sh', ['-c', command], { cwd: ROOT, env })).text
+    return (await capture('sh', ['-c', command], { cwd: this.#release, env })).text
   }
 
   /** `shardnet` as the user of this cluster has it. */
