@@ -2,11 +2,12 @@ import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FinalStatusTracker } from './final-status-tracker.ts'
 import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
-import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
+import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
+import { OrderingTimes } from './ordering-times.ts'
 import type { Tally } from '../../counting/tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
 
-/** Pauses before the same bytes are sent again, in milliseconds. */
+/** The shortest pauses before the same bytes are sent again, in milliseconds. */
 export interface RetryPauses {
   /** After no answer at all. */
   readonly unansweredMs: number
@@ -42,13 +43,19 @@ const LASTING: ReadonlySet<RefusalName> = new Set([
 
 /** The jitter of a retry after BUSY, as a fraction of the pause. */
 const BUSY_SPREAD = 0.25
+/** A validator keeps a transaction for this multiple of its shard's ordering time. */
+const PATIENCE = 3
+/** The pause after a first refusal, as a fraction of the shard's ordering time. */
+const REFUSED_SHARE = 0.25
+const REFUSALS_COUNTED_MAX = 8
 
 /** What the dispatcher works on. */
 export interface DispatchParts {
   readonly flight: FlightTable
-  readonly connections: ConnectionPool
-  readonly statuses: FinalStatusTracker
+  readonly connections: Pick<ConnectionPool, 'linkFor'>
+  readonly statuses: Pick<FinalStatusTracker, 'refuse'>
   readonly tally: Tally
+  readonly shards: number
   readonly validatorsPerShard: number
   /** Number of the validator that an account is at home at. */
   readonly homeOf: (account: number) => number
@@ -59,14 +66,17 @@ export interface DispatchParts {
 /**
  * Sends each transaction to its payer's home validator, and retries the same bytes at the next one
  * while it has no final status. A single refusal may come from a Byzantine validator, so only f + 1
- * permanent refusals end a transaction.
+ * permanent refusals end a transaction. Pauses grow with the time that the shard takes to order a
+ * transaction, because copies would make a slow shard slower still.
  */
 export class Dispatcher {
   readonly #parts: DispatchParts
   readonly #lastingRefusals = new Map<number, Set<number>>()
+  readonly #times: OrderingTimes
 
   constructor(parts: DispatchParts) {
     this.#parts = parts
+    this.#times = new OrderingTimes(parts.shards, parts.validatorsPerShard)
   }
 
   /** Queues a transaction for the validator whose turn it is; it leaves with the next flush. */
@@ -75,14 +85,13 @@ export class Dispatcher {
     const turn = flight.turn[row] ?? 0
     const preferred = (homeOf(flight.account[row] ?? 0) + turn) % validatorsPerShard
     const link = connections.linkFor(flight.payerShard[row] ?? 0, preferred)
-    if (link === null) {
-      flight.retryMs[row] = nowMs() + pauses.lostMs
-      return
-    }
+    if (link === null) return this.#retryAfter(row, pauses.lostMs)
+    const now = nowMs()
     flight.validator[row] = link.seat.validator
     flight.sends[row] = (flight.sends[row] ?? 0) + 1
     flight.turn[row] = (turn + 1) % validatorsPerShard
-    flight.retryMs[row] = nowMs() + pauses.unansweredMs
+    flight.heldSinceMs[row] = now
+    flight.retryMs[row] = now + pauses.unansweredMs
     const bytes = flight.bytesOf(row)
     tally.clientBytes += bytes.length
     link.enqueue(row, flight.generation[row] ?? 0, bytes)
@@ -92,18 +101,41 @@ export class Dispatcher {
   resendDue(heights: readonly number[]): void {
     const { flight, tally, nowMs } = this.#parts
     const now = nowMs()
+    this.#updateTimes(now)
     for (let row = 0; row < flight.rowsUsed; row++) {
       if (flight.state[row] !== flightState.pending || (flight.retryMs[row] ?? 0) > now) continue
+      const shard = flight.payerShard[row] ?? 0
       // After its validity no validator accepts it: the blocks will show its final status.
-      if ((heights[flight.payerShard[row] ?? 0] ?? 0) >= (flight.validUntil[row] ?? 0)) continue
+      if ((heights[shard] ?? 0) >= (flight.validUntil[row] ?? 0)) continue
+      const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD
+      if (sinceMs !== NOT_HELD) {
+        if (now - sinceMs < PATIENCE * this.#times.msOf(shard)) continue
+        flight.isCopied[row] = 1
+      }
       if ((flight.sends[row] ?? 0) > 0) tally.resent += 1
       this.dispatch(row)
     }
   }
 
-  /** Schedules an early retry of a transaction that a block ordered without effect. */
-  retrySoon(row: number): void {
-    this.#parts.flight.retryMs[row] = this.#parts.nowMs() + this.#parts.pauses.refusedMs
+  /**
+   * Schedules the retry of a transaction that was refused for now, or that a block ordered without
+   * effect. The pause doubles each time, up to the shard's ordering time or `unansweredMs`.
+   */
+  backOff(row: number): void {
+    const { flight, pauses } = this.#parts
+    const orderingMs = this.#times.msOf(flight.payerShard[row] ?? 0)
+    const refusals = flight.refusals[row] ?? 0
+    flight.refusals[row] = Math.min(REFUSALS_COUNTED_MAX, refusals + 1)
+    const pauseMs = Math.max(pauses.refusedMs, REFUSED_SHARE * orderingMs) * 2 ** refusals
+    this.#retryAfter(row, Math.min(pauseMs, Math.max(pauses.unansweredMs, orderingMs)))
+  }
+
+  /** Records that a block has ordered a transaction. Of copies, nobody knows which one it was. */
+  onOrdered(row: number): void {
+    const { flight, nowMs } = this.#parts
+    const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD
+    if (sinceMs === NOT_HELD || flight.isCopied[row] === 1) return
+    this.#times.onOrdered(flight.payerShard[row] ?? 0, flight.validator[row] ?? 0, sinceMs, nowMs())
   }
 
   /** The row has its final status and will be reused. */
@@ -120,7 +152,10 @@ export class Dispatcher {
         flight.state[row] === flightState.pending &&
         flight.payerShard[row] === link.seat.shard &&
         flight.validator[row] === link.seat.validator
-      if (isThere) flight.retryMs[row] = Math.min(flight.retryMs[row] ?? 0, soon)
+      if (!isThere) continue
+      flight.retryMs[row] = Math.min(flight.retryMs[row] ?? 0, soon)
+      flight.heldSinceMs[row] = NOT_HELD
+      flight.isCopied[row] = 1
     }
   }
 
@@ -157,10 +192,10 @@ export class Dispatcher {
    * clients it turned away and when their turn is.
    */
   #onBusy(row: number, retryAfterMs: number): void {
-    const { flight, validatorsPerShard, nowMs } = this.#parts
+    const { flight, validatorsPerShard } = this.#parts
     flight.turn[row] = ((flight.turn[row] ?? 0) + validatorsPerShard - 1) % validatorsPerShard
     const spread = 1 + (BUSY_SPREAD * ((row * 2_654_435_761) % 4_096)) / 4_096
-    flight.retryMs[row] = nowMs() + retryAfterMs * spread
+    this.#retryAfter(row, retryAfterMs * spread)
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
@@ -170,12 +205,29 @@ export class Dispatcher {
       refusers.add(link.seat.validator)
       this.#lastingRefusals.set(row, refusers)
       if (refusers.size > faultyMaxOf(validatorsPerShard)) return statuses.refuse(row, name)
-      flight.retryMs[row] = nowMs()
-      return
+      return this.#retryAfter(row, 0)
     }
     if (name === 'OUTBOX_FULL') tally.busy += 1
-    const isElsewhere = name === 'NONCE_TAKEN' || name === 'NONCE_USED'
-    flight.retryMs[row] = nowMs() + (isElsewhere ? pauses.unansweredMs : pauses.refusedMs)
+    if (name !== 'NONCE_TAKEN' && name !== 'NONCE_USED') return this.backOff(row)
+    // The validator has an earlier copy, or has executed it.
+    flight.retryMs[row] = nowMs() + pauses.unansweredMs
+  }
+
+  /** Schedules the retry of a transaction that no validator has. */
+  #retryAfter(row: number, pauseMs: number): void {
+    const { flight, nowMs } = this.#parts
+    flight.heldSinceMs[row] = NOT_HELD
+    flight.retryMs[row] = nowMs() + pauseMs
+  }
+
+  #updateTimes(nowMs: number): void {
+    const { state, heldSinceMs, payerShard, validator, rowsUsed } = this.#parts.flight
+    for (let row = 0; row < rowsUsed; row++) {
+      const sinceMs = heldSinceMs[row] ?? NOT_HELD
+      if (state[row] !== flightState.pending || sinceMs === NOT_HELD) continue
+      this.#times.onWaiting(payerShard[row] ?? 0, validator[row] ?? 0, sinceMs, nowMs)
+    }
+    this.#times.update(nowMs)
   }
 
   /** Rows of references that still belong to the transaction they were given to. */

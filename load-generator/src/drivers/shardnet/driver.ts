@@ -114,7 +114,7 @@ class ShardnetDriver implements Driver {
     this.#statuses = new FinalStatusTracker(this.#flight, {
       onNonce: (row, spent) => this.#onNonce(row, spent),
       onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
-      onTraceless: (row) => this.#current.dispatcher.retrySoon(row),
+      onTraceless: (row) => this.#current.dispatcher.backOff(row),
       onRead: (row, value) => this.#supplier.scenario?.onRead(this.#flight.step[row] ?? 0, value),
     })
     this.#drains = new DrainWatch(network.shards)
@@ -262,6 +262,7 @@ class ShardnetDriver implements Driver {
       connections,
       statuses: this.#statuses,
       tally,
+      shards: network.shards,
       validatorsPerShard: network.validatorsPerShard,
       homeOf: (account) => homeOf(network, account),
       pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
@@ -349,8 +350,9 @@ class ShardnetDriver implements Driver {
   #onNonce(row: number, spent: boolean): void {
     const account = this.#flight.account[row] ?? 0
     const nonce = this.#flight.nonce[row] ?? 0
-    if (spent) this.#setup.nonces.spend(account, nonce)
-    else this.#setup.nonces.giveBack(account, nonce)
+    if (!spent) return this.#setup.nonces.giveBack(account, nonce)
+    this.#setup.nonces.spend(account, nonce)
+    this.#current.dispatcher.onOrdered(row)
   }
 
   #onFinalStatus(row: number, status: FinalStatus): void {

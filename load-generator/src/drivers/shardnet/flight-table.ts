@@ -15,6 +15,9 @@ export const flightRole = { single: 0, deal: 1, secondLock: 2 } as const
 /** The row number that means "no such transaction in flight". */
 export const NO_ROW = -1
 
+/** The value of `heldSinceMs` for a transaction that no validator is known to have. */
+export const NOT_HELD = -1
+
 /** A signed transaction that is about to be sent, with what is needed to follow it. */
 export interface OutgoingTransaction {
   /** Signed bytes, from `offset` on; copied. The last 64 are the signature, its first 8 the tag. */
@@ -74,11 +77,14 @@ export class FlightTable {
   readonly relayedMs: Float64Array
   /** When the transaction was first sent. */
   readonly sentMs: Float64Array
-  /**
-   * When to send again without a final status; infinity while an answer of the network is being
-   * waited for.
-   */
+  /** The earliest time at which to send it again, if no block has ordered it. */
   readonly retryMs: Float64Array
+  /** When it was sent to the validator that has it now; `NOT_HELD` if none is known to have it. */
+  readonly heldSinceMs: Float64Array
+  /** How often it was refused for a temporary reason, up to a bound. */
+  readonly refusals: Uint8Array
+  /** 1 once it was sent again although a validator may have had it. */
+  readonly isCopied: Uint8Array
   /** Validator that it was sent to last. */
   readonly validator: Uint8Array
   /** How often it was sent. */
@@ -121,6 +127,9 @@ export class FlightTable {
     this.relayedMs = new Float64Array(capacity)
     this.sentMs = new Float64Array(capacity)
     this.retryMs = new Float64Array(capacity)
+    this.heldSinceMs = new Float64Array(capacity)
+    this.refusals = new Uint8Array(capacity)
+    this.isCopied = new Uint8Array(capacity)
     this.validator = new Uint8Array(capacity)
     this.sends = new Uint16Array(capacity)
     this.turn = new Uint8Array(capacity)
@@ -188,6 +197,9 @@ export class FlightTable {
     this.step[row] = outgoing.step ?? 0
     this.scheduledMs[row] = scheduledMs
     this.retryMs[row] = 0
+    this.heldSinceMs[row] = NOT_HELD
+    this.refusals[row] = 0
+    this.isCopied[row] = 0
     this.validator[row] = 0
     this.sends[row] = 0
     this.turn[row] = 0

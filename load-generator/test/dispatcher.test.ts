@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { refusalCode } from '@shardnet/client/rpc'
+import { must } from '@shardnet/protocol/primitives'
+import { Tally } from '../src/counting/tally.ts'
+import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
+import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
+import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
+
+/** What a validator does with a transaction: order it after so many ms, refuse it, or nothing. */
+type Conduct = (validator: number, transaction: number, nowMs: number) => number | 'refuse' | null
+
+const TICK_MS = 100
+const TRANSACTIONS = 600
+
+/** Sends ten transactions a second to one shard of four validators, in simulated time. */
+function run(conduct: Conduct) {
+  const flight = new FlightTable({ capacity: 1_024, transactionBytesMax: 64, bytesMax: 1 << 20 })
+  const tally = new Tally(1, { fromMs: 0, toMs: 60_000 })
+  const latenciesMs: number[] = []
+  let events: { readonly atMs: number; readonly happen: () => void }[] = []
+  let nowMs = 0
+  const links = [0, 1, 2, 3].map((validator) => {
+    const enqueue = (row: number, generation: number): void => {
+      const does = conduct(validator, flight.account[row] ?? 0, nowMs)
+      const after = (ms: number, happen: () => void) =>
+        events.push({
+          atMs: nowMs + ms,
+          happen: () => flight.generation[row] === generation && happen(),
+        })
+      if (does === null) return
+      const refusals = [{ reference: row, code: refusalCode.NONCE_AHEAD }]
+      if (does === 'refuse')
+        return void after(0, () => dispatcher.onAnswer(link, { kind: 'refused', refusals }))
+      after(does, () => {
+        dispatcher.onOrdered(row)
+        latenciesMs.push(nowMs - (flight.scheduledMs[row] ?? 0))
+        flight.remove(row)
+      })
+    }
+    const seat = { shard: 0, validator }
+    const link = { seat, enqueue, rowOf: (row: number) => row } as unknown as ValidatorLink
+    return link
+  })
+  const dispatcher = new Dispatcher({
+    flight,
+    connections: { linkFor: (_, preferred) => must(links[preferred], 'a validator') },
+    statuses: { refuse: () => assert.fail('no refusal is permanent') },
+    tally,
+    shards: 1,
+    validatorsPerShard: links.length,
+    homeOf: (account) => account % links.length,
+    pauses: DEFAULT_PAUSES,
+    nowMs: () => nowMs,
+  })
+  for (let account = 0; latenciesMs.length < TRANSACTIONS; account++, nowMs += TICK_MS) {
+    assert.ok(nowMs < 300_000, `${flight.count} transactions are never ordered`)
+    const due = events.filter(({ atMs }) => atMs <= nowMs)
+    events = events.filter(({ atMs }) => atMs > nowMs)
+    for (const { happen } of due) happen()
+    const bytes = new Uint8Array(Uint32Array.from({ length: 16 }, () => account).buffer)
+    const outgoing = { bytes, offset: 0, length: 64, account, payerShard: 0, nonce: 0 }
+    if (account < TRANSACTIONS)
+      dispatcher.dispatch(flight.add({ ...outgoing, validUntil: 9, creditsLeft: 0 }, nowMs))
+    dispatcher.resendDue([0])
+  }
+  return { copies: tally.resent / TRANSACTIONS, longestMs: Math.max(...latenciesMs) }
+}
+
+const slow: Readonly<Record<string, Conduct>> = {
+  'is slow from the start': (validator) => 20_000 + 5_000 * validator,
+  'orders the first ones quickly': (_, __, nowMs) => (nowMs < 5_000 ? 200 : 30_000),
+  'has one quick validator': (validator) => (validator === 0 ? 200 : 25_000),
+  'gets slower and slower': (_, __, nowMs) => 500 + nowMs,
+  'stalls for a minute and a half': (_, __, nowMs) => Math.max(200, 90_000 - nowMs),
+}
+
+for (const [name, conduct] of Object.entries(slow))
+  test(`a shard that ${name} gets no copies`, () => assert.equal(run(conduct).copies, 0))
+
+test('a quick shard’s silent validator is passed by after the shortest pause', () => {
+  const { copies, longestMs } = run((validator) => (validator === 1 ? null : 200))
+  assert.deepEqual([copies, longestMs], [0.25, DEFAULT_PAUSES.unansweredMs + 200])
+})
+
+test('a slow shard’s silent validator is passed by too, with one copy each', () => {
+  const { copies, longestMs } = run((validator) => (validator === 1 ? null : 10_000))
+  assert.equal(copies, 0.25)
+  assert.ok(longestMs < 45_000, `${longestMs}`)
+})
+
+test('transactions that every validator drops do not make a quick shard look slow', () => {
+  const { longestMs } = run((validator, transaction) =>
+    transaction % 21 === 0 && transaction % 4 === validator ? null : 200,
+  )
+  assert.equal(longestMs, DEFAULT_PAUSES.unansweredMs + 200)
+})
+
+test('a refusal is retried at once on a quick shard, and seldom on a slow one', () => {
+  assert.ok(run((validator) => (validator === 1 ? 'refuse' : 200)).longestMs <= 600)
+  const { copies } = run((_, transaction, nowMs) =>
+    transaction === 300 && nowMs < 60_000 ? 'refuse' : 20_000,
+  )
+  assert.equal(copies, 3 / TRANSACTIONS)
+})
