@@ -2,12 +2,20 @@ import { describeGaps } from './gaps.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import { type AuditReport, describeFinding } from './report.ts'
 
+/** A part of one generation that an audit did not read. `what` completes "it left out …". */
+export interface LeftOut {
+  readonly generation: number
+  readonly what: string
+}
+
 /** The verdict of an audit, in the shape of a load test's `result.safety`. */
 export interface AuditOutcome {
-  /** `passed` only if nothing was found and nothing was left unchecked. */
+  /** `passed` only if nothing was found and the report has no gap. */
   readonly kind: 'passed' | 'failed' | 'notChecked'
   readonly findings: string[]
   readonly facts: AuditFact[]
+  /** What the audit could not read, although it can pass without it; absent if nothing. */
+  readonly leftOut?: LeftOut[]
   /** With `notChecked`: what could not be checked, as a clause. */
   readonly reason?: string
 }
@@ -20,6 +28,21 @@ export function outcomeOf(report: AuditReport): AuditOutcome {
   const seen = { findings: report.findings.map(describeFinding), facts: factsOf(report) }
   if (seen.findings.length > 0) return { kind: 'failed', ...seen }
   return report.gaps.length === 0
-    ? { kind: 'passed', ...seen }
+    ? { kind: 'passed', ...seen, ...leftOutOf(report) }
     : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
+}
+
+/** The field `leftOut` of an outcome: the pruned history of each generation, and then `more`. */
+export function leftOutOf(
+  { generations }: AuditReport,
+  more: readonly LeftOut[] = [],
+): Pick<AuditOutcome, 'leftOut'> {
+  const pruned = generations.flatMap(({ generation, perShard }) => {
+    const shards = perShard.filter(({ replayedFrom }) => replayedFrom.epoch > 0)
+    const blocks = shards.reduce((sum, { replayedFrom }) => sum + replayedFrom.height, 0)
+    const what = `${blocks} blocks that the validators had pruned`
+    return shards.length === 0 ? [] : [{ generation, what }]
+  })
+  const leftOut = [...pruned, ...more]
+  return leftOut.length === 0 ? {} : { leftOut }
 }

@@ -1,7 +1,7 @@
 import { seatName } from '@shardnet/protocol/wire'
 import type { ShardCopies } from './copies.ts'
 import { describeGaps } from './gaps.ts'
-import type { AuditOutcome } from './outcome.ts'
+import { type AuditOutcome, type LeftOut, leftOutOf } from './outcome.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import {
   type AuditReport,
@@ -62,10 +62,24 @@ export function runningOutcomeOf(
   const inCopies = gapInCopies(all, required, report)
   if (inCopies !== null) return { ...unchecked, reason: inCopies }
   const { gaps } = report
-  if (gaps.length === 0) return { kind: 'passed', findings, facts }
+  const leftOut = leftOutOf(
+    report,
+    all.flatMap((copied) => unreadOf(copied, report)),
+  )
+  if (gaps.length === 0) return { kind: 'passed', findings, facts, ...leftOut }
   const reason = describeGaps(gaps)
   if (gaps.some(({ isCut }) => !isCut)) return { ...unchecked, reason }
-  return { ...unchecked, reason, uncomparedCuts: gaps.map(({ generation }) => generation) }
+  const uncomparedCuts = gaps.map(({ generation }) => generation)
+  return { ...unchecked, ...leftOut, reason, uncomparedCuts }
+}
+
+/** The validators of an audited generation whose files could not be copied. */
+function unreadOf({ generation, shards }: Copied, report: AuditReport): LeftOut[] {
+  const state = report.generations.find((one) => one.generation === generation)?.state
+  const count = shards.reduce((sum, { missing }) => sum + missing.size, 0)
+  if (state !== 'ran' || count === 0) return []
+  const what = `${count} ${count === 1 ? 'validator' : 'validators'} whose files could not be read`
+  return [{ generation, what }]
 }
 
 /** Lists the validators that findings name, since the list of findings itself is truncated. */

@@ -19,6 +19,10 @@ test('a running testnet passes, with the validators and heights that were checke
       'validators 1/0, 1/1, 1/2, 1/3 read, heights 7 to 7 replayed from the snapshot of epoch 2',
     ],
   )
+  assert.deepEqual(outcome.leftOut, [
+    { generation: 1, what: '6 blocks that the validators had pruned' },
+    { generation: 1, what: '1 validator whose files could not be read' },
+  ])
 })
 
 test('a shard is replayed only as far as the copies of its sources go', async () => {

@@ -97,12 +97,23 @@ test('a rate and latencies that did not settle are marked, although the run pass
   const { steadyState, generator } = exampleResult()
   for (const [mark, changes] of [
     ['not steady', { steadyState: { ...steadyState, kind: 'notSteady' } }],
-    ['perhaps not steady', { steadyState: { ...steadyState, kind: 'unknown' } }],
+    ['may not be steady', { steadyState: { ...steadyState, kind: 'unknown' } }],
+    ['busy machine', { bottleneck: { kind: 'otherPrograms', text: '', loads: [] as never[] } }],
     ['generator fell behind', { generator: { ...generator, wasLimit: true } }],
   ] as const) {
     const pattern = `a second, ${mark}, .* 499 ${mark} .* 118 ms ${mark} .* 240 ms ${mark} `
     assert.match(firstScreenOf(exampleResult(changes)), new RegExp(pattern))
   }
+})
+
+test('copies stand beside the rate, and gaps of the safety check beside the verdict', () => {
+  assert.doesNotMatch(firstScreenOf(exampleResult({ copies: 0.04 })), /copies/)
+  assert.match(firstScreenOf(exampleResult({ copies: 3.86 })), /offered.*386 % more sent as copies/)
+  const leftOut = [{ generation: 1, what: '6 blocks' }]
+  const partly = withSafety(resultOf({}), { kind: 'passed', findings: [], facts: [], leftOut })
+  assert.match(firstScreenOf(partly), /Passed: .*, safety partly checked\./)
+  assert.deepEqual(partly.verdict.notes, ['The safety check of generation 1 left out 6 blocks'])
+  assert.match(firstScreenOf(resultOf({ withoutBlocks: [5, 20] })), /Passed: .*, with a stall\./)
 })
 
 test('only what is unusual is open', () => {

@@ -23,6 +23,7 @@ export interface RunScript {
   readonly profile?: ProfileName
   readonly interrupted?: boolean
   readonly isLate?: boolean
+  readonly latencyMs?: number
 }
 
 const SECONDS = 60
@@ -35,7 +36,7 @@ export function resultOf(script: RunScript): LoadResult {
   for (let second = 0; second < SECONDS; second++) {
     const [scheduledMs, payerShard] = [second * 1_000, second % 2]
     const status = ends[second - 20] ?? { kind: 'committed' }
-    const nowMs = scheduledMs + 500
+    const nowMs = scheduledMs + (script.latencyMs ?? 500)
     tally.onScheduled(scheduledMs)
     tally.onSent(payerShard, scheduledMs, scheduledMs + (script.isLate === true ? 300 : 0))
     tally.onFinalStatus({ status, payerShard, crossShard: false, scheduledMs, nowMs })

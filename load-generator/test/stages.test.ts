@@ -150,7 +150,7 @@ test('a window ends where a successor starts, unless too little is left', () => 
   assert.equal(whole, 12_000)
 })
 
-test('stalls in short stages fail a run only if together they cover most of its windows', () => {
+test('stalls in short stages fail a run only if together they cover most of it, in a window or not', () => {
   const whole = resultOf({})
   const { stages, ...resharding } = must(reshardedResult().resharding, 'stages')
   /** Shard 1 makes no block in some seconds of a stage of 20 s and of one of 40 s. */
@@ -159,8 +159,10 @@ test('stalls in short stages fail a run only if together they cover most of its 
     let height = 1
     const heights = whole.series.timeMs.map((_, i) => [i + 2, stands(i) ? height : ++height])
     const parts = stages.map((stage, index) => {
-      const window = index === 0 ? { fromMs: 0, toMs: 20_000 } : { fromMs: 20_000, toMs: 60_000 }
-      return { ...stage, ...window, window, shards: whole.shards }
+      const times = index === 0 ? { fromMs: 0, toMs: 20_000 } : { fromMs: 20_000, toMs: 60_000 }
+      // The rest of the stage is the successor's standby.
+      const window = { fromMs: times.fromMs, toMs: times.fromMs + 2_000 }
+      return { ...stage, ...times, window, shards: whole.shards }
     })
     const series = { ...whole.series, heights }
     const result = { ...whole, series, resharding: { ...resharding, stages: parts } }

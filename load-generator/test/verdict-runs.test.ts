@@ -221,3 +221,8 @@ test('a late generator is not the bottleneck of a run that a fault brought to a 
   assert.equal(bottleneck.kind, 'unknown')
   assert.match(bottleneck.text, /^A shard stalled/)
 })
+
+test('a generator is not blamed for a latency that its lateness cannot explain', () => {
+  const { bottleneck, generator } = resultOf({ isLate: true, latencyMs: 3_000 })
+  assert.deepEqual([bottleneck.kind, generator.wasLimit], ['unknown', false])
+})

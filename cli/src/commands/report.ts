@@ -117,7 +117,7 @@ async function list(json: string | undefined): Promise<ExitCode> {
     process.stdout.write(`No reports in ${reportsHome()}. Try: ${commandText(['start'])}\n`)
     return exitCode.passed
   }
-  const { areKindsNamed, latencyKinds } = await import('@shardnet/load-generator/schema')
+  const { areKindsNamed, caveatsOf, latencyKinds } = await import('@shardnet/load-generator/schema')
   const all = reports.flatMap(({ result }) => result?.latency.byKind ?? [])
   const kinds = latencyKinds.filter(
     (kind) => kind === 'inside' || all.some((each) => each.kind === kind),
@@ -132,9 +132,10 @@ async function list(json: string | undefined): Promise<ExitCode> {
       latencyText(result?.latency.byKind.find((each) => each.kind === kind)?.summary.p99Ms ?? null),
     ),
     bytesText(bytes),
+    result === null ? '' : caveatsOf(result).join(', '),
   ])
   process.stdout.write(
-    `${tableText([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE'], ...rows])}\n`,
+    `${tableText([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE', 'CAVEATS'], ...rows])}\n`,
   )
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
   process.stdout.write(

@@ -1,5 +1,5 @@
 import { compare, type Comparison } from '@shardnet/load-generator'
-import { withKindWords } from '@shardnet/load-generator/schema'
+import { figureMarksOf, withKindWords } from '@shardnet/load-generator/schema'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { refuse } from '../input-error.ts'
 import { textStream, writeJson } from '../output.ts'
@@ -29,7 +29,9 @@ export async function diff(
   refuse(problems)
   const comparison = compare(before, after, Number(share) / 100)
   if (flags.json !== undefined) writeJson(flags.json, comparison)
-  textStream(flags.json).write(`${comparisonText(comparison)}\n`)
+  const signOf = (runs: typeof before) =>
+    runs.some(({ result }) => figureMarksOf(result).length > 0) ? '*' : ''
+  textStream(flags.json).write(`${comparisonText(comparison, signOf(before), signOf(after))}\n`)
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
 }
 
@@ -57,12 +59,13 @@ const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], strin
   perCoreSecondUsed: 'Committed per CPU second',
 }
 
-function comparisonText(comparison: Comparison): string {
+/** The comparison as a table. A sign follows each figure of a side whose figures are in doubt. */
+function comparisonText(comparison: Comparison, signA: string, signB: string): string {
   const kinds = comparison.metrics.flatMap(({ kind }) => (kind === undefined ? [] : { kind }))
   const rows = comparison.metrics.map(({ name, kind, before, after, text, outcome }) => [
     kind === undefined ? METRIC_WORDS[name] : withKindWords(METRIC_WORDS[name], kind, kinds),
-    before.value.toFixed(1),
-    after.value.toFixed(1),
+    `${before.value.toFixed(1)}${signA}`,
+    `${after.value.toFixed(1)}${signB}`,
     text,
     OUTCOME_WORDS[outcome],
   ])
@@ -77,6 +80,7 @@ function comparisonText(comparison: Comparison): string {
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
   return [
     tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows]),
+    ...(signA + signB === '' ? [] : ['* in doubt: see the notes']),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
     ...comparison.warnings.map((warning) => `Note: ${warning}.`),
     `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,

@@ -1,6 +1,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { VERDICT_WORDS } from '@shardnet/load-generator/report'
-import { latencyKinds } from '@shardnet/load-generator/schema'
+import { latencyKinds, otherCpuShareOf } from '@shardnet/load-generator/schema'
 import type { Sweep, SweepMode, SweepRun } from './sweep.ts'
 
 /** A kind of transaction with its own latency figures: inside a shard, across shards, or deal. */
@@ -176,17 +176,13 @@ function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   const full = bottleneck.loads.filter(
     ({ kind, load, limit }) => shared.includes(kind) && (load ?? 0) * scale >= limit,
   )
-  const others = otherCpuShareOf(result) ?? 0
+  const others = otherProgramsShareOf(result) ?? 0
   const note =
     others < 0.1 ? [] : [`other programs took ${Math.round(100 * others)} % of the machine`]
   return full.length > 0 && [...full.map(({ text }) => text), ...note]
 }
 
 /** The fraction of the machine's processor time that other programs used in a run, if known. */
-export function otherCpuShareOf({ resources }: LoadResult): number | null {
-  if (resources === null || resources.validatorsMissing > 0) return null
-  const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources
-  if (machineCpuSeconds === null || generatorCpuSeconds === null || cores === null) return null
-  const otherSeconds = Math.max(0, machineCpuSeconds - cpuSeconds - generatorCpuSeconds)
-  return toMs > fromMs ? (1_000 * otherSeconds) / (cores * (toMs - fromMs)) : null
+export function otherProgramsShareOf({ resources, configuration }: LoadResult): number | null {
+  return otherCpuShareOf(resources, configuration.shards * configuration.validatorsPerShard)
 }

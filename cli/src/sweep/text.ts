@@ -1,4 +1,5 @@
 import { rateText, timeText } from '@shardnet/load-generator/report'
+import { figureMarksOf } from '@shardnet/load-generator/schema'
 import { tableText } from '../view/format.ts'
 import {
   kindsOf,
@@ -43,8 +44,10 @@ export function runText(run: SweepRun, isSearch: boolean): string {
   const rate = rateMeasure(isSearch)(outcome.result)
   const medians = latency.byKind.map(({ kind, summary }) => `${timeText(summary.p50Ms)} ${kind}`)
   const reasons = verdict.kind === 'passed' ? [] : verdict.reasons.slice(0, 1)
+  const marks = rate === null || verdict.kind === 'notSteady' ? [] : figureMarksOf(outcome.result)
+  const marked = marks.length === 0 ? '' : ` (${marks.join(', ')})`
   return [
-    `${rate === null ? 'no rate' : perSecondText(rate)} ${rateWord(isSearch)}`,
+    `${rate === null ? 'no rate' : perSecondText(rate)} ${rateWord(isSearch)}${marked}`,
     ...(medians.length === 0 ? [] : [`p50 ${medians.join(', ')}`]),
     [verdictText(run).toLowerCase(), ...reasons].join(': '),
   ].join('; ')

@@ -1,9 +1,13 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
 
 /** A safety check as the terminal shows it: what was read, and a line for each finding. */
-export function safetyText({ kind, facts, findings, reason }: SafetyCheck): string {
+export function safetyText(safety: SafetyCheck): string {
+  const { kind, facts, findings, reason, leftOut = [] } = safety
   const { totals, generations } = factsText(facts)
-  const details = [...generations, ...findings].map((line) => `  ${line}`)
+  const unread = leftOut.map(
+    ({ generation, what }) => `left out of generation ${generation}: ${what}`,
+  )
+  const details = [...generations, ...unread, ...findings].map((line) => `  ${line}`)
   const outcome = kind === 'notChecked' ? `Safety not checked: ${reason}` : `Safety check ${kind}`
   return `${[`${outcome} (${totals}).`, ...details].join('\n')}\n`
 }

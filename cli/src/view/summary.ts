@@ -2,8 +2,10 @@ import type { LoadResult } from '@shardnet/load-generator'
 import {
   chainRows,
   comparisonNotes,
+  copiesText,
   failuresOf,
   failureText,
+  figureMarksOf,
   layoutText,
   modeSentences,
   pauseText,
@@ -12,6 +14,7 @@ import {
   SAFETY_NOTE,
   sampleText,
   scenarioText,
+  verdictMarksOf,
   workloadRows,
   withKindWords,
 } from '@shardnet/load-generator/schema'
@@ -22,11 +25,6 @@ import { searchText } from './search-text.ts'
 import { titledRows, wrappedTable } from './wrap.ts'
 
 const FINDINGS_SHOWN_MAX = 5
-
-const STEADY_MARKS: Partial<Record<LoadResult['steadyState']['kind'], string>> = {
-  steady: 'steady',
-  notSteady: 'NOT STEADY',
-}
 
 const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   passed: 'PASSED',
@@ -67,7 +65,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const search = result.search === null ? [] : ['', searchText(result.search)]
   const shown = new Set([SAFETY_NOTE, ...rows.map(([, text]) => text)])
   const notes = verdict.notes.filter((note) => !shown.has(note)).map((note) => ['Note', note])
-  return [wrappedTable([...verdictRows(verdict, stream), ...rows, ...notes]), ...search].join('\n')
+  return [wrappedTable([...verdictRows(result, stream), ...rows, ...notes]), ...search].join('\n')
 }
 
 /** The committed rate, with half the width of its confidence interval, and the latencies. */
@@ -76,10 +74,14 @@ function figureRows(result: LoadResult): readonly (readonly string[])[] {
   const estimate = steadyState.committedPerSecond
   const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
   const offered = `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`
-  const mark = STEADY_MARKS[steadyState.kind] ?? 'may not be steady'
+  const marks = figureMarksOf(result)
+  const words = marks.length === 0 && steadyState.kind === 'steady' ? ['steady'] : marks
+  const rate = [`${committedPerSecond.toFixed(1)}/s${half}`, ...words]
+  const beside = [offered, copiesText(result) ?? []].flat().join('; ')
+  const latencies = percentileTexts(latency.byKind).map((text) => [text, ...marks].join(', '))
   return [
-    ['Committed', `${committedPerSecond.toFixed(1)}/s${half}, ${mark} (${offered})`],
-    ...titledRows('Latency', latency.byKind.length === 0 ? ['–'] : percentileTexts(latency.byKind)),
+    ['Committed', `${rate.join(', ')} (${beside})`],
+    ...titledRows('Latency', latencies.length === 0 ? ['–'] : latencies),
   ]
 }
 
@@ -119,7 +121,8 @@ function percentileTexts(kinds: readonly Pick<ByKind[number], 'kind' | 'summary'
   )
 }
 
-function transactionsText({ counts, chain, admission }: LoadResult): string {
+function transactionsText(result: LoadResult): string {
+  const { counts, chain, admission } = result
   const { sent, committed, committedCrossShard, failed, refused, expired, lost, unobserved } =
     counts
   const share = committed === 0 ? 0 : (100 * committedCrossShard) / committed
@@ -127,7 +130,7 @@ function transactionsText({ counts, chain, admission }: LoadResult): string {
     `${countText(sent)} sent`,
     `${countText(committed)} committed${chain ? '' : ` (${share.toFixed(1)} % cross-shard)`}`,
     ...nonZeroTexts({ failed, refused, expired, lost, 'not observed': unobserved }),
-    ...nonZeroTexts({ 'sent again': chain ? admission.resent : 0 }),
+    ...nonZeroTexts({ 'sent again': chain || copiesText(result) !== null ? admission.resent : 0 }),
   ].join(', ')
 }
 
@@ -146,7 +149,8 @@ function plannedRows(result: LoadResult): readonly (readonly string[])[] {
 }
 
 /** The stages of a run that met a resharding, each with the pauses that interrupted or ended it. */
-function stageRows({ resharding, verdict }: LoadResult): readonly (readonly string[])[] {
+function stageRows(result: LoadResult): readonly (readonly string[])[] {
+  const { resharding, verdict } = result
   if (resharding === null) return []
   const rows = resharding.stages.flatMap((stage, index) => {
     const pauses = resharding.pauses
@@ -160,6 +164,7 @@ function stageRows({ resharding, verdict }: LoadResult): readonly (readonly stri
     const figures = [
       `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`,
       `${committedPerSecond.toFixed(1)}/s committed`,
+      ...figureMarksOf(result, stage),
     ]
     return [
       [title, `${layoutText(stage)}: ${figures.join(', ')}`],
@@ -207,7 +212,7 @@ function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdi
 function safetyRowText(safety: LoadResult['safety']): string {
   switch (safety.kind) {
     case 'passed':
-      return 'passed'
+      return safety.leftOut === undefined ? 'passed' : 'passed, as far as it was checked'
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':
@@ -216,17 +221,18 @@ function safetyRowText(safety: LoadResult['safety']): string {
   }
 }
 
-/** The verdict's rows, one for each reason. After PASSED, each remark gets its own row. */
+/** The verdict's rows, one for each reason. PASSED is followed by what it does not cover. */
 function verdictRows(
-  { kind, reasons }: LoadResult['verdict'],
+  result: LoadResult,
   stream: NodeJS.WriteStream,
 ): readonly (readonly string[])[] {
+  const { kind, reasons } = result.verdict
   const style = kind === 'passed' ? 'green' : kind === 'failed' ? 'red' : 'yellow'
   const word = coloured(stream, style, VERDICT_WORDS[kind])
   const [first, ...others] = reasons
-  const lines =
-    kind === 'passed' || first === undefined ? [word, ...reasons] : [`${word}: ${first}`, ...others]
-  return titledRows('Verdict', lines)
+  if (kind === 'passed')
+    return titledRows('Verdict', [[word, ...verdictMarksOf(result)].join(', '), ...reasons])
+  return titledRows('Verdict', first === undefined ? [word] : [`${word}: ${first}`, ...others])
 }
 
 /** Formats US dollars. Amounts below one dollar keep two significant digits. */

@@ -40,3 +40,12 @@ test('a summary begins with the verdict, omits zeros, and wraps what is unusual 
     [],
   )
 })
+
+test('a summary marks each figure in doubt, and says what PASSED does not cover', () => {
+  const result = exampleResult({ copies: 0.5 })
+  const steadyState = { ...result.steadyState, kind: 'notSteady' as const }
+  const text = summaryText({ ...result, steadyState }, process.stdout)
+  assert.match(stripVTControlCharacters(text), /^Verdict +PASSED, safety not checked$/m)
+  assert.match(unwrapped(text), /^Committed .*, not steady \(.*; 50 % more sent as copies\)$/m)
+  assert.match(text, /^Latency .*, not steady$/m)
+})

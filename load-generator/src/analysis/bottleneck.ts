@@ -13,6 +13,8 @@ const LIMITS: Readonly<Record<ResourceKind, number>> = {
 const EVENT_LOOP_DELAY_MS = 200
 /** More bytes than this waiting for one validator's peers mean that the links do not keep up. */
 const QUEUED_BYTES = 4 * 1_024 * 1_024
+/** Other programs are the bottleneck if they took this share of a saturated machine. */
+const OTHER_PROGRAMS_SHARE_MIN = 1 / 3
 const NAMES: Readonly<Record<ResourceKind, string>> = {
   generator: 'the load generator',
   cpu: 'the processor',
@@ -25,6 +27,8 @@ const NAMES: Readonly<Record<ResourceKind, string>> = {
 /** The measurements from which the bottleneck is found. */
 export interface BottleneckFacts {
   readonly resources: Resources | null
+  /** The number of the testnet's validators, of which `resources` may cover only some. */
+  readonly validators: number
   /** The validators share one main thread and one signature worker. */
   readonly isDense?: boolean
   /** The resources are of one stage among several; the generator's figures are of them all. */
@@ -40,8 +44,9 @@ export interface BottleneckFacts {
 type Load = Bottleneck['loads'][number] & { readonly kind: ResourceKind }
 
 /**
- * Names the saturated resource. The generator comes first, because its delays distort all other
- * figures; then the CPU, which slows every thread; then whatever is furthest above its limit.
+ * Names the saturated resource. Other programs on a full machine come first, because they delay
+ * generator and validators alike; then the generator, whose delays distort all other figures; then
+ * the CPU, which slows every thread; then whatever is furthest above its limit.
  */
 export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   const { resources, isDense = false } = facts
@@ -52,8 +57,14 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   const generator = loads.find(({ kind }) => kind === 'generator')
   const full = loads.filter((load) => fullness(load) >= 1)
   const cpu = full.find(({ kind }) => kind === 'cpu')
+  const others = otherCpuShareOf(resources, facts.validators) ?? 0
+  if (cpu !== undefined && others >= OTHER_PROGRAMS_SHARE_MIN) {
+    const text = `Other programs took ${percent(others)} of this machine’s processor; do not quote this run.`
+    return { kind: 'otherPrograms', text, loads }
+  }
   if (generator !== undefined && fullness(generator) > 1) {
-    const text = cpu === undefined ? generator.text : `${generator.text}, and ${cpu.text}`
+    const also = cpu ?? full.find((load) => load !== generator)
+    const text = also === undefined ? generator.text : `${generator.text}, and ${also.text}`
     return bottleneckAt({ ...generator, text }, loads)
   }
   if (resources === null || resources.validators === 0) {
@@ -77,6 +88,18 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   if (first === undefined) return { kind: 'unknown', text: 'Nothing was measured.', loads }
   const text = `No resource was saturated; the closest was ${NAMES[first.kind]}: ${first.text}.`
   return { kind: 'none', text, loads }
+}
+
+/**
+ * The fraction of the machine's processor time that neither validators nor generator used; null
+ * unless they share a machine and all of the testnet's `validators` were read.
+ */
+export function otherCpuShareOf(resources: Resources | null, validators: number): number | null {
+  if (resources === null || resources.validators < validators) return null
+  const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources
+  if (machineCpuSeconds === null || generatorCpuSeconds === null || cores === null) return null
+  const otherSeconds = Math.max(0, machineCpuSeconds - cpuSeconds - generatorCpuSeconds)
+  return toMs > fromMs ? Math.min(1, (1_000 * otherSeconds) / (cores * (toMs - fromMs))) : null
 }
 
 function bottleneckAt(load: Load, loads: Load[]): Bottleneck {

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { CONFIDENCE, studentQuantile95 } from './distributions.ts'
 import { meanOf, varianceOf } from './moments.ts'
 import { estimateOf } from './batch-means.ts'
+import { figureMarksOf } from '../result/caveats.ts'
 import { KindSummary, latencyKinds, type LatencyKind } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Estimate } from '../result/shapes.ts'
@@ -289,8 +290,8 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
       warnings.push(
         `${name}: it lost ${lost} of ${sent} transactions, which are not included in its latency`,
       )
-    if (result.verdict.kind === 'passed' && result.steadyState.kind === 'notSteady')
-      warnings.push(`${name}: its rate and latency did not reach a steady state`)
+    const marks = figureMarksOf(result)
+    if (marks.length > 0) warnings.push(`${name}: its figures are in doubt (${marks.join(', ')})`)
     if (result.resharding === null) continue
     const { mainStage, stages } = result.resharding
     warnings.push(

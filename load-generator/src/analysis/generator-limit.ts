@@ -2,8 +2,16 @@ import type { Tally } from '../counting/tally.ts'
 
 /** The largest fraction of the schedule that may be unsent if rate and latency are to be judged. */
 export const UNSENT_SHARE_MAX = 0.01
-/** When transactions leave later than this, the generator or its machine was the limit. */
-export const LATENESS_P99_MAX_MS = 100
+/** A lateness up to this never makes the generator the limit. */
+export const LATENESS_LIMIT_MS_MIN = 100
+/** A lateness below this fraction of the median latency cannot explain a run's figures. */
+const LATENCY_SHARE_MIN = 0.25
+
+/** The 99th percentile of lateness above which the generator or its machine was the limit. */
+function latenessLimitMsOf({ latency }: Tally): number {
+  const medianMs = latency.together().percentileMs(50) ?? 0
+  return Math.max(LATENESS_LIMIT_MS_MIN, Math.round(LATENCY_SHARE_MIN * medianMs))
+}
 
 /** The fraction of scheduled transactions that were never sent, apart from those of a pause. */
 function unsentShareOf({ scheduled, sent, unsentInPause }: Tally): number {
@@ -21,9 +29,10 @@ export function generatorReasons(tally: Tally): string[] {
     reasons.push(`${unsent} of ${tally.scheduled} scheduled transactions could not be sent in time`)
   }
   const lateness = tally.lateness.percentileMs(99)
-  if (lateness !== null && lateness > LATENESS_P99_MAX_MS) {
+  const limitMs = latenessLimitMsOf(tally)
+  if (lateness !== null && lateness > limitMs) {
     reasons.push(
-      `1 % of the transactions were sent more than ${Math.round(lateness)} ms late (limit ${LATENESS_P99_MAX_MS} ms)`,
+      `1 % of the transactions were sent more than ${Math.round(lateness)} ms late (limit ${limitMs} ms)`,
     )
   }
   return reasons
@@ -33,6 +42,7 @@ export function generatorReasons(tally: Tally): string[] {
 export interface ScheduleAdherence {
   readonly reasons: readonly string[]
   readonly latenessP99Ms: number | null
+  readonly latenessLimitMs: number
   readonly unsentShare: number
 }
 
@@ -41,6 +51,7 @@ export function adherenceOf(tally: Tally): ScheduleAdherence {
   return {
     reasons: generatorReasons(tally),
     latenessP99Ms: tally.lateness.percentileMs(99),
+    latenessLimitMs: latenessLimitMsOf(tally),
     unsentShare: unsentShareOf(tally),
   }
 }
@@ -49,12 +60,14 @@ export function adherenceOf(tally: Tally): ScheduleAdherence {
 export function worstAdherence(parts: readonly ScheduleAdherence[]): ScheduleAdherence {
   const [only, ...others] = parts
   if (only !== undefined && others.length === 0) return only
-  const lateness = parts.flatMap(({ latenessP99Ms }) => latenessP99Ms ?? [])
+  const excessOf = (part: ScheduleAdherence) => (part.latenessP99Ms ?? -1) / part.latenessLimitMs
+  const [latest] = parts.toSorted((a, b) => excessOf(b) - excessOf(a))
   return {
     reasons: parts.flatMap(({ reasons }, index) =>
       reasons.map((reason) => `generator ${index} of ${parts.length}: ${reason}`),
     ),
-    latenessP99Ms: lateness.length === 0 ? null : Math.max(...lateness),
+    latenessP99Ms: latest?.latenessP99Ms ?? null,
+    latenessLimitMs: latest?.latenessLimitMs ?? LATENESS_LIMIT_MS_MIN,
     unsentShare: Math.max(0, ...parts.map(({ unsentShare }) => unsentShare)),
   }
 }

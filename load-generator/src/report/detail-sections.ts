@@ -1,3 +1,4 @@
+import { LATENESS_LIMIT_MS_MIN } from '../analysis/generator-limit.ts'
 import { durationText } from '../duration.ts'
 import { failuresOf, failureText } from '../result/failures.ts'
 import { modeSentences } from '../result/mode.ts'
@@ -110,7 +111,11 @@ export function generatorSection({ generator, chain }: LoadResult): Markup {
     ['Payers substituted (64 in flight)', countText(generator.substitutions)],
     ...(jumps.length > 0 ? jumps : [['Clock', 'did not jump'] satisfies Row]),
   ]
-  const gist = wasLimit ? `It fell behind: ${reasons.join('; ')}.` : 'It kept its schedule.'
+  const kept =
+    (lateness?.p99Ms ?? 0) > LATENESS_LIMIT_MS_MIN
+      ? 'It was late, but by too little to explain the latency.'
+      : 'It kept its schedule.'
+  const gist = wasLimit ? `It fell behind: ${reasons.join('; ')}.` : kept
   return fold(
     { id: 'generator', title: 'Load generator', gist },
     wasLimit || jumps.length > 0,

@@ -1,3 +1,4 @@
+import { copiesText, figureMarksOf, verdictMarksOf } from '../result/caveats.ts'
 import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
 import { modeSentences } from '../result/mode.ts'
 import { progressOf } from '../result/progress.ts'
@@ -9,7 +10,6 @@ import { markup, type Markup } from './markup.ts'
 import { section } from './tables.ts'
 import { VERDICT_WORDS, verdictClass } from './verdict-words.ts'
 
-const STEADINESS = { steady: '', notSteady: 'not steady', unknown: 'perhaps not steady' }
 /** Above this ratio to the offered rate, a committed rate is explained. */
 const CATCHING_UP_RATIO = 1.05
 
@@ -59,18 +59,17 @@ function mainReasonOf(result: LoadResult): string {
 }
 
 function passedText(result: LoadResult): string {
-  const { search, resharding, verdict, chain } = result
+  const { search, resharding, chain } = result
   const stages = resharding?.stages ?? [result]
   const rates = stages.map((stage) =>
     isMeasured(stage) ? rateText(stage.committedPerSecond) : '–',
   )
-  const doubt = stages.map((stage) => doubtOf(stage, result)).find((text) => text !== '')
+  const marks = new Set(stages.flatMap((stage) => figureMarksOf(result, stage)))
   const rate = search?.knee
     ? `${rateText(search.knee.value)} a second met the objective`
-    : `${rates.join(', then ')} committed a second, ${doubt ?? 'steady'}`
-  const check = chain ? 'agreement' : 'safety'
-  const isChecked = verdict.criteria.some((each) => each.name === check && each.outcome === 'met')
-  return `${rate}, ${check} ${isChecked ? 'checked' : 'not checked'}`
+    : `${rates.join(', then ')} committed a second, ${[...marks].join(', ') || 'steady'}`
+  const caveats = verdictMarksOf(result).join(', ')
+  return `${rate}, ${caveats || `${chain ? 'agreement' : 'safety'} checked`}`
 }
 
 function isMeasured({ window }: Pick<Stage, 'window'>): boolean {
@@ -78,9 +77,8 @@ function isMeasured({ window }: Pick<Stage, 'window'>): boolean {
 }
 
 /** Why the rate and latency of a stage should not be quoted; empty if they can be. */
-function doubtOf(stage: Pick<Stage, 'steadyState'>, { generator }: LoadResult): string {
-  if (generator.clockJumps.length > 0) return 'clock jumped'
-  return generator.wasLimit ? 'generator fell behind' : STEADINESS[stage.steadyState.kind]
+function doubtOf(stage: Pick<Stage, 'steadyState' | 'bottleneck'>, result: LoadResult): string {
+  return figureMarksOf(result, stage).join(', ')
 }
 
 /** The reasons that the header has no room for, and the notes; empty if there are none. */
@@ -112,7 +110,8 @@ function rateFigure(result: LoadResult): Markup {
   const { search, steadyState, committedPerSecond: rate, offeredPerSecond: offered } = result
   if (search !== null) {
     const { knee, limit, trials } = search
-    const doubt = knee === null || limit === 'testnet' ? '' : 'limit not found'
+    const open = limit === 'testnet' ? [] : ['limit not found']
+    const doubt = knee === null ? '' : [...open, ...figureMarksOf(result)].join(', ')
     const value = knee === null ? '–' : `${rateText(knee.value)}/s`
     return keyFigure('Highest steady rate', value, `after ${trials.length} trials`, doubt)
   }
@@ -122,7 +121,8 @@ function rateFigure(result: LoadResult): Markup {
   const interval = doubt === '' ? steadyState.committedPerSecond : null
   const within = interval === null ? '' : `; ${intervalText(interval, rateText)}`
   const more = rate > CATCHING_UP_RATIO * offered ? ', plus earlier backlog' : within
-  return keyFigure(name, rateText(rate), `of ${rateText(offered)} offered${more}`, doubt)
+  const note = [`of ${rateText(offered)} offered${more}`, copiesText(result) ?? []].flat()
+  return keyFigure(name, rateText(rate), note.join('; '), doubt)
 }
 
 /** The medians of the first two kinds, or two percentiles if there is only one kind. */
@@ -164,7 +164,8 @@ function stageFigures({ stages, pauses }: Resharding, result: LoadResult): reado
   ]
 }
 
-function outcomeFigure({ counts, chain }: LoadResult): Markup {
+function outcomeFigure(result: LoadResult): Markup {
+  const { counts, chain, resharding } = result
   const { sent, committed, failed, refused, expired, lost, unobserved } = counts
   const others = Object.entries({ failed, refused, expired, lost, 'not observed': unobserved })
     .filter(([, count]) => count > 0)
@@ -172,7 +173,10 @@ function outcomeFigure({ counts, chain }: LoadResult): Markup {
   // Rounded down, so that 100 % means all.
   const share = sent === 0 ? '–' : percentText(Math.floor((1_000 * committed) / sent) / 1_000)
   const name = chain?.isFinal === false ? 'Included, not final' : 'Committed'
-  return keyFigure(name, share, `of ${countText(sent)} sent${others.join('')}`)
+  // The copies are those of the whole run, so no stage's rate has them beside it.
+  const copies = (resharding?.stages.length ?? 1) > 1 ? copiesText(result) : null
+  const note = [`of ${countText(sent)} sent${others.join('')}`, copies ?? []].flat()
+  return keyFigure(name, share, note.join('; '))
 }
 
 function keyFigure(name: string, value: string, note: string, doubt = ''): Markup {

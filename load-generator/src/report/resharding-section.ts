@@ -1,3 +1,4 @@
+import { figureMarksOf } from '../result/caveats.ts'
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
 import { changeText, comparisonNotes, layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -8,7 +9,8 @@ import { figureTable, latencyCells, section } from './tables.ts'
 import { percentilesOf } from '../result/latency-shape.ts'
 
 /** The networks of a run side by side, and the pauses between them; empty without a resharding. */
-export function reshardingSection({ resharding }: LoadResult): Markup {
+export function reshardingSection(result: LoadResult): Markup {
+  const { resharding } = result
   if (resharding === null) return markup``
   return section(
     'resharding',
@@ -17,7 +19,7 @@ export function reshardingSection({ resharding }: LoadResult): Markup {
       Each network is a stage with a window of its own. A pause lasts from the last commit before it to the
       first commit in every shard after it.
     </p>`,
-    stageTable(resharding),
+    stageTable(resharding, result),
     pauseTable(resharding),
     stageNotes(resharding),
   )
@@ -30,9 +32,9 @@ export function mainStageText({ resharding }: LoadResult): string {
   return `stage ${resharding.mainStage + 1} (${layoutText(stage)})`
 }
 
-function stageTable({ stages }: Resharding): Markup {
+function stageTable({ stages }: Resharding, result: LoadResult): Markup {
   const rows = stages.map((stage, index) => {
-    const { window, committedPerSecond, latencyByKind: kinds, steadyState } = stage
+    const { window, committedPerSecond, latencyByKind: kinds } = stage
     const isEmpty = window.toMs <= window.fromMs
     return [
       `Stage ${index + 1}`,
@@ -41,7 +43,7 @@ function stageTable({ stages }: Resharding): Markup {
       isEmpty ? '–' : rateText(stage.offeredPerSecond),
       isEmpty ? '–' : rateText(committedPerSecond),
       ...latencyCells(percentilesOf(kinds)),
-      STEADY_WORDS[steadyState.kind],
+      figureMarksOf(result, stage).join(', ') || 'steady',
     ]
   })
   const figures = ['Offered/s', 'Committed/s', 'Median', '99th percentile']

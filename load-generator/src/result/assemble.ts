@@ -6,7 +6,11 @@ import type { Arrivals, Phase } from '../workload/arrivals.ts'
 import { withChain } from './chain.ts'
 import { termsOf } from './terms.ts'
 import type { Criteria } from './criteria.ts'
-import { adherenceOf, type ScheduleAdherence } from '../analysis/generator-limit.ts'
+import {
+  adherenceOf,
+  LATENESS_LIMIT_MS_MIN,
+  type ScheduleAdherence,
+} from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { NetworkFacts } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
@@ -52,7 +56,12 @@ export interface RunReadings {
 }
 
 /** The adherence of a closed-loop run, which has no schedule to fall behind. */
-const NO_SCHEDULE: ScheduleAdherence = { reasons: [], latenessP99Ms: null, unsentShare: 0 }
+const NO_SCHEDULE: ScheduleAdherence = {
+  reasons: [],
+  latenessP99Ms: null,
+  latenessLimitMs: LATENESS_LIMIT_MS_MIN,
+  unsentShare: 0,
+}
 
 const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
 
@@ -97,6 +106,7 @@ export function assembleResult(
     window,
     offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,
+    copies: tally.resent / Math.max(1, tally.sent),
     counts: countsOf(tally),
     unseen: [...(end.unseen ?? [])],
     latency,

@@ -25,14 +25,16 @@ export function firstOf(sentences: readonly string[], others: string): readonly 
   return [...sentences.slice(0, SHARDS_TOLD_MAX), `There are ${countText(more)} more ${others}`]
 }
 
-export function safetyCheck({ safety: { kind, findings, reason }, terms }: Evidence): Check {
+export function safetyCheck({ safety, terms }: Evidence): Check {
+  const { kind, findings, reason, leftOut } = safety
+  const clean = leftOut === undefined ? 'no findings' : 'no findings in what it could read'
   const unanswered = reason === undefined ? [] : [`The ${terms.check} gave no result: ${reason}`]
   const found = `${countText(findings.length)} ${findings.length === 1 ? 'finding' : 'findings'}`
   const first = findings[0] === undefined ? '' : `, first ${findings[0]}`
   return {
     name: 'safety',
     expected: 'no findings',
-    measured: { passed: 'no findings', failed: found, notChecked: 'not checked' }[kind],
+    measured: { passed: clean, failed: found, notChecked: 'not checked' }[kind],
     outcome: ({ passed: 'met', failed: 'missed', notChecked: 'unknown' } as const)[kind],
     reasons: kind === 'failed' ? [`The ${terms.check} has ${found}${first}`] : unanswered,
   }
@@ -89,7 +91,8 @@ function lostCheck({
 }
 
 function progressCheck({ progress, pauses, unseen, unobserved, terms }: Evidence): Check {
-  const check = { name: 'progress', expected: `${terms.everyShard} keeps making blocks` } as const
+  const expected = 'no stall for most of the run, or until its end'
+  const check = { name: 'progress', expected } as const
   const isBlind = unseen.some(({ untilMs }) => untilMs === null)
   if (pauses?.earlyEnd?.kind === 'stuck') {
     const { reason } = pauses.earlyEnd
@@ -101,7 +104,8 @@ function progressCheck({ progress, pauses, unseen, unobserved, terms }: Evidence
   const outcome = (['missed', 'unknown'] as const).find((each) => outcomes.has(each)) ?? 'met'
   const texts = progress.flatMap((each) => (each.outcome === outcome ? (each.text ?? []) : []))
   const reasons = firstOf(texts, 'such shards')
-  const otherwise = outcome === 'met' ? `${terms.everyShard} did` : terms.notAllObserved
+  const otherwise =
+    outcome === 'met' ? `${terms.everyShard} kept making blocks` : terms.notAllObserved
   return { ...check, measured: reasons.join('; ') || otherwise, outcome, reasons }
 }
 

@@ -59,6 +59,7 @@ export function verdictOf(evidence: Evidence): Verdict {
   const aside = needsFigures ? '' : '. No criterion asks for rate or latency'
   const notes = [
     ...end,
+    ...leftOutNotesOf(evidence),
     ...unobservedNotesOf(evidence),
     ...reasonsOf(basic, 'met'),
     ...toleratedOf(evidence),
@@ -80,6 +81,13 @@ export function verdictOf(evidence: Evidence): Verdict {
       ...(criteria.steady ? conditionOutcomes(evidence) : []),
     ],
   }
+}
+
+function leftOutNotesOf({ safety: { leftOut = [] } }: Evidence): readonly string[] {
+  const texts = leftOut.map(({ generation, what }) => {
+    return `The safety check of generation ${generation} left out ${what}`
+  })
+  return firstOf(texts, 'gaps in the safety check')
 }
 
 function unjudged(check: Check): Check {

@@ -16,23 +16,19 @@ export interface ShardProgress {
   readonly outcome: CriterionOutcome['outcome']
   /** A sentence; null where `unseen` of the result has said it. */
   readonly text: string | null
-}
-
-/** A shard's progress by its own stage alone. */
-interface InStage extends ShardProgress {
-  /**
-   * How long it stalled in the window without a fault to explain it; absent if it never recovered.
-   */
+  /** How long it stalled without a fault to explain it; absent if it never recovered. */
   readonly stoodMs?: number
 }
 
-type Part = Pick<Stage, 'shards' | 'window' | 'validatorsPerShard' | 'fromMs' | 'toMs'>
+type Part = Pick<Stage, 'shards' | 'validatorsPerShard' | 'fromMs' | 'toMs'>
 
 /** An interval of the series, for one shard. */
 interface Row {
   readonly atMs: number
   readonly hasBlock: boolean
   readonly isUnseen: boolean
+  /** Whether a resharding paused the testnet. */
+  readonly isPaused: boolean
   /** Transactions were in flight, and no pause kept them from being ordered. */
   readonly isAwaited: boolean
   /**
@@ -42,16 +38,16 @@ interface Row {
 }
 
 /**
- * Judges every shard of every stage by its confirmed heights. It has missed its progress when it
- * was seen to stand still for most of the window or until the end, and no fault explains that.
- * Stages count together, so that a resharding, which cuts a run into short windows, does not make
- * a failure of a standstill that would pass without it.
+ * Judges every shard of every stage by its confirmed heights, over the whole run less the pauses of
+ * reshardings. It has missed its progress when it was seen to stand still for most of that time or
+ * until the end, and no fault explains that. Stages count together, so that a resharding does not
+ * make a failure of a standstill that would pass without it.
  */
 export function progressOf(result: LoadResult): readonly ShardProgress[] {
-  const { shards, window, elapsedMs, configuration, resharding } = result
+  const { shards, elapsedMs, configuration, resharding } = result
   const { validatorsPerShard } = configuration
   const terms = termsOf(result)
-  const whole = { shards, window, validatorsPerShard, fromMs: 0, toMs: elapsedMs }
+  const whole = { shards, validatorsPerShard, fromMs: 0, toMs: elapsedMs }
   const parts: readonly Part[] = resharding?.stages ?? [whole]
   const stages = parts.map((part, index) => {
     const stage = parts.length > 1 ? ` of stage ${index + 1}` : ''
@@ -59,29 +55,31 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
       (pause) => pause.stage === index && pause.drainedMs !== null,
     )
     const blocksMax = Math.max(...part.shards.map((each) => each.heightLast - each.heightFirst))
-    return part.shards.flatMap((shard): readonly InStage[] => {
+    return part.shards.flatMap((shard): readonly ShardProgress[] => {
       const name = `${terms.shard(shard.shard)}${stage}`
       const rows = rowsOf(result, part, shard)
       const hasBlocks = hasDrained === true || shard.heightLast > shard.heightFirst
       const usualGap = usualGapOf(rows, Math.min(blocksMax, shard.sent))
       const told = hasBlocks
         ? standstillOf(name, rows, {
-            ...part,
-            ...result.series,
+            intervalMs: result.series.intervalMs,
             usualGap,
             nodes: terms.nodes,
             isLoaded: shard.sent > 0,
           })
         : withoutBlock(name, shard, result)
-      return [...told, ...unobservedProgressOf(rows, part.window)]
+      return [...told, ...unobservedProgressOf(rows)]
     })
   })
-  const allWindowsMs = parts.reduce((sum, part) => sum + part.window.toMs - part.window.fromMs, 0)
+  const pausedMs = (resharding?.pauses ?? []).reduce(
+    (sum, { fromMs, untilMs }) => sum + untilMs - fromMs,
+    0,
+  )
   const longestMs = stages.map((shards) => Math.max(0, ...shards.map((each) => each.stoodMs ?? 0)))
-  const isTolerated = longestMs.reduce((sum, ms) => sum + ms, 0) <= allWindowsMs / 2
-  return stages.flat().map(({ outcome, text, stoodMs }) => {
-    return { outcome: isTolerated && stoodMs !== undefined ? 'met' : outcome, text }
-  })
+  const isTolerated = longestMs.reduce((sum, ms) => sum + ms, 0) <= (elapsedMs - pausedMs) / 2
+  return stages
+    .flat()
+    .map((each) => (isTolerated && each.stoodMs !== undefined ? { ...each, outcome: 'met' } : each))
 }
 
 function withoutBlock(
@@ -99,26 +97,23 @@ function withoutBlock(
   return [{ outcome: 'missed', text: `${name} made no block, although its ${nodes} answered` }]
 }
 
-function unobservedProgressOf(
-  rows: readonly Row[],
-  window: Part['window'],
-): readonly ShardProgress[] {
-  const inside = rows.filter((row) => isIn(row, window))
-  const unseen = inside.filter(({ isUnseen, isExplained }) => isUnseen && !isExplained)
-  return unseen.length > inside.length / 2 ? [{ outcome: 'unknown', text: null }] : []
+function unobservedProgressOf(rows: readonly Row[]): readonly ShardProgress[] {
+  const judged = rows.filter(({ isPaused }) => !isPaused)
+  const unseen = judged.filter(({ isUnseen, isExplained }) => isUnseen && !isExplained)
+  return unseen.length > judged.length / 2 ? [{ outcome: 'unknown', text: null }] : []
 }
 
 function standstillOf(
   name: string,
   rows: readonly Row[],
-  run: Pick<Part, 'window'> & {
+  run: {
     readonly intervalMs: number
     readonly usualGap: number
     readonly nodes: string
     readonly isLoaded: boolean
   },
-): readonly InStage[] {
-  const { window, intervalMs } = run
+): readonly ShardProgress[] {
+  const { intervalMs } = run
   const rowsMin = Math.max(STANDSTILL_MS_MIN / intervalMs, STANDSTILL_GAPS_MIN * run.usualGap)
   const isStanding = (row: Row): boolean => !row.hasBlock && !row.isUnseen && row.isAwaited
   const standstills = runsOf(rows, isStanding).filter(({ length }) => length >= rowsMin)
@@ -135,11 +130,10 @@ function standstillOf(
     const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
     return [{ outcome: 'missed', text: `${name} made no block from ${from} on, ${answered}` }]
   }
-  const windowMs = window.toMs - window.fromMs
-  const inside = unexplained.filter((row) => isIn(row, window))
-  const stoodMs = inside.length * intervalMs
-  if (stoodMs > windowMs / 2) {
-    const text = `${name} stalled for ${lengthOf(inside)} of a window of ${timeText(windowMs)}, ${answered}`
+  const judged = rows.filter(({ isPaused }) => !isPaused)
+  const stoodMs = unexplained.length * intervalMs
+  if (unexplained.length > judged.length / 2) {
+    const text = `${name} stalled for ${lengthOf(unexplained)} of ${lengthOf(judged)}, ${answered}`
     return [{ outcome: 'missed', text, stoodMs }]
   }
   const cause = unexplained.length === 0 ? ' under a fault' : ''
@@ -171,6 +165,7 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
       atMs,
       hasBlock: (heights[i]?.[shard] ?? 0) !== (heights[i - 1]?.[shard] ?? heightFirst),
       isUnseen: unseen.some(({ fromMs, untilMs }) => touches(fromMs, untilMs ?? Infinity)),
+      isPaused,
       isAwaited: (inFlight[i] ?? 0) > 0 && !isPaused,
       isExplained: hit > faultyMaxOf(part.validatorsPerShard),
     }
@@ -198,8 +193,4 @@ function runsOf(rows: readonly Row[], holds: (row: Row) => boolean): readonly (r
     else if (runs.at(-1)?.length !== 0) runs.push([])
   }
   return runs.filter(({ length }) => length > 0)
-}
-
-function isIn({ atMs }: Row, { fromMs, toMs }: Part['window']): boolean {
-  return atMs >= fromMs && atMs < toMs
 }

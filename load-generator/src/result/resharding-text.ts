@@ -37,7 +37,8 @@ export function comparisonNotes({ stages }: Pick<Resharding, 'stages'>): string[
   const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
   if (measured.length < 2) return []
   const hasKeptUp = measured.every(
-    (stage) => stage.committedPerSecond >= KEPT_UP_SHARE * stage.offeredPerSecond,
+    ({ committedPerSecond, offeredPerSecond, steadyState }) =>
+      steadyState.kind !== 'notSteady' && committedPerSecond >= KEPT_UP_SHARE * offeredPerSecond,
   )
   const hasFullCores = measured.some(({ bottleneck }) => bottleneck.kind === 'cpu')
   const keptUp =

@@ -64,8 +64,10 @@ const chainKinds = ['requestLimit', 'rpc', 'pool', 'gasLimit', 'baseFee'] as con
 export const Bottleneck = z
   .strictObject({
     kind: z
-      .enum([...resourceKinds, ...chainKinds, 'none', 'unknown'])
-      .describe('None: every resource had capacity left. Unknown: it was not measured.'),
+      .enum([...resourceKinds, ...chainKinds, 'otherPrograms', 'none', 'unknown'])
+      .describe(
+        'otherPrograms: they took much of a full machine. none: every resource had capacity left. unknown: it was not measured.',
+      ),
     text: z.string(),
     loads: z
       .array(

@@ -28,6 +28,11 @@ const Safety = z.strictObject({
     .array(z.string())
     .describe('The violations that the check found; empty when it passed.'),
   facts: z.array(Fact).describe('What the check inspected.'),
+  leftOut: z
+    .array(z.strictObject({ generation: count, what: z.string() }))
+    .min(1)
+    .optional()
+    .describe('What a check without findings could not read, such as pruned blocks.'),
   reason: z
     .string()
     .optional()
@@ -148,6 +153,12 @@ export const LoadResult = z.strictObject({
     .number()
     .min(0)
     .describe('Transactions committed per second in the window, each counted once.'),
+  copies: z
+    .number()
+    .min(0)
+    .describe(
+      'Copies sent per transaction in the whole run: admission.resent divided by counts.sent.',
+    ),
   counts: Counts,
   unseen: z.array(Unseen),
   latency: Latency,

@@ -2,11 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { areBlocksSlow, averagedOverBlock } from '../analysis/block-average.ts'
 import { bottleneckOf } from '../analysis/bottleneck.ts'
 import { epochMarksOf } from '../analysis/epoch-marks.ts'
-import {
-  LATENESS_P99_MAX_MS,
-  type ScheduleAdherence,
-  UNSENT_SHARE_MAX,
-} from '../analysis/generator-limit.ts'
+import { type ScheduleAdherence, UNSENT_SHARE_MAX } from '../analysis/generator-limit.ts'
 import { latencyByKindOf, mergedLatency } from '../analysis/kind-latency.ts'
 import { resourcesOf } from '../analysis/resource-use.ts'
 import { steadyStateOf } from '../analysis/steady-state.ts'
@@ -103,10 +99,11 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     resources,
     bottleneck: bottleneckOf({
       resources,
+      validators: counted.sentByShard.length * validatorsPerShard,
       isDense: modeOf(run.readings).mode === 'dense',
       isOneOfStages: tally.stages.length > 1,
       latenessP99Ms: adherence.latenessP99Ms,
-      latenessLimitMs: LATENESS_P99_MAX_MS,
+      latenessLimitMs: adherence.latenessLimitMs,
       unsentShare: adherence.unsentShare,
       unsentLimit: UNSENT_SHARE_MAX,
     }),

@@ -46,7 +46,7 @@ export const Verdict = z.strictObject({
     .enum(verdictKinds)
     .describe(
       [
-        'passed: every criterion that was checked is met; only safety may be unchecked.',
+        'passed: every criterion that was checked is met; only safety may be unchecked, wholly or in part.',
         'failed: one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stalls fail every run.',
         'invalid: the run did not take place as specified; see deviations.',
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',

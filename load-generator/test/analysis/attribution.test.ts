@@ -13,6 +13,7 @@ import { resourcesSection } from '../example-sections.ts'
 
 const HELD = {
   isDense: false,
+  validators: 8,
   latenessP99Ms: 2,
   latenessLimitMs: 100,
   unsentShare: 0,
@@ -24,12 +25,29 @@ const table: readonly (readonly [string, Partial<Resources>, Partial<typeof HELD
   ['nothing is full', {}, {}, 'none'],
   [
     'the generator is late, whatever else is full',
-    { machineCpuSeconds: 2 * seconds },
+    { machineCpuSeconds: 2 * seconds, cpuSeconds: 1.8 * seconds },
     { latenessP99Ms: 400 },
     'generator',
   ],
   ['the schedule did not leave', {}, { unsentShare: 0.2 }, 'generator'],
-  ['the processor is full', { machineCpuSeconds: 1.95 * seconds }, {}, 'cpu'],
+  [
+    'the processor is full',
+    { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 1.8 * seconds },
+    {},
+    'cpu',
+  ],
+  [
+    'other programs fill the processor, and delay the generator',
+    { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 0.1 * seconds },
+    { latenessP99Ms: 400 },
+    'otherPrograms',
+  ],
+  [
+    'validators that were not read are no other programs',
+    { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 0.5 * seconds },
+    { validators: 32 },
+    'cpu',
+  ],
   [
     'the processor is full of signatures',
     { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 40, signatureSeconds: 30 },
@@ -71,7 +89,7 @@ test('bottleneck: a late generator does not hide a full processor', () => {
   const textOf = (resources: Resources) =>
     bottleneckOf({ ...HELD, latenessP99Ms: 150, resources }).text
   assert.doesNotMatch(textOf(resourcesSection), /cores/)
-  const full = { ...resourcesSection, machineCpuSeconds: 1.96 * seconds }
+  const full = { ...resourcesSection, machineCpuSeconds: 1.96 * seconds, cpuSeconds: 1.8 * seconds }
   assert.match(textOf(full), /at least 150 ms late, and 98 % of 2 cores were used\.$/)
 })
 

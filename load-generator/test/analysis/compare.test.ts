@@ -226,6 +226,6 @@ test('a passed run that was not steady gets a warning, and a run without batches
   const steadyState = { ...BASE.steadyState, kind: 'notSteady', batches: null } as const
   const unsettled = { name: 'b', result: { ...BASE, steadyState } }
   const { warnings, metrics } = compare([{ name: 'a', result: BASE }], [unsettled])
-  assert.deepEqual(warnings, ['b: its rate and latency did not reach a steady state'])
+  assert.deepEqual(warnings, ['b: its figures are in doubt (not steady)'])
   assert.equal(metrics[0]?.text, '+0.0 % (no interval from one run)')
 })

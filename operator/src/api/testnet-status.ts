@@ -265,6 +265,13 @@ export const LoadTestStatus = z.strictObject({
     .describe(
       'Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
     ),
+  caveats: z
+    .string()
+    .max(128)
+    .optional()
+    .describe(
+      'Why rate and latency should not be quoted, such as "not steady", and what was not checked.',
+    ),
   message: z.string().max(1_024).optional().describe('Reasons for the verdict.'),
   result: z
     .string()

@@ -70,6 +70,7 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     text('P50-Across', '.status.latency.across.p50'),
     text('Status', '.status.state'),
     text('Verdict', '.status.verdict'),
+    text('Caveats', '.status.caveats'),
     age,
     wide(text('P50-Deal', '.status.latency.deal.p50')),
     wide(text('P99-Inside', '.status.latency.inside.p99')),

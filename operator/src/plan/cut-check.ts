@@ -24,6 +24,7 @@ const RETRY_MS_MIN = 60_000
 const RETRY_MS_MAX = 3_600_000
 /** Maximum length of the detail, so that a condition's message also has room for the advice. */
 const DETAIL_CHARACTERS_MAX = 500
+const LEFT_OUT_MAX = 8
 
 /**
  * Where the check of a generation's cut stands; null for a generation without a predecessor.
@@ -96,7 +97,11 @@ export function nextCutRecord(
   if (kind === 'notChecked' && uncomparedCuts?.join() !== String(from.network.generation))
     return recordOf('NotChecked', reason.replace(/\.$/, ''))
   const compared = facts.find(({ name }) => name === factNameOf(to.network.generation))
-  return recordOf('Passed', compared?.value.replace(/^passed: /, '') ?? 'no findings')
+  const passed = recordOf('Passed', compared?.value.replace(/^passed: /, '') ?? 'no findings')
+  // The successor is audited again by whoever loads it.
+  const own = (step.leftOut ?? []).filter(({ generation }) => generation < to.network.generation)
+  const leftOut = [...(from.cut?.leftOut ?? []), ...own].slice(-LEFT_OUT_MAX)
+  return leftOut.length === 0 ? passed : { ...passed, leftOut }
 }
 
 /**
@@ -110,17 +115,21 @@ export function withCutRecords(
 ): SafetyCheck {
   if (uncomparedCuts.length === 0) return safety
   // The record of a generation that is gone by now lives on in that of its successor.
+  const heirOf = (generation: number) =>
+    generations.find(({ network }) => network.generation >= generation)
   const [open] = uncomparedCuts.flatMap((generation) => {
-    const heir = generations.find(({ network }) => network.generation >= generation)
+    const heir = heirOf(generation)
     return openCutOf(heir?.network.generation ?? generation, heir?.cut) ?? []
   })
   const { findings, facts } = safety
   if (open?.result === 'Failed') return { kind: 'failed', findings: [describeOpen(open)], facts }
   if (open !== undefined) return { ...safety, reason: describeOpen(open) }
   const names = new Set(uncomparedCuts.map(factNameOf))
-  const value = 'passed: the operator checked it before the predecessor was removed'
+  const value = 'passed: the operator checked it, and audited the predecessor before removing it'
   const completed = facts.map((fact) => (names.has(fact.name) ? { ...fact, value } : fact))
-  return { kind: 'passed', findings, facts: completed }
+  const recorded = heirOf(Math.max(...uncomparedCuts))?.cut?.leftOut ?? []
+  const leftOut = [...recorded, ...(safety.leftOut ?? [])]
+  return { kind: 'passed', findings, facts: completed, ...(leftOut.length > 0 && { leftOut }) }
 }
 
 type OpenCut = NonNullable<CutRecord['earlier']>

@@ -1,5 +1,5 @@
-import { verdictMessage } from '@shardnet/load-generator/schema'
-import { arrivalsOf, scheduleMs } from '@shardnet/load-generator'
+import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'
+import { arrivalsOf, LoadResult, scheduleMs } from '@shardnet/load-generator'
 import { z } from 'zod'
 import type { LoadTest } from '../api/load-test.ts'
 import type { LoadTestStatus } from '../api/testnet-status.ts'
@@ -230,8 +230,11 @@ export function figuresOfResult(
   const mayShare = kind === 'GeneratorLimited' && !search
   const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
   const knee = search?.knee
+  const whole = LoadResult.safeParse(result).data
+  const caveats = whole === undefined ? '' : caveatsOf(whole).join(', ')
   return {
     verdict: kind,
+    ...(caveats === '' ? {} : { caveats }),
     message: verdictMessage({ ...verdict, reasons }).slice(0, MESSAGE_CHARACTERS_MAX),
     committedPerSecond: Math.round(committedPerSecond ?? 0),
     ...(knee ? { knee: Math.round(knee.value) } : {}),

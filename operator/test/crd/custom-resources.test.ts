@@ -93,7 +93,7 @@ test('each kind has its printer columns and short name, and the scale subresourc
   assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Phase Height TPS Lag Observed Age')
   assert.equal(
     shown('LoadTest'),
-    'Testnet Target/s Committed/s P50-Inside P50-Across Status Verdict Age',
+    'Testnet Target/s Committed/s P50-Inside P50-Across Status Verdict Caveats Age',
   )
   const shortNames = kinds.flatMap((kind) => namesOfKind[kind].shortNames)
   assert.deepEqual(shortNames, ['tn', 'lt', 'tnc'])

@@ -108,3 +108,11 @@ test('a later check passes only if every cut that it could not compare has passe
   assert.match(verdictWith(recordOf('Passed', { earlier })), /^notChecked .* state of generation 1/)
   assert.equal(verdictWith(recordOf('Passed'), uncompared()), 'notChecked no files')
 })
+
+test('what the check of a cut could not read of the predecessor reaches a later check', () => {
+  const leftOut = [1, 2].map((generation) => ({ generation, what: '6 blocks' }))
+  const step = { kind: 'passed' as const, findings: [], facts: [], leftOut }
+  const cut = nextCutRecord({ from: OLD, to: NEW }, step, 0) ?? undefined
+  const later = withCutRecords(uncompared(2), [{ network: NEW.network, cut }])
+  assert.deepEqual(later.leftOut, leftOut.slice(0, 1))
+})

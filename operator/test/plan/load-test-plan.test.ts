@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { exampleResult } from '@shardnet/load-generator/testing'
 import { LoadTest } from '../../src/api/load-test.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { addressBookOf, type PartFound, shardsOutOfReach } from '../../src/plan/address-book.ts'
@@ -255,4 +256,11 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
   assert.equal(searched.message, 'because.', 'one generator searches, whatever it lacks')
   assert.equal(result({ kind: 'failed' }, { search: { knee: null } })?.knee, undefined)
   assert.equal(figuresOfResult({ anything: 'else' }), null)
+})
+
+test('a status says which figures did not settle, and what was not checked', () => {
+  const result = exampleResult()
+  const steadyState = { ...result.steadyState, kind: 'notSteady' }
+  const { caveats } = figuresOfResult({ ...result, steadyState }) ?? {}
+  assert.equal(caveats, 'not steady, safety not checked')
 })

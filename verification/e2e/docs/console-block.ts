@@ -46,12 +46,17 @@ function blockBelow(page: string, heading: string): Block {
   return { from, to, typed }
 }
 
+/** The caveats of a load that depend on the speed of the machine. */
+const CAVEATS = /(may not be steady|not steady|generator fell behind|busy machine|with a stall),?/g
+
 /**
- * Normalises a command's output: keeps lines and words, and drops numbers, times and column widths.
+ * Normalises a command's output: keeps lines and words, and drops numbers, times, column widths and
+ * the caveats that a slow machine causes.
  */
 export function formOf(answer: string): string {
   const formOfLine = (line: string): string =>
     line
+      .replaceAll(CAVEATS, '')
       .split(/\s+/)
       .filter((word) => word !== '' && !/^[0-9<]/.test(word))
       .map((word) => word.replaceAll(/[0-9]+/g, '#'))
