@@ -7,6 +7,8 @@ const USAGE = 'usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT'
 const EXIT_CODE = { defect: 1, badInput: 2, inUse: 3 }
 /** Maximum wait for the last write of the index, or for a report to reach the supervisor. */
 const EXIT_WITHIN_MS = 3_000
+/** The supervisor takes a longer silence for a hang. */
+const REPORT_EVERY_MS = 2_000
 
 function fail(message: string, code: number): void {
   process.stderr.write(`${message}\n`)
@@ -48,7 +50,9 @@ else {
   const log = (line: string) => console.log(`${new Date().toISOString()} ${line}`)
   const node = await RpcNode.start({ ...options, log })
   log(`The RPC node listens on port ${node.port} of ${options.host}.`)
-  if (process.connected) process.send?.({ kind: 'ready' }, () => undefined)
+  const report = () => process.connected && process.send?.({ kind: 'ready' }, () => undefined)
+  report()
+  setInterval(report, REPORT_EVERY_MS)
   await stopped
   setTimeout(() => process.exit(0), EXIT_WITHIN_MS)
   await node.stop()

@@ -21,7 +21,7 @@ import {
 import { Generation } from './generation.ts'
 import { LocalError } from './local-error.ts'
 import { ownFilesIn, removeOwn } from './own-files.ts'
-import { findFreePorts } from './ports.ts'
+import { findFreePorts, isFree } from './ports.ts'
 import { signRequest } from './root-secret.ts'
 import { DATA_FILES, GENERATION_FILES } from './testnet-files.ts'
 import { generationFolder } from './testnet-folder.ts'
@@ -168,6 +168,23 @@ export class LocalBackend {
     this.#save()
   }
 
+  /**
+   * Gives validators new ports for those that others have taken, since nothing holds the ports of a
+   * stopped testnet. No validator may run yet.
+   */
+  async replaceTakenPorts(): Promise<void> {
+    for (const { state, sets } of this.generations) {
+      for (const set of sets) {
+        const before = JSON.stringify(set.state.validators)
+        for (const seat of set.state.validators) await this.#replaceTakenPortsOf(seat)
+        if (JSON.stringify(set.state.validators) !== before) await this.#applyShard(set.plan)
+      }
+      const predecessor = this.find(state.network.predecessor)?.state
+      if (predecessor !== undefined)
+        await writePredecessorAddressBook(this.#options.folder, state.network, predecessor.sets)
+    }
+  }
+
   /** Ends all validators. None is started afterwards. */
   async stop(): Promise<void> {
     this.#isStopping = true
@@ -257,6 +274,14 @@ export class LocalBackend {
       process: null,
       restarts: 0,
     }))
+  }
+
+  async #replaceTakenPortsOf(seat: SetState['validators'][number]): Promise<void> {
+    for (const kind of ['p2pPort', 'httpPort', 'adminPort'] as const) {
+      const port = seat[kind]
+      if (port === null || (await isFree(port))) continue
+      seat[kind] = must((await this.#newPorts(1))[0], 'one port was asked for')
+    }
   }
 
   #newPorts(count: number): Promise<number[]> {
@@ -352,7 +377,7 @@ export class LocalBackend {
 }
 
 /** Every port that a testnet has, running or not. */
-export function portsIn(state: TestnetState): readonly number[] {
+function portsIn(state: TestnetState): readonly number[] {
   const seats = state.generations.flatMap((each) => each.sets).flatMap((set) => set.validators)
   return seats.flatMap(({ p2pPort, httpPort, adminPort }) => [
     p2pPort,

@@ -37,18 +37,6 @@ export async function findFreePorts(
   )
 }
 
-/**
- * Checks that each port can be bound on the loopback address.
- * @throws {LocalError} naming the first port in use.
- */
-export async function mustBeFree(ports: readonly number[]): Promise<void> {
-  for (const port of ports) {
-    if (await isFree(port)) continue
-    const message = `Port ${port} of ${LOCAL_HOST} is in use by another program. This testnet keeps its ports: stop that program, or start a testnet with another name.`
-    throw new LocalError('portInUse', message)
-  }
-}
-
 /** Whether a TCP port can be bound now. It rejects for a host that is not this machine's. */
 export function isFree(port: number, host = LOCAL_HOST): Promise<boolean> {
   const { promise, resolve, reject } = Promise.withResolvers<boolean>()

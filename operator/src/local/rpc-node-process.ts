@@ -18,6 +18,12 @@ const Report = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('failed'), message: z.string() }),
 ])
 
+/**
+ * The seconds without a report after which the process is killed. They are counted by a timer and
+ * not read from a clock, so that a machine which was suspended finds no hang.
+ */
+const SILENT_SECONDS_MAX = { starting: 120, ready: 15 }
+
 /** What the supervisor wants of its RPC node at present. */
 export interface RpcNodeOrder {
   readonly description: TestnetDescription
@@ -28,8 +34,9 @@ export interface RpcNodeOrder {
 }
 
 /**
- * Runs the RPC node of a local testnet as a child process, and restarts it with a back-off. No
- * method throws: a failure shows in the status and the log, and leaves the validators alone.
+ * Runs the RPC node of a local testnet as a child process, and restarts it with a back-off when it
+ * exits or hangs. No method throws: a failure shows in the status and the log, and leaves the
+ * validators alone.
  */
 export class RpcNodeProcess {
   readonly #folder: TestnetFolder
@@ -125,12 +132,20 @@ export class RpcNodeProcess {
     const run = { ...started, isReady: false }
     const startedAtMs = performance.now()
     let lastWords: string | null = null
+    let silentSeconds = 0
+    const watchdog = setInterval(() => {
+      if (++silentSeconds < SILENT_SECONDS_MAX[run.isReady ? 'ready' : 'starting']) return
+      lastWords = `it hung for ${silentSeconds} s`
+      run.child.kill('SIGKILL')
+    }, 1_000)
     run.child.on('message', (message) => {
+      silentSeconds = 0
       const report = Report.safeParse(message).data
       if (report?.kind === 'ready') run.isReady = true
       if (report?.kind === 'failed') lastWords = report.message
     })
     run.child.once('exit', (code, signalName) => {
+      clearInterval(watchdog)
       this.#run = null
       this.#state.rpcNode.process = null
       if (this.#isStopping || this.#hasOtherLedger()) return this.#startIfDue()

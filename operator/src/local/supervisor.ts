@@ -10,9 +10,8 @@ import { FaultScheduler } from './fault-scheduler.ts'
 import { FaultExecutor } from './fault-executor.ts'
 import type { FaultStatus } from './fault-status.ts'
 import { IdleWatch } from './idle-watch.ts'
-import { LocalBackend, portsIn } from './local-backend.ts'
+import { LocalBackend } from './local-backend.ts'
 import { LocalError } from './local-error.ts'
-import { mustBeFree } from './ports.ts'
 import { endProcesses, ownIdentity } from './process-identity.ts'
 import { refuseChange, refuseSharedProcess, refuseSmallDisks } from './refuse-change.ts'
 import { replaceableIn, spareOf } from './replace-validator.ts'
@@ -74,11 +73,11 @@ export class Supervisor {
 
   /**
    * Starts supervising, after stopping processes that an earlier supervisor left behind.
-   * @throws {LocalError} when another program uses a port of this testnet.
+   * @throws {LocalError} when the machine has too few free ports.
    */
   async start(): Promise<void> {
     await endProcesses(processesIn(this.#state), ORPHAN_GRACE_MS)
-    await mustBeFree(portsIn(this.#state))
+    await this.#backend.replaceTakenPorts()
     await this.#rpcNode.reserveAddress()
     // An earlier supervisor's faults could be neither shown nor cleared, so they end here.
     for (const set of this.#backend.generations.flatMap(({ sets }) => sets))

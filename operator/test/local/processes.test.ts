@@ -186,7 +186,7 @@ test('a name that is running is refused', async (context) => {
   await launched.stop()
 })
 
-test('a port of the testnet that somebody else has by now is named', async (context) => {
+test('a port of the testnet that somebody else has by now is replaced', async (context) => {
   const place = await createPlace(context)
   const first = launch(place, 'port')
   const status = await first.waitUntilReady(soon())
@@ -195,8 +195,11 @@ test('a port of the testnet that somebody else has by now is named', async (cont
   const squatter = createServer().listen(port, '127.0.0.1')
   context.after(() => squatter.close())
   await once(squatter, 'listening')
-  const second = launch(place, 'port')
-  await assert.rejects(second.waitUntilReady(soon()), new RegExp(`Port ${port} .* is in use`))
+  const { validators } = await launch(place, 'port').waitUntilReady(soon())
+  const { httpAddress, dataDirectory } = validators[1] ?? assert.fail('it has four validators')
+  assert.notEqual(httpAddress, status.validators[1]?.httpAddress)
+  assert.equal(dataDirectory, status.validators[1]?.dataDirectory)
+  assert.equal(await (await fetch(`http://${httpAddress}`)).text(), 'stand-in')
 })
 
 test('a validator that cannot start is reported with its own error and exit code', async (context) => {

@@ -77,3 +77,15 @@ test('an RPC node that cannot start is reported and retried, and is told of faul
   await until('it runs', async () => (await launched.status())?.rpcNode?.state === 'running')
   assert.equal((await fetch(`${first.status.url}/readyz`)).status, 200)
 })
+
+test('an RPC node that hangs is replaced', async (context) => {
+  const { launched, status } = await launch(await createPlace(context), '127.0.0.1:8800')
+  const pid = status.rpcNode?.pid ?? assert.fail('no RPC node runs')
+  process.kill(pid, 'SIGSTOP')
+  const replaced = await until('another one runs', async () => {
+    const { rpcNode } = (await launched.status()) ?? {}
+    return rpcNode?.state === 'running' && rpcNode.pid !== pid && rpcNode
+  })
+  assert.match(replaced.lastEnd ?? '', /^it hung for/)
+  assert.equal((await fetch(`${status.url}/readyz`)).status, 200)
+})
