@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -39,3 +39,23 @@ test('a damaged store is replaced, and no longer claims the time before', async 
   assert.ok(second.fromMs >= openedAtMs)
   await second.close()
 })
+
+for (const read of ['get', 'scan'] as const)
+  test(`damage that only a ${read} finds gives no wrong value, and the store goes on`, async (context) => {
+    const folder = folderFor(context)
+    const first = await Segments.open(folder)
+    const database = join(folder, String(first.fromMs))
+    await first.write([['key', Buffer.from('a true value')]])
+    await first.close()
+    // Opening moves the entries from LevelDB's log to a table.
+    await (await Segments.open(folder)).close()
+    const table = join(database, readdirSync(database).find((name) => name.endsWith('.ldb')) ?? '')
+    writeFileSync(table, readFileSync(table, 'latin1').replace('true', 'fake'), 'latin1')
+    const openedAtMs = Date.now()
+    const store = await Segments.open(folder)
+    assert.equal(read === 'get' ? store.get('key') : (await store.scan('k', 1))[0], undefined)
+    assert.ok(store.fromMs >= openedAtMs)
+    await store.write([['key', Buffer.of(2)]])
+    assert.deepEqual(store.get('key'), Buffer.of(2))
+    await store.close()
+  })

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { ClassicLevel } from 'classic-level'
 import { must } from '@shardnet/protocol/primitives'
 
@@ -22,10 +23,12 @@ const SEGMENTS_MAX = 4
 const SEGMENT_BYTES_MAX = 64 * 2 ** 20
 /** What LevelDB stores for an entry beside its key and value. */
 const ENTRY_BYTES = 16
+const CHECKSUM_BYTES = 4
 
 /**
  * A key-value store of bounded size. It writes to the newest of a few LevelDB databases, and
- * deletes the oldest one as a whole, so that nothing has to find and delete single keys.
+ * deletes the oldest one as a whole, so that nothing has to find and delete single keys. A database
+ * that proves damaged is deleted with all older ones, so no read fails and `fromMs` stays true.
  */
 export class Segments {
   readonly #folder: string
@@ -39,7 +42,7 @@ export class Segments {
   }
 
   /**
-   * Opens or creates the store. A damaged database is deleted with all older ones.
+   * Opens or creates the store.
    * @throws FolderInUseError
    */
   static async open(folder: string, segmentBytesMax = SEGMENT_BYTES_MAX): Promise<Segments> {
@@ -56,34 +59,44 @@ export class Segments {
           throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
         isDamaged = true
       }
-      if (isDamaged) rmSync(join(folder, String(fromMs)), { recursive: true })
+      if (isDamaged) store.#remove(fromMs)
     }
-    if (store.#segments.length === 0) await store.#rotate()
+    // On a full disk this fails, and the next write tries again.
+    if (store.#segments.length === 0) await store.#rotate().catch(() => undefined)
     return store
   }
 
   /** Since when all that was written is still here, in Unix milliseconds. */
   get fromMs(): number {
-    return must(this.#segments.at(-1), 'there is a segment').fromMs
+    return this.#segments.at(-1)?.fromMs ?? Date.now()
   }
 
   /** Writes entries atomically, without a sync. Only one write may be under way. */
   async write(entries: readonly Entry[]): Promise<void> {
-    if ((this.#segments[0]?.bytes ?? 0) >= this.#bytesMax) await this.#rotate()
+    if ((this.#segments[0]?.bytes ?? Infinity) >= this.#bytesMax) await this.#rotate()
     const segment = must(this.#segments[0], 'there is a segment')
     const batch = segment.level.batch()
     for (const [key, value] of entries) {
-      batch.put(key, value)
-      segment.bytes += key.length + value.length + ENTRY_BYTES
+      batch.put(key, Buffer.concat([checksumOf(key, value), value]))
+      segment.bytes += key.length + value.length + CHECKSUM_BYTES + ENTRY_BYTES
     }
-    await batch.write()
+    await batch.write().catch((error: unknown) => {
+      // After a failed write, LevelDB refuses later ones or loses them at its next start.
+      segment.bytes = Infinity
+      throw error
+    })
   }
 
   /** The newest value of a key; undefined if there is none. */
   get(key: string): Buffer | undefined {
-    for (const { level } of this.#segments) {
-      const value = level.getSync(key)
-      if (value !== undefined) return value
+    for (const segment of this.#segments) {
+      try {
+        const stored = segment.level.getSync(key)
+        if (stored !== undefined) return checkedValueOf(key, stored)
+      } catch {
+        void this.#dropFrom(segment)
+        break
+      }
     }
     return undefined
   }
@@ -91,7 +104,16 @@ export class Segments {
   /** The last `limit` entries whose keys begin with `prefix`, in descending order of their keys. */
   async scan(prefix: string, limit: number): Promise<Entry[]> {
     const range = { gte: prefix, lt: `${prefix}\u007f`, reverse: true, limit }
-    const parts = await Promise.all(this.#segments.map(({ level }) => level.iterator(range).all()))
+    const entriesOf = async (segment: Segment): Promise<Entry[]> => {
+      try {
+        const stored = await segment.level.iterator(range).all()
+        return stored.map(([key, value]) => [key, checkedValueOf(key, value)])
+      } catch {
+        await this.#dropFrom(segment)
+        return []
+      }
+    }
+    const parts = await Promise.all(this.#segments.map(entriesOf))
     const entries = [...new Map(parts.toReversed().flat())]
     return entries.sort(([a], [b]) => (a < b ? 1 : -1)).slice(0, limit)
   }
@@ -101,13 +123,30 @@ export class Segments {
   }
 
   async #rotate(): Promise<void> {
-    const newest = await this.#open(Math.max(Date.now(), (this.#segments[0]?.fromMs ?? 0) + 1))
-    const all = [newest, ...this.#segments]
-    this.#segments = all.slice(0, SEGMENTS_MAX)
-    for (const { level, fromMs } of all.slice(SEGMENTS_MAX)) {
+    const fromMs = Math.max(Date.now(), (this.#segments[0]?.fromMs ?? 0) + 1)
+    const newest = await this.#open(fromMs).catch((error: unknown) => {
+      this.#remove(fromMs)
+      throw error
+    })
+    this.#segments = [newest, ...this.#segments]
+    await this.#dropFrom(this.#segments[SEGMENTS_MAX])
+  }
+
+  /** Deletes a segment and all older ones, unless it is gone already. */
+  async #dropFrom(segment: Segment | undefined): Promise<void> {
+    const at = this.#segments.findIndex((each) => each === segment)
+    // A read that `close` has interrupted shows no damage.
+    if (at === -1 || segment?.level.status !== 'open') return
+    const dropped = this.#segments.slice(at)
+    this.#segments = this.#segments.slice(0, at)
+    for (const { level, fromMs } of dropped) {
       await level.close()
-      rmSync(join(this.#folder, String(fromMs)), { recursive: true })
+      this.#remove(fromMs)
     }
+  }
+
+  #remove(fromMs: number): void {
+    rmSync(join(this.#folder, String(fromMs)), { recursive: true, force: true })
   }
 
   async #open(fromMs: number): Promise<Segment> {
@@ -119,4 +158,18 @@ export class Segments {
     const bytes = readdirSync(path).reduce((sum, name) => sum + (sizeOf(name) ?? 0), 0)
     return { fromMs, level, bytes }
   }
+}
+
+/** LevelDB has checksums of its own, but its binding does not have them verified on a read. */
+function checksumOf(key: string, value: Buffer): Buffer {
+  const checksum = Buffer.allocUnsafe(CHECKSUM_BYTES)
+  checksum.writeUInt32BE((crc32(key) ^ crc32(value)) >>> 0)
+  return checksum
+}
+
+/** @throws Error if the stored bytes are not what was written under this key. */
+function checkedValueOf(key: string, stored: Buffer): Buffer {
+  const value = stored.subarray(CHECKSUM_BYTES)
+  if (checksumOf(key, value).equals(stored.subarray(0, CHECKSUM_BYTES))) return value
+  throw new Error(`the entry ${key} is damaged`)
 }
