@@ -48,3 +48,13 @@ test('only the origins that are named get JSON-RPC, and nothing else', async () 
     )
   }
 })
+
+test('a page whose name was rebound to this port needs its origin named too', async () => {
+  const statusFor = async (corsOrigins: string[], origin?: string) => {
+    const url = `http://${(await startServer({}, { corsOrigins })).address}`
+    const headers = { origin: origin ?? url, 'content-type': 'application/json' }
+    return (await fetch(url, { method: 'POST', headers, body })).status
+  }
+  const statuses = [await statusFor([APP]), await statusFor([APP], 'null'), await statusFor(['*'])]
+  assert.deepEqual(statuses, [403, 403, 200])
+})

@@ -208,7 +208,8 @@ test('other origins and other paths are refused at the upgrade', async () => {
       socket.on('error', () => undefined)
     })
   assert.equal(await statusOf(`ws://${running.address}/`, 'http://evil.example'), 403)
-  assert.equal(await statusOf(`ws://${running.address}/`, `http://${running.address}`), 101)
+  assert.equal(await statusOf(`ws://${running.address}/`, `http://${running.address}`), 403)
+  assert.equal(await statusOf(`ws://${running.address}/`), 101)
   assert.equal(await statusOf(`ws://${running.address}/other`), 404)
 })
 

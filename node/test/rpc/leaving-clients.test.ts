@@ -59,3 +59,22 @@ test('lookups that still wait when their client leaves are not carried out', asy
   await new RpcClient(running.address).status()
   assert.equal(begun, 8)
 })
+
+test('what waits for the slowest call of a batch counts against the buffer limit', async () => {
+  const running = await startServer({ bufferBytesMax: 500_000 })
+  const value = '00'.repeat(100_000)
+  running.api.lookups.shardnet_getCell = () => ({ height: 1, value, proof: null })
+  running.api.lookups.shardnet_getBlock = () => new Promise(() => undefined)
+  const slow = { jsonrpc: '2.0', id: 1, method: 'shardnet_getBlock', params: { height: 1 } }
+  const large = { ...slow, method: 'shardnet_getCell', params: { key: '01'.repeat(32) } }
+  const batch = JSON.stringify([large, large, large, slow])
+  for (const body of [batch, JSON.stringify(slow).padEnd(600_000)]) {
+    const headers = { 'content-type': 'application/json' }
+    const request = { method: 'POST', headers, body, signal: AbortSignal.timeout(30_000) }
+    await assert.rejects(fetch(`http://${running.address}`, request), /fetch failed/)
+  }
+  const socket = new WebSocket(`ws://${running.address}/`)
+  await once(socket, 'open')
+  socket.send(batch)
+  await until('the WebSocket is closed', () => socket.readyState === WebSocket.CLOSED)
+})

@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { ownerOf } from '../common/connection-limit.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
+import type { UnfinishedBatches } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
@@ -9,6 +10,7 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 export class HttpClient implements ClientConnection {
   readonly socket: Socket
   readonly owner: string
+  readonly batches: UnfinishedBatches = new Set()
   /** The response to its latest request. */
   response: ServerResponse | null = null
   /** The number of its received bytes that have been handled. */
@@ -17,6 +19,10 @@ export class HttpClient implements ClientConnection {
   constructor(socket: Socket) {
     this.socket = socket
     this.owner = ownerOf(socket.remoteAddress)
+    socket.once('close', () => {
+      for (const responses of this.batches) responses.fill(null)
+      this.batches.clear()
+    })
   }
 
   get isOpen(): boolean {
@@ -25,7 +31,8 @@ export class HttpClient implements ClientConnection {
 
   /** Bytes that are here for it: of a message that is not complete, or waits; and of answers. */
   get heldBytes(): number {
-    return this.socket.bytesRead - this.#doneBytes + this.socket.writableLength
+    const unsent = [...this.batches].flat().reduce((sum, text) => sum + (text?.length ?? 0), 0)
+    return this.socket.bytesRead - this.#doneBytes + unsent + this.socket.writableLength
   }
 
   /** Records that all bytes received so far have been handled. */
@@ -76,7 +83,8 @@ export class Connections {
     const client = this.#clients.get(socket) ?? new HttpClient(socket)
     if (client.response?.writableEnded === false) return null
     client.response = response
-    response.req.once('close', () => client.onDone())
+    // A request that has been read stays in memory until it is answered.
+    response.once('close', () => client.onDone())
     this.#places.touch(client)
     return client
   }

@@ -19,9 +19,14 @@ export class Forwarder {
    * The body of the answer; null without one.
    * @param address `host:port` from the address book, never a client's.
    */
-  post(address: string, body: string, owner: string): Promise<Buffer | null> {
+  post(
+    address: string,
+    body: string,
+    owner: string,
+    timeoutMs = TIMEOUT_MS,
+  ): Promise<Buffer | null> {
     const call = new AbortController()
-    const timer = setTimeout(() => call.abort(), TIMEOUT_MS).unref()
+    const timer = setTimeout(() => call.abort(), timeoutMs).unref()
     const { promise, resolve } = Promise.withResolvers<Buffer | null>()
     const headers = { 'content-type': 'application/json' }
     const request = httpRequest(`http://${address}/`, {

@@ -81,6 +81,7 @@ export async function serveRpcRoute(
 ): Promise<void> {
   const isShared = isAllowedOrigin(request, parts.corsOrigins)
   if (isShared) shareWithOrigin(request, response)
+  else if (isSameOrigin(request)) return sendText(response, 403, 'not among the corsOrigins\n')
   if (isShared && request.method === 'OPTIONS') return void response.writeHead(204).end()
   if (request.method === 'POST') return serveRpc(parts, request, response)
   refuseMethod(response, 'GET, POST')
@@ -98,6 +99,15 @@ export function isAllowedOrigin(
   allowed: readonly string[],
 ): boolean {
   return origin !== undefined && (allowed.includes('*') || allowed.includes(origin))
+}
+
+/**
+ * Whether a browser takes this port for the page's own origin, and so applies no CORS. Any site can
+ * bring that about by resolving its name to this machine (DNS rebinding).
+ */
+function isSameOrigin({ headers: { origin, host } }: IncomingMessage): boolean {
+  // A page can withhold its origin by its referrer policy.
+  return origin === 'null' || (origin !== undefined && URL.parse(origin)?.host === host)
 }
 
 /** The headers of CORS, for a preflight request and for the call itself. */

@@ -60,11 +60,18 @@ const Envelope = z.strictObject({
   id: z.union([z.string().max(256), z.number(), z.null()]).optional(),
 })
 
+/**
+ * The responses so far of each unfinished batch of one connection. They wait for the slowest call
+ * of their batch, so the connection counts them as its buffers, and empties the lists when it ends.
+ */
+export type UnfinishedBatches = Set<(string | null)[]>
+
 /** Answers the bytes of one request or batch as JSON-RPC 2.0 says. */
 export async function answerRpc(
   bytes: Uint8Array,
   callsMax: number,
   dispatch: RpcDispatch,
+  unfinished: UnfinishedBatches = new Set(),
 ): Promise<RpcReply> {
   const parsed = parseRequest(bytes)
   if (parsed.kind === 'malformed')
@@ -73,14 +80,25 @@ export async function answerRpc(
     const bounds = `at most ${REQUEST_DEPTH_MAX} levels and ${REQUEST_VALUES_MAX} values`
     return alone(failure(null, rpcErrorCode.invalidRequest, `no request is that large: ${bounds}`))
   }
-  if (!Array.isArray(parsed.value)) return combine([await answerOne(parsed.value, dispatch)], false)
-  const calls: readonly unknown[] = parsed.value
+  const calls: readonly unknown[] = Array.isArray(parsed.value) ? parsed.value : [parsed.value]
   if (calls.length === 0) return alone(failure(null, rpcErrorCode.invalidRequest, 'an empty batch'))
   if (calls.length > callsMax) {
     const reason = `a batch of ${calls.length} calls, at most ${callsMax}`
     return alone(failure(null, rpcErrorCode.invalidRequest, reason))
   }
-  return combine(await Promise.all(calls.map((call) => answerOne(call, dispatch))), true)
+  const responses: (string | null)[] = calls.map(() => null)
+  const waitsMs: number[] = []
+  const answer = async (call: unknown, at: number) => {
+    const { response, retryAfterMs } = await answerOne(call, dispatch)
+    if (unfinished.has(responses)) responses[at] = response
+    if (retryAfterMs !== null) waitsMs.push(retryAfterMs)
+  }
+  unfinished.add(responses)
+  await Promise.all(calls.map(answer)).finally(() => unfinished.delete(responses))
+  const retryAfterMs = waitsMs.length === 0 ? null : Math.max(...waitsMs)
+  const text = responses.filter((response) => response !== null).join(',')
+  if (text === '') return { body: null, retryAfterMs }
+  return { body: Array.isArray(parsed.value) ? `[${text}]` : text, retryAfterMs }
 }
 
 interface Answer {
@@ -117,14 +135,6 @@ function retryAfterOf(result: RpcResult): number | null {
 function idOf(call: unknown): string | number | null {
   const parsed = z.object({ id: z.union([z.string().max(256), z.number()]) }).safeParse(call)
   return parsed.success ? parsed.data.id : null
-}
-
-function combine(answers: readonly Answer[], isBatch: boolean): RpcReply {
-  const responses = answers.flatMap(({ response }) => (response === null ? [] : [response]))
-  const waits = answers.flatMap(({ retryAfterMs }) => (retryAfterMs === null ? [] : [retryAfterMs]))
-  const text = isBatch ? `[${responses.join(',')}]` : responses[0]
-  const body = responses.length === 0 ? null : (text ?? null)
-  return { body, retryAfterMs: waits.length === 0 ? null : Math.max(...waits) }
 }
 
 function alone(body: string): RpcReply {

@@ -156,7 +156,7 @@ export class RpcServer {
       answer: (body: Uint8Array) =>
         this.#messages.run(client, () =>
           client.isOpen
-            ? answerRpc(body, this.#limits.batchCallsMax, this.#dispatchFor(client))
+            ? answerRpc(body, this.#limits.batchCallsMax, this.#dispatchFor(client), client.batches)
             : { body: null, retryAfterMs: null },
         ),
     }

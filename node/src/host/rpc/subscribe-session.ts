@@ -3,7 +3,13 @@ import { subscriptionMethods, type Topic } from '@shardnet/client/rpc'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
 import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
-import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
+import {
+  answerRpc,
+  rpcErrorCode,
+  type RpcDispatch,
+  type RpcResult,
+  type UnfinishedBatches,
+} from './json-rpc.ts'
 import { pruned, withParams } from './methods.ts'
 import type { NoticeTexts } from './notice-texts.ts'
 import type { RpcLimits } from './rpc-limits.ts'
@@ -17,6 +23,7 @@ export interface SubscribeSessionParts {
   readonly guard: ClientGuard
   readonly api: ValidatorApi
   readonly dispatch: RpcDispatch
+  readonly batches: UnfinishedBatches
   readonly reads: FairScheduler
   readonly texts: NoticeTexts
   readonly limits: RpcLimits
@@ -36,16 +43,15 @@ export class SubscribeSession {
   }
 
   async #onMessage(data: Uint8Array): Promise<void> {
-    const { guard, limits } = this.#parts
+    const { guard, limits, batches } = this.#parts
     if (this.#callsInFlight >= limits.callsInFlightPerClientMax) {
       guard.disconnect('tooMany')
       return
     }
     this.#callsInFlight++
     try {
-      const reply = await answerRpc(data, limits.batchCallsMax, (method, params) =>
-        this.#call(method, params),
-      )
+      const dispatch: RpcDispatch = (method, params) => this.#call(method, params)
+      const reply = await answerRpc(data, limits.batchCallsMax, dispatch, batches)
       if (reply.body !== null) guard.send(reply.body)
     } finally {
       this.#callsInFlight--

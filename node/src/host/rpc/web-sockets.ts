@@ -60,17 +60,19 @@ export class WebSockets {
     const path = pathOf(request)
     const endpoint = path === '/' ? this.#subscribers : path === STREAM_PATH ? this.#streams : null
     if (endpoint === null) return refuseUpgrade(socket, '404 Not Found')
-    if (isOtherOrigin(request) && !isAllowedOrigin(request, this.#parts.corsOrigins))
+    // Browsers name the page's origin, and apply no CORS to WebSockets.
+    if (request.headers.origin !== undefined && !isAllowedOrigin(request, this.#parts.corsOrigins))
       return refuseUpgrade(socket, '403 Forbidden')
     endpoint.server.handleUpgrade(request, socket, head, (client) => {
       const guard = this.#guard(client, endpoint, connection)
       endpoint.places.take(guard, connection.owner)
       client.once('close', () => endpoint.places.leave(guard))
-      const { limits, dispatchFor } = this.#parts
+      const { dispatchFor } = this.#parts
       const isPassive = request.url === `${STREAM_PATH}?passive`
       if (endpoint === this.#streams) return new StreamSession({ ...this.#parts, guard, isPassive })
       const dispatch = dispatchFor(guard)
-      return new SubscribeSession({ ...this.#parts, guard, limits, dispatch, texts: this.#texts })
+      const own = { guard, dispatch, batches: connection.batches }
+      return new SubscribeSession({ ...this.#parts, ...own, texts: this.#texts })
     })
   }
 
@@ -110,13 +112,6 @@ function endpointOf(messageBytesMax: number, countMax: number): Endpoint {
     maxPayload: messageBytesMax,
   })
   return { server, places: new FairSlots(countMax, (guard) => guard.disconnect('tooMany')) }
-}
-
-/**
- * Browsers name the page's origin; a page of another one must not use a validator on this machine.
- */
-function isOtherOrigin({ headers }: IncomingMessage): boolean {
-  return headers.origin !== undefined && headers.origin !== `http://${headers.host ?? ''}`
 }
 
 function refuseUpgrade(socket: Duplex, status: string): void {
