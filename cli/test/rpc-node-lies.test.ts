@@ -18,8 +18,10 @@ function withOtherAmounts(answer: string): string {
   return answer.replaceAll(/([0-9a-f]{1000,})[0-9a-f]{2}([0-9a-f]{128}")/g, '$1ff$2')
 }
 
+type Change = (answer: string) => string | Promise<string>
+
 /** A proxy before a validator that passes streams on, and lets `change` rewrite each answer. */
-async function proxyOf(context: TestContext, address: string, change: (answer: string) => string) {
+async function proxyOf(context: TestContext, address: string, change: Change) {
   const server = createServer((request, response) => {
     const headers = { 'content-type': 'application/json' }
     void request
@@ -27,7 +29,7 @@ async function proxyOf(context: TestContext, address: string, change: (answer: s
       .then((parts) =>
         fetch(`http://${address}`, { method: 'POST', headers, body: parts.join('') }),
       )
-      .then(async (answer) => response.end(change(await answer.text())))
+      .then(async (answer) => response.end(await change(await answer.text())))
       .catch(() => response.destroy())
   })
   server.on('upgrade', ({ url, headers }, socket) => {
@@ -47,7 +49,7 @@ async function proxyOf(context: TestContext, address: string, change: (answer: s
 async function startBehind(
   context: TestContext,
   testnet: LocalTestnet,
-  change: (answer: string) => string,
+  change: Change,
 ): Promise<string> {
   const { validators, networkId } = await testnet.status()
   const all = await Promise.all(
@@ -94,9 +96,26 @@ test('the RPC node indexes no false receipt, and a client takes none from it', a
     assert.deepEqual([lies, payees], [3, [{ address: bob.address, shard: 1, amount: 10 }]])
   })
 
+  await context.test('searches that wait for a silent shard hold up no other', async (inner) => {
+    let waiting = 0
+    const proxied = await startBehind(inner, testnet, (answer) => {
+      if (!answer.includes('"nonceBase"')) return answer
+      waiting++
+      return new Promise(() => undefined)
+    })
+    await untilDone(proxied, id)
+    let ended = 0
+    const slow = Array.from({ length: 32 }, () => search(proxied, bob.address).then(() => ended++))
+    await testnet.until('they wait', () => waiting >= 16)
+    assert.deepEqual([(await search(proxied, id)).kind, ended], ['transaction', 0])
+    await Promise.all(slow)
+  })
+
+  let dealId = ''
   await context.test('a deal is found by its id, with its decision and credit', async () => {
     const payers = [ann, bob].map((account) => ({ account, amount: 2 }))
     const deal = await client.deal({ payers, payees: [{ account: bob, amount: 4 }] })
+    dealId = deal.id
     const { legs } = await untilDone(url, deal.id)
     const names = legs.map(({ name }) => name)
     assert.deepEqual(names, ['proposed', 'executed', 'decided', 'relayed', 'credited'])
@@ -110,6 +129,7 @@ test('the RPC node indexes no false receipt, and a client takes none from it', a
       `transaction ${'ab'.repeat(32)} --timeout 3s`,
       /^1 .*index covers the time/s,
     )
+    await testnet.expect(`transaction ${dealId} --timeout 3s`, /^1 .*without a proof.* SETTLED/s)
     const lying: typeof fetch = async (...call) =>
       new Response(withOtherAmounts(await (await fetch(...call)).text()))
     const found = await (await connect(url, { fetch: lying })).find(id)

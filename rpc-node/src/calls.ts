@@ -6,6 +6,7 @@ import {
   fault,
   Forwarder,
   genesisPageOf,
+  type HttpClient,
   inheritedChainOf,
   isMethod,
   ok,
@@ -22,15 +23,15 @@ import type { Testnet } from './testnet.ts'
 
 /** Who calls, and what the query of the request's URL says. */
 export interface Caller {
-  /** The client's IP address. Slots for forwarded calls are shared fairly among addresses. */
-  readonly owner: string
+  /** Its connection. Slots for forwarded calls are shared fairly among the `owner` addresses. */
+  readonly client: Pick<HttpClient, 'owner' | 'isOpen'>
   /** The network that is meant; null for the one that serves. */
   readonly networkId: string | null
   /** The shard for a call whose parameters name none; null if the query has none. */
   readonly shard: number | null
-  /** Does work that takes the thread's time when it is this client's turn. */
-  inTurn<T>(work: () => T | Promise<T>): Promise<T>
-  /** Does the same for a search of the index, of which only a few run at once. */
+  /** Does work at once, and counts its time against this client's later turns. */
+  readonly charged: Charged
+  /** Searches the index when it is this client's turn. Only a few searches run at once. */
   search<T>(work: (charged: Charged) => Promise<T>): Promise<T | null>
 }
 
@@ -43,6 +44,9 @@ interface CallsParts {
 
 /** How many members of a shard are tried for a call that any of them can answer. */
 const TRIES_MAX = 3
+/** How long a search waits for each of them to report a balance. */
+const BALANCE_WITHIN_MS = 1_000
+const Account = z.object({ balance: z.string().regex(/^\d{1,20}$/) })
 const Answer = z.union([
   z.object({ error: z.object({ code: z.int(), message: z.string(), data: z.json().optional() }) }),
   z.object({ result: z.unknown() }),
@@ -96,12 +100,10 @@ export class Calls {
           const found = await caller.search((charged) => search.resultOf(params.id, charged))
           if (found !== null)
             return ok({ ...found, receipt: params.receipt ? found.receipt : null })
-          if (submissions.get(params.id) !== undefined) return ok(null)
-          return fault(
-            rpcErrorCode.notIndexed,
-            'the index has no such transaction',
-            search.coverage,
-          )
+          const sent = submissions.get(params.id)
+          if (sent?.id === params.id && !sent.isLeftOut) return ok(null)
+          const lack = await caller.search((charged) => search.lackOf(params.id, charged))
+          return fault(rpcErrorCode.notIndexed, 'the index has no such transaction', lack)
         })
       case 'shardnet_callSigned':
         return withParams(rpcMethods.shardnet_callSigned.params, raw, async (params) => {
@@ -111,11 +113,14 @@ export class Calls {
           const isMember = params.shard < network.description.shards
           const others = isMember ? network.addressesOf(params.shard).slice(0, 1) : []
           const own = network.addressOf(params)
-          return noteRefusal(sent, await this.#post(own ? [own] : others, method, params, caller))
+          return noteRefusal(
+            sent,
+            await this.#post(own ? [own] : others, { method, params }, caller),
+          )
         })
       case 'shardnet_sendTransaction':
         return withParams(rpcMethods.shardnet_sendTransaction.params, raw, async (params) => {
-          const sent = network && submissions.add(id, params.transaction, caller.owner)
+          const sent = network && submissions.add(id, params.transaction, caller.client.owner)
           const slot = params.transaction.subarray(offsetOf.payerSlot)
           return noteRefusal(sent ? [sent] : [], await forward(slot))
         })
@@ -124,6 +129,15 @@ export class Calls {
           forward(keyIn(method, params)),
         )
     }
+  }
+
+  /** The balance of an address as one validator of its shard reports it; null if none does. */
+  async balanceOf({ address, shard }: { address: string; shard: number }, caller: Caller) {
+    const addresses = this.#parts.testnet.serving?.addressesOf(shard).slice(0, TRIES_MAX) ?? []
+    const call = { method: 'shardnet_getAccount', params: { address } } as const
+    const result = await this.#post(addresses, call, caller, BALANCE_WITHIN_MS)
+    if (result.kind !== 'ok') return null
+    return caller.charged(() => Account.safeParse(JSON.parse(result.json)).data?.balance ?? null)
   }
 
   stop(): void {
@@ -151,12 +165,16 @@ export class Calls {
   }
 
   /** Remembers the transactions that a signed request submits. */
-  async #submissionsIn(request: string, { id }: Network, { owner }: Caller): Promise<Submission[]> {
+  async #submissionsIn(
+    request: string,
+    { id }: Network,
+    { client }: Caller,
+  ): Promise<Submission[]> {
     const found: Submission[] = []
     if (!request.includes('shardnet_sendTransaction')) return found
     await answerRpc(Buffer.from(request), SIGNED_CALLS_MAX, (_, raw) =>
       withParams(rpcMethods.shardnet_sendTransaction.params, raw, ({ transaction }) => {
-        const submission = this.#parts.submissions.add(id, transaction, owner)
+        const submission = this.#parts.submissions.add(id, transaction, client.owner)
         if (submission !== null) found.push(submission)
         return ok(null)
       }),
@@ -176,20 +194,26 @@ export class Calls {
       key !== undefined && key.length >= 2 ? shardOfKey(key, shards) : (caller.shard ?? 0)
     if (!(shard >= 0 && shard < shards))
       return fault(rpcErrorCode.invalidParams, `shard in the URL: expected 0 to ${shards - 1}`)
-    return this.#post(network.addressesOf(shard).slice(0, TRIES_MAX), method, raw, caller)
+    return this.#post(
+      network.addressesOf(shard).slice(0, TRIES_MAX),
+      { method, params: raw },
+      caller,
+    )
   }
 
   async #post(
     addresses: readonly string[],
-    method: RpcMethod,
-    params: unknown,
-    caller: Caller,
+    call: { method: RpcMethod; params: unknown },
+    { client, charged }: Caller,
+    timeoutMs?: number,
   ): Promise<RpcResult> {
-    const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
+    const request = JSON.stringify({ jsonrpc: '2.0', id: 1, ...call })
     let result = fault(rpcErrorCode.notForwarded, 'the RPC node reaches no validator for this call')
     for (const address of addresses) {
-      const body = await this.#forwarder.post(address, request, caller.owner)
-      const answer = body && (await caller.inTurn(() => resultIn(body)))
+      const body = await this.#forwarder.post(address, request, client.owner, timeoutMs)
+      if (!client.isOpen) break
+      // An answer that waited for a turn would count in no bound of memory.
+      const answer = body && charged(() => resultIn(body))
       result = answer ?? result
       if (answer && (answer.kind === 'ok' || answer.code !== rpcErrorCode.joining)) break
     }

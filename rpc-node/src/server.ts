@@ -19,6 +19,7 @@ import type { Caller, Calls } from './calls.ts'
 import type { Charged, Search } from './index/search.ts'
 import { pageFiles } from './page/files.ts'
 import type { Testnet } from './testnet.ts'
+import type { SearchResult } from './views.ts'
 
 interface ServerParts {
   readonly testnet: Testnet
@@ -82,7 +83,7 @@ export class Server {
   }
 
   async #serve(client: HttpClient, request: IncomingMessage, response: ServerResponse) {
-    const { testnet, search } = this.#parts
+    const { testnet } = this.#parts
     const path = pathOf(request)
     const query = new URLSearchParams(request.url?.slice(path.length))
     if (request.method !== 'GET' && request.method !== 'HEAD') {
@@ -97,8 +98,7 @@ export class Server {
       return this.#turns.run(client, () => sendText(response, 200, this.#overview.get(), JSON_TYPE))
     }
     if (path === '/api/search') {
-      const text = query.get('q') ?? ''
-      const found = await this.#search(client, (charged) => search.find(text, charged))
+      const found = await this.#find(query.get('q') ?? '', this.#callerOf(client, query))
       return sendText(response, 200, JSON.stringify(found), JSON_TYPE)
     }
     const file = this.#files.get(path)
@@ -107,15 +107,30 @@ export class Server {
     sendText(response, 200, file.body, file.type)
   }
 
-  #answer(client: HttpClient, query: URLSearchParams, body: Uint8Array) {
+  /** It waits for validators only outside of the few places for searches, which they would hold. */
+  async #find(text: string, caller: Caller): Promise<SearchResult | null> {
+    const { testnet, search, calls } = this.#parts
+    await testnet.refresh()
+    const found = await caller.search((charged) => search.find(text, charged))
+    if (found?.kind !== 'address') return found
+    const balance = await calls.balanceOf(found, caller)
+    if (balance === null && found.transactions.length === 0) return search.unknown()
+    return { ...found, balance }
+  }
+
+  #callerOf(client: HttpClient, query: URLSearchParams): Caller {
     const shard = query.get('shard')
-    const caller: Caller = {
-      owner: client.owner,
+    return {
+      client,
       networkId: query.get('network'),
       shard: shard === null ? null : /^\d{1,5}$/.test(shard) ? Number(shard) : -1,
-      inTurn: (work) => this.#turns.run(client, work),
+      charged: (work) => this.#turns.timed(client, work),
       search: (work) => this.#search(client, work),
     }
+  }
+
+  #answer(client: HttpClient, query: URLSearchParams, body: Uint8Array) {
+    const caller = this.#callerOf(client, query)
     const dispatch = (method: string, params: unknown) =>
       this.#parts.calls.call(method, params, caller).catch((error: unknown) => {
         this.#logFailure(error)
@@ -123,7 +138,7 @@ export class Server {
       })
     return this.#turns.run(client, () =>
       client.isOpen
-        ? answerRpc(body, LIMITS.batchCallsMax, dispatch)
+        ? answerRpc(body, LIMITS.batchCallsMax, dispatch, client.batches)
         : { body: null, retryAfterMs: null },
     )
   }

@@ -18,7 +18,18 @@ import { signedState } from './sending.ts'
 import type { TransactionState } from './states.ts'
 
 /** What an RPC node says of its index when that lacks an id. */
-const Coverage = z.object({ fromMs: z.int().min(0).max(8.64e15), missed: z.int().min(0) })
+const Coverage = z.object({
+  fromMs: z.int().min(0).max(8.64e15),
+  missed: z.int().min(0),
+  deal: z
+    .object({
+      decision: z
+        .string()
+        .regex(/^[A-Z_]{1,16}$/)
+        .nullable(),
+    })
+    .nullish(),
+})
 
 /**
  * Follows a transaction from its id alone. Its receipt supplies the shard, the tag and the payees.
@@ -99,7 +110,10 @@ async function proveInLineage(
   }
 }
 
-function coverageText({ fromMs, missed }: z.infer<typeof Coverage>): string {
+function coverageText({ fromMs, missed, deal }: z.infer<typeof Coverage>): string {
+  // Only f + 1 validators can confirm a decision, and those of its network may be gone.
+  if (deal)
+    return `the RPC node says, without a proof, that this is a deal whose decision is ${deal.decision ?? 'unknown'}`
   const gaps = missed === 0 ? '' : `, except for at least ${missed} transactions that it missed`
   const since = new Date(fromMs).toISOString()
   return `no validator knows this id, nor does the RPC node, whose index covers the time since ${since}${gaps}`

@@ -21,18 +21,16 @@ import {
 import type { Archive } from '../archive.ts'
 import { blockMarkOf } from '../follow/activity.ts'
 import type { BlockListener, Network } from '../follow/network.ts'
+import { Allowance } from './allowance.ts'
 import { type BatchPlace, keyOf, placeText, type ShardProgress, type StoredBlock } from './keys.ts'
 import type { Entry, Segments } from './segments.ts'
-import { idsOf, type Submissions } from './submissions.ts'
+import { idsOf, type Submission, type Submissions } from './submissions.ts'
 import { transactionFieldsOf, transactionsIn } from './transaction-fields.ts'
 
-/**
- * How many transactions are indexed in a second, and how many at once after a rest. Credits and
- * forwarded transactions each have an allowance of the same size.
- */
-const ALLOWANCE = { perSecond: 1_000, burst: 10_000 }
 /** What a batch costs beside its transactions, counted in transactions. */
 const BATCH_COST = 2
+/** The part of the allowance for forwarded transactions that only senders within their own get. */
+const AWAITED_RESERVE = 0.5
 /** Minimum time between two requests for one shard's receipts, unless a client waits for one. */
 const FETCH_EVERY_MS = 1_000
 const FETCHES_AT_ONCE_MAX = 4
@@ -57,22 +55,6 @@ interface ShardQueue {
   waiting: WaitingBatch[]
   /** When the last request began; infinite while it is under way. */
   fetchedAtMs: number
-}
-
-/** A token bucket. It may go into debt, so that no batch is too large for it. */
-class Allowance {
-  #left = ALLOWANCE.burst
-  #atMs = performance.now()
-
-  take(count: number): boolean {
-    const nowMs = performance.now()
-    const earned = ((nowMs - this.#atMs) * ALLOWANCE.perSecond) / 1_000
-    this.#left = Math.min(ALLOWANCE.burst, this.#left + earned)
-    this.#atMs = nowMs
-    if (this.#left <= 0) return false
-    this.#left -= count
-    return true
-  }
 }
 
 interface IndexerParts {
@@ -124,7 +106,11 @@ export class Indexer implements BlockListener {
     queue.progress.gapAtMs = Date.now()
   }
 
-  onBlock({ id: network }: Network, event: CommitEvent, confirmedAtMs: number | null): void {
+  onBlock(
+    { id: network }: Pick<Network, 'id'>,
+    event: CommitEvent,
+    confirmedAtMs: number | null,
+  ): void {
     const { shard, height, timeMs, batches } = event
     const queue = this.#queueOf(network, shard)
     queue.confirmedHeight = height
@@ -139,7 +125,7 @@ export class Indexer implements BlockListener {
       for (const submission of awaited) submission.taggedAtHeight = height
       const cost = outcome.count + BATCH_COST
       const mayWait = queue.waiting.length < 2 * WAITING_BATCHES_MAX
-      const isAwaited = awaited.length > 0 && mayWait && this.#allowances.awaited.take(cost)
+      const isAwaited = awaited.length > 0 && mayWait && this.#mayPrefer(awaited, cost)
       const hasRoom = queue.waiting.length < WAITING_BATCHES_MAX
       if (isAwaited || (hasRoom && this.#allowances.any.take(cost)))
         queue.waiting.push({
@@ -152,7 +138,7 @@ export class Indexer implements BlockListener {
           isAwaited,
           attempts: 0,
         })
-      else this.#missed += outcome.count
+      else this.#leaveOut(outcome)
     }
   }
 
@@ -177,7 +163,7 @@ export class Indexer implements BlockListener {
       if (running.has(queue)) continue
       this.#queues.delete(key)
       this.#putProgress(key, queue)
-      for (const { outcome } of queue.waiting) this.#missed += outcome.count
+      for (const { outcome } of queue.waiting) this.#leaveOut(outcome)
     }
     this.#write()
   }
@@ -186,6 +172,16 @@ export class Indexer implements BlockListener {
     await this.#writing
     this.#write()
     await this.#writing
+  }
+
+  #mayPrefer(awaited: readonly Submission[], cost: number): boolean {
+    const isWithinOwn = awaited.some(({ allowance }) => allowance.take(cost))
+    return this.#allowances.awaited.take(cost, isWithinOwn ? 0 : AWAITED_RESERVE)
+  }
+
+  #leaveOut({ tags, count }: BatchOutcome): void {
+    this.#missed += count
+    for (const submission of this.#parts.submissions.among(tags, count)) submission.isLeftOut = true
   }
 
   #queueOf(networkId: string, shard: number): ShardQueue {
@@ -245,7 +241,7 @@ export class Indexer implements BlockListener {
       for (const batch of asked) if (indexed.size === 0 || batch === oldest) batch.attempts++
     queue.waiting = queue.waiting.filter((batch) => {
       if (indexed.has(batch)) return false
-      if (batch.attempts >= ATTEMPTS_MAX) this.#missed += batch.outcome.count
+      if (batch.attempts >= ATTEMPTS_MAX) this.#leaveOut(batch.outcome)
       return batch.attempts < ATTEMPTS_MAX
     })
   }

@@ -1,5 +1,5 @@
 import { decodeTransactionProof } from '@shardnet/client/proofs'
-import { RpcCallError, type WrittenResult } from '@shardnet/client/rpc'
+import type { WrittenResult } from '@shardnet/client/rpc'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import { isWithoutTrace, readAt, resultNameOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Archive } from '../archive.ts'
@@ -44,15 +44,13 @@ export class Search {
     this.#parts = parts
   }
 
-  /** Since when the index is kept, in Unix milliseconds, and how many transactions it missed. */
-  get coverage(): { readonly fromMs: number; readonly missed: number } {
-    return { fromMs: this.#segments.fromMs, missed: this.#parts.indexer.missed }
-  }
-
-  /** Finds a transaction or deal by its id, an account by its address, or blocks by height. */
+  /**
+   * Finds a transaction or deal by its id, or blocks by height. It takes any other 32 bytes for an
+   * address, whose balance it does not know.
+   */
   async find(typed: string, charged: Charged): Promise<SearchResult> {
     const text = typed.trim().toLowerCase().replace(/^0x/, '')
-    if (/^\d{1,15}$/.test(text)) return this.#blocksAt(Number(text)) ?? this.#unknown()
+    if (/^\d{1,15}$/.test(text)) return this.#blocksAt(Number(text)) ?? this.unknown()
     if (!/^[0-9a-f]{64}$/.test(text))
       return {
         kind: 'invalid',
@@ -60,7 +58,7 @@ export class Search {
       }
     const transaction = await this.#viewOf(text, charged)
     if (transaction !== null) return { kind: 'transaction', transaction }
-    return (await this.#accountOf(text, charged)) ?? this.#unknown()
+    return (await this.#accountOf(text, charged)) ?? this.unknown()
   }
 
   /** The answer to `shardnet_getTransaction`; null if the index lacks the id. */
@@ -77,8 +75,19 @@ export class Search {
     }
   }
 
-  #unknown(): SearchResult {
-    const { fromMs, missed } = this.coverage
+  /**
+   * Why {@link resultOf} is null: since when the index is kept, in Unix milliseconds, how many
+   * transactions it missed, and the deal that has this id, if any.
+   */
+  async lackOf(id: string, charged: Charged) {
+    const deal = (await this.#viewOf(id, charged))?.deal
+    const coverage = { fromMs: this.#segments.fromMs, missed: this.#parts.indexer.missed }
+    return { ...coverage, deal: deal?.id === id ? { decision: deal.decision } : null }
+  }
+
+  /** The answer for something that was not found, with what the index covers. */
+  unknown(): SearchResult {
+    const [{ fromMs }, { missed }] = [this.#segments, this.#parts.indexer]
     const { serving } = this.#parts.testnet
     const since = `${new Date(fromMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
     const hasGap = serving?.shards.some((each) => this.#parts.indexer.gapAtMs(serving.id, each) > 0)
@@ -108,7 +117,6 @@ export class Search {
     // The decision and the credits of a deal have the tag of its first lock.
     const first =
       deal === null || deal.isFirst ? tag : (await this.#indexed(deal.id, charged))?.fields.tag
-    await testnet.refresh()
     return transactionViewOf(facts, {
       mentions: first === undefined ? [] : await this.#mentionsOf(networkId, first),
       submission,
@@ -145,18 +153,7 @@ export class Search {
     const transactions = entries
       .flatMap(([key]) => charged(() => this.#summaryAt(placeIn(key))))
       .filter(({ payer, payees }) => [payer, ...payees].some((each) => each.address === address))
-    let balance: string | null = null
-    for (const client of [serving.anyClientOf(shard), serving.anyClientOf(shard)]) {
-      try {
-        const account = await client?.account(address, { timeoutMs: 1_000, answerBytesMax: 4_096 })
-        balance = account?.balance.toString() ?? null
-        break
-      } catch (error) {
-        if (!(error instanceof RpcCallError)) throw error
-      }
-    }
-    if (balance === null && transactions.length === 0) return null
-    return { kind: 'address', address, shard, balance, transactions }
+    return { kind: 'address', address, shard, balance: null, transactions }
   }
 
   #blocksAt(height: number): SearchResult | null {

@@ -1,19 +1,27 @@
 import { FairSlots } from '@shardnet/node/rpc'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { tagKeyAt } from '../follow/activity.ts'
+import { Allowance } from './allowance.ts'
 import { type TransactionFields, transactionFieldsOf } from './transaction-fields.ts'
 
 const SUBMISSIONS_MAX = 4_096
+/** The part of the indexer's allowance to which one client's address is entitled. */
+const SENDER_SHARE = 0.1
 
 /** A transaction that a client sent through the RPC node. Its signature is not checked. */
 export interface Submission extends TransactionFields {
   readonly networkId: string
+  /** The client's address, and the allowance that all transactions from there share. */
+  readonly owner: string
+  readonly allowance: Allowance
   /** When it first arrived, in Unix milliseconds. */
   readonly receivedAtMs: number
   /** The code with which the last validator refused it; null if that one did not. */
   refusal: string | null
   /** The height of a confirmed block that has its tag; null while there is none. */
   taggedAtHeight: number | null
+  /** Whether the index has left out that block's batch. */
+  isLeftOut: boolean
 }
 
 /**
@@ -23,9 +31,11 @@ export interface Submission extends TransactionFields {
 export class Submissions {
   readonly #byId = new Map<string, Submission>()
   readonly #byTag = new Map<number, Submission>()
-  readonly #slots = new FairSlots<Submission>(SUBMISSIONS_MAX, (old) => {
+  readonly #allowances = new Map<string, Allowance>()
+  readonly #slots: FairSlots<Submission> = new FairSlots<Submission>(SUBMISSIONS_MAX, (old) => {
     for (const id of idsOf(old)) if (this.#byId.get(id) === old) this.#byId.delete(id)
     if (this.#byTag.get(tagKeyOf(old)) === old) this.#byTag.delete(tagKeyOf(old))
+    if (this.#slots.countOf(old.owner) === 0) this.#allowances.delete(old.owner)
   })
 
   /**
@@ -37,8 +47,12 @@ export class Submissions {
     if (fields === null) return null
     const known = this.#byId.get(fields.id)
     if (known?.tag === fields.tag) return known
-    const receivedAtMs = Date.now()
-    const submission = { ...fields, networkId, receivedAtMs, refusal: null, taggedAtHeight: null }
+    const allowance = this.#allowances.get(owner) ?? new Allowance(SENDER_SHARE)
+    this.#allowances.set(owner, allowance)
+    const submission = {
+      ...{ ...fields, networkId, owner, allowance, receivedAtMs: Date.now() },
+      ...{ refusal: null, taggedAtHeight: null, isLeftOut: false },
+    }
     for (const id of idsOf(submission)) if (!this.#byId.has(id)) this.#byId.set(id, submission)
     if (!this.#byTag.has(tagKeyOf(fields))) this.#byTag.set(tagKeyOf(fields), submission)
     this.#slots.take(submission, owner)

@@ -29,7 +29,9 @@ export interface WaitContext {
   /** The credits, forfeits and decisions with its tag; for a lock, with that of the first lock. */
   readonly mentions: readonly TagMention[]
   /** Of a transaction that no indexed block has, what the RPC node saw while it forwarded it. */
-  readonly submission?: { refusal: string | null; taggedAtHeight: number | null } | undefined
+  readonly submission?:
+    | { refusal: string | null; taggedAtHeight: number | null; isLeftOut?: boolean }
+    | undefined
   /** Whether its network has handed the ledger on. */
   readonly isResharded: boolean
   /** Whether the index has left out something of this shard since that time. */
@@ -92,6 +94,10 @@ function beforeExecution(shard: number, fromMs: number, context: WaitContext): W
   if (taggedAtHeight === null && refusal !== null) {
     const sentence = `No block has it, and the last validator refused it with ${refusal}.`
     return { state: 'failed', sentence, legs: [] }
+  }
+  if (context.submission?.isLeftOut === true) {
+    const sentence = `Block ${taggedAtHeight} of shard ${shard} has it, but the index has left that out under heavy load.`
+    return { state: 'unknown', sentence, legs: [] }
   }
   if (context.isResharded) {
     const sentence = 'Its network was resharded, and the index has no block with it.'
