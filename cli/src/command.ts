@@ -17,6 +17,11 @@ export function withTestnetArgument(command: Command): Command {
     .option('--name <TESTNET>', 'alternative to the TESTNET argument')
 }
 
+/** Declares where a dump is written. */
+export function withDumpFlag(command: Command): Command {
+  return command.option('--out <DIR>', 'new folder for the files (default: dump-TESTNET-TIME)')
+}
+
 /** Declares the flags that change the documents of a testnet. */
 export function withTestnetFlags(command: Command): Command {
   return withShapeFlags(

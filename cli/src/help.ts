@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Run a testnet:': ['start', 'up', 'status', 'scale', 'logs', 'ls', 'down'],
   'Load and measure it:': ['load', 'sweep', 'report'],
-  'Break and check it:': ['fault', 'check'],
+  'Break and check it:': ['fault', 'check', 'dump'],
   'Use it:': ['send', 'balance', 'transaction', 'verify'],
   'Set up:': ['doctor', 'config', 'kubectl'],
 }
@@ -34,7 +34,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   transaction: ['ID', 'ID --target http://127.0.0.1:7400'],
   verify: ['account 0/0', 'transaction ID'],
   config: ['print --shards 4', 'print testnet.yaml'],
-  kubectl: ['status demo', 'logs demo'],
+  kubectl: ['status demo', 'logs demo', 'dump demo'],
 }
 
 /** Groups the commands of the program's help, and adds the examples to each help. */

@@ -6,6 +6,7 @@ import { addCompletion } from './commands/completion.ts'
 import { addConfig } from './commands/config.ts'
 import { addDoctor } from './commands/doctor.ts'
 import { addDown } from './commands/down.ts'
+import { addDump } from './commands/dump.ts'
 import { addFault } from './commands/fault.ts'
 import { addJoin } from './commands/join.ts'
 import { addKubectl } from './commands/kubectl.ts'
@@ -44,6 +45,7 @@ const commands: readonly AddCommand[] = [
   addReport,
   addFault,
   addCheck,
+  addDump,
   addSend,
   addBalance,
   addTransaction,

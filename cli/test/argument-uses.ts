@@ -87,6 +87,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     ...inBothPlaces('load', 'FILE|TESTNET', '', STOPPED),
     ...inBothPlaces('status', 'TESTNET', '', /^0 Testnet one: Stopped/),
     ...inBothPlaces('logs', 'TESTNET', '', /^0 .*Z {2}0\/3 /s),
+    ...inBothPlaces('dump', 'TESTNET', ' --out /dev/null', /^2 .*for the dump of one,/),
     ...inBothPlaces('down', 'TESTNET', '', /^0 Testnet one is down/),
     ...inBothPlaces('check', 'TESTNET|DIR', '', STOPPED),
     'scale --name': ['scale 2 --name %', STOPPED],
@@ -107,6 +108,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'snapshot import --name': ['snapshot import state 0/2 --name %', HAS_LOG],
     'kubectl status TESTNET': ['kubectl status %', /^0 /],
     'kubectl logs TESTNET': ['kubectl logs %', NO_POD],
+    'kubectl dump TESTNET': ['kubectl dump % --kubeconfig none', /^2 Reading testnet one\n/],
     'kubectl open TESTNET': ['kubectl open %', NO_POD],
   },
   VALIDATOR: {

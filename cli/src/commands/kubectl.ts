@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { jsonOption } from '../command.ts'
+import { jsonOption, withDumpFlag } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError, refuse } from '../input-error.ts'
 
@@ -15,8 +15,8 @@ interface LogFlags extends ClusterFlags {
 }
 
 /**
- * `shardnet kubectl`, or `kubectl shardnet`: inspects a testnet in a cluster by running kubectl,
- * which uses its own credentials.
+ * `shardnet kubectl`, or `kubectl shardnet`: inspects a testnet in a cluster with kubectl's
+ * credentials.
  */
 export function addKubectl(program: Command, end: (code: ExitCode) => void): void {
   const group = program
@@ -45,6 +45,28 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     .action(async (name: string, flags: ClusterFlags & { readonly port: string }) =>
       end(await open(await resolveTestnetName(name), flags)),
     )
+  withDumpFlag(add('dump', 'save the objects, events, logs and metrics, without Secrets')).action(
+    async (name: string, flags: ClusterFlags & { readonly out?: string }) =>
+      end(await dump(await resolveTestnetName(name), flags)),
+  )
+}
+
+async function dump(name: string, flags: ClusterFlags & { readonly out?: string }) {
+  const { dumpCluster, UserCluster } = await import('@shardnet/operator/run')
+  const { runDump } = await import('../run/dump.ts')
+  return runDump(name, flags.out, (target) =>
+    dumpCluster(new UserCluster(clusterChoiceOf(flags)), name, target),
+  )
+}
+
+/** @throws {InputError} if the Testnet has no status, with the namespaces that are watched. */
+async function refuseUnseen(name: string, flags: ClusterFlags): Promise<void> {
+  const fields = await testnetField(name, '.metadata.name}:{.status.observedGeneration', flags)
+  if (fields !== `${name}:`) return
+  const { explainUnseen, UserCluster } = await import('@shardnet/operator/run')
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  const why = await explainUnseen(cluster)
+  throw new InputError([`No operator has seen Testnet ${name} in ${cluster.place}. ${why}`])
 }
 
 async function resolveTestnetName(typed: string): Promise<string> {
@@ -62,6 +84,7 @@ async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   const testnet = `testnets.shardnet.dev/${name}`
   const shards = ['get', 'shards.shardnet.dev', `--selector=shardnet.dev/testnet=${name}`]
   const hasShards = (await kubectlOutput([...shards, '--output=name'], flags)) !== ''
+  if (!hasShards) await refuseUnseen(name, flags)
   // A member has Shards, and no Testnet.
   const isMember = hasShards && (await testnetField(name, '.metadata.name', flags)) === ''
   const ofHub = [
@@ -146,6 +169,7 @@ async function validatorsHere(
   ]
   const pods = await kubectlOutput(words, flags, 'inherit')
   if (pods !== '') return pods?.split('\n') ?? null
+  await refuseUnseen(name, flags)
   const whose = shard === undefined ? `testnet ${name}` : `shard ${shard} of testnet ${name}`
   const clusters = (await testnetField(name, '.status.clusters[*].name', flags)) ?? ''
   const advice =

@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import { setTimeout as delay } from 'node:timers/promises'
 import { servedStatus } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
@@ -6,6 +7,7 @@ import { LoadTestStatus } from '../api/testnet-status.ts'
 import { AWAY_MS } from '../plan/witness/observe.ts'
 import { isApiError } from '../client/api-error.ts'
 import { RESOURCES } from '../client/resource.ts'
+import { explainUnseen } from './operator-search.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 /** A name has 32 characters, of which a dash and the API server's suffix take six. */
@@ -73,6 +75,7 @@ export async function deleteTestnet(
   signal: AbortSignal,
 ): Promise<boolean> {
   await cluster.remove(RESOURCES.testnets, name)
+  using _ = printWaits(`the operator has yet to remove Testnet ${name} from its clusters`)
   const startMs = performance.now()
   while ((await cluster.find(RESOURCES.testnets, name)) !== null) {
     if (signal.aborted || performance.now() - startMs > GONE_WITHIN_MS) return false
@@ -126,7 +129,7 @@ export async function followLoadTest(
     if (status.verdict !== undefined) return status
     if (object['status'] === undefined && performance.now() - startMs > claimedWithinMs) {
       await deleteLoadTest(cluster, name)
-      const advice = 'Is one running with the role hub or both, and does it watch that namespace?'
+      const advice = await explainUnseen(cluster)
       return {
         problem:
           `No operator picked up LoadTest ${name} in ${cluster.place}, so it was ` +

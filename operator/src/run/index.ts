@@ -10,6 +10,8 @@ export {
   followLoadTest,
 } from './cluster-load.ts'
 export { createPackedLoadTest } from './packed-load-test.ts'
+export { dumpCluster, type DumpTarget } from './dump-cluster.ts'
+export { explainUnseen } from './operator-search.ts'
 export { joinCluster } from './join-cluster.ts'
 export { replacePods } from './replace-pod.ts'
 export { startOperator } from './start-operator.ts'

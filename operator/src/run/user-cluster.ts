@@ -1,3 +1,4 @@
+import { printWaits } from '@shardnet/node/waits'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { ApiClient, type ApiRequest } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -64,6 +65,11 @@ export class UserCluster {
     return (page as { readonly items?: readonly KubernetesObject[] | null }).items ?? []
   }
 
+  /** Reads any path of the API server as text, such as a pod's log. */
+  text(path: string, query: Readonly<Record<string, string>> = {}): Promise<string> {
+    return this.#explained(this.#client.text({ verb: 'get', path, query }))
+  }
+
   async create(resource: Resource, body: object, isDryRun = false): Promise<KubernetesObject> {
     const path = collectionPath(resource, this.namespace)
     const query = {
@@ -90,10 +96,15 @@ export class UserCluster {
     }
   }
 
-  /** @throws {ClusterError} for a refusal of the credentials; else as the client. */
   async #request(request: ApiRequest): Promise<unknown> {
+    using _ = printWaits(`the API server at ${this.#client.server} has not answered`)
+    return await this.#explained(this.#client.request(request))
+  }
+
+  /** @throws {ClusterError} for a refusal of the credentials; else as the client. */
+  async #explained<Answer>(answer: Promise<Answer>): Promise<Answer> {
     try {
-      return await this.#client.request(request)
+      return await answer
     } catch (error) {
       if (isApiError(error, 401))
         throw new ClusterError(`The credentials for ${this.place} were refused: log in again.`)

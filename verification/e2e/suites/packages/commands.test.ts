@@ -116,6 +116,7 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('report show out', /PASSED/)
     await prints('ls', /^local /m)
     await prints('status', /Testnet local/)
+    await prints('dump', /^Saved \d+ files/m)
     await prints('logs --lines 10000', /signature kernel chosen/)
     const sent = await prints('send --from 0/1 --to 0/2 --amount 5', /\bOK\b/)
     await prints(`transaction ${/(?<=Transaction )[0-9a-f]{64}/.exec(sent)?.[0]}`, /\bOK\b/)
@@ -151,7 +152,9 @@ describe('every command, installed into a project on Node 24', () => {
     user.provide('kubectl-shardnet', join(user.folder, 'node_modules/.bin/kubectl-shardnet'))
     user.environment['KUBECONFIG'] = cluster.kubeconfig
     await user.must('kubectl create -f cluster.yaml')
-    assert.match(await user.must('kubectl shardnet status demo'), /^demo +2 /m)
+    const unseen = await user.run('kubectl shardnet status demo')
+    assert.match(`${unseen.code} ${unseen.text}`, /^2 .*No operator has seen .* None is installed/)
+    assert.match(await user.must('kubectl shardnet dump demo'), /^Saved \d+ files/m)
     tried.add('kubectl')
     await prints('operator --dry-run --image registry.example/shardnet:1', /Testnet default\/demo/)
     await prints('report ls --cluster', /No results/)

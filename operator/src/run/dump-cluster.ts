@@ -1,0 +1,196 @@
+import type { CoreV1Event, V1ConfigMap, V1Pod } from '@kubernetes/client-node'
+import { gunzipSync } from 'node:zlib'
+import { servedStatus } from '../api/cluster-object.ts'
+import { TestnetStatus } from '../api/testnet-status.ts'
+import type { Wire } from '../api/wire.ts'
+import { collectionPath, objectPath, type Resource, RESOURCES } from '../client/resource.ts'
+import { DRAFT_KEY, GENESIS_KEY } from '../objects/genesis-config-map.ts'
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { LABEL, METRICS_PODS } from '../objects/labels.ts'
+import { findOperators, isWatching, OPERATORS } from './operator-search.ts'
+import { listResults, readResult } from './stored-results.ts'
+import { ClusterError, type UserCluster } from './user-cluster.ts'
+
+/** The folder that a dump is written to. Nothing that cannot be read ends the dump. */
+export interface DumpTarget {
+  /** Returns what `read` yields. If that fails, it lists `what` as missing and returns null. */
+  attempt<Value>(what: string, read: () => Value | Promise<Value>): Promise<Value | null>
+  /** Writes what `read` yields to a file, an object as JSON, or lists the file as missing. */
+  save(file: string, read: () => string | object | Promise<string | object>): Promise<void>
+  /** Lists something as missing, with the reason. */
+  miss(what: string, why: string): void
+}
+
+const core = (kind: string, plural: string): Resource => ({ apiVersion: 'v1', kind, plural })
+const EVENTS = core('Event', 'events')
+/** The kinds that are saved whole, because they apply to the namespace. */
+const OF_NAMESPACE = [
+  RESOURCES.clusters,
+  core('ResourceQuota', 'resourcequotas'),
+  core('LimitRange', 'limitranges'),
+]
+/** The kinds that carry a testnet's label. Secrets are never read. */
+const LABELLED = [
+  ...[RESOURCES.shards, RESOURCES.statefulSets, RESOURCES.jobs, RESOURCES.pods],
+  ...[RESOURCES.persistentVolumeClaims, RESOURCES.services, RESOURCES.configMaps],
+  ...[RESOURCES.networkPolicies, RESOURCES.budgets],
+]
+const PODS_MAX = 200
+const LOG_LINES_MAX = 20_000
+
+/**
+ * Saves what this cluster has of a testnet: objects, events, genesis, results, and the logs and
+ * metrics of its pods and its operator.
+ * @throws {ClusterError} when the namespace has neither the Testnet nor a Shard of it, and
+ * {ApiError} when the API server does not answer. Nothing is written then.
+ */
+export async function dumpCluster(cluster: UserCluster, name: string, dump: DumpTarget) {
+  const selector = `${LABEL.testnet}=${name}`
+  const testnet = await cluster.find(RESOURCES.testnets, name)
+  if (testnet === null && (await cluster.list(RESOURCES.shards, selector)).length === 0)
+    throw new ClusterError(`There is no Testnet ${name} in ${cluster.place}.`)
+  if (testnet === null) dump.miss('the Testnet', 'it is in the hub: dump that with --context')
+  else await dump.save('objects/testnet.json', () => cleaned(testnet))
+  for (const each of testnet === null ? [] : (servedStatus(TestnetStatus, testnet).clusters ?? []))
+    if (each.name)
+      dump.miss(`cluster ${each.name}`, 'unless it is this one, dump it with --context')
+
+  const isOfTestnet = ({ spec }: KubernetesObject) =>
+    (spec as { readonly testnet?: string } | undefined)?.testnet === name
+  const saveKind = async (kind: Resource, labels = '', isKept?: typeof isOfTestnet) => {
+    const file = `objects/${kind.plural}.json`
+    const all = await dump.attempt(file, () => cluster.listWhole(kind, labels))
+    const items = all?.filter((each) => isKept?.(each) ?? true) ?? []
+    if (items.length > 0) await dump.save(file, () => cleaned(items))
+    return [kind, items] as const
+  }
+  const found = new Map(
+    await Promise.all([
+      ...LABELLED.map((kind) => saveKind(kind, selector)),
+      ...[RESOURCES.loadTests, RESOURCES.faults].map((kind) => saveKind(kind, '', isOfTestnet)),
+      ...OF_NAMESPACE.map((kind) => saveKind(kind)),
+    ]),
+  )
+  const names = new Set([name, ...[...found.values()].flat().map(({ metadata }) => metadata.name)])
+  const pods: readonly Wire<V1Pod>[] = found.get(RESOURCES.pods) ?? []
+  await Promise.all([
+    dump.save('events.txt', () => eventsText(cluster, name, names)),
+    dump.save('kubernetes-version.json', () => cluster.text('/version')),
+    saveGenesis(found.get(RESOURCES.configMaps) ?? [], dump),
+    dump.attempt('results', () => saveResults(cluster, name, dump)),
+    dump.attempt('the operator', () => saveOperators(cluster, dump)),
+    savePods(cluster, pods, dump),
+    saveNodes(cluster, pods, dump),
+  ])
+}
+
+/**
+ * Objects as JSON, without bookkeeping and binary data. Variables that are not shardnet's lose
+ * their values, because a chart's `extraEnv` or an injected container may hold credentials.
+ */
+function cleaned(objects: object): string {
+  const omitted = /^(?:managedFields|binaryData|kubectl\..*\/last-applied-configuration)$/
+  const replace = (key: string, value: unknown): unknown => {
+    if (omitted.test(key)) return undefined
+    if (key !== 'env' || !Array.isArray(value)) return value
+    return value.map((each: { readonly name: string; readonly value?: string }) =>
+      each.name.startsWith('SHARDNET_') ? each : { ...each, value: each.value && '(omitted)' },
+    )
+  }
+  return `${JSON.stringify(objects, replace, 2)}\n`
+}
+
+/** The events of the testnet's objects, and of its pods that are gone, oldest first. */
+async function eventsText(cluster: UserCluster, testnet: string, names: ReadonlySet<string>) {
+  const events = (await cluster.listWhole(EVENTS, '')) as readonly Partial<Wire<CoreV1Event>>[]
+  const ofGeneration = new RegExp(`(?:^|-)${testnet}-g\\d+-`)
+  const lines = events.flatMap(({ involvedObject, type, reason, message, ...event }) => {
+    const { kind, name = '' } = involvedObject ?? {}
+    if (!names.has(name) && !ofGeneration.test(name)) return []
+    const time = event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime
+    const count = event.series?.count ?? event.count ?? 1
+    return `${time}  ${type}  ${kind}/${name}  ${reason} (${count}x): ${message}\n`
+  })
+  return lines.sort().join('')
+}
+
+async function saveGenesis(maps: readonly KubernetesObject[], dump: DumpTarget): Promise<void> {
+  const parts = maps
+    .filter(({ metadata }) => metadata.labels?.[LABEL.part] === 'genesis')
+    .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }))
+  if (parts.length === 0) dump.miss('the genesis', 'no ConfigMap with it was found')
+  const byGeneration = Map.groupBy(parts, ({ metadata }) => metadata.labels?.[LABEL.generation])
+  for (const [generation, own] of byGeneration) {
+    const bytes = own.map((map) => {
+      const data = map['binaryData'] as V1ConfigMap['binaryData']
+      return Buffer.from(data?.[GENESIS_KEY] ?? data?.[DRAFT_KEY] ?? '', 'base64')
+    })
+    const file = `generation-${generation}/genesis.json`
+    await dump.save(file, () => gunzipSync(Buffer.concat(bytes)).toString())
+  }
+}
+
+async function saveResults(cluster: UserCluster, testnet: string, dump: DumpTarget) {
+  for (const { name, testnet: loaded } of await listResults(cluster))
+    if (loaded === testnet) await dump.save(`results/${name}.json`, () => readResult(cluster, name))
+}
+
+async function saveOperators(cluster: UserCluster, dump: DumpTarget): Promise<void> {
+  const { operators } = await findOperators(cluster)
+  if (operators.length > 0)
+    await dump.save('objects/operators.json', () => cleaned(operators.map((o) => o.deployment)))
+  const ours = operators.filter((each) => isWatching(each, cluster.namespace))
+  if (ours.length === 0) dump.miss('the operator', 'none was found that watches this namespace')
+  for (const home of new Set(ours.map(({ deployment }) => deployment.metadata?.namespace ?? ''))) {
+    const path = collectionPath(RESOURCES.pods, home)
+    const { items } = JSON.parse(await cluster.text(path, { labelSelector: OPERATORS })) as {
+      readonly items: readonly Wire<V1Pod>[]
+    }
+    await savePods(cluster, items, dump)
+  }
+}
+
+/** Saves capacity, conditions and versions of the nodes that have the pods. */
+async function saveNodes(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump: DumpTarget) {
+  const names = new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))
+  if (names.size === 0) return
+  await dump.save('objects/nodes.json', async () => {
+    const text = await cluster.text(collectionPath(RESOURCES.nodes, null))
+    const { items } = JSON.parse(text) as { readonly items: readonly KubernetesObject[] }
+    return cleaned(items.filter(({ metadata }) => names.has(metadata.name)))
+  })
+}
+
+/** Saves logs and metrics, first of the pods that are not ready or have restarted. */
+async function savePods(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump: DumpTarget) {
+  const isWell = ({ status }: Wire<V1Pod>) =>
+    status?.containerStatuses?.every(({ ready, restartCount }) => ready && restartCount === 0)
+  const chosen = pods.toSorted((a, b) => Number(isWell(a) ?? 0) - Number(isWell(b) ?? 0))
+  const left = chosen.splice(PODS_MAX).length
+  if (left > 0) dump.miss(`logs and metrics of ${left} pods`, `a dump reads ${PODS_MAX} pods`)
+  await Promise.all(chosen.map((pod) => savePod(cluster, pod, dump)))
+}
+
+async function savePod(cluster: UserCluster, pod: Wire<V1Pod>, dump: DumpTarget): Promise<void> {
+  const { name = '', namespace = '', labels = {} } = pod.metadata ?? {}
+  const path = objectPath(RESOURCES.pods, { namespace, name })
+  // Any further container is not shardnet's.
+  const container = labels['app.kubernetes.io/component'] ?? ''
+  const { ports = [] } = pod.spec?.containers.find((each) => each.name === container) ?? {}
+  const { state, lastState } =
+    pod.status?.containerStatuses?.find((c) => c.name === container) ?? {}
+  const saveLog = (file: string, previous: boolean) => {
+    const query = { container, previous: String(previous), tailLines: String(LOG_LINES_MAX) }
+    return dump.save(`logs/${file}.log`, () => cluster.text(`${path}/log`, query))
+  }
+  if (lastState?.terminated !== undefined) await saveLog(`${name}.previous`, true)
+  if (state === undefined || state.waiting !== undefined)
+    return dump.miss(`logs/${name}.log`, `it does not run (${state?.waiting?.reason ?? 'Pending'})`)
+  await saveLog(name, false)
+  const scrape = Object.values(METRICS_PODS).find(({ match }) =>
+    Object.entries(match).every(([label, value]) => labels[label] === value),
+  )
+  if (scrape === undefined || state.running === undefined) return
+  const port = ports.find((each) => each.name === scrape.port)?.containerPort
+  await dump.save(`metrics/${name}.txt`, () => cluster.text(`${path}:${port}/proxy${scrape.path}`))
+}

@@ -1,0 +1,82 @@
+import type { V1Deployment } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
+import { isApiError } from '../client/api-error.ts'
+import { collectionPath } from '../client/resource.ts'
+import { errorMessage } from '../error-message.ts'
+import { METRICS_PODS } from '../objects/labels.ts'
+import { ClusterError, type UserCluster } from './user-cluster.ts'
+
+const DEPLOYMENTS = { apiVersion: 'apps/v1', kind: 'Deployment', plural: 'deployments' }
+
+/** The label selector of an operator's Deployment and pods. */
+export const OPERATORS = Object.entries(METRICS_PODS.operator.match)
+  .map(([name, value]) => `${name}=${value}`)
+  .join()
+
+/** An operator that the chart has installed in a cluster. */
+export interface InstalledOperator {
+  readonly deployment: Wire<V1Deployment>
+  readonly role: string
+  /** The namespaces that it watches; empty for all. */
+  readonly watched: readonly string[]
+}
+
+/**
+ * Lists the operators of all namespaces, or of the user's own if the others are forbidden.
+ * @throws {ClusterError} or {ApiError} when not even those can be listed.
+ */
+export async function findOperators(cluster: UserCluster) {
+  const list = async (namespace: string | null) => {
+    const path = collectionPath(DEPLOYMENTS, namespace)
+    const page = JSON.parse(await cluster.text(path, { labelSelector: OPERATORS })) as {
+      readonly items?: readonly Wire<V1Deployment>[] | null
+    }
+    return { operators: (page.items ?? []).map(operatorOf), isComplete: namespace === null }
+  }
+  return list(null).catch((error: unknown) => {
+    if (!(error instanceof ClusterError)) throw error
+    return list(cluster.namespace)
+  })
+}
+
+function operatorOf(deployment: Wire<V1Deployment>): InstalledOperator {
+  const variables = deployment.spec?.template.spec?.containers[0]?.env ?? []
+  const valueOf = (wanted: string) => variables.find(({ name }) => name === wanted)?.value
+  const watched = (valueOf('SHARDNET_NAMESPACES') ?? '').split(',').filter((name) => name !== '')
+  return { deployment, role: valueOf('SHARDNET_ROLE') ?? 'both', watched }
+}
+
+/** Whether an operator watches a namespace. */
+export function isWatching({ watched }: InstalledOperator, namespace: string): boolean {
+  return watched.length === 0 || watched.includes(namespace)
+}
+
+/** Sentences that say why no operator takes up a Testnet or LoadTest of the user's namespace. */
+export async function explainUnseen(cluster: UserCluster): Promise<string> {
+  try {
+    const { operators, isComplete } = await findOperators(cluster)
+    const sentences = operators.map((each) => operatorText(each, cluster.namespace))
+    if (!isComplete) sentences.push('You may not list the operators of other namespaces.')
+    else if (operators.length === 0) return 'None is installed: kubectl apply -f install.yaml'
+    if (!operators.some((each) => isWatching(each, cluster.namespace)))
+      sentences.push(
+        `Create the object in a watched namespace, or add ${cluster.namespace} to the value "namespaces" of the operator’s chart.`,
+      )
+    return sentences.join(' ')
+  } catch (error) {
+    if (!isApiError(error) && !(error instanceof ClusterError)) throw error
+    return `Is one running with the role hub or both, and does it watch that namespace? The operators cannot be listed: ${errorMessage(error)}`
+  }
+}
+
+function operatorText(operator: InstalledOperator, namespace: string): string {
+  const { deployment, role, watched } = operator
+  const { name, namespace: home } = deployment.metadata ?? {}
+  const where = watched.length === 0 ? 'all namespaces' : `only ${watched.join(', ')}`
+  const head = `The operator in namespace ${home} watches ${where}`
+  if (role === 'member') return `${head}, but as a member, which takes up only Shards.`
+  if (!deployment.status?.readyReplicas)
+    return `${head}, and has no ready pod (kubectl describe -n ${home} deployment ${name}).`
+  if (!isWatching(operator, namespace)) return `${head}.`
+  return `${head}; if this lasts, read its log (kubectl logs -n ${home} deployment/${name}).`
+}

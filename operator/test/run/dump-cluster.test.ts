@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { errorMessage } from '../../src/error-message.ts'
+import { dumpCluster, type DumpTarget } from '../../src/run/dump-cluster.ts'
+import { UserCluster } from '../../src/run/user-cluster.ts'
+import { METRICS_PODS, testnetLabels } from '../../src/objects/labels.ts'
+import { serverFor } from '../client/fake-api-server.ts'
+
+const PODS = '/api/v1/namespaces/default/pods'
+
+function podOf(name: string, status: object) {
+  const labels = { ...testnetLabels('demo'), ...METRICS_PODS.validator.match }
+  const containers = [
+    { name: 'agent', env: [{ name: 'API_KEY', value: 'sesame' }] },
+    { name: 'validator', ports: [{ name: 'http', containerPort: 8080 }] },
+  ]
+  return {
+    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', labels } },
+    ...{ spec: { containers }, status: { containerStatuses: [{ name: 'validator', ...status }] } },
+  }
+}
+
+test('a dump has the log of a crashed container and the metrics of a running one, and goes on after a refusal', async (context) => {
+  const server = await serverFor(context)
+  server.put('/apis/shardnet.dev/v1alpha1/namespaces/default/testnets/demo', {
+    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', spec: {} },
+    metadata: { name: 'demo', namespace: 'default' },
+  })
+  const waiting = { reason: 'CrashLoopBackOff' }
+  server.put(`${PODS}/up`, podOf('up', { state: { running: {} } }))
+  server.put(`${PODS}/down`, podOf('down', { state: { waiting }, lastState: { terminated: {} } }))
+  server.interfere = (_method, path, query) => {
+    if (path.endsWith('/events')) return { status: 403, body: { message: 'no events for you' } }
+    return /\/log$|\/proxy\//.test(path)
+      ? { status: 200, body: { of: `${path}?${query.toString()}` } }
+      : null
+  }
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-dump-'))
+  context.after(() => rm(folder, { recursive: true }))
+  const kubeconfig = join(folder, 'kubeconfig')
+  await writeFile(kubeconfig, server.kubeconfig())
+  const files: Record<string, unknown> = {}
+  const gaps: Record<string, string> = {}
+  const dump: DumpTarget = {
+    miss: (what, why) => void (gaps[what] = why),
+    attempt: (what, read) =>
+      Promise.resolve(read()).catch((error: unknown) => {
+        dump.miss(what, errorMessage(error))
+        return null
+      }),
+    save: async (file, read) => void (files[file] = await dump.attempt(file, read)),
+  }
+
+  await dumpCluster(new UserCluster({ kubeconfig }), 'demo', dump)
+  assert.match(String(files['logs/down.previous.log']), /log\?container=validator&previous=true/)
+  assert.match(String(files['logs/up.log']), /up\/log\?container=validator&previous=false/)
+  assert.match(String(files['metrics/up.txt']), /pods\/up:8080\/proxy\/metrics/)
+  assert.match(String(files['objects/pods.json']), /"API_KEY",\s*"value": "\(omitted\)"/)
+  assert.equal(gaps['logs/down.log'], 'it does not run (CrashLoopBackOff)')
+  assert.match(gaps['events.txt'] ?? '', /no events for you/)
+  assert.ok(!server.requests.some((request) => request.includes('secrets')))
+})
