@@ -6,7 +6,7 @@ import { sourcesIn } from './sources.ts'
 /** Placeholders of what has one spelling, or is another program's to read. */
 const PLAIN = new Set(
   `AMOUNT CELL DIR FAULT HASH HEIGHT HEX HOST ID KIND LIMITS LIST MODE N NAME NAMES PATH POLICY
-  PORT RANGE REF ROLE SECONDS SERVER SHARE SHELL TIME USD VALUE WAY`.split(/\s+/),
+  PORT RANGE REF ROLE SECONDS SERVER SHARE SHELL TEXT TIME USD VALUE WAY`.split(/\s+/),
 )
 const uses = declaredUses()
 

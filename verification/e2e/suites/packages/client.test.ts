@@ -55,7 +55,7 @@ describe('the client, installed into a project on Node 20', () => {
     }
     write(`${name}.yaml`, JSON.stringify(document))
     const text = await user.must(`${shardnet()} up ${name}.yaml --detach`)
-    return /shard 0 +(http\S+)/.exec(text)?.[1] ?? assert.fail(text)
+    return /Page and RPC +(http\S+)/.exec(text)?.[1] ?? assert.fail(text)
   }
 
   /** Runs the program in a page without a bundler; returns all that the console has at its end. */
