@@ -45,6 +45,9 @@ spec:
         - name: Verdict
           type: string
           jsonPath: .status.verdict
+        - name: Caveats
+          type: string
+          jsonPath: .status.caveats
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -2039,6 +2042,10 @@ spec:
                   type: string
                   description: Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.
                   maxLength: 32
+                caveats:
+                  type: string
+                  description: Why rate and latency should not be quoted, such as "not steady", and what was not checked.
+                  maxLength: 128
                 message:
                   type: string
                   description: Reasons for the verdict.
