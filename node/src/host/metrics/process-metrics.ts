@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { cpuWaitShare } from '../common/cpu-wait.ts'
+import { cpuWaitShare } from './cpu-wait.ts'
 import type { NodeCatalogue } from './catalogue.ts'
 import type { Metrics } from './create-metrics.ts'
 

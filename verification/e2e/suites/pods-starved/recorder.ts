@@ -126,10 +126,12 @@ export class Recorder implements AsyncDisposable {
 
 function claimsOf(status: TestnetStatus | ShardStatus) {
   const { conditions = [], observedTime, height, committedPerSecond } = status
-  const holding = conditions.filter((each) => each.status === 'True').map(({ type }) => type)
+  const holding = new Set(
+    conditions.filter((each) => each.status === 'True').map(({ type }) => type),
+  )
   return {
     observedAtMs: observedTime === undefined ? Date.now() : Date.parse(observedTime),
-    saysCommitting: holding.includes('Ready') || holding.includes('Available'),
+    saysCommitting: holding.has('Ready') || holding.has('Available'),
     saysStalled: conditions.some(({ reason }) => reason === 'NotCommitting'),
     ...{ height, rate: committedPerSecond },
   }
