@@ -11,6 +11,8 @@ import { END, REQUEST } from './example-result.ts'
 
 /** What happens in a run of a minute on two shards, which sends one transaction a second. */
 export interface RunScript {
+  /** Its length, if not a minute. */
+  readonly seconds?: number
   /** The ends of the transactions from second 20 on; all others commit. */
   readonly ends?: readonly FinalStatus[]
   /** Seconds between which the generator confirms no block of shard 1. */
@@ -26,14 +28,13 @@ export interface RunScript {
   readonly latencyMs?: number
 }
 
-const SECONDS = 60
-
 /** The result of such a run, by the same code as that of a real one. */
 export function resultOf(script: RunScript): LoadResult {
   const { ends = [], withoutBlocks: [from, until] = [0, 0], blockSeconds = 1 } = script
-  const tally = new Tally(2, { fromMs: 0, toMs: SECONDS * 1_000 })
+  const { seconds = 60 } = script
+  const tally = new Tally(2, { fromMs: 0, toMs: seconds * 1_000 })
   let heights = [1, 1]
-  for (let second = 0; second < SECONDS; second++) {
+  for (let second = 0; second < seconds; second++) {
     const [scheduledMs, payerShard] = [second * 1_000, second % 2]
     const status = ends[second - 20] ?? { kind: 'committed' }
     const nowMs = scheduledMs + (script.latencyMs ?? 500)
@@ -54,8 +55,8 @@ export function resultOf(script: RunScript): LoadResult {
   }
   const end = {
     ...END,
-    elapsedMs: SECONDS * 1_000,
-    stoppedMs: SECONDS * 1_000,
+    elapsedMs: seconds * 1_000,
+    stoppedMs: seconds * 1_000,
     heightsLast: heights,
     interrupted: script.interrupted ?? false,
     unseen: script.unseen ?? [],

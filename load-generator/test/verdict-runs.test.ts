@@ -84,6 +84,11 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   ],
   'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stalled for 40\.0 s/],
   'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stalled/],
+  'a shard stands for 96 s of a long run': [
+    { seconds: 480, withoutBlocks: [100, 196] },
+    'failed',
+    /^Shard 1 stalled for 96\.0 s/,
+  ],
   'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 40\.0 s on/],
   'a shard stands for a while, and is then out of sight': [
     { ends: [{ kind: 'unobserved' }], withoutBlocks: [30, 60], unseen: unseen(45, null) },

@@ -10,13 +10,15 @@ import type { CriterionOutcome } from './verdict-shape.ts'
 const STANDSTILL_MS_MIN = 10_000
 /** With slow blocks, the shortest stall as a multiple of the usual gap between blocks. */
 const STANDSTILL_GAPS_MIN = 4
+/** A stall of this length fails a run, however long that is. */
+const FAILING_STALL_MS_MIN = 60_000
 
 /** What is worth telling of one shard. Only `missed` and `unknown` keep a run from passing. */
 export interface ShardProgress {
   readonly outcome: CriterionOutcome['outcome']
   /** A sentence; null where `unseen` of the result has said it. */
   readonly text: string | null
-  /** How long it stalled without a fault to explain it; absent if it never recovered. */
+  /** How long it stalled without a fault to explain it; absent if that fails any run. */
   readonly stoodMs?: number
 }
 
@@ -39,9 +41,9 @@ interface Row {
 
 /**
  * Judges every shard of every stage by its confirmed heights, over the whole run less the pauses of
- * reshardings. It has missed its progress when it was seen to stand still for most of that time or
- * until the end, and no fault explains that. Stages count together, so that a resharding does not
- * make a failure of a standstill that would pass without it.
+ * reshardings. It has missed its progress when it was seen to stand still for a minute, for most of
+ * that time or until the end, and no fault explains that. Stages count together, so that a
+ * resharding does not make a failure of a standstill that would pass without it.
  */
 export function progressOf(result: LoadResult): readonly ShardProgress[] {
   const { shards, elapsedMs, configuration, resharding } = result
@@ -121,7 +123,8 @@ function standstillOf(
   const lengthOf = (some: readonly Row[]): string => timeText(some.length * intervalMs)
   const all = standstills.flat()
   const unexplained = all.filter(({ isExplained }) => !isExplained)
-  const last = runsOf(rows, (row) => isStanding(row) && !row.isExplained).at(-1) ?? []
+  const unexplainedRuns = runsOf(rows, (row) => isStanding(row) && !row.isExplained)
+  const last = unexplainedRuns.at(-1) ?? []
   const isForGood = !rows.some(
     (row) => (row.hasBlock || row.isUnseen) && row.atMs > (last[0]?.atMs ?? 0),
   )
@@ -130,6 +133,10 @@ function standstillOf(
     const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
     return [{ outcome: 'missed', text: `${name} made no block from ${from} on, ${answered}` }]
   }
+  const failingRowsMin = Math.max(rowsMin, FAILING_STALL_MS_MIN / intervalMs)
+  const long = unexplainedRuns.find(({ length }) => length >= failingRowsMin)
+  if (long !== undefined)
+    return [{ outcome: 'missed', text: `${name} stalled for ${lengthOf(long)}, ${answered}` }]
   const judged = rows.filter(({ isPaused }) => !isPaused)
   const stoodMs = unexplained.length * intervalMs
   if (unexplained.length > judged.length / 2) {
