@@ -16,8 +16,9 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
-import type { Charged, Search } from './index/search.ts'
+import type { Search } from './index/search.ts'
 import { pageFiles } from './page/files.ts'
+import { SearchTurns } from './search-turns.ts'
 import type { Testnet } from './testnet.ts'
 import type { SearchResult } from './views.ts'
 
@@ -32,8 +33,6 @@ interface ServerParts {
 const LIMITS = limitsOf({ subscribersMax: 0, streamsMax: 0, bufferBytesMax: 64 * 2 ** 20 })
 /** The share of the thread's time for all clients. The rest is for following the blocks. */
 const CLIENTS = { share: { least: 0.6, most: 0.6 }, burstMs: 200 }
-const SEARCHES = { share: { least: 0.2, most: 0.2 }, burstMs: 200 }
-const SEARCHES_AT_ONCE_MAX = 16
 const JSON_TYPE = 'application/json'
 const PAGE_POLICY = "default-src 'self'; base-uri 'none'; form-action 'self'"
 
@@ -43,7 +42,7 @@ export class Server {
   readonly #connections = new Connections(LIMITS, (socket) => socket.destroy())
   readonly #http: HttpServer = createHttpServer(LIMITS, this.#connections)
   readonly #turns = new FairScheduler(CLIENTS)
-  readonly #searches = new FairScheduler(SEARCHES, SEARCHES_AT_ONCE_MAX)
+  readonly #searches = new SearchTurns()
   readonly #files = pageFiles()
   readonly #overview: CachedValue<Buffer>
 
@@ -125,7 +124,7 @@ export class Server {
       networkId: query.get('network'),
       shard: shard === null ? null : /^\d{1,5}$/.test(shard) ? Number(shard) : -1,
       charged: (work) => this.#turns.timed(client, work),
-      search: (work) => this.#search(client, work),
+      search: (work) => this.#searches.run(client, work),
     }
   }
 
@@ -141,12 +140,6 @@ export class Server {
         ? answerRpc(body, LIMITS.batchCallsMax, dispatch, client.batches)
         : { body: null, retryAfterMs: null },
     )
-  }
-
-  /** Runs a search when it is the client's turn; null if the client has left by then. */
-  #search<T>(client: HttpClient, work: (charged: Charged) => Promise<T>): Promise<T | null> {
-    const charged: Charged = (piece) => this.#searches.timed(client, piece)
-    return this.#searches.run<T | null>(client, () => (client.isOpen ? work(charged) : null))
   }
 
   #logFailure(error: unknown): void {
