@@ -163,7 +163,13 @@ function rpcContainer(image: string): Wire<V1Container> {
     },
     securityContext: containerSecurity(),
     // Both probes are patient, because the Service has no other pod to turn to.
-    livenessProbe: { ...probe('/livez'), periodSeconds: 20, failureThreshold: 6 },
+    // A restart ends every port-forward, and does not help a pod that is only short of CPU.
+    livenessProbe: {
+      ...probe('/livez'),
+      periodSeconds: 30,
+      timeoutSeconds: 30,
+      failureThreshold: 10,
+    },
     readinessProbe: { ...probe('/readyz'), periodSeconds: 2, failureThreshold: 15 },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
