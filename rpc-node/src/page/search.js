@@ -58,12 +58,14 @@ function transactionView(transaction, overview) {
       name,
       html`${linkTo(address)}<br />${verb} <b>${numberText(amount)}</b> in shard ${shard}`,
     )
+  const [pays, gets] =
+    transaction.state === 'failed' ? ['was to pay', 'was to get'] : ['pays', 'gets']
   return html`<h2>Transaction</h2>
     <p><code>${id}</code></p>
     <p id="outcome"><b class=${tone}>${word}.</b> ${sentence}</p>
     ${legsView(transaction.legs, overview?.nowMs ?? 0, isServing)}
     <dl class="facts">
-      ${party('Payer', 'pays', payer)} ${payees.map((payee) => party('Payee', 'gets', payee))}
+      ${party('Payer', pays, payer)} ${payees.map((payee) => party('Payee', gets, payee))}
       ${factView('Kind', kind)} ${factView('Fee', numberText(fee))}
       ${factView('Result', result === null ? 'none yet' : `${result} in shard ${payer.shard}`)}
       ${deal === null ? nothing : factView('Deal', linkTo(deal.id))}
