@@ -164,6 +164,8 @@ describe('a testnet of real pods that is resharded', () => {
     await fixture.kubectl('delete', 'fault', 'away')
     await fixture.until('condition=Ready', 'testnet/demo')
     await node.restartTestnet()
+    // The client fails at once while no validator answers.
+    await node.untilShows('Available', ({ state }) => state === 'Available')
     for (const id of [...payments, await node.pay()]) await node.untilFound(id)
     await searchFor(tab, payments[0] ?? '')
     await untilShown(tab, '#outcome', 'Done')
