@@ -691,9 +691,9 @@ spec:
             httpGet:
               path: /livez
               port: http
-            timeoutSeconds: 5
-            periodSeconds: 20
-            failureThreshold: 6
+            timeoutSeconds: 30
+            periodSeconds: 30
+            failureThreshold: 10
           readinessProbe:
             httpGet:
               path: /readyz
