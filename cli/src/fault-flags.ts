@@ -1,5 +1,7 @@
+import type { Problem } from '@shardnet/node/config'
 import { API_VERSION, checkDocument, type FaultPlan, hasProblems } from '@shardnet/operator/api'
 import { type LocalPlace, statusOf } from '@shardnet/operator/local'
+import { problemsOfSelector } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from './input-error.ts'
 import { testnetName } from './testnet-name.ts'
 import { parseValidator, VALIDATOR_EXPECTED } from './typed-validator.ts'
@@ -39,12 +41,18 @@ const flagOfField: Readonly<Record<string, string>> = {
 /** What errors say was expected, for flags that are spelled differently from their fields. */
 const expectationOfFlag: Readonly<Record<string, string>> = {
   selector: 'one of them, to select the validators',
+  all: 'either --all or VALIDATOR, --shard, --validator and --role: it selects every validator',
   role: 'one of proposer, minority',
+  direction: 'one of both, outbound, inbound',
 }
 
-const roleOfWord: Readonly<Record<string, string>> = {
+/** The values of `--role` and `--direction` as a Fault spells them. */
+const valueOfWord: Readonly<Record<string, string>> = {
   proposer: 'Proposer',
   minority: 'FaultyMinority',
+  both: 'Both',
+  outbound: 'Outbound',
+  inbound: 'Inbound',
 }
 
 /**
@@ -70,22 +78,54 @@ export async function faultsOfFlags(
     )
   const named = parsed.filter((each) => each !== null)
   const name = testnetName(place, flags.name, ...named.map(({ testnet }) => testnet))
-  if (named.length === 0) return { name, faults: [faultOf(action, name, flags)] }
+  if (named.length === 0) {
+    const fault = faultOf(action, name, flags)
+    const problems = problemsOfSelector(fault, (await layoutOf(place, name)).committees)
+    if (problems.length > 0) throw flagErrorOf(problems)
+    return { name, faults: [fault] }
+  }
   const refuse = (flag: string, expected: string, got = parts.join(',')) =>
     new InputError([flagProblem(flag, expected, JSON.stringify(got))])
   if (named.length < parts.length)
     throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
   if (flags.shard !== undefined)
     throw refuse('--shard', `none when ${label} already names the shard`, flags.shard)
-  const serving = (await statusOf(place, name)).network?.generation
+  const { serving, committees, size } = await layoutOf(place, name)
   if (named.some(({ generation = serving }) => generation !== serving))
     throw refuse(label, `validators of the serving generation ${serving}`)
+  const absent = named.findIndex(
+    (each) => each.shard >= committees.length || each.validator >= size,
+  )
+  if (absent >= 0)
+    throw refuse(
+      label,
+      `a shard below ${committees.length} and an index below ${size}`,
+      parts[absent],
+    )
   const faults = [...Map.groupBy(named, ({ shard }) => shard)].map(([shard, members]) => {
     const indexes = new Set(members.map(({ validator }) => validator))
     const selector = { shard: String(shard), validator: [...indexes].join(',') }
     return faultOf(action, name, { ...flags, ...selector })
   })
   return { name, faults }
+}
+
+/** The serving generation of a testnet, its committees, and the size of each. */
+async function layoutOf(place: LocalPlace, name: string) {
+  const { network, document } = await statusOf(place, name)
+  const { shards, validatorsPerShard: size } = network ?? document.spec
+  const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+  return { serving: network?.generation, committees, size }
+}
+
+/** The error for problems of a Fault's fields, which names the flags that set them. */
+function flagErrorOf(problems: readonly Problem[]): InputError {
+  return new InputError(
+    problems.map(({ path, expected, got }) => {
+      const field = path.replace(/^(spec\.)?(selector\.)?/, '').replace(/\[\d+\]$/, '')
+      return flagProblem(flagOfField[field] ?? path, expectationOfFlag[field] ?? expected, got)
+    }),
+  )
 }
 
 function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan {
@@ -101,7 +141,7 @@ function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan 
         ...(flags.all === true ? { all: true } : {}),
         ...listField('shards', flags.shard),
         ...listField('validators', flags.validator),
-        ...(role === undefined ? {} : { role: roleOfWord[role] ?? role }),
+        ...(role === undefined ? {} : { role: valueOfWord[role] ?? role }),
       },
       at: flags.at,
       for: flags.for,
@@ -109,18 +149,10 @@ function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan 
       jitter: flags.jitter,
       share: flags.share,
       bytesPerSecond: flags.bytesPerSecond,
-      ...(direction === undefined ? {} : { direction: capitalised(direction) }),
+      ...(direction === undefined ? {} : { direction: valueOfWord[direction] ?? direction }),
     },
   })
-  if (hasProblems(found)) {
-    throw new InputError(
-      found.map(({ path, expected, got }) => {
-        const field = path.replace(/^spec\.(selector\.)?/, '').replace(/\[\d+\]$/, '')
-        const wanted = expectationOfFlag[field] ?? expected
-        return flagProblem(flagOfField[field] ?? path, wanted, got)
-      }),
-    )
-  }
+  if (hasProblems(found)) throw flagErrorOf(found)
   if (found.kind !== 'Fault') throw new InputError(['a fault was expected'])
   const { testnet: _, ...plan } = found.spec
   return plan
@@ -131,8 +163,4 @@ function listField(field: string, text: string | undefined): Readonly<Record<str
   if (text === undefined) return {}
   const each = text.split(',').map((part) => (/^[0-9]{1,9}$/.test(part) ? Number(part) : part))
   return { [field]: each }
-}
-
-function capitalised(word: string): string {
-  return `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`
 }

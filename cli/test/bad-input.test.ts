@@ -128,6 +128,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['report rm', [/REPORT: expected names of reports, or --all/]],
   ['report rm /', [/REPORT: expected a folder with a result.json/]],
   ['fault kill', [/--role or --all: expected one of them, to select the validators/]],
+  ['fault kill --all --shard 0', [/--all: expected either --all or VALIDATOR, --shard/]],
+  ['fault loss --direction up', [/--direction: expected one of both, outbound, inbound, got "up"/]],
   ['fault pause', [/--for: expected a duration, got nothing: pause is always undone/]],
   [
     'fault delay --for 1x --shard 0,a --role boss',

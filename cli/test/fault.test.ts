@@ -23,6 +23,15 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   const testnet = LocalTestnet.forTest(context)
   const up = await testnet.run(['up', '--detach', '--name', 'links', '--shards', '1'])
   assert.equal(up.code, 0, up.errors)
+  for (const [words, error] of [
+    [
+      '0/1 0/9',
+      /^2 shardnet: VALIDATOR: expected a shard below 1 and an index below 4, got "0\/9"/,
+    ],
+    ['--validator 99999/0', /^2 shardnet: --validator: expected a shard below 1 and/],
+    ['--shard 1 --validator 4', /^2 .*--shard: expected below 1 .*--validator: expected below 4/s],
+  ] as const)
+    await testnet.expect(`fault kill ${words}`, error)
   const [fault] = await json(
     testnet,
     Faults,

@@ -31,7 +31,7 @@ test('a launched testnet serves a client through a fault and a resharding, until
   const order = { from: client.fundedAccount(0, 1), to: client.fundedAccount(0, 2), amount: 1 }
   await assert.rejects(testnet.fault({ action: 'delay', for: '1s' }), /^Error: latency: expected/)
   const fault = await testnet.fault({ action: 'kill', selector: { validators: [1] }, for: '1h' })
-  assert.deepEqual(fault.targets, ['local-g1-shard-0-1'])
+  assert.deepEqual(fault.targets, ['0/1'])
   assert.equal((await client.transfer(order, PATIENT)).result, 'OK')
   await fault.clear()
   await assert.rejects(testnet.scale(0), /^Error: shards: expected/)

@@ -21,6 +21,7 @@ import { localPlace } from '../place.ts'
 import { mustFitInMemory } from '../run/change-testnet.ts'
 import { followChange } from '../run/follow-change.ts'
 import { parseMode } from '../typed-mode.ts'
+import { idOfName } from '../typed-validator.ts'
 import type { HostReply, HostRequest } from './messages.ts'
 
 /** Tests take ports from here on, and leave the default one to the user's own testnet. */
@@ -55,7 +56,8 @@ const methods = {
     const document = documentOf('Fault', { ...fieldsOf(options), testnet: DEFAULT_NAME })
     mustHold(document.kind === 'Fault', 'a document has the kind that was checked')
     const { testnet, ...plan } = document.spec
-    return (await putFaults(place, testnet, [plan]))[0]
+    const { id, targets } = must((await putFaults(place, testnet, [plan]))[0], 'one fault was put')
+    return { id, targets: targets.map(idOfName) }
   },
 
   async clear(id: unknown) {

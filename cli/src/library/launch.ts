@@ -55,7 +55,7 @@ export interface FaultOptions {
 /** A fault that was injected. It ends by itself after its duration. */
 export interface InjectedFault {
   readonly id: string
-  /** The names of the validators that it had hit when `fault` returned; none if it begins later. */
+  /** The validators that were hit when `fault` returned, such as `0/1`; none if it starts later. */
   readonly targets: readonly string[]
   /** Ends the fault early. */
   clear(): Promise<void>
