@@ -54,6 +54,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   }
   if (first.resharding !== null && knownSteps > 0) tell(first.resharding, startMs)
   for (let status = first; ; status = await read()) {
+    const readAtMs = Date.now()
     if (status.supervisor === null || status.state === 'ending') throw stoppedError(status.name)
     const failure = changesNetwork(first.document, status.document) ? replacedText(status) : null
     for (const step of failure === null ? status.steps : [])
@@ -65,7 +66,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
       say(sentencesText(reason ?? doneText(status, isHandedOver)))
       return { isDone: reason === null, status, reason }
     }
-    phases.explainWait(Date.now())
+    phases.explainWait(readAtMs)
     throwIfFailed(status, first)
     await delay(POLL_EVERY_MS, undefined, { signal })
   }

@@ -4,6 +4,8 @@ import { sentencesOf, titledRows, wrappedTable } from './wrap.ts'
 
 /** Minimum time without progress before the supervisor's own message is printed. */
 const LONG_WAIT_MS = 10_000
+/** The width of the phase's column, which fits `cancelling 128/128`. */
+const PHASE_COLUMNS = 18
 
 /** What happens in each usual phase. The others are described by the supervisor's message. */
 const PHASE_SENTENCES: Partial<Record<ReshardingStatus['phase'], string>> = {
@@ -19,6 +21,7 @@ export class PhaseLog {
   readonly #startMs: number
   #last: { readonly step: ReshardingStatus; readonly atMs: number } | null = null
   #explained = ''
+  #elapsedMs = 0
   readonly #outages = new Set<string>()
 
   /** @param startMs the Unix time from which the printed seconds count. */
@@ -53,8 +56,10 @@ export class PhaseLog {
   }
 
   #print(atMs: number, phase: string, message: string): void {
-    const seconds = (Math.max(0, atMs - this.#startMs) / 1_000).toFixed(1)
-    const title = `${seconds.padStart(6)} s  ${phase.padEnd(13)}`
+    // A step has the supervisor's time, and may arrive after a later line was printed.
+    this.#elapsedMs = Math.max(this.#elapsedMs, atMs - this.#startMs)
+    const seconds = (this.#elapsedMs / 1_000).toFixed(1)
+    const title = `${seconds.padStart(6)} s  ${phase.padEnd(PHASE_COLUMNS)}`
     this.#say(wrappedTable(titledRows(title, sentencesOf(message))))
   }
 }

@@ -18,6 +18,17 @@ test('a resharding prints one line for each phase, and explains a long wait once
   ])
 })
 
+test('times never run backwards, and all messages begin in one column', () => {
+  const lines: string[] = []
+  const log = new PhaseLog((line) => lines.push(line), 0)
+  const step = { progress: '100/128', message: 'The shards wait.', problem: null }
+  log.tell({ ...step, phase: 'starting' }, 0)
+  log.explainWait(12_000)
+  log.tell({ ...step, phase: 'removing' }, 11_000)
+  assert.deepEqual(lines.map(Number.parseFloat), [0, 12, 12])
+  assert.equal(new Set(lines.map((line) => line.indexOf('The'))).size, 1)
+})
+
 test('outages that alternate are printed once each', () => {
   const lines: string[] = []
   const log = new PhaseLog((line) => lines.push(line), 0)

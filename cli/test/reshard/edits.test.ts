@@ -24,7 +24,9 @@ async function undo(testnet: LocalTestnet): Promise<void> {
 async function editInStandby(testnet: LocalTestnet): Promise<void> {
   await holdStandby(testnet)
   const first = startScale(testnet, '1 --validators 5')
-  await first.says(/standby 5\/5 .*waits for a quorum of ready validators in shard\s+0/s)
+  await first.says(
+    /standby 5\/5 .*waits\s+for\s+a\s+quorum\s+of\s+ready\s+validators\s+in\s+shard\s+0/s,
+  )
   // Once pings have closed the links to the two paused validators, their peers are unready too.
   await testnet.expect('ls', /local +Unavailable: FaultActive +2 → 1 +[4-6]\/8/)
   const second = startScale(testnet, '1 --validators 4')
