@@ -54,7 +54,8 @@ export class Search {
     if (!/^[0-9a-f]{64}$/.test(text))
       return {
         kind: 'invalid',
-        expected: 'an id or an address of 64 hexadecimal digits, or a height',
+        expected:
+          'the id of a transaction or deal or the address of an account (64 hexadecimal digits), or the height of a block',
       }
     const transaction = await this.#viewOf(text, charged)
     if (transaction !== null) return { kind: 'transaction', transaction }
