@@ -1,17 +1,23 @@
-import type { CoreV1Event, V1ConfigMap, V1Pod } from '@kubernetes/client-node'
+import type {
+  CoreV1Event,
+  V1ConfigMap,
+  V1Container,
+  V1EnvVar,
+  V1Pod,
+} from '@kubernetes/client-node'
 import { gunzipSync } from 'node:zlib'
 import { servedStatus } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { Wire } from '../api/wire.ts'
-import { collectionPath, objectPath, type Resource, RESOURCES } from '../client/resource.ts'
+import { objectPath, type Resource, RESOURCES } from '../client/resource.ts'
 import { DRAFT_KEY, GENESIS_KEY } from '../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import { LABEL, METRICS_PODS } from '../objects/labels.ts'
+import { COMPONENT, LABEL, METRICS_PODS } from '../objects/labels.ts'
 import { findOperators, isWatching, OPERATORS } from './operator-search.ts'
 import { listResults, readResult } from './stored-results.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
-/** The folder that a dump is written to. Nothing that cannot be read ends the dump. */
+/** The folder that a dump is written to. A failed read is recorded, and the dump continues. */
 export interface DumpTarget {
   /** Returns what `read` yields. If that fails, it lists `what` as missing and returns null. */
   attempt<Value>(what: string, read: () => Value | Promise<Value>): Promise<Value | null>
@@ -23,7 +29,7 @@ export interface DumpTarget {
 
 const core = (kind: string, plural: string): Resource => ({ apiVersion: 'v1', kind, plural })
 const EVENTS = core('Event', 'events')
-/** The kinds that are saved whole, because they apply to the namespace. */
+/** The kinds of which every object is saved, because they apply to the whole namespace. */
 const OF_NAMESPACE = [
   RESOURCES.clusters,
   core('ResourceQuota', 'resourcequotas'),
@@ -35,14 +41,19 @@ const LABELLED = [
   ...[RESOURCES.persistentVolumeClaims, RESOURCES.services, RESOURCES.configMaps],
   ...[RESOURCES.networkPolicies, RESOURCES.budgets],
 ]
+const OWN_CONTAINERS = new Set<string>([...Object.values(COMPONENT), 'operator'])
+/** The annotations of shardnet and Kubernetes, except the two that hold a copy of the object. */
+const PUBLIC_ANNOTATION =
+  /^(?:[^/]+\.)?(?:shardnet\.dev|kubernetes\.io)\/(?!last-applied|pod-template)/
+const OMITTED = '(omitted)'
 const PODS_MAX = 200
 const LOG_LINES_MAX = 20_000
 
 /**
- * Saves what this cluster has of a testnet: objects, events, genesis, results, and the logs and
+ * Saves a testnet's objects, events, genesis and results from one cluster, with the logs and
  * metrics of its pods and its operator.
- * @throws {ClusterError} when the namespace has neither the Testnet nor a Shard of it, and
- * {ApiError} when the API server does not answer. Nothing is written then.
+ * @throws {ClusterError} when the namespace has neither the Testnet nor one of its Shards.
+ * @throws {ApiError} when the API server does not answer. In both cases nothing is written.
  */
 export async function dumpCluster(cluster: UserCluster, name: string, dump: DumpTarget) {
   const selector = `${LABEL.testnet}=${name}`
@@ -50,7 +61,7 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
   if (testnet === null && (await cluster.list(RESOURCES.shards, selector)).length === 0)
     throw new ClusterError(`There is no Testnet ${name} in ${cluster.place}.`)
   if (testnet === null) dump.miss('the Testnet', 'it is in the hub: dump that with --context')
-  else await dump.save('objects/testnet.json', () => cleaned(testnet))
+  else await dump.save('objects/testnet.json', () => redactedJson(testnet))
   for (const each of testnet === null ? [] : (servedStatus(TestnetStatus, testnet).clusters ?? []))
     if (each.name)
       dump.miss(`cluster ${each.name}`, 'unless it is this one, dump it with --context')
@@ -61,7 +72,7 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
     const file = `objects/${kind.plural}.json`
     const all = await dump.attempt(file, () => cluster.listWhole(kind, labels))
     const items = all?.filter((each) => isKept?.(each) ?? true) ?? []
-    if (items.length > 0) await dump.save(file, () => cleaned(items))
+    if (items.length > 0) await dump.save(file, () => redactedJson(items))
     return [kind, items] as const
   }
   const found = new Map(
@@ -85,16 +96,29 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
 }
 
 /**
- * Objects as JSON, without bookkeeping and binary data. Variables that are not shardnet's lose
- * their values, because a chart's `extraEnv` or an injected container may hold credentials.
+ * Serialises objects as JSON, without managed fields and binary data. Settings of other software
+ * may hold credentials, so its variables and annotations lose their values, and its containers keep
+ * only name, image and resources.
  */
-function cleaned(objects: object): string {
-  const omitted = /^(?:managedFields|binaryData|kubectl\..*\/last-applied-configuration)$/
+function redactedJson(objects: object): string {
   const replace = (key: string, value: unknown): unknown => {
-    if (omitted.test(key)) return undefined
-    if (key !== 'env' || !Array.isArray(value)) return value
-    return value.map((each: { readonly name: string; readonly value?: string }) =>
-      each.name.startsWith('SHARDNET_') ? each : { ...each, value: each.value && '(omitted)' },
+    if (key === 'managedFields' || key === 'binaryData') return undefined
+    if (key === 'annotations')
+      return Object.fromEntries(
+        Object.entries(value ?? {}).map(([name, text]) => [
+          name,
+          PUBLIC_ANNOTATION.test(name) ? text : OMITTED,
+        ]),
+      )
+    if (!Array.isArray(value)) return value
+    if (/^(?:c|initC|ephemeralC)ontainers$/.test(key))
+      return value.map((each: Wire<V1Container>) => {
+        const { name, image, resources } = each
+        return OWN_CONTAINERS.has(name) ? each : { name, image, resources }
+      })
+    if (key !== 'env') return value
+    return value.map((each: Wire<V1EnvVar>) =>
+      each.name.startsWith('SHARDNET_') ? each : { ...each, value: each.value && OMITTED },
     )
   }
   return `${JSON.stringify(objects, replace, 2)}\n`
@@ -103,7 +127,7 @@ function cleaned(objects: object): string {
 /** The events of the testnet's objects, and of its pods that are gone, oldest first. */
 async function eventsText(cluster: UserCluster, testnet: string, names: ReadonlySet<string>) {
   const events = (await cluster.listWhole(EVENTS, '')) as readonly Partial<Wire<CoreV1Event>>[]
-  const ofGeneration = new RegExp(`(?:^|-)${testnet}-g\\d+-`)
+  const ofGeneration = new RegExp(`^${testnet}-g\\d+-`)
   const lines = events.flatMap(({ involvedObject, type, reason, message, ...event }) => {
     const { kind, name = '' } = involvedObject ?? {}
     if (!names.has(name) && !ofGeneration.test(name)) return []
@@ -138,30 +162,26 @@ async function saveResults(cluster: UserCluster, testnet: string, dump: DumpTarg
 async function saveOperators(cluster: UserCluster, dump: DumpTarget): Promise<void> {
   const { operators } = await findOperators(cluster)
   if (operators.length > 0)
-    await dump.save('objects/operators.json', () => cleaned(operators.map((o) => o.deployment)))
+    await dump.save('objects/operators.json', () =>
+      redactedJson(operators.map((o) => o.deployment)),
+    )
   const ours = operators.filter((each) => isWatching(each, cluster.namespace))
   if (ours.length === 0) dump.miss('the operator', 'none was found that watches this namespace')
-  for (const home of new Set(ours.map(({ deployment }) => deployment.metadata?.namespace ?? ''))) {
-    const path = collectionPath(RESOURCES.pods, home)
-    const { items } = JSON.parse(await cluster.text(path, { labelSelector: OPERATORS })) as {
-      readonly items: readonly Wire<V1Pod>[]
-    }
-    await savePods(cluster, items, dump)
-  }
+  for (const home of new Set(ours.map(({ deployment }) => deployment.metadata?.namespace ?? '')))
+    await savePods(cluster, await cluster.listWhole(RESOURCES.pods, OPERATORS, home), dump)
 }
 
-/** Saves capacity, conditions and versions of the nodes that have the pods. */
+/** Saves the Node objects on which the pods run, for their capacity, conditions and versions. */
 async function saveNodes(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump: DumpTarget) {
   const names = new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))
   if (names.size === 0) return
   await dump.save('objects/nodes.json', async () => {
-    const text = await cluster.text(collectionPath(RESOURCES.nodes, null))
-    const { items } = JSON.parse(text) as { readonly items: readonly KubernetesObject[] }
-    return cleaned(items.filter(({ metadata }) => names.has(metadata.name)))
+    const nodes = await cluster.listWhole(RESOURCES.nodes, '', null)
+    return redactedJson(nodes.filter(({ metadata }) => names.has(metadata.name)))
   })
 }
 
-/** Saves logs and metrics, first of the pods that are not ready or have restarted. */
+/** Saves the logs and metrics of pods. Unready and restarted pods come first within the limit. */
 async function savePods(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump: DumpTarget) {
   const isWell = ({ status }: Wire<V1Pod>) =>
     status?.containerStatuses?.every(({ ready, restartCount }) => ready && restartCount === 0)
@@ -174,7 +194,7 @@ async function savePods(cluster: UserCluster, pods: readonly Wire<V1Pod>[], dump
 async function savePod(cluster: UserCluster, pod: Wire<V1Pod>, dump: DumpTarget): Promise<void> {
   const { name = '', namespace = '', labels = {} } = pod.metadata ?? {}
   const path = objectPath(RESOURCES.pods, { namespace, name })
-  // Any further container is not shardnet's.
+  // shardnet's container is named after the pod's component. Other containers are not read.
   const container = labels['app.kubernetes.io/component'] ?? ''
   const { ports = [] } = pod.spec?.containers.find((each) => each.name === container) ?? {}
   const { state, lastState } =

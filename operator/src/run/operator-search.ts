@@ -1,7 +1,6 @@
 import type { V1Deployment } from '@kubernetes/client-node'
 import type { Wire } from '../api/wire.ts'
 import { isApiError } from '../client/api-error.ts'
-import { collectionPath } from '../client/resource.ts'
 import { errorMessage } from '../error-message.ts'
 import { METRICS_PODS } from '../objects/labels.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
@@ -17,21 +16,19 @@ export const OPERATORS = Object.entries(METRICS_PODS.operator.match)
 export interface InstalledOperator {
   readonly deployment: Wire<V1Deployment>
   readonly role: string
-  /** The namespaces that it watches; empty for all. */
+  /** The namespaces that the operator watches; empty if it watches all. */
   readonly watched: readonly string[]
 }
 
 /**
- * Lists the operators of all namespaces, or of the user's own if the others are forbidden.
- * @throws {ClusterError} or {ApiError} when not even those can be listed.
+ * Lists the operators of all namespaces. If that is forbidden, it lists those of the user's
+ * namespace, and `isComplete` is false.
+ * @throws {ClusterError} or {ApiError} when that list fails too.
  */
 export async function findOperators(cluster: UserCluster) {
   const list = async (namespace: string | null) => {
-    const path = collectionPath(DEPLOYMENTS, namespace)
-    const page = JSON.parse(await cluster.text(path, { labelSelector: OPERATORS })) as {
-      readonly items?: readonly Wire<V1Deployment>[] | null
-    }
-    return { operators: (page.items ?? []).map(operatorOf), isComplete: namespace === null }
+    const deployments = await cluster.listWhole(DEPLOYMENTS, OPERATORS, namespace)
+    return { operators: deployments.map(operatorOf), isComplete: namespace === null }
   }
   return list(null).catch((error: unknown) => {
     if (!(error instanceof ClusterError)) throw error
@@ -51,7 +48,7 @@ export function isWatching({ watched }: InstalledOperator, namespace: string): b
   return watched.length === 0 || watched.includes(namespace)
 }
 
-/** Sentences that say why no operator takes up a Testnet or LoadTest of the user's namespace. */
+/** Explains to the user why no operator reconciles a Testnet or LoadTest in their namespace. */
 export async function explainUnseen(cluster: UserCluster): Promise<string> {
   try {
     const { operators, isComplete } = await findOperators(cluster)

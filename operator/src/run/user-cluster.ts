@@ -58,9 +58,16 @@ export class UserCluster {
     return items ?? []
   }
 
-  /** Lists the objects that match a label selector, with all their fields. */
-  async listWhole(resource: Resource, labelSelector: string): Promise<readonly KubernetesObject[]> {
-    const path = collectionPath(resource, this.namespace)
+  /**
+   * Lists the objects that match a label selector, with all their fields.
+   * @param namespace null for all namespaces, or for a kind that has none.
+   */
+  async listWhole(
+    resource: Resource,
+    labelSelector: string,
+    namespace: string | null = this.namespace,
+  ): Promise<readonly KubernetesObject[]> {
+    const path = collectionPath(resource, namespace)
     const page = await this.#request({ verb: 'list', path, query: { labelSelector } })
     return (page as { readonly items?: readonly KubernetesObject[] | null }).items ?? []
   }

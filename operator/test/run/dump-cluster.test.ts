@@ -14,11 +14,21 @@ const PODS = '/api/v1/namespaces/default/pods'
 function podOf(name: string, status: object) {
   const labels = { ...testnetLabels('demo'), ...METRICS_PODS.validator.match }
   const containers = [
-    { name: 'agent', env: [{ name: 'API_KEY', value: 'sesame' }] },
-    { name: 'validator', ports: [{ name: 'http', containerPort: 8080 }] },
+    { name: 'agent', image: 'agent:1', args: ['--api-key=sesame'] },
+    {
+      name: 'validator',
+      env: [{ name: 'API_KEY', value: 'sesame' }],
+      ports: [{ name: 'http', containerPort: 8080 }],
+    },
   ]
+  const annotations = {
+    'agent.example/password': 'sesame',
+    'shardnet.dev/pod-template': 'sesame',
+    'shardnet.dev/testnet-uid': 'one',
+  }
+  const metadata = { name, namespace: 'default', labels, annotations }
   return {
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', labels } },
+    ...{ apiVersion: 'v1', kind: 'Pod', metadata },
     ...{ spec: { containers }, status: { containerStatuses: [{ name: 'validator', ...status }] } },
   }
 }
@@ -59,7 +69,17 @@ test('a dump has the log of a crashed container and the metrics of a running one
   assert.match(String(files['logs/up.log']), /up\/log\?container=validator&previous=false/)
   assert.match(String(files['metrics/up.txt']), /pods\/up:8080\/proxy\/metrics/)
   assert.match(String(files['objects/pods.json']), /"API_KEY",\s*"value": "\(omitted\)"/)
+  assert.match(String(files['objects/pods.json']), /testnet-uid": "one".*"image": "agent:1"/s)
+  assert.doesNotMatch(String(files['objects/pods.json']), /sesame/)
   assert.equal(gaps['logs/down.log'], 'it does not run (CrashLoopBackOff)')
   assert.match(gaps['events.txt'] ?? '', /no events for you/)
   assert.ok(!server.requests.some((request) => request.includes('secrets')))
+
+  const names = ['demo-g1-shard-0-0', 'my-demo-g1-shard-0-0']
+  const items = names.map((name) => ({ involvedObject: { name } }))
+  server.interfere = (_method, path) =>
+    path.endsWith('/events') ? { status: 200, body: { items } } : null
+  await dumpCluster(new UserCluster({ kubeconfig }), 'demo', dump)
+  const saved = names.map((name) => String(files['events.txt']).includes(`/${name} `))
+  assert.deepEqual(saved, [true, false], 'the events of another testnet are left out')
 })
