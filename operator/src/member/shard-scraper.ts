@@ -1,6 +1,6 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { PORTS, validatorHost } from '../objects/names.ts'
-import { commitStateOf, patienceMsOf } from '@shardnet/node/commit-state'
+import { commitStateOf, patienceMsOf, reachedByAThird } from '@shardnet/node/commit-state'
 import { type CommitWatch, commitWatchAfter, observationOfWatch } from '../plan/commit-watch.ts'
 import { figuresOf, recentReadings, type ShardReading } from '../plan/shard-figures.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
@@ -94,20 +94,23 @@ function isWell({ last, riseTimesMs, suspects }: CommitWatch): boolean {
 }
 
 /**
- * A few validators from all over the committee, shifted by one each time, with those asked
- * first or suspect the last time: rates and suspicions need two answers of one validator.
+ * Chooses the validators to scrape: a sample of the committee that shifts by one in each round, and
+ * from the last round the suspects and one validator that was not behind. Rates and suspicions need
+ * two answers of the same validator.
  */
-function namesToAsk(all: readonly string[], known: Memory | undefined): readonly string[] {
+export function namesToAsk(
+  all: readonly string[],
+  known: Pick<Memory, 'readings' | 'commits' | 'rounds'> | undefined,
+): readonly string[] {
   const count = known === undefined || isWell(known.commits) ? ASKED.usually : ASKED.troubled
   const spread = Array.from({ length: count }, (_, index) => {
     const place = (known?.rounds ?? 0) + Math.floor((index * all.length) / count)
     return all[place % all.length] ?? []
   })
-  const answered = [...(known?.readings.at(-1)?.of.keys() ?? [])].slice(0, 1)
+  const answers = [...(known?.readings.at(-1)?.of ?? [])]
+  const upToDate = reachedByAThird(answers, ([, reading]) => reading.executedHeight)?.[0] ?? []
   const suspects = [...(known?.commits.suspects.keys() ?? [])].slice(0, ASKED.usually)
-  return [...new Set([...spread.flat(), ...answered, ...suspects])].filter((name) =>
-    all.includes(name),
-  )
+  return [...new Set([...spread, upToDate, suspects].flat())].filter((name) => all.includes(name))
 }
 
 /** The figures of those validators that answer, by name. */

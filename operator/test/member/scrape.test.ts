@@ -4,7 +4,11 @@ import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
 import { createMetrics } from '@shardnet/node/metric-registry'
 import { catalogue } from '@shardnet/node/metrics'
+import { namesToAsk } from '../../src/member/shard-scraper.ts'
 import { validatorFiguresOf, scrapeValidator } from '../../src/member/validator-scrape.ts'
+import { commitWatchAfter } from '../../src/plan/commit-watch.ts'
+import { figuresOf } from '../../src/plan/shard-figures.ts'
+import { NO_FIGURES } from '../../src/plan/shard-snapshot.ts'
 
 test('the figures of a validator are read from what it really exposes', async () => {
   const { handles, render } = createMetrics(catalogue, { constantLabels: { shard: '0' } })
@@ -38,4 +42,25 @@ test('a validator whose log takes its whole budget is low on disk', () => {
       `${catalogue.height.name} 7\n${catalogue.logUsed.name} ${used}\n${catalogue.logBudget.name} ${budget}\n`,
     )?.isDiskLow
   assert.deepEqual([isLow(9, 9), isLow(8, 9), isLow(0, 0)], [true, undefined, undefined])
+})
+
+test('a large committee has a rate although the first validator that answers is a block behind', () => {
+  const all = Array.from({ length: 100 }, (_, index) => `v${index}`)
+  const readingAt = (seconds: number, names: readonly string[]) => {
+    const figures = (name: string) => {
+      const height = name === 'v0' ? 10 + seconds : 11 + seconds
+      return {
+        height,
+        executedHeight: height,
+        results: 0,
+        committed: 20 * height,
+        orderSeconds: [],
+      }
+    }
+    return { atMs: 1_000 * seconds, of: new Map(names.map((name) => [name, figures(name)])) }
+  }
+  const first = readingAt(0, namesToAsk(all, undefined))
+  const commits = commitWatchAfter(null, { atMs: 0, of: new Map(), ready: 100 }, 15_000)
+  const second = readingAt(10, namesToAsk(all, { readings: [first], commits, rounds: 1 }))
+  assert.equal(figuresOf([first], second, NO_FIGURES).committedPerSecond, 20)
 })
