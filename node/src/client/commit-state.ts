@@ -18,7 +18,7 @@ export interface ShardObservation {
    * `needed`, validators vote that do not count as ready.
    */
   readonly readyAtRise?: number | undefined
-  /** The result of {@link starvationOf}; null or absent unless its validators lack CPU. */
+  /** The validators' CPU wait from {@link starvationOf}; null or absent if they have enough CPU. */
   readonly starvation?: number | null
 }
 
@@ -31,26 +31,26 @@ export const RISES_KEPT = 5
 const GAP_FACTOR = 1.5
 /** A gap of more than this many usual stall limits was an outage, and says nothing about pace. */
 const OUTAGE_FACTOR = 3
-/** The share of its time that a validator may wait for a processor before it counts as starved. */
+/** The fraction of time spent waiting for a processor from which a validator counts as starved. */
 const STARVED_FROM = 0.5
 
 /**
- * The share of their time that a shard's validators wait for a processor, if more than a third of
- * them wait at least half of it; otherwise null.
+ * Decides whether a shard is short of CPU. Returns the fraction of time that more than a third of
+ * its validators wait for a processor, or null if that is below one half.
  */
 export function starvationOf(cpuWaits: readonly number[]): number | null {
   const share = reachedByAThird(cpuWaits, (each) => each) ?? 0
   return share >= STARVED_FROM ? Math.min(1, share) : null
 }
 
-/** The sentence that names a lack of CPU, without advice. */
+/** The sentence that reports a shard's lack of CPU, for a result of {@link starvationOf}. */
 export function starvationText(share: number): string {
   return `Its validators are short of CPU: they wait for a processor ${10 * Math.round(10 * share)} % of the time.`
 }
 
 /**
- * A time limit for a shard's blocks or answers. Starved validators get three times as long, so that
- * a slow shard is not reported as stopped and running in turns.
+ * The time limit for a shard's blocks or answers: `usualMs`, or three times that if its validators
+ * are short of CPU. The longer limit keeps the state of a slow shard from flapping.
  */
 export function patienceMsOf(usualMs: number, starvation: number | null = null): number {
   return starvation === null ? usualMs : OUTAGE_FACTOR * usualMs
@@ -70,26 +70,30 @@ export function commitStateOf(seen: ShardObservation, stallAfterMs: number): Com
 }
 
 function progressOf(
-  { answeredAtMs, sinceMs, riseTimesMs, starvation }: ShardObservation,
+  seen: ShardObservation,
   usualLimitMs: number,
 ): Exclude<CommitState, 'noQuorum'> {
+  const { answeredAtMs, riseTimesMs } = seen
   if (answeredAtMs === null) return 'unknown'
-  const atLeastMs = (riseTimesMs[0] ?? sinceMs) + patienceMsOf(usualLimitMs, starvation)
-  if (answeredAtMs > Math.max(atLeastMs, stallsAtMs({ sinceMs, riseTimesMs }, usualLimitMs)))
-    return 'stalled'
+  if (answeredAtMs > stallsAtMs(seen, usualLimitMs)) return 'stalled'
   return riseTimesMs.length > 0 ? 'committing' : 'unknown'
 }
 
 /** The time after which a shard counts as stalled, unless its height rises again. */
 export function stallsAtMs(
-  { sinceMs, riseTimesMs }: Pick<ShardObservation, 'sinceMs' | 'riseTimesMs'>,
+  {
+    sinceMs,
+    riseTimesMs,
+    starvation,
+  }: Pick<ShardObservation, 'sinceMs' | 'riseTimesMs' | 'starvation'>,
   usualLimitMs: number,
 ): number {
   const recentMs = riseTimesMs.slice(0, RISES_KEPT)
   const gapsMs = recentMs
     .map((atMs, index) => atMs - (recentMs[index + 1] ?? atMs))
     .filter((gapMs) => gapMs <= OUTAGE_FACTOR * usualLimitMs)
-  return (recentMs[0] ?? sinceMs) + Math.max(usualLimitMs, GAP_FACTOR * Math.max(0, ...gapsMs))
+  const limitMs = patienceMsOf(usualLimitMs, starvation)
+  return (recentMs[0] ?? sinceMs) + Math.max(limitMs, GAP_FACTOR * Math.max(0, ...gapsMs))
 }
 
 /**

@@ -36,8 +36,13 @@ export async function logOfLoad(client: ApiClient, job: ObjectMetadata): Promise
   return client.text({ verb: 'get', path: `${objectPath(RESOURCES.pods, first.metadata)}/log` })
 }
 
-/** The age of a Job from which `FailedCreate` Events count. Earlier ones may be of a namesake. */
-const PODS_MADE_WITHIN_MS = 5_000
+/**
+ * Whether a Job or StatefulSet is too new for `FailedCreate` Events to count, because they may
+ * belong to an earlier object of the same name.
+ */
+export function isJustCreated(owner: KubernetesObject): boolean {
+  return ageMsOf(owner) < 5_000
+}
 
 /** Why the pods of a Job do not start, or are not created; null if no cause is known. */
 export async function problemOfJob(
@@ -47,8 +52,8 @@ export async function problemOfJob(
 ): Promise<Cause | null> {
   const pods = await podsOfJob(client, job.metadata)
   const podProblem = podProblemOf(pods, Date.now())
-  const isYoung = ageMsOf(job) < PODS_MADE_WITHIN_MS
-  if (podProblem !== null || isYoung || pods.length >= completionsOf(job)) return podProblem
+  if (podProblem !== null || isJustCreated(job) || pods.length >= completionsOf(job))
+    return podProblem
   const refusal = await failedCreates.of(job.metadata.namespace ?? '', job.metadata.name)
   return refusal === null ? null : podsNotCreated(refusal)
 }

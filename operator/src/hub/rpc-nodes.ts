@@ -23,6 +23,7 @@ import type { Cause } from '../plan/conditions.ts'
 import type { Plan } from '../plan/plan-testnet.ts'
 import { podsNotCreated } from '../plan/pod-problem.ts'
 import type { FoundShard, HubInformers, HubSources, TestnetSnapshot } from './hub-snapshot.ts'
+import { isJustCreated } from './load-pods.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import { hasSameData } from './network-informers.ts'
 import { describeTestnet } from './rpc-description.ts'
@@ -132,10 +133,7 @@ function servingHere(
   )
 }
 
-/** The age of a StatefulSet from which its `FailedCreate` Events are not a namesake's. */
-const POD_MADE_WITHIN_MS = 5_000
-
-/** Why the API server refuses the pod of a testnet's RPC node; undefined if it does not. */
+/** The reason why the API server refuses the pod of a testnet's RPC node; undefined if none. */
 export async function rpcNodeProblem(
   { metadata: { name, namespace = '' } }: KubernetesObject,
   { rpcSets }: HubInformers,
@@ -143,8 +141,7 @@ export async function rpcNodeProblem(
 ): Promise<Cause | undefined> {
   const set = rpcSets.get(`${namespace}/${rpcNodeName(name)}`)
   const { replicas } = (set?.['status'] ?? {}) as Partial<V1StatefulSetStatus>
-  const ageMs = Date.now() - Date.parse(set?.metadata.creationTimestamp ?? '')
-  if (replicas !== 0 || ageMs < POD_MADE_WITHIN_MS) return undefined
+  if (set === undefined || replicas !== 0 || isJustCreated(set)) return undefined
   const refusal = await failedCreates.of(namespace, rpcNodeName(name))
   if (refusal === null) return undefined
   const { reason, message } = podsNotCreated(refusal)
