@@ -2,7 +2,7 @@ import { describeGaps } from './gaps.ts'
 import { type AuditFact, factsOf } from './report-facts.ts'
 import { type AuditReport, describeFinding } from './report.ts'
 
-/** A part of one generation that an audit did not read. `what` completes "it left out …". */
+/** A part of one generation that an audit did not read. `what` names that part for the user. */
 export interface LeftOut {
   readonly generation: number
   readonly what: string
@@ -14,7 +14,7 @@ export interface AuditOutcome {
   readonly kind: 'passed' | 'failed' | 'notChecked'
   readonly findings: string[]
   readonly facts: AuditFact[]
-  /** What the audit could not read, although it can pass without it; absent if nothing. */
+  /** The data that the audit could not read and does not need to pass; absent if there is none. */
   readonly leftOut?: LeftOut[]
   /** With `notChecked`: what could not be checked, as a clause. */
   readonly reason?: string
@@ -32,7 +32,7 @@ export function outcomeOf(report: AuditReport): AuditOutcome {
     : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
 }
 
-/** The field `leftOut` of an outcome: the pruned history of each generation, and then `more`. */
+/** Builds an outcome's field `leftOut` from the pruned blocks of each generation and `more`. */
 export function leftOutOf(
   { generations }: AuditReport,
   more: readonly LeftOut[] = [],

@@ -17,7 +17,7 @@ export function withTestnetArgument(command: Command): Command {
     .option('--name <TESTNET>', 'alternative to the TESTNET argument')
 }
 
-/** Declares where a dump is written. */
+/** Declares the flag `--out`, which names the folder of a dump. */
 export function withDumpFlag(command: Command): Command {
   return command.option('--out <DIR>', 'new folder for the files (default: dump-TESTNET-TIME)')
 }

@@ -81,8 +81,9 @@ export function idOfName(name: string): string {
 }
 
 /**
- * Writes the validators of the serving generation in a text as ids, such as `0/2`. Those of other
- * generations keep their names, because an id would mean another validator. Paths stay as they are.
+ * Replaces the names of the serving generation's validators in a text with ids, such as `0/2`.
+ * Validators of other generations keep their names, because an id would mean another validator.
+ * File paths are not changed.
  */
 export function withIds(
   text: string,

@@ -23,13 +23,13 @@ import type { Testnet } from './testnet.ts'
 
 /** Who calls, and what the query of the request's URL says. */
 export interface Caller {
-  /** Its connection. Slots for forwarded calls are shared fairly among the `owner` addresses. */
+  /** The caller's connection. Slots for forwarded calls are shared fairly among IP addresses. */
   readonly client: Pick<HttpClient, 'owner' | 'isOpen'>
   /** The network that is meant; null for the one that serves. */
   readonly networkId: string | null
   /** The shard for a call whose parameters name none; null if the query has none. */
   readonly shard: number | null
-  /** Does work at once, and counts its time against this client's later turns. */
+  /** Runs work immediately, and charges its time to this client's share of the thread. */
   readonly charged: Charged
   /** Searches the index when it is this client's turn. Only a few searches run at once. */
   search<T>(work: (charged: Charged) => Promise<T>): Promise<T | null>
@@ -44,7 +44,7 @@ interface CallsParts {
 
 /** How many members of a shard are tried for a call that any of them can answer. */
 const TRIES_MAX = 3
-/** How long a search waits for each of them to report a balance. */
+/** Maximum time that a search waits for one validator to report a balance. */
 const BALANCE_WITHIN_MS = 1_000
 const Account = z.object({ balance: z.string().regex(/^\d{1,20}$/) })
 const Answer = z.union([
@@ -212,7 +212,7 @@ export class Calls {
     for (const address of addresses) {
       const body = await this.#forwarder.post(address, request, client.owner, timeoutMs)
       if (!client.isOpen) break
-      // An answer that waited for a turn would count in no bound of memory.
+      // The answer is parsed at once, because no memory limit would cover it in a queue.
       const answer = body && charged(() => resultIn(body))
       result = answer ?? result
       if (answer && (answer.kind === 'ok' || answer.code !== rpcErrorCode.joining)) break

@@ -7,7 +7,7 @@ const USAGE = 'usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT'
 const EXIT_CODE = { defect: 1, badInput: 2, inUse: 3 }
 /** Maximum wait for the last write of the index, or for a report to reach the supervisor. */
 const EXIT_WITHIN_MS = 3_000
-/** The supervisor takes a longer silence for a hang. */
+/** The interval of heartbeats to the supervisor, which restarts an RPC node that sends none. */
 const REPORT_EVERY_MS = 2_000
 
 function fail(message: string, code: number): void {

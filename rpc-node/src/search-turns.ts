@@ -16,7 +16,7 @@ interface PendingSearch {
 
 /** The searches of one address, which the scheduler treats as one client. */
 class AddressQueue {
-  /** In order of arrival. */
+  /** The waiting searches, in order of arrival. */
   readonly pending = new Set<PendingSearch>()
   /** The search that waits for the address's turn, or runs. */
   current: PendingSearch | null = null
@@ -27,9 +27,9 @@ class AddressQueue {
 }
 
 /**
- * Schedules searches of the index. Addresses take turns with one search each, so an address gains
- * neither time nor places by opening more connections. After each search, its address rests for as
- * long as the search took.
+ * Schedules searches of the index. IP addresses take turns with one search each, so a client gains
+ * nothing by opening more connections. After each search, the next one of the same address is
+ * delayed for as long as that search took.
  */
 export class SearchTurns {
   readonly #turns = new FairScheduler(SEARCHES, SEARCHES_AT_ONCE_MAX)
@@ -40,7 +40,7 @@ export class SearchTurns {
     const { promise, resolve, reject } = Promise.withResolvers<T | null>()
     const queue = this.#queues.get(client.owner) ?? new AddressQueue()
     const { pending } = queue
-    // Closed connections count in no other bound, so their searches must not pile up.
+    // No other limit covers closed connections, so their searches are dropped here.
     for (const each of pending) if (!each.client.isOpen && pending.delete(each)) void each.settle()
     const charged: Charged = (piece) => this.#turns.timed(queue, piece)
     const search = async () => (client.isOpen ? work(charged) : null)
@@ -62,8 +62,8 @@ export class SearchTurns {
       const tookMs = await (next.client.isOpen
         ? this.#turns.run(queue, next.settle)
         : next.settle())
-      // On a busy machine, searches fill the thread without using up their share of a processor.
-      // Node accepts one connection per turn of its event loop, so it needs turns without them.
+      // On a busy machine, searches can occupy the thread without using up their share of CPU time.
+      // Node accepts one connection per event loop iteration, so it needs iterations without them.
       if (tookMs >= 1) await sleep(tookMs)
     }
     this.#queues.delete(owner)

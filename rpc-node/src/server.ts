@@ -106,7 +106,10 @@ export class Server {
     sendText(response, 200, file.body, file.type)
   }
 
-  /** It waits for validators only outside of the few places for searches, which they would hold. */
+  /**
+   * Answers a search. Validators are asked before and after the search's turn, so that a slow
+   * validator does not occupy one of the few slots for searches.
+   */
   async #find(text: string, caller: Caller): Promise<SearchResult | null> {
     const { testnet, search, calls } = this.#parts
     await testnet.refresh()

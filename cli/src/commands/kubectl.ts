@@ -59,7 +59,10 @@ async function dump(name: string, flags: ClusterFlags & { readonly out?: string 
   )
 }
 
-/** @throws {InputError} if the Testnet has no status, with the namespaces that are watched. */
+/**
+ * Checks that an operator has written the Testnet's status.
+ * @throws {InputError} if none has. The message names the namespaces that operators watch.
+ */
 async function refuseUnseen(name: string, flags: ClusterFlags): Promise<void> {
   const fields = await testnetField(name, '.metadata.name}:{.status.observedGeneration', flags)
   if (fields !== `${name}:`) return

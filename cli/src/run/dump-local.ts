@@ -39,7 +39,7 @@ export async function dumpLocal(place: LocalPlace, name: string, dump: DumpTarge
       () => `${statusText(status, { isVerbose: true, account: null })}\n`,
     )
   }
-  // The ports of a stopped testnet may be another one's by now.
+  // The ports of a stopped testnet may belong to another testnet by now.
   if (status === null || !isSupervised(place, name))
     dump.miss('metrics', 'no running supervisor names the validators')
   else

@@ -55,8 +55,8 @@ class Dump implements DumpTarget {
 }
 
 /**
- * Runs `shardnet dump` or `kubectl shardnet dump`: lets `collect` fill a new folder, and says what
- * it could not read. Gaps are no failure, since a dump is made of a broken testnet.
+ * Runs `shardnet dump` or `kubectl shardnet dump`: lets `collect` fill a new folder, and prints
+ * what could not be read. Missing files are no failure, because dumps are made of broken testnets.
  * @throws {InputError} when `--out` is not a new or empty folder.
  */
 export async function runDump(

@@ -59,7 +59,7 @@ const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], strin
   perCoreSecondUsed: 'Committed per CPU second',
 }
 
-/** The comparison as a table. A sign follows each figure of a side whose figures are in doubt. */
+/** Formats the comparison as a table. `signA` and `signB` mark the figures that have caveats. */
 function comparisonText(comparison: Comparison, signA: string, signB: string): string {
   const kinds = comparison.metrics.flatMap(({ kind }) => (kind === undefined ? [] : { kind }))
   const rows = comparison.metrics.map(({ name, kind, before, after, text, outcome }) => [

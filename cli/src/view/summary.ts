@@ -221,7 +221,7 @@ function safetyRowText(safety: LoadResult['safety']): string {
   }
 }
 
-/** The verdict's rows, one for each reason. PASSED is followed by what it does not cover. */
+/** The verdict's rows, one for each reason. The word PASSED is followed by its caveats. */
 function verdictRows(
   result: LoadResult,
   stream: NodeJS.WriteStream,

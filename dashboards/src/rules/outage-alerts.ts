@@ -35,13 +35,13 @@ export function notCommittingAlert({ short }: AlertPace): Alert {
   }
 }
 
-/** The alert by which an Alertmanager inhibits those that an injected fault raises. */
+/** The alert for an active fault, with which an Alertmanager inhibits the resulting alerts. */
 export function faultAlert({ long }: AlertPace): Alert {
   return {
     name: 'ShardnetFaultActive',
     severity: 'info',
     for: '0s',
-    // It outlasts the fault, because the alerts that it inhibits take minutes to resolve.
+    // This alert outlasts the fault, because the inhibited alerts take minutes to resolve.
     expression: `max by (namespace, testnet) (max_over_time(${state.faultActive.name}[${long}]))`,
     summary: 'A fault is injected into testnet {{ $labels.testnet }}, or has just ended',
     description:

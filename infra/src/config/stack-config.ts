@@ -270,7 +270,10 @@ export const StackConfig = z.strictObject({
 })
 export type StackConfig = z.infer<typeof StackConfig>
 
-/** The keys of a stack that creates no cluster, and so labels nothing and has no API to guard. */
+/**
+ * The configuration of a stack that uses only existing clusters. It needs no `owner` and no
+ * `apiAllowedCidrs`, because it creates no cloud resource and no API server.
+ */
 export const ExistingStackConfig = StackConfig.extend({
   owner: StackConfig.shape.owner.default(''),
   apiAllowedCidrs: StackConfig.shape.apiAllowedCidrs.default([]),

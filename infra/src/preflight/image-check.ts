@@ -14,7 +14,7 @@ import { canRun } from './programs.ts'
 const POOL_PLATFORM = 'linux/amd64'
 const ROOT = join(import.meta.dirname, '..', '..', '..')
 const RELEASE_ARCHIVE = join(ROOT, 'dist', `shardnet-image-${manifest.version}.tar`)
-/** What `npm run image` calls the image. No registry has it, so it is loaded into the nodes. */
+/** The image name from `npm run image`. No registry has it, so users load it into the nodes. */
 const LOADED_IMAGE = `localhost/shardnet:${manifest.version}`
 const GO_ON = 'add image to skipChecks'
 const NO_SKOPEO =
@@ -58,8 +58,8 @@ export async function checkImage(config: ImageConfig): Promise<ImageCheck> {
 }
 
 /**
- * A warning for each existing cluster whose nodes have to have the image and do not report it. It
- * is no refusal, because a node reports only its 50 largest images, and up to a minute late.
+ * Returns a warning for each existing cluster in which no node reports the locally built image.
+ * This is not an error, because a node reports only its 50 largest images, and up to a minute late.
  */
 export async function unloadedImageWarnings(
   { clouds }: StackConfig,

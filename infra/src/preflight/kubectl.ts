@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 
 const TIMEOUT_MS = 10_000
 
-/** The output of a read-only kubectl command, or the last line of its complaint. */
+/** Runs a read-only kubectl command, and returns its output or the last line of its error. */
 export async function askKubectl(
   words: readonly string[],
 ): Promise<{ readonly text: string } | { readonly failure: string }> {

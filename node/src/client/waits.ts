@@ -1,7 +1,7 @@
 /** Reports what a program waits for, at a bounded rate: in its log, or to the user of a command. */
 import type { Logger } from 'pino'
 
-/** Returns what is awaited now, as a clause; null while nothing is. */
+/** A function that returns what the program waits for, as a clause; null if it is not waiting. */
 export type WaitReason = () => string | null
 
 const POLL_SECONDS = 5
@@ -10,9 +10,10 @@ const PAUSE_SECONDS_MIN = 10
 const REPEAT_SECONDS_MAX = 300
 
 /**
- * Polls `reasonOf` until disposed, and reports a wait that has lasted ten seconds. A new reason is
- * reported after ten more at the earliest. The same one, whatever its figures, is repeated when the
- * wait has doubled, or after five minutes. The end of a reported wait has the reason null.
+ * Polls `reasonOf` until disposed, and reports a wait that has lasted ten seconds. A changed reason
+ * is reported ten seconds after the last report at the earliest. A reason that differs only in its
+ * numbers is repeated when the wait has doubled, or after five minutes. When a reported wait ends,
+ * `report` is called with null.
  */
 function watchWaits(
   reasonOf: WaitReason,

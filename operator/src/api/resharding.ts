@@ -96,7 +96,9 @@ export const CutRecord = z.strictObject({
   /** Checks that have ended, and the time of this record in milliseconds since 1970. */
   tries: whole(),
   atMs: whole(),
-  /** What the checks of this cut and of earlier ones could not read of the predecessors. */
+  /**
+   * The parts of the predecessors' data that the checks of this and earlier cuts could not read.
+   */
   leftOut: z.array(z.strictObject({ generation: whole(), what: z.string() })).optional(),
   /** An earlier cut of this ledger whose check did not pass. */
   earlier: z

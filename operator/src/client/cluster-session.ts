@@ -93,7 +93,7 @@ export class ClusterSession {
     return this.#informers.every(({ isSynced }) => isSynced)
   }
 
-  /** The kinds whose first list is not complete. */
+  /** The kinds of objects whose initial list from the API server is not complete yet. */
   get unlistedKinds(): readonly string[] {
     return [...new Set(this.#informers.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind))]
   }

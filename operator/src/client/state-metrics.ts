@@ -25,7 +25,7 @@ export interface TestnetFacts {
   readonly pricePerHour: number | null
   readonly conditions: Conditions
   readonly shards: readonly ShardFacts[]
-  /** The faults that are injected now. */
+  /** The faults that are active in the testnet now. */
   readonly faults?: readonly { readonly id: string; readonly action: string }[]
   /** The verdict of its latest load test, if that has ended. */
   readonly verdict?: string | undefined

@@ -186,7 +186,7 @@ export function areClustersKnown(
     .every((each) => members.wasAsked(objectKey(each)))
 }
 
-/** Names the Clusters that are not ready, with the reason of the first; null if all are. */
+/** Describes the first Cluster that is not ready, and counts the others; null if there is none. */
 export function unreadyClustersText(clusters: KindInformers): string | null {
   const unready = clusters.all().flatMap((object) => {
     const ready = servedStatus(ClusterStatus, object).conditions?.find((c) => c.type === 'Ready')

@@ -13,7 +13,7 @@ import { describeFault } from './rpc-description.ts'
 
 type Sources = Omit<HubSources, 'idle'>
 
-/** Minimum time for which a Fault has its series: the longest scrape interval of the chart. */
+/** Minimum time for which a Fault is exported as active: the chart's longest scrape interval. */
 const FAULT_SHOWN_MS_MIN = 30_000
 
 /** What the hub exports as metrics: the statuses in its caches, beside what is wanted. */
@@ -103,7 +103,8 @@ function testnetFacts(object: KubernetesObject, sources: Sources): TestnetFacts 
     phase: hasEnded ? 'ended' : isStarting ? 'starting' : 'started',
     pricePerHour: priceOf(status.costPerHour),
     conditions: status.conditions ?? [],
-    // By the clock, so that a Fault whose cluster has gone silent does not inhibit alerts for ever.
+    // The clock decides, because the status of a Fault in an unreachable cluster never ends, and
+    // would inhibit alerts for ever.
     faults: sources.informers.faults
       .all()
       .flatMap((fault) => describeFault(fault, object.metadata) ?? [])

@@ -79,7 +79,7 @@ function addressesOf(
   })
 }
 
-/** Targets and times of a Fault; null if it is of another testnet, or has hit nobody yet. */
+/** The targets and times of a Fault; null if it belongs to another testnet or has not started. */
 export function describeFault(
   object: KubernetesObject,
   testnet: ObjectMetadata,

@@ -25,7 +25,7 @@ export function diskSentences(seen: Observation, members: readonly ValidatorStat
   ]
 }
 
-/** What to say about a shard with this result of `starvationOf`. */
+/** The sentences that report a shard's lack of CPU, with advice; none if `starvation` is null. */
 export function cpuSentences(starvation: number | null): string[] {
   if (starvation === null) return []
   return [starvationText(starvation), 'Stop other programs, lower the load, or use --mode dense.']
@@ -54,7 +54,7 @@ export function faultSentence(
   return `Fault ${id} (${faultText(fault)}) affects ${namesText(hit)} and ends in ${secondsText(endsAtMs - seen.nowMs)}.`
 }
 
-/** What a testnet waits for whose validators do not all accept clients yet. */
+/** Describes what a starting testnet waits for, as a clause; null if there is nothing to report. */
 export function startingText({ ceremony, validators }: TestnetStatus): string | null {
   // The steps of a ceremony are printed as they happen.
   if (ceremony !== undefined) return null

@@ -169,8 +169,8 @@ export class LocalBackend {
   }
 
   /**
-   * Gives validators new ports for those that others have taken, since nothing holds the ports of a
-   * stopped testnet. No validator may run yet.
+   * Replaces each port of a validator that another program has bound while the testnet was stopped.
+   * It must be called before any validator starts.
    */
   async replaceTakenPorts(): Promise<void> {
     for (const { state, sets } of this.generations) {

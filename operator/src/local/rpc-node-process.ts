@@ -19,8 +19,8 @@ const Report = z.discriminatedUnion('kind', [
 ])
 
 /**
- * The seconds without a report after which the process is killed. They are counted by a timer and
- * not read from a clock, so that a machine which was suspended finds no hang.
+ * The seconds without a heartbeat after which the RPC node is killed. Timer ticks are counted
+ * instead of clock time, so that a suspended machine does not look like a hang.
  */
 const SILENT_SECONDS_MAX = { starting: 120, ready: 15 }
 

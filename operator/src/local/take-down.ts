@@ -17,7 +17,7 @@ import type { Testnet } from '../api/testnet.ts'
 const END_TIMEOUT_MS = 30_000
 const KILL_TIMEOUT_MS = 5_000
 
-/** What a command waits for that stops a testnet. */
+/** The reason that a command prints while it waits for a testnet to stop. */
 export const STOPPING = `the processes are stopping, and are killed after ${END_TIMEOUT_MS / 1_000} s`
 
 /** The result of {@link takeDown}. */

@@ -47,7 +47,7 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
       labelSelector,
       project: claimSummary,
     }),
-    // A pod's events start no reconcile: its StatefulSet reports them, many at a time.
+    // Pod events trigger no reconcile, because the StatefulSet's status reports them in batches.
     pods: session.follow(RESOURCES.pods, { labelSelector, project: podSummary }),
   }
   const controller = new ShardController({ ...options, informers, wake: (key) => role.add(key) })

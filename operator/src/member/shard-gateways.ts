@@ -38,7 +38,10 @@ export async function gatewaysOfShard(
   return addresses
 }
 
-/** The versions of the set and its gateway Services, and its nodes: what an address depends on. */
+/**
+ * A key that changes whenever a gateway's address may: the resource versions of the StatefulSet and
+ * the gateway Services, and the nodes of the pods.
+ */
 function gatewayVersions(
   shard: Shard,
   { metadata }: KubernetesObject,

@@ -6,19 +6,22 @@ import type { PodReport } from '../plan/pod-problem.ts'
 import type { ObservedPod } from '../plan/rollout.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 
-/** What the operator caches of a validator's pod: a few hundred bytes while the pod is healthy. */
+/** The cached summary of a validator's pod. It takes a few hundred bytes for a healthy pod. */
 export interface Pod extends KubernetesObject, Pick<PodReport, 'status'> {
-  /** The revision of the StatefulSet that it was created from. */
+  /** The revision of the StatefulSet from which the pod was created. */
   readonly revision: string | undefined
-  /** The name of its node; undefined until it is scheduled. */
+  /** The name of the pod's node; undefined until the pod is scheduled. */
   readonly machine: string | undefined
   readonly isReady: boolean
-  /** Unlike `isReady`, this stays true when its node is lost. */
+  /** Whether all containers are ready. Unlike `isReady`, this stays true when the node is lost. */
   readonly areContainersReady: boolean
   readonly isUnscheduled: boolean
 }
 
-/** Reduces a pod to what is cached. Only one that may have a problem keeps parts of its status. */
+/**
+ * Reduces a pod to its cached summary. Only a pod that is unscheduled or has a waiting container
+ * keeps the parts of its status that say why.
+ */
 export function podSummary(pod: KubernetesObject): Pod {
   const { name, namespace, uid, resourceVersion, creationTimestamp, deletionTimestamp, labels } =
     pod.metadata
@@ -49,7 +52,7 @@ function isAt(condition: { type: string; status: string }, type: string, status:
 }
 
 /**
- * The pods of a set that exist, in the order of their ordinals.
+ * The cached pods of a shard's StatefulSet, in the order of their ordinals.
  * @param pods informers that project with {@link podSummary}.
  */
 export function podsOfShard(

@@ -43,7 +43,7 @@ export async function rollOut(object: KubernetesObject, shard: Shard, parts: Rol
     const metadata = { name, namespace, uid }
     if (isHalfEvicted) await parts.writer.remove({ apiVersion: 'v1', kind: 'Pod', metadata })
     else if (!(await parts.writer.evict(metadata))) continue
-    // The next pass has to count this pod as away, however late the watch is.
+    // The next reconcile has to count this pod as unavailable, even if its watch event is late.
     await parts.pods.refresh(metadata)
   }
 }

@@ -6,11 +6,11 @@ import type { Reading } from '../plan/shard-figures.ts'
 export interface Scrape extends Reading {
   /** The shard of its seat; absent if its metrics do not say. */
   readonly shard?: number
-  /** The share of its time that it waits for a processor. */
+  /** The fraction of time, from 0 to 1, in which the validator waits for a processor. */
   readonly cpuWait: number
 }
 
-/** The usual time that a validator has for its answer. */
+/** The timeout of a scrape, unless the validators are short of CPU. */
 export const ANSWER_MS = 2_000
 const ANSWER_BYTES_MAX = 4 * 2 ** 20
 

@@ -162,8 +162,8 @@ function rpcContainer(image: string): Wire<V1Container> {
       limits: { cpu: '1', memory: '512Mi' },
     },
     securityContext: containerSecurity(),
-    // Both probes are patient, because the Service has no other pod to turn to.
-    // A restart ends every port-forward, and does not help a pod that is only short of CPU.
+    // Both probes tolerate many failures, because the Service has no other pod. A restart would
+    // also end every port-forward, and does not help a pod that is only short of CPU.
     livenessProbe: {
       ...probe('/livez'),
       periodSeconds: 30,

@@ -13,7 +13,7 @@ export interface Heights {
   readonly of: ReadonlyMap<string, number | null>
   /** Those that refuse transactions for lack of disk space. They may still commit empty blocks. */
   readonly lowOnDisk?: readonly string[]
-  /** For each validator that answered, the share of its time that it waits for a processor. */
+  /** For each validator that answered, the fraction of time in which it waits for a processor. */
   readonly cpuWaits?: readonly number[]
   /** Ready pods of the set at that time. */
   readonly ready: number
@@ -35,9 +35,9 @@ export interface CommitWatch {
   readonly riseTimesMs: readonly number[]
   /** The most pods that were ready while the height last rose; undefined before that. */
   readonly readyAtRise?: number | undefined
-  /** The result of `starvationOf` at the last answer. */
+  /** The validators' CPU wait at the last answer (`starvationOf`); null if they had enough CPU. */
   readonly starvation: number | null
-  /** Whether no validator has answered for as long as the shard may take for a block. */
+  /** Whether no validator has answered for longer than the shard's stall limit. */
   readonly isSilent: boolean
   /** Validators that did not answer, were behind or were low on disk, the last time. */
   readonly suspects: ReadonlyMap<string, Suspicion>

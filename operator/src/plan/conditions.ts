@@ -20,8 +20,8 @@ export function degradedBy(problem: Cause | null): ConditionUpdate {
 }
 
 /**
- * The condition `Ready`, given one that only counts pods: it does not hold while `Available` shows
- * that no transactions commit, or that the validators have stopped answering.
+ * Combines the condition `Ready` from pod counts with `Available`. The result is not True while the
+ * shard commits no transactions, or its validators have stopped answering.
  */
 export function readyIfAvailable(
   ofPods: ConditionUpdate,

@@ -98,7 +98,7 @@ export function nextCutRecord(
     return recordOf('NotChecked', reason.replace(/\.$/, ''))
   const compared = facts.find(({ name }) => name === factNameOf(to.network.generation))
   const passed = recordOf('Passed', compared?.value.replace(/^passed: /, '') ?? 'no findings')
-  // The successor is audited again by whoever loads it.
+  // Gaps in the successor are not recorded, because each load test audits the successor again.
   const own = (step.leftOut ?? []).filter(({ generation }) => generation < to.network.generation)
   const leftOut = [...(from.cut?.leftOut ?? []), ...own].slice(-LEFT_OUT_MAX)
   return leftOut.length === 0 ? passed : { ...passed, leftOut }

@@ -177,8 +177,9 @@ export function podsRefused(words: string): PodProblem {
 }
 
 /**
- * The problem that a StatefulSet or Job gets no pods. For a quota it says what has to fit.
- * @param words the message of its `FailedCreate` Event.
+ * The problem that a StatefulSet or Job cannot create its pods, with advice if a quota is the
+ * cause.
+ * @param words the message of the `FailedCreate` Event.
  */
 export function podsNotCreated(words: string): PodProblem {
   const advice = /quota: \S+ must specify/.test(words)

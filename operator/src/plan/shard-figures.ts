@@ -5,9 +5,9 @@ import { type Figures, NO_FIGURES } from './shard-snapshot.ts'
 export interface Reading {
   readonly height: number
   readonly executedHeight: number
-  /** Results of executed transactions since its start, including failures and copies. */
+  /** The transactions executed since the validator's start, including failures and duplicates. */
   readonly results: number
-  /** Committed transactions since its start: results OK, and one for each settled deal. */
+  /** The transactions committed since the validator's start: results OK, and settled deals. */
   readonly committed: number
   /** The number of accounts in its state; absent if it does not report it. */
   readonly accounts?: number
@@ -26,10 +26,10 @@ export interface ShardReading {
 }
 
 const SHARE = 0.99
-/** The time over which a rate is taken, and a little more than that between status writes. */
+/** The window of a rate. It is a little longer than the interval between status writes. */
 const RATE_WINDOW_MS = 35_000
 
-/** The earlier readings that the figures at `nowMs` need, oldest first. */
+/** Keeps the readings within the rate's window before `nowMs`, and always the newest one. */
 export function recentReadings(
   all: readonly ShardReading[],
   nowMs: number,
@@ -72,9 +72,9 @@ function lowerMedian(numbers: readonly number[]): number | undefined {
 }
 
 /**
- * The median of the validators' rates, as on the boards. Each is taken from the first reading in
- * which that validator was not behind, so that catching up does not count. A validator that was
- * restarted since then counts anew, and has no rate.
+ * The median of the validators' commit rates, as on the dashboards. A validator's rate starts at
+ * the first reading in which it was not behind, so that catching up does not count. A validator
+ * whose counter has fallen was restarted, and has no rate.
  */
 function committedPerSecond(earlier: readonly ShardReading[], now: ShardReading): number | null {
   const rates = new Map<string, number>()

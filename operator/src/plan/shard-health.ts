@@ -25,7 +25,7 @@ export function isSymptom(reason: string): boolean {
 
 const NAMES_MAX = 3
 
-/** The end of every message that names a lack of CPU. */
+/** The advice that ends every condition message about a lack of CPU. */
 export const CPU_ADVICE = 'Raise spec.resources.requests.cpu and any limits.cpu, or lower the load.'
 
 function withStarvation(message: string, { commits }: ShardSnapshot): string {
@@ -135,7 +135,8 @@ export function shardProblem(
   if (cause !== null) return cause
   const symptom = symptomOf(snapshot, availability, phase)
   if ((commits?.starvation ?? null) === null || symptom?.reason === 'DiskLow') return symptom
-  // The symptoms of starved validators come and go with each poll, so their cause stays instead.
+  // The symptoms of starved validators change with each poll. So that the condition does not flap,
+  // `CpuStarved` stays for as long as the validators lack CPU.
   const wasNamed = before.conditions?.some(({ reason }) => reason === 'CpuStarved') === true
   if (symptom === null && !(wasNamed && availability.status === 'True')) return null
   const message = withStarvation(symptom?.message ?? 'The shard is slow.', snapshot)

@@ -32,7 +32,7 @@ export interface StatusSnapshot {
   readonly faults?: readonly ActiveFault[]
   /** Without a dealer: what holds up a ceremony, or a new key. */
   readonly keyProblem?: Cause | undefined
-  /** Why the RPC node gets no pod. */
+  /** The reason why the API server refuses the RPC node's pod. */
   readonly rpcProblem?: Cause | undefined
   readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: string | null })[]
   /** Identity of the network that serves; null while it is not made. */

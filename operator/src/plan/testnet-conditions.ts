@@ -101,7 +101,7 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
     )
   const [available, progressing, degraded] = [of('Available'), of('Progressing'), of('Degraded')]
   const problems = degraded.status === 'True' ? [degraded] : []
-  // A problem that names the lack of CPU need not be preceded by the same advice.
+  // If `Degraded` already has the advice about CPU, the copy in `Available` is left out.
   const isRepeated = available.status === 'True' && degraded.message.includes(CPU_ADVICE)
   const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
   const parts = [commits, ...(progressing.status === 'True' ? [progressing] : []), ...problems]

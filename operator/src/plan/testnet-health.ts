@@ -57,7 +57,7 @@ const AVAILABILITY = {
 } as const
 const ORDER: readonly string[] = Object.keys(AVAILABILITY)
 
-/** How the message of a Testnet's `Available` begins while it is True. */
+/** The first sentence of a Testnet's condition `Available` while that is True. */
 export const EVERY_SHARD_COMMITS = 'Every shard commits blocks.'
 
 /** Whether every shard of the network that serves commits: what users of a testnet ask. */
@@ -191,7 +191,7 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const { resharding, sets, serving } = hub.plan
   const kept = new Set([serving, ...sets.map(({ network }) => network)].map((n) => n.generation))
   const others = older.filter(({ plan }) => kept.has(plan.network.generation))
-  // A lack of CPU explains symptoms, but no other cause.
+  // A lack of CPU ranks before the symptoms that it explains, and after every other cause.
   const rank = ({ reason }: Cause): number => ['CpuStarved', ...SYMPTOMS].indexOf(reason)
   const [first, ...more] = [...shards, ...others]
     .flatMap((shard) => {

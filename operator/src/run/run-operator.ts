@@ -113,7 +113,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   await Promise.all([session.stop(), server.stop()])
 }
 
-/** What keeps an operator from leading, as a clause for its log. */
+/** The reason why this replica is not the leader, as a clause for the log. */
 function whyNotLeading({ unlistedKinds }: ClusterSession, { holder }: Lease): string {
   if (unlistedKinds.length > 0)
     return `the API server has yet to list every ${unlistedKinds.join(', ')}; that needs the CRDs and the chart’s roles`

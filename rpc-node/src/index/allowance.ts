@@ -1,18 +1,18 @@
-/** How many transactions are indexed in a second, and how many at once after a rest. */
+/** The sustained rate and the burst size of indexing, in transactions. */
 const ALLOWANCE = { perSecond: 1_000, burst: 10_000 }
 
-/** A token bucket. It may go into debt, so that no batch is too large for it. */
+/** A token bucket that limits indexing. Its balance may go negative, so any batch can pass. */
 export class Allowance {
   readonly #share: number
   #left = Infinity
   #atMs = performance.now()
 
-  /** @param share its size and rate, as a part of the whole allowance. */
+  /** @param share the bucket's size and rate, as a fraction of the whole allowance. */
   constructor(share = 1) {
     this.#share = share
   }
 
-  /** Takes `count` tokens, unless no more than the part `reserve` of the bucket is left. */
+  /** Takes `count` tokens, or returns false if at most the fraction `reserve` of them is left. */
   take(count: number, reserve = 0): boolean {
     const nowMs = performance.now()
     const earned = ((nowMs - this.#atMs) * ALLOWANCE.perSecond * this.#share) / 1_000

@@ -29,7 +29,10 @@ import { transactionFieldsOf, transactionsIn } from './transaction-fields.ts'
 
 /** What a batch costs beside its transactions, counted in transactions. */
 const BATCH_COST = 2
-/** The part of the allowance for forwarded transactions that only senders within their own get. */
+/**
+ * The fraction of the allowance for forwarded transactions that is reserved for clients who have
+ * not used up their own share.
+ */
 const AWAITED_RESERVE = 0.5
 /** Minimum time between two requests for one shard's receipts, unless a client waits for one. */
 const FETCH_EVERY_MS = 1_000

@@ -45,8 +45,8 @@ export class Search {
   }
 
   /**
-   * Finds a transaction or deal by its id, or blocks by height. It takes any other 32 bytes for an
-   * address, whose balance it does not know.
+   * Finds a transaction or deal by its id, or blocks by height. Any other 32 bytes are treated as
+   * an address, for which the caller has to fetch the balance.
    */
   async find(typed: string, charged: Charged): Promise<SearchResult> {
     const text = typed.trim().toLowerCase().replace(/^0x/, '')
@@ -77,8 +77,8 @@ export class Search {
   }
 
   /**
-   * Why {@link resultOf} is null: since when the index is kept, in Unix milliseconds, how many
-   * transactions it missed, and the deal that has this id, if any.
+   * The error data for an id that {@link resultOf} does not find: the start of the index in Unix
+   * milliseconds, the number of transactions that it missed, and the deal with this id, if any.
    */
   async lackOf(id: string, charged: Charged) {
     const deal = (await this.#viewOf(id, charged))?.deal

@@ -135,7 +135,7 @@ export class Segments {
   /** Deletes a segment and all older ones, unless it is gone already. */
   async #dropFrom(segment: Segment | undefined): Promise<void> {
     const at = this.#segments.findIndex((each) => each === segment)
-    // A read that `close` has interrupted shows no damage.
+    // A read that failed because the store was closing is no sign of damage.
     if (at === -1 || segment?.level.status !== 'open') return
     const dropped = this.#segments.slice(at)
     this.#segments = this.#segments.slice(0, at)
@@ -160,7 +160,7 @@ export class Segments {
   }
 }
 
-/** LevelDB has checksums of its own, but its binding does not have them verified on a read. */
+/** The CRC-32 of an entry. LevelDB's Node binding does not verify LevelDB's own checksums. */
 function checksumOf(key: string, value: Buffer): Buffer {
   const checksum = Buffer.allocUnsafe(CHECKSUM_BYTES)
   checksum.writeUInt32BE((crc32(key) ^ crc32(value)) >>> 0)

@@ -5,13 +5,13 @@ import { Allowance } from './allowance.ts'
 import { type TransactionFields, transactionFieldsOf } from './transaction-fields.ts'
 
 const SUBMISSIONS_MAX = 4_096
-/** The part of the indexer's allowance to which one client's address is entitled. */
+/** The fraction of the indexer's allowance to which each client IP address is entitled. */
 const SENDER_SHARE = 0.1
 
 /** A transaction that a client sent through the RPC node. Its signature is not checked. */
 export interface Submission extends TransactionFields {
   readonly networkId: string
-  /** The client's address, and the allowance that all transactions from there share. */
+  /** The client's IP address, and the indexing allowance that its transactions share. */
   readonly owner: string
   readonly allowance: Allowance
   /** When it first arrived, in Unix milliseconds. */
@@ -20,7 +20,7 @@ export interface Submission extends TransactionFields {
   refusal: string | null
   /** The height of a confirmed block that has its tag; null while there is none. */
   taggedAtHeight: number | null
-  /** Whether the index has left out that block's batch. */
+  /** Whether the indexer has skipped the batch that contains the transaction. */
   isLeftOut: boolean
 }
 

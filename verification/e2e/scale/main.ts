@@ -123,7 +123,7 @@ function record(row: ScaleRow, commit: string): void {
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2))
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, stopWith)
-  // Before the run, so that nobody waits for figures that cannot be recorded.
+  // Uncommitted changes are refused before the run, because its figures could not be recorded.
   const commit = options.isRecorded ? committedHead() : null
   const rows = await runAll(options, PROCESSOR)
   const people = options.json === '-' ? process.stderr : process.stdout

@@ -42,7 +42,7 @@ export interface OperatorFigures {
   readonly steadyWrites: number
 }
 
-/** What the operators created in each cluster. */
+/** The objects that the operators created, for each cluster. */
 export type ManifestsByCluster = readonly (readonly Manifest[])[]
 
 export interface ScaleResult extends PodTimes {

@@ -46,7 +46,7 @@ export function sizeOf({ shards, validatorsPerShard, clusters }: ScaleRow): stri
   return `${pods} pods in ${shards} shards on ${servers}`
 }
 
-/** A scale run as people read it. */
+/** Formats a scale run for the terminal. */
 export function textOf(row: ScaleRow): string {
   const { applied, steadyCalls } = row.operator
   const table = [COLUMNS, ...cellsOf(row)].map(

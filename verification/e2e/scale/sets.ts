@@ -80,7 +80,7 @@ export async function warmUp(api: ApiClient): Promise<void> {
   await until('a first pod', isReady, { withinMs: WARM_UP_MAX_MS, everyMs: POLL_EVERY_MS })
 }
 
-/** The kinds that the operator creates for a Testnet, those that pods depend on first. */
+/** The kinds that the operator creates for a Testnet. Those that pods depend on come first. */
 const KINDS = [
   ['v1', 'ConfigMap', 'configmaps'],
   ['v1', 'Secret', 'secrets'],
@@ -99,7 +99,7 @@ interface Served {
   readonly spec?: { readonly clusterIP?: string }
 }
 
-/** An object as a user would write it, and its address. */
+/** An object without the fields that the API server sets, and its path in the API. */
 export interface Manifest {
   readonly path: string
   readonly object: object

@@ -7,10 +7,10 @@ const WINDOW_MS = 30_000
 let samples: readonly { readonly atMs: number; readonly waitedMs: number }[] | undefined
 
 /**
- * The share of the last half minute in which this thread could have run and waited for a processor,
- * because others had it or a CPU limit was used up. Unlike the event loop's delay, it does not grow
- * with the thread's own work. It is 0 at the first call, which starts the sampling, and wherever
- * the kernel does not report it, as outside of Linux.
+ * The fraction of the last 30 seconds in which this thread was runnable but had no processor,
+ * because of other threads or a CPU limit. Unlike the event loop's delay, the value does not grow
+ * with the thread's own work. The first call starts the sampling and returns 0. Outside of Linux
+ * the value is always 0.
  */
 export function cpuWaitShare(): number {
   if (samples === undefined) {
@@ -19,7 +19,7 @@ export function cpuWaitShare(): number {
   }
   const [first, last] = [samples?.[0], samples?.at(-1)]
   if (first === undefined || last === undefined) return 0
-  // Over the whole window even while it fills, so that the work of a start does not dominate.
+  // The divisor is the whole window from the beginning, so that start-up work does not dominate.
   const share = (last.waitedMs - first.waitedMs) / Math.max(WINDOW_MS, last.atMs - first.atMs)
   return Math.round(100 * Math.min(1, Math.max(0, share))) / 100
 }
@@ -29,7 +29,7 @@ function takeSample(): void {
   samples = [...kept, { atMs: performance.now(), waitedMs: waitedMs() }]
 }
 
-/** See https://docs.kernel.org/scheduler/sched-stats.html. */
+/** This thread's total time in the run queue: https://docs.kernel.org/scheduler/sched-stats.html */
 function waitedMs(): number {
   try {
     return Number(readFileSync('/proc/thread-self/schedstat', 'latin1').split(' ')[1]) / 1e6 || 0

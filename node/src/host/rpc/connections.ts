@@ -29,7 +29,7 @@ export class HttpClient implements ClientConnection {
     return !this.socket.destroyed
   }
 
-  /** Bytes that are here for it: of a message that is not complete, or waits; and of answers. */
+  /** The bytes held for this client: of requests that are not answered, and of unsent answers. */
   get heldBytes(): number {
     const unsent = [...this.batches].flat().reduce((sum, text) => sum + (text?.length ?? 0), 0)
     return this.socket.bytesRead - this.#doneBytes + unsent + this.socket.writableLength

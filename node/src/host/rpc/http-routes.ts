@@ -102,8 +102,8 @@ export function isAllowedOrigin(
 }
 
 /**
- * Whether a browser takes this port for the page's own origin, and so applies no CORS. Any site can
- * bring that about by resolving its name to this machine (DNS rebinding).
+ * Whether a browser treats the request as same-origin, and so applies no CORS. Any site can cause
+ * that by resolving its own name to this machine (DNS rebinding).
  */
 function isSameOrigin({ headers: { origin, host } }: IncomingMessage): boolean {
   // A page can withhold its origin by its referrer policy.

@@ -61,8 +61,9 @@ const Envelope = z.strictObject({
 })
 
 /**
- * The responses so far of each unfinished batch of one connection. They wait for the slowest call
- * of their batch, so the connection counts them as its buffers, and empties the lists when it ends.
+ * The responses collected so far for each unfinished batch of one connection. They stay in memory
+ * until the batch's slowest call ends, so the connection counts them towards its buffer limit, and
+ * discards them when it closes.
  */
 export type UnfinishedBatches = Set<(string | null)[]>
 

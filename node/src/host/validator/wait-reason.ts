@@ -5,9 +5,9 @@ import type { Transport } from '../network/transport.ts'
 const NAMED_MAX = 3
 
 /**
- * What a running validator waits for, as a clause for its log; null while it is ready and its shard
- * commits blocks. It names the members of the committee that it cannot reach.
- * @param isStalled whether its last block is older than even an idle shard allows.
+ * Describes what a running validator waits for, as a clause for its log, with the committee members
+ * that it cannot reach. Returns null while the validator is ready and its shard commits blocks.
+ * @param isStalled whether the last block is older than the shard's stall limit.
  */
 export function waitReasonOf(
   { notReady, committedHeight, view, drain }: ValidatorStatus,

@@ -83,7 +83,8 @@ async function bringUp(side: Side, { validators, mode }: ShardnetSetup) {
   await writeFile(manifest, JSON.stringify(document))
   const flags = [...(await modeFlagsOf(side, mode)), '--detach', '--json', statusFile]
   const startMs = performance.now()
-  // Its last lines come when the shard commits and the RPC node answers. Its exit does not count.
+  // `up` prints its last lines when the shard commits and the RPC node answers. The time that the
+  // command then takes to exit does not count.
   let saidMs = startMs
   await launch(side, ['up', manifest, ...flags], () => (saidMs = performance.now()))
   const status = StatusJson.safeParse(JSON.parse(await readFile(statusFile, 'utf8')))

@@ -27,7 +27,7 @@ describe('a user who has the README and the folder of a release', () => {
   })
   after(() => cluster?.stop())
 
-  /** The exit code, a space and the output. */
+  /** Runs a shell command, and returns its exit code, a space and its output. */
   async function sh(command: string): Promise<string> {
     const env = { ...cluster.environment(), PATH: `${cluster.tools}:${process.env['PATH']}` }
     const { code, text } = await capture('sh', ['-c', command], {
@@ -47,13 +47,13 @@ describe('a user who has the README and the folder of a release', () => {
 
   test('runs every kubectl command as it is written, under a quota', async () => {
     await must(`kubectl create namespace ${NAMESPACE}`)
-    // Two operators and eight validators.
+    // The quota has room for two operators and eight validators.
     await must(`kubectl create quota all -n ${NAMESPACE} --hard=${AMOUNTS},pods=10`)
     await untilPrints(`kubectl get quota all -n ${NAMESPACE} -o jsonpath={.status.used}`, /pods/)
     const commands = commandsInPage(README).filter((line) => line.startsWith('kubectl '))
     assert.ok(commands.length > 5)
     for (const command of commands) {
-      // The suite pods has the pods that a wait needs. Here it has to find its object.
+      // No pod runs here, so for `kubectl wait` the test only checks that the object exists.
       const awaited = /^kubectl wait \S+ (\S+)/.exec(command)?.[1]
       await must(awaited === undefined ? command : `kubectl get ${awaited}`)
       if (command.includes('install.yaml'))
@@ -105,7 +105,7 @@ describe('a user who has the README and the folder of a release', () => {
   test('gets every pod admitted once the quota has room for one more', async () => {
     await must(`kubectl patch quota all -p '{"spec":{"hard":{"pods":11}}}'`)
     await untilPrints('kubectl get quota all -o jsonpath={.status.hard.pods}', /11/)
-    // Their controller has backed off by now.
+    // The StatefulSet controller has backed off by now, and a change makes it try again.
     await must('kubectl annotate statefulsets --all quota=raised')
     await untilPrints('kubectl get quota all -o jsonpath={.status.used.pods}', /11/)
   })

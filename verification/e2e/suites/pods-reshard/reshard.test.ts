@@ -42,7 +42,7 @@ describe('a testnet of real pods that is resharded', () => {
   before(async () => {
     fixture = await PodFixture.create('pods-reshard')
     watch = runningKubectl(fixture, 'get', 'testnet', '--watch')
-    // It refuses every pod that lacks one of these.
+    // The quota refuses every pod that lacks one of these amounts.
     const amounts = 'requests.cpu=99,requests.memory=99Gi,limits.cpu=99,limits.memory=99Gi'
     await fixture.kubectl('create', 'quota', 'amounts', `--hard=${amounts}`)
     await fixture.until('jsonpath={.status.hard.limits\\.cpu}=99', 'quota/amounts')
