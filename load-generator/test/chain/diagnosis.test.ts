@@ -89,7 +89,10 @@ test('a node of another chain in place of a validator is bad input that names --
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const address = server.address()
   assert.ok(address !== null && typeof address === 'object')
-  const found = await discoverNetwork([`127.0.0.1:${address.port}`], t.signal, () => assert.fail())
+  const host = `127.0.0.1:${address.port}`
+  const targets = [host, `http://${host}/v2/secret-token`]
+  const found = await discoverNetwork(targets, t.signal, () => assert.fail())
   assert.ok(found.kind === 'problems')
   assert.match(found.problems.join(), /--chain evm/)
+  assert.doesNotMatch(found.problems.join(), /secret/)
 })

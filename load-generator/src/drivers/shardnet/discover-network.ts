@@ -107,13 +107,18 @@ async function queryValidator(
   } catch (error) {
     if (!(error instanceof RpcCallError)) throw error
     if (error.failure.kind === 'badAnswer')
-      return { failure: `${address}: speaks another version of the RPC` }
+      return { failure: `${originOf(address)}: speaks another version of the RPC` }
     if (error.failure.kind === 'rpc' && error.failure.code === METHOD_NOT_FOUND) {
-      const failure = `expected a shardnet validator (other nodes need --chain evm or --chain cometbft), got ${address}`
+      const failure = `expected a shardnet validator (other nodes need --chain evm or --chain cometbft), got ${originOf(address)}`
       return { failure, isForeign: true }
     }
     return { failure: error.message }
   }
+}
+
+/** Returns an address without its path and query, which may hold a token. */
+function originOf(address: string): string {
+  return /^https?:\/\//i.test(address) ? new URL(address).origin : address
 }
 
 function problemsAmong(answers: readonly Answer[], first: Answer): readonly string[] {
@@ -121,11 +126,11 @@ function problemsAmong(answers: readonly Answer[], first: Answer): readonly stri
   const genesis = JSON.stringify(first.network)
   return answers.flatMap(({ address, id, network }) => {
     if (JSON.stringify(network) !== genesis)
-      return [`${address} belongs to another testnet than ${first.address}`]
+      return [`${originOf(address)} belongs to another testnet than ${originOf(first.address)}`]
     const seat = `validator ${id.validator} of shard ${id.shard}`
     const other = seats.get(seat)
-    seats.set(seat, address)
-    return other === undefined ? [] : [`${address} and ${other} are both ${seat}`]
+    seats.set(seat, originOf(address))
+    return other === undefined ? [] : [`${originOf(address)} and ${other} are both ${seat}`]
   })
 }
 
