@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { ChainSpec } from '../../src/chain/spec.ts'
+import { deliver } from '../../src/drivers/evm/delivery.ts'
 import { Funder } from '../../src/drivers/evm/funder.ts'
 import { readGasPrices } from '../../src/drivers/evm/plan.ts'
 import { sweep } from '../../src/drivers/evm/refund.ts'
@@ -26,6 +27,18 @@ for (const [name, charges] of Object.entries(CHAINS))
     assert.equal(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
     assert.ok(node.balanceOf(FUNDER.address) > (995n * ETHER) / 1_000n)
   })
+
+test('a transfer is sent although a limit has delayed the first read by a minute', async (context) => {
+  const node = new FeeNode({})
+  node.balances.set(SENDER.address, ETHER)
+  const network = await node.listen(context)
+  const draft = { to: FUNDER.address, value: 5n, gas: 21_000n, fee: { cap: GWEI, tip: 0n } }
+  const delivered = deliver(network, [{ key: SENDER, from: 0, until: 1, draftOf: () => draft }])
+  const laterMs = performance.now() + 60_000
+  context.mock.method(performance, 'now', () => laterMs)
+  assert.deepEqual(await delivered, [])
+  assert.equal(node.balanceOf(FUNDER.address), 5n)
+})
 
 /** A sender whose transactions offer less than the base fee. */
 function withWaiting(count: number, balance: bigint): FeeNode {

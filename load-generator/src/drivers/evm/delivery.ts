@@ -70,7 +70,9 @@ export async function deliver(
     const keys = open.map(({ key }) => key)
     const nonces = await noncesOf(network, keys)
     const nowMs = performance.now()
-    if (open.some(({ used }, index) => (nonces[index] ?? 0) > used)) movedMs = nowMs
+    // The timeout starts with the first send, since a rate limit may delay the read before it.
+    if (open.some(({ from, sent, used }, index) => sent === from || (nonces[index] ?? 0) > used))
+      movedMs = nowMs
     const isDue = nowMs - Math.max(movedMs, sentMs) > resendMs
     for (const [index, each] of open.entries()) {
       each.used = Math.max(each.used, nonces[index] ?? 0)
@@ -117,13 +119,15 @@ async function sendNext(network: Network, open: readonly Progress[]): Promise<bo
 }
 
 function onAnswer(progress: Progress, nonce: number, answer: Answer): void {
-  const isTaken = ['accepted', 'known', 'nonceUsed'].includes(answer.kind)
   progress.sent = Math.max(progress.sent, nonce + 1)
   if (nonce === progress.used)
     progress.unknownErrors = answer.kind === 'other' ? progress.unknownErrors + 1 : 0
-  if (isTaken) progress.held = Math.max(progress.held, nonce + 1)
+  if (answer.kind === 'accepted' || answer.kind === 'known' || answer.kind === 'nonceUsed') {
+    progress.held = Math.max(progress.held, nonce + 1)
+    return
+  }
   // The answers for the nonces behind a refused one say nothing new.
-  if (isTaken || answer.kind === 'accepted' || nonce >= progress.next) return
+  if (nonce >= progress.next) return
   progress.next = nonce
   progress.retryMs = performance.now() + RETRY_MS
   progress.words = answer.words ?? answer.text
