@@ -29,6 +29,7 @@ test('limits are told from errors of the node, from denied access and from a dea
   assert.equal(kindsOf(200, second(-32_003, 'response too large')), 'result size')
   assert.equal(kindsOf(200, second(-32_005, 'txpool is full')), 'result error')
   assert.equal(kindsOf(200, second(-32_000, 'account limit exceeded')), 'result error')
+  assert.equal(kindsOf(200, second(3, 'execution reverted: quota exceeded')), 'result error')
   assert.equal(kindsOf(401, { error: 'invalid key' }), 'denied')
   assert.equal(kindsOf(502, '<h1>Bad Gateway</h1>'), 'silent')
   assert.equal(kindsOf(200, '<h1>Welcome</h1>'), 'malformed')

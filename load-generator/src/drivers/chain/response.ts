@@ -61,7 +61,8 @@ export function outcomesOf(
     const { code, message, data }: z.infer<typeof Failure> = envelope.error
     const text = typeof data === 'string' ? `${message}: ${data}` : message
     const words = printable(text)
-    const isRate = RATE_WORDS.test(text)
+    // The reason of a revert is a contract's text, which may mention a quota of its own.
+    const isRate = RATE_WORDS.test(text) && !/revert/i.test(text)
     if (calls > 1 && !isRate && (SIZE_WORDS.test(text) || code === INVALID_REQUEST))
       return { kind: 'size', words, askedMs }
     if (!isRate && !isLimit && (!RATE_CODES.has(code) || POOL_WORDS.test(text)))
