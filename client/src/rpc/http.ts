@@ -26,8 +26,9 @@ export function headersOf({ username, password }: URL, own: HeaderValues = {}): 
 /** Makes a function that removes from a text what may be secret in a URL or in header values. */
 export function redactorOf(url: URL, headers: HeaderValues): (text: string) => string {
   const { username, password, pathname, search } = url
+  const values = search.replaceAll(/[?&][\w-]+=(?=[^=&])/g, '&')
   const parts = [
-    ...`${username}/${pathname}/${search}`.split(/[/?&=]/),
+    ...`${username}/${pathname}/${values}`.split(/[/?&=]/),
     ...Object.values(headers).flatMap((value) => [...value.split(' '), ...value.split(/[ ;=]/)]),
   ]
   // The longest come first, since one may contain another.
