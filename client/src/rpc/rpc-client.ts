@@ -158,11 +158,8 @@ export class RpcClient {
     options: RpcCallOptions = {},
   ): Promise<{ ok: boolean; text: string }> {
     const url = urlBelow(this.#url, path)
-    const { response, text } = await this.#exchange(
-      url,
-      { method: 'GET', headers: this.#headers },
-      options,
-    )
+    const init = { method: 'GET', headers: this.#headers }
+    const { response, text } = await this.#exchange(url, init, options)
     return { ok: response.ok, text }
   }
 

@@ -99,11 +99,11 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
   ]
   const { generator, steadyState, counts } = result
   // Full blocks, a dead node or a limit would have taken no more from a generator that was on time.
-  const hadRoom = (chain.gas?.fullShare ?? 0) < LIMITS.fullBlocks && counts.unobserved === 0
   const isHeldUp = loads.some(
-    ({ kind, load, limit }) => ['requestLimit', 'pool'].includes(kind) && (load ?? 0) >= limit,
+    ({ kind, load, limit }) =>
+      ['requestLimit', 'gasLimit', 'pool'].includes(kind) && (load ?? 0) >= limit,
   )
-  if (generator.wasLimit && hadRoom && !isHeldUp)
+  if (generator.wasLimit && !isHeldUp && counts.unobserved === 0)
     return {
       kind: 'generator',
       text: `The load generator: ${generator.reasons.join('; ')}.`,

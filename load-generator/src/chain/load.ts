@@ -44,8 +44,8 @@ export async function runChainPart(
   const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
   const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
   return withNetwork(options, chain, async (network) => {
-    if (secret !== null) return runFunded(options, network, secret, team)
     if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
+    if (secret !== null) return runFunded(options, network, secret, team)
     const search = options.search && searchFor(options.search, network)
     if (signed !== null)
       mustCover(
@@ -89,7 +89,6 @@ async function runFunded(
   const { spec, arrivals, criteria, signal, say } = options
   const evm = await loadEvm()
   const key = new evm.Key(secret, Number(found.chainId))
-  if (options.search === null) mustSpanBlocks(arrivals, criteria, found)
   if (team.share.index > 0) {
     const source = new evm.Senders(found, key, await sharePlan(team, null), team.share)
     return runSession(options, { network: found, source, senders: source.facts }, null, team)

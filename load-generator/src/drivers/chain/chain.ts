@@ -91,17 +91,13 @@ export interface Source {
 /** Patterns that classify a node's error messages; the first match decides. */
 export type ErrorWords = readonly (readonly [Exclude<Answer['kind'], 'accepted'>, RegExp])[]
 
-/**
- * Classifies a node's error. Numbers and hashes are masked, so that equal errors count together.
- */
-export function answerOfError(
-  error: string,
-  words: ErrorWords,
-): Exclude<Answer, { kind: 'accepted' }> {
+/** Classifies a node's error message by the first pattern that matches it. */
+export function answerOfError(error: string, words: ErrorWords): Answer {
   const kind = words.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'
-  return {
-    kind,
-    words: error,
-    text: error.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N'),
-  }
+  return { kind, words: error, text: maskNumbers(error) }
+}
+
+/** Replaces numbers and hashes by `N`, so that errors which differ only in those count together. */
+export function maskNumbers(text: string): string {
+  return text.replaceAll(/\b(?:0x[\da-f]+|[\da-f]{32,}|\d[\d.]*)/gi, 'N')
 }

@@ -7,6 +7,7 @@ import {
   type Encoded,
   type ErrorWords,
   type Header,
+  maskNumbers,
   type Outcome,
   type Source,
 } from '../chain/chain.ts'
@@ -155,7 +156,7 @@ function failureOf(
 ): string | null {
   if (code === 0) return null
   const name = endpoint.printable(`${codespace} code ${code}`.trim())
-  return log === '' ? name : `${name}: ${answerOfError(endpoint.printable(log), []).text}`
+  return log === '' ? name : `${name}: ${maskNumbers(endpoint.printable(log))}`
 }
 
 function answerOf(endpoint: Endpoint, reply: Reply): Answer {

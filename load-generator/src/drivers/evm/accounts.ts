@@ -3,12 +3,12 @@ import { z } from 'zod'
 import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import { ask, isMissingMethod, type Network, SLOW_BLOCK_MS } from '../chain/network.ts'
 import { Block, Count, Quantity, quantityOf } from './evm-chain.ts'
-import type { Market } from './fees.ts'
+import { greatestOf, type Market } from './fees.ts'
 import type { Draft, Hex, Key } from './signing.ts'
 
 /** A wait for the chain ends after this time and this many blocks without progress. */
 const STUCK = { ms: 20_000, blocks: 10 }
-const LOOK_MS = { ofUntimed: 10, min: 100, max: 1_000 }
+const POLL_MS = { ofUntimed: 10, min: 100, max: 1_000 }
 /** How geth, Erigon, Besu, Nethermind, anvil and Hardhat say that they lack a block. */
 const BEHIND =
   /(?:header|block|resource).{0,80}not (?:be )?found|unknown block|out ?of ?range|invalid block tag|future block/i
@@ -92,7 +92,7 @@ export function marketOf(network: Network): Promise<Market> {
     if (typeof tip === 'bigint') return { gasLimit, baseFee, tip }
     const price = await endpoint.read(Quantity, 'eth_gasPrice', []).catch(refusalOf)
     const above = price instanceof RpcError ? 0n : price - (baseFee ?? 0n)
-    return { gasLimit, baseFee, tip: above > 0n ? above : 0n }
+    return { gasLimit, baseFee, tip: greatestOf(0n, above) }
   })
 }
 
@@ -129,7 +129,7 @@ export function stuckMsOf({ blockMs, isTimed }: Network): number {
 /** Waits for half a block, or on an untimed chain for a tenth of the time since `startMs`. */
 export function pause({ blockMs, isTimed }: Network, startMs: number): Promise<void> {
   const ms = isTimed
-    ? Math.max(LOOK_MS.min, blockMs / 2)
-    : Math.max(LOOK_MS.ofUntimed, (performance.now() - startMs) / 10)
-  return delay(Math.min(LOOK_MS.max, ms))
+    ? Math.max(POLL_MS.min, blockMs / 2)
+    : Math.max(POLL_MS.ofUntimed, (performance.now() - startMs) / 10)
+  return delay(Math.min(POLL_MS.max, ms))
 }

@@ -158,7 +158,7 @@ export function budgetOf(
       `${funder} with ${amountText(balance)}`,
     )
   const allowed = leastOf(totalOf(runs * count), balance, spendMax ?? balance / 2n)
-  const perSender = ((allowed > least ? allowed : least) - setUp) / senders
+  const perSender = (greatestOf(allowed, least) - setUp) / senders
   return { accounts, perSender, total: setUp + senders * perSender }
 }
 

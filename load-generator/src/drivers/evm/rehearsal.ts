@@ -29,11 +29,11 @@ export async function rehearse(
   const [before = 0n] = await balancesOf(network, [funder])
   let sent = await send(network, funder, draft, signal)
   if (draft.fee.tip !== null && ['type', 'unknown'].includes(sent.failure?.objection ?? '')) {
-    const legacy = { ...draft, fee: legacyFeeOf(draft.fee, await marketOf(network)) }
-    const fee = { cap: settings.cap ?? legacy.fee.cap, tip: null }
-    const again = await send(network, funder, { ...legacy, fee }, signal)
+    const cap = settings.cap ?? legacyFeeOf(draft.fee, await marketOf(network)).cap
+    const legacy = { ...draft, fee: { cap, tip: null } }
+    const again = await send(network, funder, legacy, signal)
     if (again.failure === undefined || sent.failure?.objection === 'type')
-      [draft, sent] = [{ ...legacy, fee }, again]
+      [draft, sent] = [legacy, again]
   }
   if (sent.failure !== undefined) throw errorOf(sent.failure, draft)
   const second = network.isTimed ? null : await send(network, funder, draft, signal)
