@@ -7,7 +7,9 @@ import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.t
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
 import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
-/** What a validator does with a transaction: order it after so many ms, refuse it, or nothing. */
+/**
+ * How a validator treats a transaction: it orders it after a delay in ms, refuses or ignores it.
+ */
 type Conduct = (validator: number, transaction: number, nowMs: number) => number | 'refuse' | null
 
 const TICK_MS = 100

@@ -11,7 +11,7 @@ import { END, REQUEST } from './example-result.ts'
 
 /** What happens in a run of a minute on two shards, which sends one transaction a second. */
 export interface RunScript {
-  /** Its length, if not a minute. */
+  /** The length of the run in seconds; 60 by default. */
   readonly seconds?: number
   /** The ends of the transactions from second 20 on; all others commit. */
   readonly ends?: readonly FinalStatus[]

@@ -1,19 +1,27 @@
-/** What every HTTP client needs that may reach a node through a proxy or a provider. */
+/** Helpers for HTTP clients that may reach a node through a proxy or a provider. */
 
-/** The shortest part of a URL or header that is treated as a secret; `rpc`, for example, is not. */
+/**
+ * Parts of a URL or header that are shorter than this, such as `rpc`, are not treated as secrets.
+ */
 const TOKEN_LENGTH_MIN = 6
 
 /** HTTP headers by name. */
 export type HeaderValues = Readonly<Record<string, string>>
 
-/** The delay that a `Retry-After` header asks for, in seconds or as a date; null without one. */
+/**
+ * Parses a `Retry-After` header, which holds seconds or a date, into a delay in milliseconds.
+ * Returns null if the header is missing or invalid.
+ */
 export function retryAfterMsOf(header: string | null | undefined): number | null {
   const text = header?.trim() ?? ''
   const ms = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now()
   return Number.isNaN(ms) ? null : Math.max(0, ms)
 }
 
-/** The headers of a request: the URL's user as basic authentication, and `own` in lower case. */
+/**
+ * Builds a request's headers: basic authentication from the URL's user and password, and the
+ * caller's `own` headers with their names in lower case.
+ */
 export function headersOf({ username, password }: URL, own: HeaderValues = {}): HeaderValues {
   const bytes = new TextEncoder().encode(`${decoded(username)}:${decoded(password)}`)
   const basic = `Basic ${btoa(String.fromCodePoint(...bytes))}`
@@ -23,7 +31,10 @@ export function headersOf({ username, password }: URL, own: HeaderValues = {}): 
   }
 }
 
-/** Makes a function that removes from a text what may be secret in a URL or in header values. */
+/**
+ * Returns a function that replaces by `…` every possible secret in a text: the URL's password, and
+ * the longer parts of its user, path and query values and of the header values.
+ */
 export function redactorOf(url: URL, headers: HeaderValues): (text: string) => string {
   const { username, password, pathname, search } = url
   const values = search.replaceAll(/[?&][\w-]+=(?=[^=&])/g, '&')
@@ -31,7 +42,7 @@ export function redactorOf(url: URL, headers: HeaderValues): (text: string) => s
     ...`${username}/${pathname}/${values}`.split(/[/?&=]/),
     ...Object.values(headers).flatMap((value) => [...value.split(' '), ...value.split(/[ ;=]/)]),
   ]
-  // The longest come first, since one may contain another.
+  // Longer secrets are replaced first, since one secret may contain another.
   const secrets = [password, ...parts.filter(({ length }) => length >= TOKEN_LENGTH_MIN)]
     .flatMap((part) => (part === '' ? [] : [part, decoded(part), encodeURIComponent(part)]))
     .sort((a, b) => b.length - a.length)
@@ -48,7 +59,10 @@ const CAUSES: Readonly<Record<string, string>> = {
   ERR_SSL_WRONG_VERSION_NUMBER: 'the port does not speak TLS',
 }
 
-/** Why a connection failed, by the code of a system error or of its cause; null without a code. */
+/**
+ * Describes why a connection failed, from the system error code of `error` or of its cause. Returns
+ * null if neither has a code.
+ */
 export function connectionProblemOf(error: unknown): string | null {
   const code = [error, Reflect.get(Object(error), 'cause')]
     .map((each): unknown => Reflect.get(Object(each), 'code'))

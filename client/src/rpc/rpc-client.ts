@@ -56,7 +56,7 @@ export interface RpcClientOptions {
 }
 
 const TIMEOUT_MS = 10_000
-/** The wait after a status 429 without `Retry-After`. */
+/** The delay that is assumed when a response has status 429 and no `Retry-After` header. */
 const UNNAMED_WAIT_MS = 1_000
 /** The default bound on an answer: four times what a validator buffers for one client. */
 const ANSWER_BYTES_MAX = 32 * 1_048_576
@@ -77,10 +77,10 @@ const Response = z.object({
  */
 export class RpcClient {
   readonly #url: string
-  /** Scheme, host and port: the rest of a URL may be secret. */
+  /** The URL's origin, which errors show because the rest of the URL may be secret. */
   readonly #name: string
   readonly #headers: HeaderValues
-  /** Removes the secrets from an error, in which a proxy may repeat the URL or a header. */
+  /** Removes secrets from an error message, in which a proxy may repeat the URL or a header. */
   readonly #redact: (text: string) => string
   readonly #timeoutMs: number
   readonly #fetch: typeof fetch | undefined
@@ -206,7 +206,7 @@ export function httpUrlOf(text: string): URL | null {
   return /^https?:\/\//i.test(whole) && URL.canParse(whole) ? new URL(whole) : null
 }
 
-/** What the HTTP exchange adds to the error in a response. */
+/** The HTTP details that complete a JSON-RPC error: the retry delay, and how to hide secrets. */
 export interface Transport {
   readonly retryAfterMs: number | null
   readonly redact: (text: string) => string

@@ -186,7 +186,7 @@ export class Connection {
   }
 }
 
-/** The part of a URL that a message may show; the rest may be secret. */
+/** Returns scheme, host and port, which a message may show. The rest of a URL may be secret. */
 function originOf(url: string): string {
   return new URL(url).origin
 }

@@ -104,7 +104,7 @@ async function submit(
   }
 }
 
-/** The wait that a busy validator asks for; 0 if it names none. */
+/** Returns the retry delay in milliseconds that a BUSY error asks for, or 0 if it names none. */
 function askedMsOf({ failure }: RpcCallError): number {
   return Number(failure.kind === 'rpc' && Reflect.get(Object(failure.data), 'retryAfterMs')) || 0
 }

@@ -111,7 +111,7 @@ async function proveInLineage(
 }
 
 function coverageText({ fromMs, missed, deal }: z.infer<typeof Coverage>): string {
-  // Only f + 1 validators can confirm a decision, and those of its network may be gone.
+  // Only f + 1 validators can confirm a decision, and a resharding may have retired the deal's.
   if (deal)
     return `the RPC node says, without a proof, that this is a deal whose decision is ${deal.decision ?? 'unknown'}`
   const gaps = missed === 0 ? '' : `, except for at least ${missed} transactions that it missed`

@@ -11,15 +11,18 @@ import type { RpcMethod, RpcParams, RpcReply } from '../rpc/rpc-methods.ts'
 import { pause } from '../waiting.ts'
 import { type Problem, problemOf } from './client-error.ts'
 
-/** The pause after a limit that names none. It doubles with each attempt. */
+/** The pause after a rate limit that names no delay. It doubles with each attempt. */
 const PAUSE_MS = { first: 250, last: 4_000 }
-/** A 503 without `Retry-After` is also the answer of a proxy whose server is dead. */
+/** How often a 503 without `Retry-After` is retried. A proxy also sends it for a dead server. */
 const UNAVAILABLE_RETRIES = 3
-/** "Limit exceeded" of JSON-RPC providers, and an HTTP status that some give as a code. */
+/** The JSON-RPC error codes with which providers report a rate limit. */
 const LIMIT_CODES: ReadonlySet<number> = new Set([-32_005, 429])
 const WAIT_MS_MAX = 86_400_000
 
-/** Normalizes the caller's URLs and checks the headers. Adds to `problems`, which quote neither. */
+/**
+ * Normalizes the caller's URLs and validates the headers. Mistakes are added to `problems` without
+ * quoting a URL or header, which may be secret.
+ */
 export function parseUrls(
   given: readonly string[],
   headers: HeaderValues | undefined,
@@ -41,8 +44,9 @@ export function parseUrls(
 }
 
 /**
- * The way to the URLs that the caller gave, which may lead through a proxy. Only they get the
- * caller's headers, and only they can make a call wait: a host that a validator names gets neither.
+ * Creates the clients for the URLs that the caller gave, which may lead through a proxy. Only these
+ * clients send the caller's headers and wait out rate limits. A host that a validator names is not
+ * trusted with either.
  */
 export class Gateways {
   readonly #options: RpcClientOptions
@@ -52,7 +56,7 @@ export class Gateways {
     this.#options = options
   }
 
-  /** A client that waits out limits until the signal of its call aborts. */
+  /** Returns a client that retries rate-limited calls until the call's signal aborts. */
   clientOf(url: string): RpcClient {
     const { origin, pathname } = new URL(url)
     const limit = this.#limits.get(origin + pathname) ?? { origin, untilMs: 0, text: null }
@@ -60,7 +64,7 @@ export class Gateways {
     return new PatientClient(url, this.#options, limit)
   }
 
-  /** Describes the limits that calls are waiting for, or have just waited for. */
+  /** Describes the rate limits for which calls are waiting, or have just waited. */
   limitTexts(): string[] {
     return [...this.#limits.values()].flatMap(({ untilMs, text }) =>
       text !== null && performance.now() < untilMs + PAUSE_MS.last ? text : [],
@@ -68,7 +72,7 @@ export class Gateways {
   }
 }
 
-/** The last limit of one URL, which all calls to it share. */
+/** The latest rate limit of one URL, which all calls to that URL share. */
 interface Limit {
   readonly origin: string
   untilMs: number
@@ -109,7 +113,7 @@ class PatientClient extends RpcClient {
   }
 }
 
-/** The limit that a failure stands for; null if another attempt would not help. */
+/** Describes the rate limit that caused a failure, or returns null if a retry would not help. */
 function limitOf(failure: RpcFailure, retries: number) {
   if (failure.kind !== 'http' && failure.kind !== 'rpc') return null
   const askedMs = failure.retryAfterMs

@@ -21,7 +21,7 @@ export interface Progress {
   waitsFor: string
   /** Why f + 1 validators do not take the transaction for now. */
   refusal?: string | undefined
-  /** Knows the limits of proxies that the call may be waiting for. */
+  /** The source of the rate limits that the message of a timeout names. */
   gateways?: Gateways
   transaction: TransactionState | null
   deal: DealState | null

@@ -13,7 +13,7 @@ const LIMITS: Readonly<Record<ResourceKind, number>> = {
 const EVENT_LOOP_DELAY_MS = 200
 /** More bytes than this waiting for one validator's peers mean that the links do not keep up. */
 const QUEUED_BYTES = 4 * 1_024 * 1_024
-/** Other programs are the bottleneck if they took this share of a saturated machine. */
+/** Other programs are the bottleneck if they took at least this share of a saturated CPU. */
 const OTHER_PROGRAMS_SHARE_MIN = 1 / 3
 const NAMES: Readonly<Record<ResourceKind, string>> = {
   generator: 'the load generator',
@@ -91,8 +91,9 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
 }
 
 /**
- * The fraction of the machine's processor time that neither validators nor generator used; null
- * unless they share a machine and all of the testnet's `validators` were read.
+ * Returns the fraction of the machine's CPU capacity that programs other than the validators and
+ * the generator used. Returns null unless all of them share a machine and `resources` covers as
+ * many validators as the testnet has.
  */
 export function otherCpuShareOf(resources: Resources | null, validators: number): number | null {
   if (resources === null || resources.validators < validators) return null

@@ -10,7 +10,7 @@ const FULL_SHARE = 0.95
 const TREND = { blocks: 5, factor: 1.02 }
 /** The fractions at which full blocks, a rising fee or a full pool count as the bottleneck. */
 const LIMITS = { fullBlocks: 0.8, raisingBlocks: 0.5, turnedAway: 0.02 }
-/** The share of a run for which an endpoint has to pause requests to shape its figures. */
+/** A rate limit is the bottleneck if it paused requests for at least this share of a run. */
 const PAUSED_SHARE = 0.02
 const SLOW_ANSWER_MS_MIN = 500
 
@@ -81,7 +81,9 @@ export function baseFeeText({ baseFee, usedShare }: Gas): string {
   return `the base fee ${verb[baseFee.trend]} from ${from} to ${to}, with blocks ${percentText(usedShare)} full`
 }
 
-/** Says what an endpoint turned away, in which words, and what the generator did about it. */
+/**
+ * Describes an endpoint's limit: the calls that it rejected, its message, and the response to it.
+ */
 export function limitText({ endpoint, words, sends, reads, waitedMs }: EndpointLimit): string {
   const remedy =
     waitedMs > 0 ? `requests paused for ${timeText(waitedMs)}` : 'batches were made smaller'
@@ -98,7 +100,7 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     ...nodeLoadsOf(result, chain),
   ]
   const { generator, steadyState, counts } = result
-  // Full blocks, a dead node or a limit would have taken no more from a generator that was on time.
+  // A late generator is not to blame if the chain would have taken no more from a punctual one.
   const isHeldUp = loads.some(
     ({ kind, load, limit }) =>
       ['requestLimit', 'gasLimit', 'pool'].includes(kind) && (load ?? 0) >= limit,

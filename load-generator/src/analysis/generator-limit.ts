@@ -2,12 +2,12 @@ import type { Tally } from '../counting/tally.ts'
 
 /** The largest fraction of the schedule that may be unsent if rate and latency are to be judged. */
 export const UNSENT_SHARE_MAX = 0.01
-/** A lateness up to this never makes the generator the limit. */
+/** The generator never counts as the bottleneck if it sends at most this many milliseconds late. */
 export const LATENESS_LIMIT_MS_MIN = 100
 /** A lateness below this fraction of the median latency cannot explain a run's figures. */
 const LATENCY_SHARE_MIN = 0.25
 
-/** The 99th percentile of lateness above which the generator or its machine was the limit. */
+/** Returns the p99 lateness in milliseconds above which the generator counts as the bottleneck. */
 function latenessLimitMsOf({ latency }: Tally): number {
   const medianMs = latency.together().percentileMs(50) ?? 0
   return Math.max(LATENESS_LIMIT_MS_MIN, Math.round(LATENCY_SHARE_MIN * medianMs))

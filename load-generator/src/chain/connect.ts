@@ -72,7 +72,7 @@ export async function withNetwork<Result>(
   }
 }
 
-/** Says how a chain makes its blocks. */
+/** Describes a chain's block interval, or that it makes blocks on demand, in one sentence. */
 export function timingText(chain: BlockTiming & Pick<Network, 'chainId'>): string {
   const { chainId, blockMs, isTimed, isIdle } = chain
   if (!isTimed) return `Chain ${chainId} makes its blocks on demand, or more than 15 s apart.`

@@ -100,7 +100,8 @@ async function runFunded(
     return { search, volume, budget }
   }
   const quoted = await evm.readGasPrices(found, key, spec)
-  // Nothing is signed for a plan that is too dear. The trial transfer may still change it.
+  // This throws before anything is signed if the load costs too much. The plan is made again after
+  // the trial transfer, which may change prices and block timing.
   planOf(quoted, found)
   const funder = new evm.Funder(found, key, spec, say)
   await funder.findSenders(signal)

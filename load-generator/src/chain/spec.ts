@@ -113,7 +113,7 @@ export function chainProfileOf({ kind, profile }: ChainSpec): NonNullable<ChainS
   return profile ?? chainProfiles[kind][0]
 }
 
-/** Splits the text of a file or Secret into URLs and headers, which are lines `Name: value`. */
+/** Splits the text of a target file or Secret into URLs and header lines (`Name: value`). */
 export function accessOf(text = ''): { endpoints: string[]; headers: string[] } {
   const lines = text.split('\n').map((line) => line.trim())
   const headers = lines.filter((line) => /^[\w-]+:\s/.test(line))
@@ -123,7 +123,7 @@ export function accessOf(text = ''): { endpoints: string[]; headers: string[] } 
   return { endpoints, headers }
 }
 
-/** Parses `Name: value`; null if it is no valid HTTP header. */
+/** Parses `Name: value`. Returns null if the text is not a valid HTTP header. */
 export function headerOf(text: string): readonly [name: string, value: string] | null {
   const [, name, value] = /^([\w-]+):[ \t]*([!-~][ -~]*)$/.exec(text.trim()) ?? []
   return name === undefined || value === undefined ? null : [name, value]
@@ -212,7 +212,7 @@ function endpointProblems(texts: readonly string[], { quorum = 1 }: ChainSpec): 
     : problems
 }
 
-/** Says why a text is no endpoint, without quoting it. */
+/** Describes why a text is not a valid endpoint, without quoting it, since it may be secret. */
 function flawOf(text: string): string {
   if (/^wss?:/i.test(text)) return 'a WebSocket URL (take the node’s HTTP port)'
   if (/^unix:|\.(?:ipc|sock)$/i.test(text)) return 'a socket file (take the node’s HTTP port)'

@@ -126,7 +126,10 @@ function chainOfBoth(one: ChainObservation, other: ChainObservation): ChainObser
   }
 }
 
-/** Adds up what each endpoint turned away from two generators, which paused side by side. */
+/**
+ * Merges the limits that two generators met. Rejected calls add up, but the pauses overlap, so the
+ * longer one counts.
+ */
 function limitsOfBoth(one: EndpointLimit[], other: EndpointLimit[]): EndpointLimit[] {
   const byEndpoint = new Map<string, EndpointLimit>()
   for (const limit of [...one, ...other]) {

@@ -173,7 +173,7 @@ function outcomeFigure(result: LoadResult): Markup {
   // Rounded down, so that 100 % means all.
   const share = sent === 0 ? '–' : percentText(Math.floor((1_000 * committed) / sent) / 1_000)
   const name = chain?.isFinal === false ? 'Included, not final' : 'Committed'
-  // The copies are those of the whole run, so no stage's rate has them beside it.
+  // Copies are counted over the whole run, so with several stages they are shown here.
   const copies = (resharding?.stages.length ?? 1) > 1 ? copiesText(result) : null
   const note = [`of ${countText(sent)} sent${others.join('')}`, copies ?? []].flat()
   return keyFigure(name, share, note.join('; '))

@@ -8,15 +8,15 @@ const STEADINESS = { steady: [], notSteady: ['not steady'], unknown: ['may not b
 const NOTABLE_COPIES_MIN = 0.05
 
 /**
- * Why the rate and latency of a run, or of one of its stages, should not be quoted, in a few words
- * each; empty if they can be. Whatever shows these figures shows these marks beside them.
+ * Returns short reasons, such as `not steady`, not to quote the rate and latency of a run or of one
+ * of its stages. Every output that shows those figures shows these caveats beside them.
  */
 export function figureMarksOf(
   result: LoadResult,
   { steadyState, bottleneck }: Pick<Stage, 'steadyState' | 'bottleneck'> = result,
 ): readonly string[] {
   const { generator, search } = result
-  // The trial of a search is often too short to tell, and the search has judged it by itself.
+  // A search judges steadiness itself, and its trials are often too short for this test.
   const isJudged = search !== null && steadyState.kind === 'unknown'
   return [
     ...(isJudged ? [] : STEADINESS[steadyState.kind]),
@@ -26,7 +26,9 @@ export function figureMarksOf(
   ]
 }
 
-/** What the word "passed" alone would hide: what was not checked, and a stall without a fault. */
+/**
+ * Returns the caveats of a verdict: checks that were skipped or partial, and unexplained stalls.
+ */
 export function verdictMarksOf(result: LoadResult): readonly string[] {
   const { verdict, safety, chain } = result
   const check = chain ? 'agreement' : 'safety'
@@ -39,12 +41,12 @@ export function verdictMarksOf(result: LoadResult): readonly string[] {
   ]
 }
 
-/** The marks of a run's figures and of its verdict, for one cell of a table. */
+/** Returns the caveats of a run's figures and of its verdict together. */
 export function caveatsOf(result: LoadResult): readonly string[] {
   return [...figureMarksOf(result), ...verdictMarksOf(result)]
 }
 
-/** The share of copies in words, such as `12 % more sent as copies`; null if it is small. */
+/** Describes the share of copies, as in `12 % more sent as copies`; null if the share is small. */
 export function copiesText({ copies }: LoadResult): string | null {
   return copies < NOTABLE_COPIES_MIN ? null : `${percentText(copies)} more sent as copies`
 }

@@ -44,7 +44,10 @@ export function chainVerdictOf(
   }
 }
 
-/** A run that a limit shaped is invalid, and the chain cannot lose what it never got. */
+/**
+ * Adds a deviation, which makes the run invalid, if a rate limit was the bottleneck. Transactions
+ * that no node accepted then do not count as lost by the chain.
+ */
 function withLimit(
   evidence: Evidence,
   chain: ChainResult,

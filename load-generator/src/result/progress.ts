@@ -10,7 +10,7 @@ import type { CriterionOutcome } from './verdict-shape.ts'
 const STANDSTILL_MS_MIN = 10_000
 /** With slow blocks, the shortest stall as a multiple of the usual gap between blocks. */
 const STANDSTILL_GAPS_MIN = 4
-/** A stall of this length fails a run, however long that is. */
+/** A stall of at least this length fails a run of any duration. */
 const FAILING_STALL_MS_MIN = 60_000
 
 /** What is worth telling of one shard. Only `missed` and `unknown` keep a run from passing. */
@@ -18,7 +18,7 @@ export interface ShardProgress {
   readonly outcome: CriterionOutcome['outcome']
   /** A sentence; null where `unseen` of the result has said it. */
   readonly text: string | null
-  /** How long it stalled without a fault to explain it; absent if that fails any run. */
+  /** How long the shard stalled without a fault as the cause; absent if that is never tolerated. */
   readonly stoodMs?: number
 }
 
@@ -40,10 +40,10 @@ interface Row {
 }
 
 /**
- * Judges every shard of every stage by its confirmed heights, over the whole run less the pauses of
- * reshardings. It has missed its progress when it was seen to stand still for a minute, for most of
- * that time or until the end, and no fault explains that. Stages count together, so that a
- * resharding does not make a failure of a standstill that would pass without it.
+ * Judges every shard of every stage by its confirmed heights, over the whole run except the pauses
+ * of reshardings. A shard misses the criterion if it stalled for a minute, for most of that time or
+ * until the end, and no fault explains the stall. Stages count together, so that a stall which
+ * would pass without a resharding also passes with one.
  */
 export function progressOf(result: LoadResult): readonly ShardProgress[] {
   const { shards, elapsedMs, configuration, resharding } = result

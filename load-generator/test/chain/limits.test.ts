@@ -8,7 +8,7 @@ import { outcomesOf } from '../../src/drivers/chain/response.ts'
 import { Throttle } from '../../src/drivers/chain/throttle.ts'
 import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
 
-/** What becomes of a batch of two calls. */
+/** Returns the kinds of outcome that a response gives to a batch of two calls. */
 function kindsOf(status: number, answer: unknown, askedMs: number | null = null): string {
   const body = typeof answer === 'string' ? answer : JSON.stringify(answer)
   const outcomes = outcomesOf({ status, askedMs, body }, 2, (text) => text)

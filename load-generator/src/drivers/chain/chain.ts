@@ -56,7 +56,7 @@ export type Answer =
   | {
       readonly kind: 'known' | 'nonceUsed' | 'invalid' | 'full' | 'fee' | 'other' | 'limited'
       readonly text: string
-      /** The node's own words, where `text` has their numbers masked. */
+      /** The node's original message. In `text`, its numbers are masked. */
       readonly words?: string
     }
 

@@ -156,7 +156,8 @@ export class ChainDriver implements Driver {
 
   heights(): readonly number[] {
     const { head = 0, height = 0 } = this.#follower ?? {}
-    // The pace of blocks is that of the heads, but a result covers only the blocks that were read.
+    // While the run lasts, the chain's head shows the block rate even if reading lags. The final
+    // height is that of the last block read, since the result covers no later one.
     return [this.#hasEnded ? height : Math.max(head, height)]
   }
 
@@ -228,7 +229,11 @@ export class ChainDriver implements Driver {
     if (this.#context.clock.nowMs() - this.#roundMs >= WAIT_MS_MIN) this.#endRound(height, hasRoom)
   }
 
-  /** A block that is not read yet has passed nobody over, so a round waits for the one before. */
+  /**
+   * Ends a round of blocks, which counts towards resending the transactions that they left out. An
+   * unread block may contain those transactions, so a round ends only after the blocks of the
+   * previous round have been read.
+   */
   #endRound(heightRead: number, hasRoom: boolean): void {
     const { head } = must(this.#follower, 'a run that goes on has begun')
     if (heightRead < Math.min(head, this.#roundHead)) return

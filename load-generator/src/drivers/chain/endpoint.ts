@@ -27,19 +27,20 @@ const READS_MAX = 8
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20
 const TEXT_LENGTH_MAX = 200
-/** A proxy says 503 for a limit and for a dead node. It means the node after this much silence. */
+/** Status 503 counts as a rate limit at first, and as a dead node once it has lasted this long. */
 const UNAVAILABLE_MS = 3_000
-/** While an endpoint limits reads, a poll is repeated no sooner, to leave its quota for sends. */
+/** The minimum time between equal reads under a rate limit, which saves quota for sends. */
 const LIMITED_POLL_MS = 250
-/** A send is taken this long before a pause ends, so that reads do not use up the quota first. */
+/** Sends are queued this long before a pause ends, so that reads do not use up the quota first. */
 const PAUSE_AHEAD_MS = 100
 
 /** A call without a usable result. The message may be shown: it has no secret. */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
   /**
-   * `silent`: no answer. `refused`: the node's own error. `malformed`: not the protocol's form.
-   * `denied`: no access. `limited`: a limit that lasts longer than a call waits.
+   * The cause: the node did not answer (`silent`), returned an error (`refused`), broke the
+   * protocol (`malformed`), denied access (`denied`), or applied a rate limit for longer than a
+   * call waits (`limited`).
    */
   readonly code: 'silent' | 'refused' | 'malformed' | 'denied' | 'limited'
 
@@ -58,7 +59,7 @@ export function rpcErrorOf(error: unknown): RpcError {
 /** The options of an {@link Endpoint}. */
 export interface EndpointOptions {
   readonly headers?: HeaderValues
-  /** Gets a sentence when the endpoint first makes requests wait. */
+  /** Receives a warning when the endpoint first applies a rate limit. */
   readonly say?: (text: string) => void
 }
 
@@ -79,7 +80,7 @@ export class Endpoint {
   #lastRead = { text: '', atMs: 0 }
   #isClosed = false
 
-  /** @param callsMax calls in one request, unless the node has just shown that it takes fewer. */
+  /** @param callsMax the largest batch. Batches are smaller for a while after a refusal. */
   constructor(url: URL, callsMax: number, options: EndpointOptions = {}) {
     const { Agent, request } = url.protocol === 'https:' ? https : http
     const agent = (maxSockets: number) => new Agent({ keepAlive: true, maxSockets })
@@ -100,7 +101,10 @@ export class Endpoint {
     return this.#throttle.callsMax(performance.now())
   }
 
-  /** The most concurrent sends. One, under a limit, lets transactions gather in few requests. */
+  /**
+   * The number of send requests that may run at once. It is 0 during a pause, and 1 under a rate
+   * limit, so that transactions gather in few requests.
+   */
   get sendsMax(): number {
     const nowMs = performance.now()
     if (this.#throttle.pauseMs('send', nowMs) > PAUSE_AHEAD_MS) return 0
@@ -184,7 +188,10 @@ export class Endpoint {
     for (const agent of Object.values(this.#agents)) agent.destroy()
   }
 
-  /** Makes one request, once the endpoint's pause is over. @param sinceMs when waiting began. */
+  /**
+   * Makes one HTTP request, after any pause for a rate limit.
+   * @param sinceMs when the caller began to wait, which counts against `LIMIT_WAIT_MS`.
+   */
   async #request(calls: readonly Call[], use: Use, sinceMs: number): Promise<Outcomes> {
     const throttle = this.#throttle
     for (let ms; !this.#isClosed && (ms = throttle.pauseMs(use, performance.now())) > 0;) {

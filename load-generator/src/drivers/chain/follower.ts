@@ -7,7 +7,7 @@ import { ask, finalHead, type Network } from './network.ts'
 
 /** Blocks before the start that are read too: a reorganisation may put the load into them. */
 const HISTORY_BLOCKS = 8
-/** The most blocks that are read at once, and the transactions after which no block is added. */
+/** The maximum numbers of blocks and of transactions that one read covers. */
 const AT_ONCE = { blocks: 64, transactions: 1_000 }
 /** The head is the highest of this many polls, since one URL may lead to nodes that lag. */
 const HEAD_POLLS = 32
@@ -35,12 +35,12 @@ interface Watched {
   readonly endpoint: Endpoint
   /** The heads that were seen and are not read yet, rising. */
   readonly heads: { readonly height: number; readonly seenMs: number }[]
-  /** The heights that the last polls returned. */
+  /** The heights that the most recent polls returned. */
   readonly polled: number[]
   head: number
-  /** How many blocks the next read asks for: one after a failure, and twice as many after none. */
+  /** The number of blocks in the next read. It doubles after a success and is 1 after a failure. */
   readonly window: { headers: number; outcomes: number }
-  /** Why it does not give the next header, although it answers; null if it does. */
+  /** The error with which the endpoint answered the last read of headers; null after a success. */
   headerProblem: string | null
   failures: number
   answeredMs: number
@@ -60,7 +60,7 @@ export class Follower {
   readonly #watched: readonly Watched[]
   /** Blocks up to here were there before the load. */
   #historyHeight: number
-  /** By hash, the outcomes of the blocks that were read last. */
+  /** The transaction outcomes of the most recently read blocks, by block hash. */
   #outcomes = new Map<string, readonly Outcome[]>()
   #outcomesProblem: string | null = null
   #isConfirming = false
@@ -246,7 +246,7 @@ export class Follower {
     return this.#outcomes.get(step.header.hash) ?? must(problem, 'a read that failed')
   }
 
-  /** A header, and those behind it at an endpoint that have transactions. */
+  /** Returns `first` and the endpoint's following non-empty headers, up to `blocks` in all. */
   #withFollowing(first: Header, endpoint: number, blocks: number): readonly Header[] {
     const headers = [first]
     for (let { height, transactions } = first; headers.length < blocks;) {

@@ -10,9 +10,9 @@ const ASK_AGAIN_MS = 250
 const WATCH_EVERY_MS = 20
 /** The longest interval between blocks that is waited for on a chain that is not timed yet. */
 export const SLOW_BLOCK_MS = 60_000
-/** How long a chain is watched for a block, if a transaction can time it afterwards, and if not. */
+/** How long to wait for a block. The wait is shorter if a funder's transfer can time the chain. */
 const QUIET_MS = { withFunder: 3_000, without: 15_000 }
-/** The requests for the first height, since one URL may lead to nodes that lag. */
+/** How many requests read the starting height, since one URL may lead to nodes that lag. */
 const START_LOOKS = 4
 const MISSING_METHOD =
   /method.{0,60}(?:not (?:found|supported|available|allowed|implemented)|does not exist)|(?:unsupported|unknown) method/i
@@ -35,7 +35,7 @@ export interface Access {
 
 /** How a chain made blocks before the load. */
 export interface BlockTiming {
-  /** The block interval, or the wait for a block on demand. It is assumed unless `isTimed`. */
+  /** The block interval, or the wait for a block on demand. It is a guess unless `isTimed`. */
   readonly blockMs: number
   readonly isTimed: boolean
   /** The chain made no block without a transaction. */
@@ -204,8 +204,9 @@ export async function timeBlocks(
 }
 
 /**
- * The timing of a chain that `timeBlocks` saw without blocks, from the wait of a transaction that
- * was sent right after a block. Blocks that come sooner than that silence lasted come on demand.
+ * Derives the timing of a chain that made no block during `timeBlocks`, from how long a transaction
+ * waited that was sent right after a block. If the wait was shorter than the time that `timeBlocks`
+ * watched, the chain makes blocks on demand.
  */
 export function timingByWait(blockMs: number): BlockTiming {
   return { blockMs, isTimed: true, isIdle: blockMs < QUIET_MS.withFunder, lagBlocks: 0 }

@@ -186,7 +186,7 @@ export class Outbox {
     flight.mayBeHeld ||= answer === undefined || ['accepted', 'known'].includes(answer.kind)
     flight.answer = answer ?? flight.answer
     if (answer === undefined || this.flights.get(flight.signed.id) !== flight) return true
-    // The endpoint sets the pause after a limit.
+    // After a rate limit the endpoint's throttle delays the retry, so the sender need not wait.
     if (answer.kind === 'limited') return true
     if (!wasHeld && (answer.kind === 'invalid' || answer.kind === 'nonceUsed')) return false
     const sender = this.#senderOf(flight)

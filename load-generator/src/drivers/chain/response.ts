@@ -4,7 +4,7 @@ import type { Limit } from './throttle.ts'
 /** The reply to one call. An error's text is the node's, without any secret of the endpoint. */
 export type Reply = { readonly result: unknown } | { readonly error: string }
 
-/** Why a response has neither replies nor a limit. */
+/** The reason why an HTTP response holds neither JSON-RPC replies nor a limit. */
 export interface Unusable {
   readonly code: 'silent' | 'malformed' | 'denied'
   readonly words: string
@@ -13,12 +13,12 @@ export interface Unusable {
 /** An HTTP response. */
 export interface Response {
   readonly status: number
-  /** The delay of its `Retry-After` header. */
+  /** The delay that the `Retry-After` header asks for; null without that header. */
   readonly askedMs: number | null
   readonly body: string
 }
 
-/** What a response says of each call: its reply, or the limit that turned it away. */
+/** For each call of a request, the node's reply or the limit that rejected the call. */
 export type Outcomes = readonly (Reply | Limit)[]
 
 const Failure = z.object({
@@ -45,8 +45,8 @@ const SIZE_WORDS = /batch|(?:response|request|body|payload|entity) .{0,12}too (?
 const INVALID_REQUEST = -32_600
 
 /**
- * Interprets the response to `calls` calls, whose ids count from 0. Pure.
- * @param printable makes a text of the endpoint fit to be shown.
+ * Interprets the HTTP response to a batch of `calls` calls, whose ids count from 0. Pure.
+ * @param printable shortens a text of the endpoint and removes secrets from it.
  */
 export function outcomesOf(
   { status, askedMs, body }: Response,
@@ -93,7 +93,7 @@ export function outcomesOf(
   return ids.map((id) => byId.get(id) ?? rest)
 }
 
-/** The JSON-RPC responses in a body; none if it is something else. */
+/** Parses the JSON-RPC responses in a body. The list is empty if the body is not JSON-RPC. */
 function envelopesOf(body: string): z.infer<typeof Envelopes> {
   try {
     const envelopes = Envelopes.safeParse([JSON.parse(body)].flat()).data ?? []
@@ -103,7 +103,7 @@ function envelopesOf(body: string): z.infer<typeof Envelopes> {
   }
 }
 
-/** The title of an HTML page, or the text without tags. */
+/** Returns the title of an HTML page, or else the start of the body without its tags. */
 function gistOf(body: string): string {
   const start = body.slice(0, 8_192)
   const text = /<title>([^<]+)</i.exec(start)?.[1] ?? start.replaceAll(/<[^<>]*>/g, ' ')

@@ -1,8 +1,8 @@
 import type { EndpointLimit } from '../../result/chain-shape.ts'
 
-/** The pause after a limit that names none. It grows with the time for which the limit has held. */
+/** The pause after a rate limit that names no delay. It grows while the limit persists. */
 const PAUSE_MS = { min: 200, max: 1_000 }
-/** A batch that is turned away for this long may cost more than the whole quota of a period. */
+/** Batches shrink when rejected for this long, since one may cost more than a period's quota. */
 const BATCH_REFUSED_MS = 1_500
 /** Shortened batches double after this time, since a refusal may be a gateway's passing error. */
 const REGROW_MS = 2_000
@@ -12,7 +12,9 @@ const LIMITING_MS = 5_000
 /** Whether a request reads or sends transactions. */
 export type Use = 'read' | 'send'
 
-/** An endpoint's "not now" (`rate`) or "not so many" (`size`), in its own words. */
+/**
+ * An endpoint's limit on the request rate (`rate`) or the batch size (`size`), with its message.
+ */
 export interface Limit {
   readonly kind: 'rate' | 'size'
   readonly words: string
@@ -20,7 +22,7 @@ export interface Limit {
   readonly askedMs: number | null
 }
 
-/** A request, of whose `calls` the endpoint has served `served`. */
+/** A request with its number of `calls`, and the number of those that the endpoint `served`. */
 export interface Attempt {
   readonly use: Use
   readonly method: string
@@ -28,13 +30,13 @@ export interface Attempt {
   readonly served: number
 }
 
-/** When and in how large batches an endpoint may be asked, by its limits. It has no clock. */
+/** Derives pauses and batch sizes from an endpoint's limits. The caller supplies the time. */
 export class Throttle {
   /** The words of the limit that caused the latest pause. */
   words = ''
   readonly #callsMax: number
   readonly #untilMs = { read: -Infinity, send: -Infinity }
-  /** By method, since when none of its calls has been served. */
+  /** For each method, the time since which all of its calls have been rejected. */
   readonly #refusedSinceMs = new Map<string, number>()
   #shortened = { callsMax: Infinity, atMs: 0 }
   #met: Omit<EndpointLimit, 'endpoint'> | null = null
@@ -57,7 +59,7 @@ export class Throttle {
     return nowMs < this.#untilMs[use] + LIMITING_MS
   }
 
-  /** @param limit why some calls were not served; null if all were. */
+  /** Records a response. @param limit why some calls were not served; null if all were. */
   onAnswer({ use, method, calls, served }: Attempt, limit: Limit | null, nowMs: number): void {
     if (served > 0) this.#refusedSinceMs.delete(method)
     if (limit === null) return

@@ -57,11 +57,11 @@ const ERRORS: ErrorWords = [
   ['invalid', /too large|too big/i],
 ]
 
-/** The codes of the Cosmos SDK (types/errors) for which CheckTx refuses nothing for good. */
+/** The CheckTx codes of the Cosmos SDK (types/errors) that are not permanent refusals. */
 const SDK_CODES: Readonly<Record<number, 'known' | 'full' | 'other'>> = {
   19: 'known',
   20: 'full',
-  // A wrong sequence, as behind a transaction that was turned away.
+  // The sequence number is wrong, for example because an earlier transaction was rejected.
   32: 'other',
 }
 
@@ -103,7 +103,7 @@ async function headerOf(endpoint: Endpoint, height: number): Promise<Header> {
 }
 
 async function outcomesOf(endpoint: Endpoint, header: Header): Promise<readonly Outcome[]> {
-  // First, because they may be stored later than the block.
+  // The results are read first, because a node may store them later than the block.
   const results = await endpoint.read(Results, 'block_results', { height: String(header.height) })
   if (results.height !== header.height)
     throw new RpcError('malformed', 'block_results: the node returned a different block')

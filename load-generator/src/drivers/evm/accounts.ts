@@ -6,14 +6,16 @@ import { Block, Count, Quantity, quantityOf } from './evm-chain.ts'
 import { greatestOf, type Market } from './fees.ts'
 import type { Draft, Hex, Key } from './signing.ts'
 
-/** A wait for the chain ends after this time and this many blocks without progress. */
+/** A wait for the chain times out after the longer of this time and this many block intervals. */
 const STUCK = { ms: 20_000, blocks: 10 }
 const POLL_MS = { ofUntimed: 10, min: 100, max: 1_000 }
-/** How geth, Erigon, Besu, Nethermind, anvil and Hardhat say that they lack a block. */
+/**
+ * The errors with which geth, Erigon, Besu, Nethermind, anvil and Hardhat report a missing block.
+ */
 const BEHIND =
   /(?:header|block|resource).{0,80}not (?:be )?found|unknown block|out ?of ?range|invalid block tag|future block/i
 
-/** By list of endpoints, the greatest height at which state was read. */
+/** For each list of endpoints, the greatest height at which state has been read. */
 const heightsRead = new WeakMap<readonly Endpoint[], number>()
 
 /**
@@ -34,14 +36,14 @@ async function readState<Result>(
     if (!(result instanceof RpcError)) return result
     if (!BEHIND.test(result.message)) break
     if (performance.now() - startMs < stuckMsOf(network)) continue
-    // The chain was rolled back.
+    // No node has reached that height in time, so the chain was probably rolled back.
     heightsRead.delete(endpoints)
     break
   }
   return ask(network, readLatest)
 }
 
-/** For `catch`: a node's own error becomes the value, and any other error goes on. */
+/** A `catch` handler that returns an error reply of the node, and rethrows any other error. */
 function refusalOf(error: unknown): RpcError {
   if (rpcErrorOf(error).code === 'refused') return rpcErrorOf(error)
   throw error
@@ -58,7 +60,7 @@ export function noncesOf(network: Network, keys: readonly Key[]): Promise<number
   return readState(network, readEach(Count, 'eth_getTransactionCount', keys))
 }
 
-/** The nonces after the transactions that wait in the pool; none if the node does not tell. */
+/** Reads the nonces that include pooled transactions. The list is empty if the node refuses. */
 export async function pendingNoncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
   const read = readEach(Count, 'eth_getTransactionCount', keys)
   const nonces = await ask(network, (each) => read(each, 'pending').catch(refusalOf))
@@ -80,7 +82,7 @@ export function sumOf(amounts: readonly bigint[]): bigint {
   return amounts.reduce((sum, amount) => sum + amount, 0n)
 }
 
-/** Reads the prices of the moment. The tip is zero if the node has no method that suggests one. */
+/** Reads the current gas prices. The tip is zero if the node has no method that suggests one. */
 export function marketOf(network: Network): Promise<Market> {
   return ask(network, async (endpoint) => {
     const block = await endpoint.read(Block, 'eth_getBlockByNumber', ['latest', false])
@@ -96,7 +98,10 @@ export function marketOf(network: Network): Promise<Market> {
   })
 }
 
-/** The node's estimate of a call's gas, or its objection; null if it makes no estimates. */
+/**
+ * Asks the node for a gas estimate. Returns the node's error message if the call would fail, and
+ * null if the node lacks `eth_estimateGas`.
+ */
 export function estimate(
   network: Network,
   from: Hex,
@@ -121,12 +126,15 @@ export async function waitFor(network: Network, holds: () => Promise<boolean>): 
   return true
 }
 
-/** How long a wait for the chain lasts without progress. */
+/** Returns the milliseconds without progress after which a wait for the chain times out. */
 export function stuckMsOf({ blockMs, isTimed }: Network): number {
   return isTimed ? Math.max(STUCK.ms, STUCK.blocks * blockMs) : STUCK.ms + SLOW_BLOCK_MS
 }
 
-/** Waits for half a block, or on an untimed chain for a tenth of the time since `startMs`. */
+/**
+ * Sleeps between two polls, for at most a second: for half a block interval or, if that is unknown,
+ * for a tenth of the time since `startMs`.
+ */
 export function pause({ blockMs, isTimed }: Network, startMs: number): Promise<void> {
   const ms = isTimed
     ? Math.max(POLL_MS.min, blockMs / 2)

@@ -5,9 +5,9 @@ import { noncesOf, pause, stuckMsOf } from './accounts.ts'
 import { objectionOf, type Objection } from './fees.ts'
 import type { Draft, Key } from './signing.ts'
 
-/** Transactions of `deliver` that are in a pool at once. */
+/** The number of transactions that `deliver` keeps in a pool at once, shared among the accounts. */
 const WINDOW = 512
-/** What was accepted is sent again after this time and this many blocks without progress. */
+/** Accepted transactions are resent after this time and this many blocks without progress. */
 const RESEND = { ms: 1_000, blocks: 3 }
 /** The pause before a refused transaction is sent again. */
 const RETRY_MS = 500
@@ -22,14 +22,14 @@ export interface Delivery {
   readonly draftOf: (nonce: number) => Draft
 }
 
-/** A delivery that is not complete. */
+/** A delivery of which some transactions are in no block. */
 export interface Undelivered {
   readonly key: Key
   /** The number of its transactions that are in no block. */
   readonly count: number
-  /** The node's last objection, in its own words; null if it accepted everything. */
+  /** The node's last error message; null if the node accepted every transaction. */
   readonly words: string | null
-  /** Why the node refuses the next transaction for good; `stuck` if time ran out. */
+  /** Why the node permanently refuses the next transaction; `stuck` if the wait timed out. */
   readonly objection: Objection
   /** Whether a node may hold one of those transactions. */
   readonly mayBeHeld: boolean
@@ -37,7 +37,10 @@ export interface Undelivered {
 
 interface Progress extends Omit<Delivery, 'until'> {
   until: number
-  /** The nonces below these are used, need no sending now, were sent, and were accepted. */
+  /**
+   * Nonces below `used` are in blocks, and `next` is the next one to send. Nonces below `sent` have
+   * been sent at least once, and a node has accepted the one before `held`.
+   */
   used: number
   next: number
   sent: number
@@ -49,10 +52,11 @@ interface Progress extends Omit<Delivery, 'until'> {
 }
 
 /**
- * Gets transactions into blocks outside of a measurement: sends them, and sends them again, until
- * their nonces are used, the node refuses them for good, or no block takes any.
- * @param stop once its signal is aborted, nothing new is sent, and what was sent is waited for only
- * if it `completes`.
+ * Sends and resends transactions outside of a measurement, until their nonces are used, the node
+ * refuses them permanently, or the wait for a block times out.
+ * @param stop after its signal aborts, no new transaction is sent. Those already sent are waited
+ * for only if `completes` is true.
+ * @returns the deliveries that are incomplete.
  * @throws {LoadError} when no endpoint answers.
  */
 export async function deliver(
@@ -82,7 +86,7 @@ export async function deliver(
     open = open.filter(({ used, until }) => used < until)
     if (nowMs - movedMs > stuckMsOf(network)) break
     if (await sendNext(network, open)) sentMs = performance.now()
-    // The wait for an endpoint's limit is not the chain's.
+    // Time that a send spent waiting for a rate limit does not count towards the timeout.
     if (sentMs - nowMs > RESEND.ms) movedMs += sentMs - nowMs
     open = open.filter(({ objection }) => objection === null)
     if (open.length === 0) break
@@ -93,7 +97,7 @@ export async function deliver(
   })
 }
 
-/** Says why transactions are in no block; null if all are. */
+/** Describes how many transactions are in no block, and why. Returns null without failures. */
 export function undeliveredText(failures: readonly Undelivered[]): string | null {
   const failure = failures.find(({ words }) => words !== null) ?? failures[0]
   if (failure === undefined) return null
@@ -103,7 +107,7 @@ export function undeliveredText(failures: readonly Undelivered[]): string | null
   return `${failure.objection === 'stuck' ? 'no block included' : 'the node refused'} ${what}${words}`
 }
 
-/** Sends what is due, and returns whether there was any. */
+/** Sends the transactions that are due, and returns whether there were any. */
 async function sendNext(network: Network, open: readonly Progress[]): Promise<boolean> {
   const [window, nowMs] = [Math.ceil(WINDOW / open.length), performance.now()]
   const batch = open.flatMap((each) => {
@@ -126,7 +130,7 @@ function onAnswer(progress: Progress, nonce: number, answer: Answer): void {
     progress.held = Math.max(progress.held, nonce + 1)
     return
   }
-  // The answers for the nonces behind a refused one say nothing new.
+  // An earlier nonce of this batch was refused, and this one will be resent after it.
   if (nonce >= progress.next) return
   progress.next = nonce
   progress.retryMs = performance.now() + RETRY_MS

@@ -33,9 +33,11 @@ export const Receipt = Status.extend({
   effectiveGasPrice: Quantity.nullish(),
 })
 
-/** How often in a row `eth_getBlockReceipts` may fail where single receipts work. */
+/**
+ * `eth_getBlockReceipts` is given up after this many failures in a row while single receipts work.
+ */
 const MISSES_MAX = 3
-/** By endpoint, the number of such failures. */
+/** For each endpoint, the number of consecutive failures of `eth_getBlockReceipts`. */
 const misses = new WeakMap<Endpoint, number>()
 
 /** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes. */
@@ -44,7 +46,7 @@ const ERRORS: ErrorWords = [
   ['nonceUsed', /nonce too low/i],
   ['full', /pool is full|account limit exceeded|future transaction tries to replace/i],
   ['other', /replacement/i],
-  // A full pool of geth says this of what pays no more than its cheapest transaction.
+  // geth says this when its pool is full and the transaction pays no more than the cheapest there.
   ['full', /^transaction underpriced$/i],
   ['fee', /less than block base fee|underpriced|below minimum|too low for the next block/i],
   ['fee', /(?:gas ?price|tip|fee).{0,40}too low|insufficient fee/i],
@@ -111,7 +113,10 @@ export const evmChain: Chain = {
   },
 }
 
-/** @throws {ChainInputError} for an endpoint without `eth_getTransactionReceipt`. */
+/**
+ * Checks that every endpoint has `eth_getTransactionReceipt`.
+ * @throws {ChainInputError} if one lacks it.
+ */
 export async function mustHaveReceipts(endpoints: readonly Endpoint[]): Promise<void> {
   const call = ['eth_getTransactionReceipt', [`0x${'11'.repeat(32)}`]] as const
   for (const endpoint of endpoints) {
@@ -141,14 +146,17 @@ async function receiptsOf(endpoint: Endpoint, headers: readonly Header[]) {
       return whole
     }
     if (!['refused', 'malformed'].includes(whole.code)) throw whole
-    // A node that does not have the blocks yet fails here, after a single call.
+    // This call throws if the node only lags, which must not count against the block method.
     await single(ids.slice(-1))
     misses.set(endpoint, isMissingMethod(whole) ? MISSES_MAX : missed + 1)
   }
   return checked(headers, await single(ids))
 }
 
-/** The receipts of each block. @throws {RpcError} unless each transaction has its own. */
+/**
+ * Groups receipts by block.
+ * @throws {RpcError} unless every transaction has a receipt from its own block.
+ */
 function checked(headers: readonly Header[], receipts: readonly z.infer<typeof Status>[]) {
   const byId = new Map(receipts.map((each) => [each.transactionHash, each]))
   return headers.map(({ hash, ids = [] }) =>

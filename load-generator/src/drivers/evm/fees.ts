@@ -4,7 +4,7 @@ import type { Answer } from '../chain/chain.ts'
 import type { Draft, Fee } from './signing.ts'
 
 export const TRANSFER_GAS = 21_000n
-/** The raises of a replacement that leave its tip low, since only the tip is paid in full. */
+/** How often a replacement raises mainly its fee cap before its tip, which is paid in full. */
 const CAP_RAISES = 6
 /** The first guess at a fee beside gas is this part of a balance. */
 const EXTRA_FEE_DIVISOR = 2n ** 20n
@@ -13,7 +13,7 @@ const EXTRA_FEE_DIVISOR = 2n ** 20n
 export interface Market {
   readonly gasLimit: number
   readonly baseFee: bigint | null
-  /** The whole price on a chain without a base fee. */
+  /** On a chain without a base fee, this is the whole gas price. */
   readonly tip: bigint
 }
 
@@ -24,7 +24,7 @@ export interface FeeSettings {
   readonly extraFee: bigint | null
 }
 
-/** All that a transaction offers to pay. */
+/** The gas limit, the fee and the reserve for fees beside gas that a transaction offers. */
 export type Offer = Required<Pick<Draft, 'gas' | 'fee' | 'extraFee'>>
 
 /**
@@ -39,7 +39,7 @@ const OBJECTIONS = [
   ['type', /type|1559|not supported|decode|rlp/i],
 ] as const
 
-/** What a node's answer objects to for good; null if the same transaction may be taken later. */
+/** Classifies a permanent refusal. Returns null if the node may take the same transaction later. */
 export function objectionOf(kind: Answer['kind'], words: string): Objection | null {
   if (kind === 'other') return /replacement/i.test(words) ? 'replacement' : null
   if (kind === 'fee') return /base ?fee/i.test(words) ? null : 'price'
@@ -52,7 +52,7 @@ export function feeSettingsOf({ feeCap, tip, extraFee }: ChainSpec): FeeSettings
   return { cap: wei(feeCap), tip: wei(tip), extraFee: wei(extraFee) }
 }
 
-/** A fee that is enough until the base fee has grown by `eighths` / 8, within the user's cap. */
+/** Returns a fee that covers `eighths` / 8 times the base fee, but at most the user's cap. */
 export function feeOf(market: Market, eighths: bigint, settings: FeeSettings): Fee {
   const [{ baseFee }, tip] = [market, settings.tip ?? market.tip]
   const fee =
@@ -64,18 +64,21 @@ export function limitedTo({ cap, tip }: Fee, most: bigint): Fee {
   return { cap: leastOf(cap, most), tip: tip && leastOf(tip, cap, most) }
 }
 
-/** A fee in the form before EIP-1559. Its cap is paid in full, so it leaves little room. */
+/**
+ * Converts a fee to a legacy gas price. That is paid in full, so it is at most twice the base fee
+ * plus the tip.
+ */
 export function legacyFeeOf({ cap, tip }: Fee, { baseFee }: Market): Fee {
   return { cap: tip === null ? cap : leastOf(cap, 2n * (baseFee ?? 0n) + tip), tip: null }
 }
 
-/** The most that a transaction costs, without its value. */
+/** Returns the most that a transaction can cost in wei, without the value that it transfers. */
 export function costOf({ gas, fee, extraFee = 0n }: Omit<Draft, 'to'>): bigint {
   return gas * fee.cap + extraFee
 }
 
 /**
- * The offer that follows one which failed; null if no change can help. Pure.
+ * Returns the offer to try after `offer` has failed, or null if no change can help. Pure.
  * @param context.tries the number of offers that failed before this one.
  */
 export function nextOffer(
@@ -102,7 +105,7 @@ export function nextOffer(
       return { ...offer, fee: withTip(greatestOf(2n * price + 1n, least)) }
     }
     case 'funds': {
-      // geth names what is missing, be it for a rollup's data or for transactions that wait.
+      // geth names the missing amount, which may be for a rollup's data or for pooled transactions.
       const missing = /overshot (\d+)/.exec(words ?? '')?.[1]
       const more = missing === undefined ? moreExtra : extraFee + bumped(BigInt(missing))
       return { ...offer, extraFee: more }
@@ -117,12 +120,12 @@ export function nextOffer(
   }
 }
 
-/** An amount plus an eighth, which is more than pools demand of a replacement. */
+/** Adds an eighth to an amount, which is more than pools demand of a replacement. */
 export function bumped(amount: bigint): bigint {
   return amount + amount / 8n + 1n
 }
 
-/** The gas limit for an estimate. A plain transfer's 21,000 is exact; any other figure may move. */
+/** Adds 20 % to a gas estimate, except to a plain transfer's 21,000, which is exact. */
 export function withMargin(gas: bigint): bigint {
   // See findings/hardhat-transfer-estimate.sh.
   return gas <= TRANSFER_GAS + 1n ? TRANSFER_GAS : gas + gas / 5n

@@ -26,13 +26,13 @@ import type { Draft, Hex, Key } from './signing.ts'
 import { TOKEN_CODE } from './token-code.ts'
 
 const TOKENS_PER_SENDER = 2n ** 64n
-/** The number of senders that are scanned at once. As many unused ones in a row end the scan. */
+/** The number of senders that are scanned at once. The scan ends at a wholly unused group. */
 const SCAN_STEP = 200
-/** How long accounts are watched at least, since a pool is empty for a moment after a block. */
+/** The minimum time for which accounts are watched, since a block may briefly empty the pool. */
 const QUIET_MS = 500
 /** Transactions count as stuck when this time and this many blocks have included none of them. */
 const PASSED_OVER = { ms: 5_000, blocks: 4 }
-/** Concurrent requests for an endpoint's head, so that they reach the nodes behind its URL. */
+/** How many concurrent requests read an endpoint's head, to reach all nodes behind its URL. */
 const HEAD_LOOKS = 8
 
 /** Pays the senders, and takes back what they have left. Nothing else spends the funder's money. */
@@ -44,9 +44,9 @@ export class Funder {
   readonly #say: (text: string) => void
   /** All known senders, including those of earlier loads. */
   #senders: readonly Key[] = []
-  /** What funder and senders had together; null until the senders are found. */
+  /** The total balance of funder and senders before the load; null until `findSenders` has run. */
   #before: bigint | null = null
-  /** Why a payment of the funder may still be in a pool. */
+  /** The problem to report while a payment of the funder may still be in a pool; otherwise null. */
   #unsettled: string | null = null
 
   constructor(network: Network, key: Key, spec: ChainSpec, say: (text: string) => void) {
@@ -59,8 +59,9 @@ export class Funder {
   }
 
   /**
-   * Finds the senders that earlier loads have left money with. It has to come first.
-   * @throws {ChainInputError} while the key is in use.
+   * Finds the senders that still have money from earlier loads. Call this before `fund` or
+   * `refund`.
+   * @throws {ChainInputError} while another program uses the key.
    */
   async findSenders(signal: AbortSignal): Promise<void> {
     // Payments of a killed load may still be on their way to senders that have nothing yet.
@@ -71,8 +72,9 @@ export class Funder {
   }
 
   /**
-   * Replaces what is stuck in the pool, and tries a transfer. No money leaves the funder but fees.
-   * @returns prices and block timing as the chain has shown them.
+   * Replaces the transactions that are stuck in the pool, and makes a trial transfer. The funder
+   * pays only fees.
+   * @returns the prices and the network, corrected by what the trial transfer showed.
    * @throws as {@link rehearse}.
    */
   async prepare(planned: Prices, signal: AbortSignal): Promise<[Prices, Network]> {
@@ -163,8 +165,8 @@ export class Funder {
   }
 
   /**
-   * Waits until the accounts have no transaction in the pool, or only such as no block includes.
-   * @throws {ChainInputError} when they keep getting transactions into blocks.
+   * Waits until the accounts have no transactions in the pool, or only stuck ones.
+   * @throws {ChainInputError} when blocks keep including transactions of these accounts.
    */
   async #mustBeUnused(keys: readonly Key[], signal: AbortSignal): Promise<void> {
     const [network, startMs] = [this.#network, performance.now()]

@@ -17,11 +17,11 @@ import { needOf, type SendingPlan, tokenTransfer } from './senders.ts'
 import type { Draft, Fee, Hex, Key } from './signing.ts'
 import { TOKEN_CODE } from './token-code.ts'
 
-/** The default fee cap, in eighths of the base fee, lets it grow through thirty full blocks. */
+/** The default fee cap in eighths of the base fee. It covers the rise over about 30 full blocks. */
 const CAP_EIGHTHS = 32n * 8n
-/** The length of a signed transfer. A fee beside gas is taken to grow with the length. */
+/** The bytes of a signed transfer. A fee beside gas is assumed to grow with the length. */
 const TRANSFER_BYTES = 110n
-/** The transfers of the funder to itself before a load, at most. */
+/** The maximum number of trial transfers that the funder makes before a load. */
 const REHEARSALS = 2n
 /** The gas for a token transfer and for deploying the token, where a node makes no estimates. */
 const UNESTIMATED_GAS = { transfer: 100_000n, token: 600_000n }
@@ -43,7 +43,7 @@ export interface Prices {
   readonly fundingGas: bigint
   /** The gas for deploying the token; zero without a token. */
   readonly tokenGas: bigint
-  /** What is set aside for a plain transfer's fees beside gas, in wei. */
+  /** The reserve in wei for a plain transfer's fees beside gas, such as a rollup's data fee. */
   readonly extraFee: bigint
   readonly gasLimit: number
   /** The funder's balance in wei. */
@@ -113,7 +113,7 @@ export async function readGasPrices(
   return { ...common, profile, gasUsed, tokenGas, draft: { gas, fee } }
 }
 
-/** The load's transaction, with what is set aside for its fees beside gas. */
+/** Returns the load's transaction, with a reserve for fees beside gas that fits its length. */
 export function loadDraftOf({ draft, extraFee, profile }: Prices): Draft {
   const data = profile === 'erc20' ? tokenTransfer(`0x${'ff'.repeat(20)}`, 1n) : draft.data
   return { ...draft, extraFee: extraFeeFor(data ?? '0x', extraFee) }

@@ -21,17 +21,19 @@ import type { Fee, Hex, Key } from './signing.ts'
 
 /** How often balances are swept, since an earlier transaction may take a refund's nonce. */
 const ROUNDS = 3
-/** The most offers for one transaction, and the most of them that may wait in a pool in vain. */
+/** The maximum number of offers for one transaction, and of those that time out in a pool. */
 const OFFERS = { max: 32, stuck: 2 }
 /**
  * A refund's fee cap in eighths of the base fee. The unused part stays with the sender, so a small
  * balance offers only what the next block can demand.
  */
 const CAP_EIGHTHS = { usual: 32n, tight: 9n }
-/** A fee counts as small beside a balance of this many times as much. */
+/** A fee counts as small if the balance is at least this many times as large. */
 const SMALL_FEE_DIVISOR = 16n
 
-/** What refunds and replacements may pay, and what is known of the chain's charges. */
+/**
+ * The fee limits for refunds and replacements, and the chain's charges as far as they are known.
+ */
 export interface Terms extends FeeSettings {
   /** The base fee above which nothing is sent; null for no limit. */
   readonly baseFeeMax: bigint | null
@@ -47,7 +49,10 @@ interface Account {
   readonly balance: bigint
 }
 
-/** `count` transfers of an account. With `to` there is one, of all that its fee leaves. */
+/**
+ * An order to send `count` transfers from an account. If `to` is null, they are empty transfers to
+ * the account itself. Otherwise there is one, which sends the balance less its fee to `to`.
+ */
 interface Order extends Account {
   readonly count: number
   readonly to: Hex | null
@@ -55,8 +60,8 @@ interface Order extends Account {
 }
 
 /**
- * Sends the balances of accounts to an address, in place of whatever they have waiting in a pool.
- * @returns why money that is worth a transfer is left; null if none is.
+ * Sends the balances of accounts to an address, replacing their transactions in the pool.
+ * @returns why an amount worth a transfer was left behind, or null if none was.
  * @throws {LoadError} when no endpoint answers.
  */
 export async function sweep(
@@ -83,7 +88,8 @@ export async function sweep(
       const offer = firstOffer(account, gas, affordable, terms)
       const price = leastOf(offer.fee.cap, (affordable.baseFee ?? 0n) + (offer.fee.tip ?? 0n))
       const clearing = BigInt(waiting) * costOf({ ...offer, fee: { cap: price, tip: null } })
-      // geth keeps back the money for all that waits, so that is replaced first if it is cheap.
+      // geth reserves money for all pooled transactions, so they are replaced first if that is
+      // cheap.
       if (round === 0 && waiting > 1 && SMALL_FEE_DIVISOR * clearing < balance)
         return [{ ...account, offer, count: waiting, to: null }]
       return waiting > 0 || balance > costOf(offer) ? [{ ...account, offer, count: 1, to }] : []
@@ -97,8 +103,8 @@ export async function sweep(
 }
 
 /**
- * Replaces all that accounts have waiting in a pool by transfers of nothing to themselves.
- * @returns why that failed; null if nothing waits any more.
+ * Replaces the pooled transactions of accounts by empty transfers to themselves.
+ * @returns why that failed, or null if none of them is left in the pool.
  * @throws {LoadError} when no endpoint answers.
  */
 export async function clearPool(
@@ -160,7 +166,7 @@ function firstOffer(
   return { gas, fee: limitedTo(fee, terms.cap ?? fee.cap), extraFee: terms.extraFee ?? 0n }
 }
 
-/** Delivers orders, and changes their offers as the node objects. Resolves as `sweep`. */
+/** Delivers orders, and adjusts each offer after a refusal. Returns why any failed, or null. */
 async function negotiate(
   network: Network,
   orders: readonly Order[],

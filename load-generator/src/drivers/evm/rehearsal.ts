@@ -14,10 +14,10 @@ import type { Draft, Key } from './signing.ts'
 const EXTRA_FEE_FACTOR = 4n
 
 /**
- * Tries a transfer of the funder to itself before any money leaves it. That shows whether the chain
- * takes the fee and gives receipts, and what it charges beside gas. A second one times a chain that
- * made no block while it was watched.
- * @throws {ChainInputError} with the setting that helps; {LoadError} when none does.
+ * Makes a trial transfer from the funder to itself before any sender is paid. The transfer shows
+ * whether the chain accepts the fee and gives receipts, and what it charges beside gas. If the
+ * block interval is still unknown, a second transfer measures it.
+ * @throws {ChainInputError} if a setting would help, and otherwise {LoadError}.
  */
 export async function rehearse(
   network: Network,

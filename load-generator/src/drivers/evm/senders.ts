@@ -108,8 +108,9 @@ export class Senders implements Source {
   }
 
   /**
-   * Gets all that a node may still hold into blocks, uncounted: it would else be mined in the next
-   * trial, or take the nonce of a refund. Resolves with the reason if some are in no block.
+   * Waits until blocks have included every transaction that a node may still hold, without counting
+   * them. They would otherwise be mined in the next trial, or take the nonce of a refund.
+   * @returns why some are in no block, or null.
    */
   async settle(): Promise<string | null> {
     const deliveries = this.#accounts.flatMap(({ key, first, next, draft }) =>

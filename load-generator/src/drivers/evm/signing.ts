@@ -25,7 +25,7 @@ export interface Draft {
   readonly value?: bigint
   readonly gas: bigint
   readonly fee: Fee
-  /** Wei that are set aside for fees beside gas, such as a rollup's for data. It is not signed. */
+  /** The reserve in wei for fees beside gas, such as a rollup's data fee. It is not signed. */
   readonly extraFee?: bigint
 }
 

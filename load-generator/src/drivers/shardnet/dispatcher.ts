@@ -43,7 +43,7 @@ const LASTING: ReadonlySet<RefusalName> = new Set([
 
 /** The jitter of a retry after BUSY, as a fraction of the pause. */
 const BUSY_SPREAD = 0.25
-/** A validator keeps a transaction for this multiple of its shard's ordering time. */
+/** A transaction that a validator holds is resent after this many ordering times of its shard. */
 const PATIENCE = 3
 /** The pause after a first refusal, as a fraction of the shard's ordering time. */
 const REFUSED_SHARE = 0.25
@@ -130,7 +130,10 @@ export class Dispatcher {
     this.#retryAfter(row, Math.min(pauseMs, Math.max(pauses.unansweredMs, orderingMs)))
   }
 
-  /** Records that a block has ordered a transaction. Of copies, nobody knows which one it was. */
+  /**
+   * Records how long a transaction took to be ordered. A transaction with copies is skipped, since
+   * it is unknown which copy the block has.
+   */
   onOrdered(row: number): void {
     const { flight, nowMs } = this.#parts
     const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD

@@ -77,13 +77,13 @@ export class FlightTable {
   readonly relayedMs: Float64Array
   /** When the transaction was first sent. */
   readonly sentMs: Float64Array
-  /** The earliest time at which to send it again, if no block has ordered it. */
+  /** The earliest time at which the transaction is resent, if no block has ordered it. */
   readonly retryMs: Float64Array
-  /** When it was sent to the validator that has it now; `NOT_HELD` if none is known to have it. */
+  /** When the transaction was sent to the validator that holds it; `NOT_HELD` if none does. */
   readonly heldSinceMs: Float64Array
-  /** How often it was refused for a temporary reason, up to a bound. */
+  /** How often the transaction was refused for a temporary reason. The count is capped. */
   readonly refusals: Uint8Array
-  /** 1 once it was sent again although a validator may have had it. */
+  /** 1 if the transaction was resent although a validator may still have held it. */
   readonly isCopied: Uint8Array
   /** Validator that it was sent to last. */
   readonly validator: Uint8Array

@@ -1,12 +1,12 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 
-/** The milliseconds by which a remembered time falls in each millisecond. */
+/** The rate at which a recorded ordering time decays, in milliseconds per millisecond. */
 const FADING = 0.5
 
 /**
- * Estimates how long each shard currently takes to order a transaction, from the time that each
- * of its validators takes. Transactions that still wait count with their age, so the estimate is
- * right before the first one has been ordered, and while only the quick ones have.
+ * Estimates how long each shard currently takes to order a transaction, from the time that each of
+ * its validators takes. Pending transactions count with their age, so that a slow shard is
+ * recognised before it has ordered any, or when it has ordered only the quick ones.
  */
 export class OrderingTimes {
   readonly #size: number
@@ -54,8 +54,8 @@ export class OrderingTimes {
   }
 
   /**
-   * A shard's time in milliseconds: that of its slowest validator apart from f, so that dead or
-   * Byzantine validators cannot lengthen it.
+   * Returns a shard's ordering time in milliseconds. That is the time of its slowest validator once
+   * the f slowest are left out, so dead or Byzantine validators cannot lengthen it.
    */
   msOf(shard: number): number {
     return this.#shardMs[shard] ?? 0
