@@ -53,7 +53,7 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   assert.match(metrics, /shaped_frames_total\{direction="outbound",verdict="dropped"[^}]*\} [1-9]/)
   await testnet.expect(
     'status',
-    /^0 +stopped +◐◐[●◐]{2} +\d+ +f1\n.*^0\/1 .*fault f1 \(partition\).*fault clear/ms,
+    /^0 +no quorum +◐◐[●◐]{2} +\d+ +f1\n.*^0\/1 .*fault f1 \(partition\).*fault clear/ms,
   )
   const cleared = await json(testnet, Faults, ['fault', 'clear'])
   assert.equal(cleared[0]?.state, 'cleared')

@@ -71,7 +71,7 @@ const STEPS: Readonly<Record<string, (local: LocalTestnet, t: TestContext) => Pr
 
   'two lost keys of four are not replaced until one disk returns': async (local) => {
     await whileDown(local, 1, (data) => renameSync(data, asideOf(local, 1)))
-    await untilSeen(local, /^Unavailable: VotersMissing/)
+    await untilSeen(local, /^Unavailable: QuorumMissing, VotersMissing/)
     renameSync(asideOf(local, 'secret'), secretOf(local))
     await local.expect('down', /^0 /)
     await local.expect('up --detach', /^3 .*VotersMissing/s)

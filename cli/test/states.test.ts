@@ -63,12 +63,19 @@ test('every command reports the same testnet state, under faults and after the s
   await testnet.expect('fault pause --validator 0 --for 1h', /^0 /)
   await mustAllSay(testnet, 'Degraded: FaultActive', /3 of 4 .*pause for 1h.* ends in \d+ s/)
   await testnet.expect('fault partition --validator 1 --for 1h', /^0 /)
-  await mustAllSay(testnet, 'Unavailable: FaultActive', /Shard 0 needs 3 ready .* and has \d/)
-  await testnet.expect('up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
+  await mustAllSay(
+    testnet,
+    'Unavailable: QuorumMissing, FaultActive',
+    /Shard 0 needs 3 ready .* and has \d/,
+  )
+  await testnet.expect(
+    'up --json -',
+    /^0 .*"commits": false.*Unavailable: QuorumMissing, FaultActive/s,
+  )
   const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['send', 'load --out out', verify, 'scale 1']) {
     const command = testnet.start(line)
-    await command.says(/Testnet st: Unavailable: FaultActive\.\nShard 0 needs/)
+    await command.says(/Testnet st: Unavailable: QuorumMissing, FaultActive\.\nShard 0 needs/)
     command.child.kill('SIGKILL')
   }
   await testnet.expect('logs', /^0 .*Z {2}0\/0 /s)
@@ -98,7 +105,7 @@ test('import and up refuse a shard that lost its quorum of logs, and restoring t
   )
   await testnet.expect(
     'up --detach',
-    /^3 .*Unavailable: VotersMissing.*move them back.*--snapshot/s,
+    /^3 .*Unavailable: QuorumMissing, VotersMissing.*move them back.*--snapshot/s,
   )
   await untilSummary(testnet, 'Stopped')
   for (const folder of folders) {

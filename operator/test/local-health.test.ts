@@ -4,50 +4,11 @@ import { FaultPlan } from '../src/api/index.ts'
 import { healthOf, isStalled, validatorHealth } from '../src/local/health.ts'
 import type { ReshardingStatus, TestnetStatus, ValidatorStatus } from '../src/local/index.ts'
 import type { Observation, ValidatorAnswer } from '../src/local/observation.ts'
-import { NOTHING_OBSERVED, planTestnet } from '../src/plan/index.ts'
+import { healthy, nameOf, NOW, SEATS } from './local/healthy-observation.ts'
 import { smallTestnet } from './local/local-fixture.ts'
 
-const NOW = 1_000_000_000
-const LAUNCH = NOW - 600_000
-const document = smallTestnet('t', { shards: 2 })
-const SEATS = Array.from({ length: 8 }, (_, seat) => seat)
 const SHARD_0 = [0, 1, 2, 3]
 const DRAIN = { attempt: 1, successor: '', escrows: 0, overfullShard: null, waitsFor: [] }
-const nameOf = (seat: number) => `v${seat}`
-
-/** Two shards of four that commit; seats 0 to 3 are shard 0. */
-function healthy(): Observation {
-  const validators = SEATS.map((seat): ValidatorStatus => {
-    return {
-      ...{ name: nameOf(seat), generation: 1, shard: seat >> 2, validator: seat % 4 },
-      ...{ state: 'running', pid: 1, restarts: 0, deathsInRow: 0, lastEnd: null },
-      ...{ upAtMs: LAUNCH + 1_000, startsAtMs: null },
-      ...{ httpAddress: '', p2pAddress: '', dataDirectory: '', logFile: 'LOG' },
-    }
-  })
-  const answer: ValidatorAnswer = {
-    ...{ committedHeight: 9, commitTimesMs: [NOW - 900], epoch: 3, votesFromEpoch: 3 },
-    ...{ disk: 'ample', notReady: null, accounts: 4, drain: null, standby: null },
-    ...{ shard: 0, validator: 0, configuration: 0, reconfiguration: null },
-  }
-  const status: TestnetStatus = {
-    ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
-    ...{ document, network: planTestnet(document, NOTHING_OBSERVED).network, networkId: '' },
-    ...{ genesisFile: '', accountsFile: '', validators, handover: null, otherValidators: [] },
-    ...{
-      mode: 'processes',
-      url: null,
-      rpcNode: null,
-      generations: [],
-      resharding: null,
-      steps: [],
-      faults: [],
-      problem: null,
-    },
-  }
-  const answers = new Map(SEATS.map((seat) => [nameOf(seat), { ...answer, shard: seat >> 2 }]))
-  return { status, supervisor: 'answers', answers, nowMs: NOW }
-}
 
 type Change = (seen: Observation) => Observation
 
@@ -104,6 +65,7 @@ const low = (...seats: number[]) => say(seats, { disk: 'low' })
 const committedAgo = (seats: readonly number[], ...seconds: number[]) =>
   say(seats, { commitTimesMs: seconds.map((each) => NOW - each * 1_000) })
 const standing = committedAgo(SHARD_0, 60)
+const starved = say(SHARD_0, { cpuWait: 0.8 })
 const relaunched = [
   withStatus({ createdAtMs: NOW - 500 }),
   are(SEATS, { upAtMs: NOW - 100 }),
@@ -197,15 +159,25 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   [
     'two paused',
     paused(0, 1),
-    'Unavailable: FaultActive 6 paused',
+    'Unavailable: QuorumMissing, FaultActive 6 paused',
     /needs 3 .* has 2,.*ends in 40 s/,
   ],
-  ['two cut off', [cut(0, 1)], 'Unavailable: FaultActive 8 ready', /needs 3 .* has 2,/],
-  ['two crash-looping', [looping(0, 1)], 'Unavailable: ValidatorFails 6 crashLooping', /in 4 s/],
+  [
+    'two cut off',
+    [cut(0, 1)],
+    'Unavailable: QuorumMissing, FaultActive 8 ready',
+    /needs 3 .* has 2,/,
+  ],
+  [
+    'two crash-looping',
+    [looping(0, 1)],
+    'Unavailable: QuorumMissing, ValidatorFails 6 crashLooping',
+    /in 4 s/,
+  ],
   [
     'a fault that takes the quorum beside a crash loop',
     [looping(0), ...paused(1)],
-    'Unavailable: FaultActive 6 crashLooping',
+    'Unavailable: QuorumMissing, FaultActive 6 crashLooping',
     /5 times.*Fault f1/,
   ],
   [
@@ -232,9 +204,16 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   [
     'no block under loss',
     [standing, fault(SHARD_0, { action: 'loss', share: '90%' })],
-    'Unavailable: FaultActive 8 ready',
+    'Unavailable: NotCommitting, FaultActive 8 ready',
     /no block for 60 s.*loss/,
   ],
+  [
+    'starved, no block',
+    [standing, starved],
+    'Unavailable: NotCommitting, CpuStarved 8 ready',
+    /CPU/,
+  ],
+  ['starved, one late', [starved, say([0], null)], 'Degraded: CpuStarved 7 unknown', /CPU/],
   ['one lagging', [committedAgo([0], 600)], 'Available 8 ready', /8 of 8/],
   [
     'three restarted',
@@ -285,11 +264,16 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Unavailable: NotCommitting 8 ready',
     /20 s/,
   ],
-  ['all imported', [imported], 'Unavailable: VotersMissing 4 notReady', /no voters.*down t\)/],
+  [
+    'all imported',
+    [imported],
+    'Unavailable: QuorumMissing, VotersMissing 4 notReady',
+    /no voters.*down t\)/,
+  ],
   [
     'all imported, at the launch',
     [imported, ...relaunched],
-    'Unavailable: VotersMissing 4 notReady',
+    'Unavailable: QuorumMissing, VotersMissing 4 notReady',
     /never commit/,
   ],
   [
@@ -298,10 +282,15 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
       withStatus({ document: smallTestnet('t', { shards: 2, genesis: { keys: 'Distributed' } }) }),
       are([0, 1], { state: 'starting', registration: { isRefused: true, message: '' } }),
     ],
-    'Unavailable: VotersMissing 6 notReady',
+    'Unavailable: QuorumMissing, VotersMissing 6 notReady',
     /A lost disk is a lost key.*move them back/,
   ],
-  ['two observing', [observing(0, 1)], 'Unavailable: VotersMissing 6 notReady', /at most 2 voters/],
+  [
+    'two observing',
+    [observing(0, 1)],
+    'Unavailable: QuorumMissing, VotersMissing 6 notReady',
+    /at most 2 voters/,
+  ],
   [
     'an observer whose epoch has come',
     [observing(0), say([1], { epoch: 2, votesFromEpoch: 3, notReady: 'observing' })],
@@ -311,7 +300,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   [
     'no voters in one shard, a fault in another',
     [observing(4, 5), ...paused(0, 1)],
-    'Unavailable: VotersMissing 4 paused',
+    'Unavailable: QuorumMissing, VotersMissing 4 paused',
     /^Shard 1 .*1 more shard is/,
   ],
   ['nobody answers', [say(SEATS, null)], 'Unknown: NoAnswer 0 unknown', /Too few/],
@@ -347,7 +336,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   [
     'standby without a quorum',
     [resharding('standby'), ...paused(0, 1)],
-    'Unavailable: FaultActive 6 paused',
+    'Unavailable: QuorumMissing, FaultActive 6 paused',
     /It waits/,
   ],
   [
@@ -372,6 +361,15 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   ],
 ]
 
+const SHARD_STATES = [
+  [/QuorumMissing/, 'noQuorum'],
+  [/NotCommitting/, 'stalled'],
+  [/^Unknown/, 'unknown'],
+  [/^Starting|SupervisorFails/, 'starting'],
+  [/draining|: Resharding /, 'paused'],
+  [/^Ending|^Stopped/, 'stopped'],
+] as const
+
 for (const [name, changes, expected, message] of cases) {
   test(`${name}: ${expected}`, () => {
     const seen = changes.reduce((each, change) => change(each), healthy())
@@ -382,9 +380,12 @@ for (const [name, changes, expected, message] of cases) {
     assert.match(health.message, message)
     const commits = /^(?:Available|Degraded|Resharding: standby)/.test(expected)
     assert.equal(health.commits, expected.startsWith('Unknown') ? null : commits)
-    if (commits) assert.deepEqual(health.shardStates, ['Available', 'Available'])
-    else assert.ok(health.shardStates.some((state) => state !== 'Available'))
+    const worst = SHARD_STATES.find(([pattern]) => pattern.test(expected))?.[1] ?? 'committing'
+    assert.equal(health.shardStates.find((state) => state !== 'committing') ?? 'committing', worst)
     assert.equal(health.message.includes('Every shard commits'), commits)
-    assert.equal(isStalled(health), /^Unavailable: (?:VotersMissing|ValidatorFails)/.test(expected))
+    assert.equal(
+      isStalled(health),
+      /^Unavailable: .*(?:VotersMissing|ValidatorFails)/.test(expected),
+    )
   })
 }

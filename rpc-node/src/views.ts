@@ -1,4 +1,5 @@
 /** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
+import type { ShardState } from '@shardnet/node/commit-state'
 
 /** The answer to `GET /api/overview`: the whole testnet at one moment. */
 export interface Overview {
@@ -43,8 +44,7 @@ export interface Overview {
 /** One shard of the serving generation. */
 export interface ShardRow {
   readonly shard: number
-  /** `paused` is the pause of a resharding. */
-  readonly state: 'committing' | 'noQuorum' | 'stalled' | 'unknown' | 'starting' | 'paused'
+  readonly state: ShardState
   /** The height of the newest confirmed block; null before the first. */
   readonly height: number | null
   /** Its members, by seat. */

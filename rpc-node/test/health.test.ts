@@ -53,7 +53,7 @@ test('the testnet has the state of its worst shard, and says only what was seen'
     [judge(shard('rrrr'), fault('kill', [3], -1)), /^Available/],
     [
       judge(shard('nnxx')),
-      /^Unavailable: Shard 1 has stopped: 2 of its 4 validators are down, and it needs 3/,
+      /^Unavailable: Shard 1 has no quorum: 2 of its 4 validators are down, and it needs 3/,
     ],
     [
       judge(shard('rrss'), fault('pause', [2, 3])),
@@ -61,7 +61,8 @@ test('the testnet has the state of its worst shard, and says only what was seen'
     ],
     [judge(shard('rrrr'), fault('partition', [0, 1])), /^Unavailable: .* 2 of its 4 .* cut off/],
     [judge(shard('rrrr'), fault('partition', [0, 1, 2])), /^Degraded/],
-    [judge(shard('rrrr', 20_000)), /^Unavailable: .* no block for 20 s\.$/],
+    [judge(shard('rrrr', 20_000)), /^Unavailable: Shard 1 has stalled: .* no block for 20 s\.$/],
+    [judge(shard('rrrf')), /^Degraded/],
     [judge(shard('rrff')), /^Unavailable: .* lack of disk space\.$/],
     [judge(shard('rrss')), /^Degraded: Every shard commits, with 6 of 8/],
     [judge(shard('ssss')), /^Degraded: Every shard commits, with 4 of 8/],

@@ -13,11 +13,6 @@ const MARKS_MAX = 40
 /** The most unusual validators that are listed without `--verbose`. */
 const LISTED_MAX = 16
 
-const SHARD_WORDS: Partial<Record<ObservedStatus['state'], string>> = {
-  Available: 'committing',
-  Unavailable: 'stopped',
-  Resharding: 'paused',
-}
 const STANDBY_WORDS = { connecting: 'connecting', standingBy: 'standby', inheriting: 'inheriting' }
 
 /** What `status` prints beside the testnet's state. */
@@ -97,7 +92,7 @@ function shardTable(seen: ObservedStatus): string {
     const heights = members.flatMap(({ height }) => height ?? [])
     return [
       String(shard),
-      SHARD_WORDS[state] ?? state.toLowerCase(),
+      state === 'noQuorum' ? 'no quorum' : state,
       marks.length <= MARKS_MAX
         ? marks.join('')
         : `${marks.filter((mark) => mark === '●').length} of ${marks.length} ready`,

@@ -28,7 +28,7 @@ async function editInStandby(testnet: LocalTestnet): Promise<void> {
     /standby 5\/5 .*waits\s+for\s+a\s+quorum\s+of\s+ready\s+validators\s+in\s+shard\s+0/s,
   )
   // Once pings have closed the links to the two paused validators, their peers are unready too.
-  await testnet.expect('ls', /local +Unavailable: FaultActive +2 → 1 +[4-6]\/8/)
+  await testnet.expect('ls', /local +Unavailable: QuorumMissing, FaultActive +2 → 1 +[4-6]\/8/)
   const second = startScale(testnet, '1 --validators 4')
   await testnet.expect(first, REPLACED)
   await second.says(/standby 4\/4 +Generation 3 stands by/)

@@ -25,6 +25,12 @@ export interface ShardObservation {
 /** Whether a shard commits. It is `unknown` if the observation shows neither blocks nor a stall. */
 export type CommitState = 'committing' | 'noQuorum' | 'stalled' | 'unknown'
 
+/** A shard's state in `shardnet status` and on the page. It is `paused` by a resharding. */
+export type ShardState = CommitState | 'starting' | 'paused'
+
+/** The reason that a status gives first for a shard that does not commit, before any cause. */
+export const SYMPTOM_OF = { noQuorum: 'QuorumMissing', stalled: 'NotCommitting' } as const
+
 /** The number of recent rises that show a shard's pace. */
 export const RISES_KEPT = 5
 /** A shard may take this many times the longest of its recent gaps between blocks. */

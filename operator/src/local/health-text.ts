@@ -1,6 +1,7 @@
 import { starvationText } from '@shardnet/node/commit-state'
 import { seatName } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
+import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import type { Observation } from './observation.ts'
 import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
@@ -23,6 +24,25 @@ export function diskSentences(seen: Observation, members: readonly ValidatorStat
     `Transactions are refused for lack of disk space by ${namesText(names)}.`,
     `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
   ]
+}
+
+/** Why a shard with too few voters can never commit, and what to do about it. */
+export function votersMissingText(
+  { name, networkId, document }: TestnetStatus,
+  shard: number,
+  { voters, quorum }: { readonly voters: number; readonly quorum: number },
+): string {
+  const keys =
+    document.spec.genesis.keys === 'Distributed'
+      ? 'A lost disk is a lost key, and a new key gets a seat only after a quorum of the former ones has ended an epoch. '
+      : ''
+  return (
+    `Shard ${shard} can never commit: it has ${voters === 0 ? 'no' : `at most ${voters}`} voters and needs ${quorum}. ` +
+    'A validator without its log votes only after the others have ended an epoch, and a snapshot does not replace the log. ' +
+    keys +
+    `If you moved data folders away, stop the testnet (${commandsFor(name).down}) and move them back; an older copy must never vote. ` +
+    seedAdvice(networkId ?? 'HASH')
+  )
 }
 
 /** The sentences that report a shard's lack of CPU, with advice; none if `starvation` is null. */

@@ -3,11 +3,13 @@ import { quorumOf, seatName } from '@shardnet/protocol/wire'
 import {
   commitStateOf,
   reachedByAThird,
+  type ShardState,
   stallsAtMs,
   starvationOf,
+  SYMPTOM_OF,
 } from '@shardnet/node/commit-state'
 import { networkPlanOf } from '../plan/network-plan.ts'
-import { commandsFor, seedAdvice } from './advice.ts'
+import { commandsFor } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import {
   cpuSentences,
@@ -18,6 +20,7 @@ import {
   reshardingSentences,
   rpcNodeSentences,
   secondsText,
+  votersMissingText,
 } from './health-text.ts'
 import {
   isMoving,
@@ -68,7 +71,7 @@ export interface Health {
     | 'SupervisorSilent'
     | 'SupervisorDied'
     | null
-  /** State and reason or progress, such as `Degraded: FaultActive` or `Starting 3/8`. */
+  /** Such as `Unavailable: QuorumMissing, FaultActive` (symptom, cause) or `Starting 3/8`. */
   readonly summary: string
   /** What was seen, when it is expected to end, and what to do. */
   readonly message: string
@@ -76,12 +79,14 @@ export interface Health {
   readonly commits: boolean | null
   /** The number of ready validators in the serving generation. */
   readonly ready: number
-  /** The state of each shard by itself; `Available` if it commits. */
-  readonly shardStates: readonly Health['state'][]
+  readonly shardStates: readonly (ShardState | 'stopped')[]
   readonly reconfiguration: ReconfigurationStatus | null
 }
 
-type Finding = Omit<Health, 'summary' | 'ready' | 'shardStates' | 'reconfiguration'>
+interface Finding extends Pick<Health, 'state' | 'reason' | 'message' | 'commits'> {
+  /** What shows of an outage whose cause is `reason`. */
+  readonly symptom?: keyof typeof SYMPTOM_OF
+}
 
 /** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
@@ -107,11 +112,12 @@ export function healthOf(seen: Observation): Health {
   const { validators, resharding, network, document, faults } = seen.status
   const ofAll = supervisorFinding(seen) ?? ceremonyFinding(seen) ?? pauseFinding(seen)
   const byShard = Array.from({ length: network?.shards ?? 1 }, (_, at) => shardFinding(seen, at))
-  const finding = ofAll ?? networkFinding(seen, byShard)
+  const { symptom, ...finding } = ofAll ?? networkFinding(seen, byShard)
   const { state, reason } = finding
   const ready = readyAmong(seen, validators).length
   const { shards, validatorsPerShard } = network ?? document.spec
-  let summary = reason === null ? state : `${state}: ${reason}`
+  const reasons = new Set([symptom ? SYMPTOM_OF[symptom] : reason, reason])
+  let summary = reason === null ? state : `${state}: ${[...reasons].join(', ')}`
   if (state === 'Starting') summary = `Starting ${ready}/${shards * validatorsPerShard}`
   if (state === 'Resharding')
     summary = `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim()
@@ -121,8 +127,16 @@ export function healthOf(seen: Observation): Health {
     ...faults.map((each) => faultSentence(each, seen)),
   ]
   const reconfiguration = reconfigurationOf(seen, byShard[0]?.commits !== false)
-  const shardStates = byShard.map((each) => (ofAll ?? each)?.state ?? 'Available')
+  const shardStates = byShard.map((each) => shardStateOf(ofAll ?? each))
   return { ...finding, summary, message: message.join(' '), ready, shardStates, reconfiguration }
+}
+
+function shardStateOf(finding: Finding | null): Health['shardStates'][number] {
+  if (finding === null || finding.reason === 'DiskLow') return 'committing'
+  const { state, reason, symptom } = finding
+  if (state === 'Stopped' || state === 'Ending') return 'stopped'
+  if ((reason ?? state).startsWith('Resharding')) return 'paused'
+  return symptom ?? (state === 'Unknown' ? 'unknown' : 'starting')
 }
 
 /**
@@ -209,7 +223,16 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
   const said = members.flatMap(({ name }) => answers.get(name) ?? [])
   const keyless = members.filter(({ registration }) => registration?.isRefused).length
   const voters = size - keyless - observersAmong(said.filter((each) => !isMoving(each)))
-  if (voters < quorum) return votersMissing(status, shard, { voters, quorum })
+  if (voters < quorum) {
+    const message = votersMissingText(status, shard, { voters, quorum })
+    return {
+      state: 'Unavailable',
+      reason: 'VotersMissing',
+      symptom: 'noQuorum',
+      message,
+      commits: false,
+    }
+  }
   const ready = largestSide(readyAmong(seen, members), status.faults)
   const inState = (health: ValidatorHealth) =>
     members.filter((each) => validatorHealth(seen, each) === health)
@@ -233,24 +256,24 @@ function shardFinding(seen: Observation, shard: number): Finding | null {
   }
   if (state === 'committing' && withSpace.length + unseen < quorum)
     return unavailable('DiskLow', `Shard ${shard} makes blocks, but orders no transactions.`)
+  const outage = (symptom: keyof typeof SYMPTOM_OF, text: string): Finding => {
+    const other = blocks.starvation === null ? SYMPTOM_OF[symptom] : 'CpuStarved'
+    const message = [text, ...cpuSentences(blocks.starvation)].join(' ')
+    return { ...unavailable(isHit ? 'FaultActive' : other, message), symptom }
+  }
   if (state === 'noQuorum') {
     // A validator that runs is not ready while it reaches no quorum, so both numbers are given.
     const running = members.filter((each) => RUNNING_STATES.has(each.state)).length
     const text = `Shard ${shard} needs ${quorum} ready and connected validators to commit, and has ${ready}, with ${running} of its ${size} running.`
     // Waiting cures it if the others make a quorum when they are back.
     const isCurable = size - inState('crashLooping').length >= quorum
-    const other = isHit ? 'FaultActive' : 'QuorumMissing'
-    return unavailable(isCurable ? other : 'ValidatorFails', text)
+    return { ...outage(state, text), ...(isCurable ? {} : { reason: 'ValidatorFails' }) }
   }
   if (state === 'stalled') {
     const since =
       roseAtMs === undefined ? 'since the start' : `for ${secondsText(nowMs - roseAtMs)}`
     const text = `Shard ${shard} has committed no block ${since}, with ${ready} of ${size} validators ready.`
-    const other = blocks.starvation === null ? 'NotCommitting' : 'CpuStarved'
-    return unavailable(
-      isHit ? 'FaultActive' : other,
-      [text, ...cpuSentences(blocks.starvation)].join(' '),
-    )
+    return outage(state, text)
   }
   const message = `Too few validators of shard ${shard} answer to tell whether it commits.`
   return { state: 'Unknown', reason: 'NoAnswer', message, commits: null }
@@ -298,24 +321,6 @@ function observersAmong(said: readonly ValidatorAnswer[]): number {
   ).length
 }
 
-function votersMissing(
-  { name, networkId, document }: Observation['status'],
-  shard: number,
-  { voters, quorum }: { readonly voters: number; readonly quorum: number },
-): Finding {
-  const keys =
-    document.spec.genesis.keys === 'Distributed'
-      ? 'A lost disk is a lost key, and a new key gets a seat only after a quorum of the former ones has ended an epoch. '
-      : ''
-  const message =
-    `Shard ${shard} can never commit: it has ${voters === 0 ? 'no' : `at most ${voters}`} voters and needs ${quorum}. ` +
-    'A validator without its log votes only after the others have ended an epoch, and a snapshot does not replace the log. ' +
-    keys +
-    `If you moved data folders away, stop the testnet (${commandsFor(name).down}) and move them back; an older copy must never vote. ` +
-    seedAdvice(networkId ?? 'HASH')
-  return { state: 'Unavailable', reason: 'VotersMissing', message, commits: false }
-}
-
 /** The most validators that no partition keeps apart; `/readyz` does not notice one. */
 function largestSide(ready: readonly ValidatorStatus[], faults: readonly FaultStatus[]): number {
   const partitions = faults.filter(({ fault }) => fault.action === 'partition')
@@ -336,9 +341,11 @@ function isStarting({ status, nowMs }: Observation, members: readonly ValidatorS
 function committingFinding(seen: Observation): Finding {
   const { validators, resharding, problem, faults } = seen.status
   const ready = readyAmong(seen, validators).length
+  const starvation = ready < validators.length ? observeBlocks(seen, validators).starvation : null
   const message = [
     `Every shard commits, with ${ready} of ${validators.length} validators ready.`,
     ...validatorSentences(seen, validators),
+    ...cpuSentences(starvation),
     ...diskSentences(seen, validators),
     ...(problem === null ? [] : [problem]),
     ...reshardingSentences(seen),
@@ -352,7 +359,7 @@ function committingFinding(seen: Observation): Finding {
   if (resharding?.problem) return degraded('ReshardingStalled')
   if (resharding !== null) return { state: 'Resharding', reason: null, message, commits: true }
   if (faults.length > 0) return degraded('FaultActive')
-  if (ready < validators.length) return degraded('ValidatorsNotReady')
+  if (ready < validators.length) return degraded(starvation ? 'CpuStarved' : 'ValidatorsNotReady')
   if (validators.some((each) => isShortOfSpace(seen, each))) return degraded('DiskLow')
   if (rpcNodeSentences(seen).length > 0) return degraded('RpcNodeFails')
   return { state: 'Available', reason: null, message, commits: true }

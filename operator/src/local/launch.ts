@@ -297,7 +297,8 @@ export class LaunchedTestnet {
       const nowMs = performance.now()
       if (seen.commits === true || seen.reason === 'DiskLow') {
         limitMs = Math.min(limitMs, nowMs + STRAGGLERS_MS)
-        if (seen.reason !== 'ValidatorsNotReady' || nowMs >= limitMs) return seen
+        const hasStragglers = seen.reason === 'ValidatorsNotReady' || seen.reason === 'CpuStarved'
+        if (!hasStragglers || nowMs >= limitMs) return seen
       } else if (isStalled(seen) || (nowMs >= limitMs && seen.state !== 'Resharding')) {
         const message = `Testnet ${this.name} did not come up (${seen.summary}). ${seen.message}`
         throw new LocalError('launchFailed', message)

@@ -1,6 +1,6 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'
-import { commitStateOf, starvationText } from '@shardnet/node/commit-state'
+import { commitStateOf, starvationText, SYMPTOM_OF } from '@shardnet/node/commit-state'
 import { observationOfWatch } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
 import { hasMoves, type NetworkPlan } from './network-plan.ts'
@@ -55,7 +55,7 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
   switch (commitStateOf(seen, stallAfterMsOf(protocol, validatorsPerShard))) {
     case 'noQuorum': {
       const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; the shard needs ${needed}.`
-      return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
+      return available('False', isActivated ? SYMPTOM_OF.noQuorum : 'Starting', message)
     }
     case 'committing':
       return available('True', 'Committing', withStarvation('The shard commits blocks.', snapshot))
@@ -64,7 +64,7 @@ export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): C
         ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
         : `, although ${ready} pods are ready.`
       const message = `No block was seen since ${momentText(seen.riseTimesMs[0] ?? seen.sinceMs)}, at height ${commits?.answered?.height}${detail}`
-      return available('False', 'NotCommitting', message)
+      return available('False', SYMPTOM_OF.stalled, message)
     }
     case 'unknown':
       if (commits?.isSilent !== true) return undecided(snapshot)

@@ -64,8 +64,8 @@ export function shardHealthOf(seen: SeenShard, around: Circumstances): ShardHeal
   const problem = {
     committing:
       withSpace < needed ? `Shard ${shard} orders no transactions, for lack of disk space.` : null,
-    noQuorum: `Shard ${shard} has stopped: ${absent} of its ${members.length} validators ${absent === 1 ? 'is' : 'are'} ${absence}, and it needs ${needed} that are ready${cause}.`,
-    stalled: `Shard ${shard} has stopped: it has committed no block for ${silence}${cause}.${starvation === null ? '' : ` ${starvationText(starvation)}`}`,
+    noQuorum: `Shard ${shard} has no quorum: ${absent} of its ${members.length} validators ${absent === 1 ? 'is' : 'are'} ${absence}, and it needs ${needed} that are ready${cause}.`,
+    stalled: `Shard ${shard} has stalled: it has committed no block for ${silence}${cause}.${starvation === null ? '' : ` ${starvationText(starvation)}`}`,
     unknown: `Too few validators of shard ${shard} answer to tell whether it commits${cause}.`,
     starting: `No block of shard ${shard} has been seen yet.`,
     paused: `Shard ${shard} is paused for a resharding.`,
@@ -99,7 +99,7 @@ export function testnetHealthOf(
   const sentence = `Every shard commits, with ${ready} of ${marks.length} validators ready${rest}${cause}.`
   if (resharding !== null)
     return { state: 'Resharding', sentence: `${sentence} ${change}: ${resharding.message}` }
-  const isImpaired = marks.some(({ state, note }) => state !== 'ready' && note !== NOT_ASKED)
+  const isImpaired = marks.some(({ note }) => note !== null && note !== NOT_ASKED)
   return { state: isImpaired || faults.length > 0 ? 'Degraded' : 'Available', sentence }
 }
 

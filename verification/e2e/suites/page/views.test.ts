@@ -59,7 +59,7 @@ test('the page shows what an RPC node answers', async (context) => {
     await untilShown(page, '#state', /No answer[^]*is old/)
     assert.equal(await page.locator('.old .value').first().innerText(), '12,504')
     overview = troubled(4, 4)
-    await untilShown(page, '#state', 'Shard 3 has stopped')
+    await untilShown(page, '#state', 'Shard 3 has no quorum')
     assert.equal(await page.locator('.old').count(), 0)
   })
 

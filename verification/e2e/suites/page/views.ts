@@ -45,7 +45,7 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
   return {
     ...NO_DATA,
     state: 'Unavailable',
-    sentence: `Shard ${shards - 1} has stopped: too few of its validators are ready (fault f2).`,
+    sentence: `Shard ${shards - 1} has no quorum: too few of its validators are ready (fault f2).`,
     network: { generation: 1, networkId: hex('9e'), shards, validatorsPerShard },
     figures: { committedPerSecond: 12_504.3, insideMs: 61, acrossMs: 1420, inFlight: 37 },
     shards: listOf(shards, rowOf),
