@@ -7,7 +7,7 @@ import {
   shardHealthOf,
   testnetHealthOf,
 } from '../src/follow/health.ts'
-import type { PolledStatus } from '../src/follow/status-poller.ts'
+import { historyAfter, type PolledStatus, type StatusHistory } from '../src/follow/steady-status.ts'
 
 const NOW = 1_000_000
 const STATUSES: Readonly<Record<string, PolledStatus | undefined>> = {
@@ -15,6 +15,7 @@ const STATUSES: Readonly<Record<string, PolledStatus | undefined>> = {
   f: { kind: 'answered', notReady: null, disk: 'full' },
   n: { kind: 'answered', notReady: 'too few peers', disk: 'ample' },
   w: { kind: 'answered', notReady: null, disk: 'ample', cpuWait: 0.82 },
+  l: { kind: 'answered', notReady: 'executing: 70 blocks behind', disk: 'ample' },
   x: { kind: 'unreachable' },
   s: { kind: 'silent' },
   '?': undefined,
@@ -75,4 +76,32 @@ test('the testnet has the state of its worst shard, and says only what was seen'
     [judge(shard('rrrr'), paused), /^Resharding: Resharding to 4 shards; transactions wait\./],
   ]
   for (const [text, expected] of cases) assert.match(text, expected)
+})
+
+/** The first letter of the state after each poll, 3 s apart, that three members answer alike. */
+function statesAfter(polls: string, given: Partial<Circumstances> = {}): string {
+  let history: StatusHistory | undefined
+  const states = polls.split('').map((letter, index) => {
+    history = historyAfter(history, STATUSES[letter] ?? assert.fail(letter), 3_000 * index)
+    const seen = shard('rrrr')
+    const members = seen.members.map((each, at) =>
+      at === 0 ? each : { ...each, status: history?.status },
+    )
+    return judge({ ...seen, members }, given)[0]
+  })
+  return states.join('')
+}
+
+test('validators that are briefly late or lag do not change the state, and dead ones do at once', () => {
+  // A is Available, D is Degraded, and U is Unavailable.
+  assert.equal(statesAfter('srssrllrslr'), 'AAAAAAAAAAA')
+  assert.equal(statesAfter('rsssr'), 'AAADA')
+  assert.equal(statesAfter('rxlnlr'), 'AUUUUA')
+  assert.equal(statesAfter('rn'), 'AU')
+  assert.equal(statesAfter('rs', fault('kill', [1, 2, 3])), 'DU')
+})
+
+test('starved validators get more time, and then stay degraded until they have CPU again', () => {
+  assert.equal(statesAfter('wsssssswswr'), 'AAAAAAAAAAA')
+  assert.equal(statesAfter('wssssssswswr'), 'AAAAAAADDDDA')
 })

@@ -31,6 +31,9 @@ export type ShardState = CommitState | 'starting' | 'paused'
 /** The reason that a status gives first for a shard that does not commit, before any cause. */
 export const SYMPTOM_OF = { noQuorum: 'QuorumMissing', stalled: 'NotCommitting' } as const
 
+/** How `notReady` begins for a validator that votes, but whose execution is behind its chain. */
+export const LAGGING = 'executing:'
+
 /** The number of recent rises that show a shard's pace. */
 export const RISES_KEPT = 5
 /** A shard may take this many times the longest of its recent gaps between blocks. */

@@ -4,7 +4,7 @@ import { quorumOf, type Seat, seatName } from '@shardnet/protocol/wire'
 import type { FaultDescription, TestnetDescription } from '../description.ts'
 import type { Overview, ShardRow, ValidatorMark } from '../views.ts'
 import type { ShardActivity } from './activity.ts'
-import type { PolledStatus } from './status-poller.ts'
+import type { PolledStatus } from './steady-status.ts'
 
 /** What was seen of one shard of the serving network. */
 export interface SeenShard {
@@ -124,11 +124,15 @@ function markOf(
     const notes = [text ?? [], faults.map((fault) => `Fault ${fault.id}: ${fault.text}.`)].flat()
     return { name: seatName(id), state, note: notes.join(' ') || null }
   }
-  if (has('pause') || status?.kind === 'unreachable') return mark('down', 'It does not answer.')
+  const slowness = status?.kind === 'answered' ? status.slowness : undefined
+  // A killed pod may time out instead of refusing connections.
+  const isKilled = status?.kind === 'unreachable' || (has('kill') && slowness !== undefined)
+  if (has('pause') || isKilled) return mark('down', 'It does not answer.')
   if (status === undefined) return mark('unknown', NOT_ASKED)
   if (status.kind !== 'answered') return mark('unknown', 'It does not answer in time.')
   if (status.notReady !== null) return mark('notReady', `It is not ready (${status.notReady}).`)
-  const note = isShortOfSpace(status) ? 'It is short of disk space.' : null
+  const ofCpu = slowness === 'starved' ? 'It is short of CPU.' : null
+  const note = isShortOfSpace(status) ? 'It is short of disk space.' : ofCpu
   return mark(has('partition') ? 'cutOff' : 'ready', note)
 }
 

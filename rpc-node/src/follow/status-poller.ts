@@ -1,14 +1,7 @@
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { Network } from './network.ts'
-
-/** How a validator answered `shardnet_status`. A `silent` one took the request, and timed out. */
-export type PolledStatus =
-  | ({ readonly kind: 'answered' } & Pick<
-      RpcReply<'shardnet_status'>,
-      'notReady' | 'disk' | 'cpuWait' | 'messages'
-    >)
-  | { readonly kind: 'unreachable' | 'silent' }
+import { historyAfter, type PolledStatus, type StatusHistory } from './steady-status.ts'
 
 const ANSWER = { timeoutMs: 2_500, answerBytesMax: 16_384 }
 /** The time between two rounds, which grows with the number of validators. */
@@ -20,7 +13,7 @@ const WAIT_MS = 300
 export class StatusPoller {
   readonly #network: Network
   readonly #periodMs: number
-  readonly #answers = new Map<string, { readonly status: PolledStatus; readonly atMs: number }>()
+  readonly #answers = new Map<string, StatusHistory>()
   readonly #pending = new Set<string>()
   #round = { atMs: -Infinity, settled: Promise.resolve() }
 
@@ -46,11 +39,15 @@ export class StatusPoller {
     return this.#round.settled
   }
 
-  /** The validator's recent answer; undefined if it has no address, or was not asked lately. */
+  /** The validator's steady status; undefined if it has no address, or was not asked lately. */
   statusOf(id: Seat): PolledStatus | undefined {
+    return this.#historyOf(id)?.status
+  }
+
+  #historyOf(id: Seat): StatusHistory | undefined {
     const known = this.#answers.get(seatName(id))
     const ageMsMax = 2 * (this.#periodMs + ANSWER.timeoutMs)
-    return known && performance.now() - known.atMs <= ageMsMax ? known.status : undefined
+    return known && performance.now() - known.atMs <= ageMsMax ? known : undefined
   }
 
   async #ask(id: Seat): Promise<void> {
@@ -68,6 +65,6 @@ export class StatusPoller {
       },
     )
     this.#pending.delete(name)
-    this.#answers.set(name, { status, atMs: performance.now() })
+    this.#answers.set(name, historyAfter(this.#historyOf(id), status, performance.now()))
   }
 }

@@ -1,5 +1,6 @@
 import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import type { Moved } from '@shardnet/protocol/wire'
+import { LAGGING } from '../../client/commit-state.ts'
 import type { Runtime } from '../../runtime/runtime.ts'
 import type { OpenedChain } from '../chain/opened-chain.ts'
 import { configurationStatusOf } from '../rpc/configuration-lookups.ts'
@@ -211,6 +212,6 @@ export class LocalApi implements ValidatorApi {
     // As long as it follows the chain it votes, and the end of the epoch needs that.
     if (disk.state === 'exhausted' || (disk.state === 'full' && lag > READY_LAG_MAX))
       return DISK_SENTENCES[disk.state]
-    return lag > READY_LAG_MAX ? `executing: ${lag} blocks behind the committed tip` : null
+    return lag > READY_LAG_MAX ? `${LAGGING} ${lag} blocks behind the committed tip` : null
   }
 }
