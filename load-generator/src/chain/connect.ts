@@ -1,6 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { Chain } from '../drivers/chain/chain.ts'
-import { Endpoint, rpcErrorOf } from '../drivers/chain/endpoint.ts'
+import { Endpoint } from '../drivers/chain/endpoint.ts'
 import {
   type BlockTiming,
   identify,
@@ -81,7 +81,7 @@ export function timingText(chain: BlockTiming & Pick<Network, 'chainId'>): strin
 
 async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
   for (const endpoint of endpoints) {
-    if ((await discardsResults(endpoint).catch(rpcErrorOf)) !== true) continue
+    if (!(await discardsResults(endpoint))) continue
     const expected =
       'nodes that keep transaction results (set storage.discard_abci_responses to false)'
     throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)

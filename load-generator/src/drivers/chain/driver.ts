@@ -98,6 +98,7 @@ export class ChainDriver implements Driver {
       if (signal.aborted) return
       if (obstacle !== null) return onObstacle(obstacle)
       this.#follower = await Follower.start(network, () => clock.nowMs(), {
+        isAwaited: (id) => this.#outbox.flights.has(id),
         onBlock: (block, outcomes) => this.#onBlock(block, outcomes),
         onRewind: (height, depth) => this.#onRewind(height, depth),
       })

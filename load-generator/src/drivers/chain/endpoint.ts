@@ -24,6 +24,10 @@ export const SENDS_MAX = 16
 /** How long a limit is waited out while nothing is served; quotas by the minute end within it. */
 export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
+/** How often in a row, and within what time, the failed calls of a list are repeated. */
+const REPEATS = { max: 5, ms: 5_000 }
+/** The words with which a gateway says that it got no answer from its node. */
+const GATEWAY_WORDS = /timed? ?out|bad gateway|upstream|try again/i
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20
 const TEXT_LENGTH_MAX = 200
@@ -123,12 +127,13 @@ export class Endpoint {
     if (text === last.text && this.#throttle.isLimiting('read', performance.now()))
       await delay(Math.max(0, last.atMs + LIMITED_POLL_MS - performance.now()))
     this.#lastRead = { text, atMs: performance.now() }
-    const [reply] = await this.replies([call])
-    return resultOf(shape, call[0], reply)
+    const [result] = await this.readAll(shape, call[0], [call[1]])
+    return result as Result
   }
 
   /**
-   * Calls one method once for each item of `params`, in batches, and waits out limits.
+   * Calls one method once for each item of `params`, in batches, and waits out limits. Once a call
+   * has succeeded, those that fail are repeated, so that a long list outlasts passing errors.
    * @throws {RpcError}
    */
   async readAll<Result>(
@@ -136,28 +141,29 @@ export class Endpoint {
     method: string,
     params: readonly unknown[],
   ): Promise<Result[]> {
-    const calls = params.map((each): Call => [method, each])
-    return (await this.replies(calls)).map((reply) => resultOf(shape, method, reply))
-  }
-
-  /** One reply for each read, in their order, after limits were waited out. @throws {RpcError} */
-  async replies(calls: readonly Call[]): Promise<Reply[]> {
-    const replies: Reply[] = []
-    let open = [...calls.entries()]
-    for (let servedMs = performance.now(); open.length > 0;) {
+    const results: Result[] = []
+    let open = [...params.keys()]
+    for (let [servedMs, failures] = [performance.now(), 0]; open.length > 0;) {
       const part = open.slice(0, this.callsMax)
-      const asked = part.map(([, call]) => call)
-      const outcomes = await this.#request(asked, 'read', servedMs)
-      const again = part.filter(([index], place) => {
-        const outcome = outcomes[place]
+      const calls = part.map((index): Call => [method, params[index]])
+      const outcomes = await this.#request(calls, 'read', servedMs).catch(rpcErrorOf)
+      const errors = outcomes instanceof RpcError ? [outcomes] : []
+      const again = part.filter((index, place) => {
+        const outcome = outcomes instanceof RpcError ? undefined : outcomes[place]
         if (outcome === undefined || 'kind' in outcome) return true
-        replies[index] = outcome
-        return false
+        const read = resultOf(shape, method, outcome)
+        if (read instanceof RpcError) errors.push(read)
+        else results[index] = read
+        return read instanceof RpcError
       })
-      if (again.length < part.length) servedMs = performance.now()
       open = [...again, ...open.slice(part.length)]
+      if (again.length < part.length) [servedMs, failures] = [performance.now(), 0]
+      else if (errors[0] !== undefined) {
+        const isOver = ++failures > REPEATS.max || performance.now() - servedMs > REPEATS.ms
+        if (isOver || open.length === params.length) throw errors[0]
+      }
     }
-    return replies
+    return results
   }
 
   /**
@@ -249,11 +255,18 @@ export class Endpoint {
   }
 }
 
-function resultOf<Result>(shape: z.ZodType<Result>, method: string, reply?: Reply): Result {
-  if (reply !== undefined && 'error' in reply)
-    throw new RpcError('refused', `${method}: ${reply.error}`)
-  const parsed = shape.safeParse(reply?.result)
+function resultOf<Result>(
+  shape: z.ZodType<Result>,
+  method: string,
+  reply: Reply,
+): Result | RpcError {
+  if ('error' in reply)
+    return new RpcError(
+      GATEWAY_WORDS.test(reply.error) ? 'silent' : 'refused',
+      `${method}: ${reply.error}`,
+    )
+  const parsed = shape.safeParse(reply.result)
   if (parsed.success) return parsed.data
-  const got = (reply?.result ?? null) === null ? 'no result' : 'a result with an unexpected format'
-  throw new RpcError('malformed', `${method}: ${got}`)
+  const got = (reply.result ?? null) === null ? 'no result' : 'a result with an unexpected format'
+  return new RpcError('malformed', `${method}: ${got}`)
 }

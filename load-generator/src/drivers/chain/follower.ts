@@ -21,6 +21,8 @@ const FALL_BLOCKS = 2
 const AHEAD_BLOCKS_MAX = 1_024
 
 export interface FollowerEvents {
+  /** Whether the outcome of a transaction is needed; those of others may cost a call each. */
+  isAwaited(id: string): boolean
   onBlock(block: Sighting, outcomes: readonly Outcome[]): void
   onRewind(height: number, depth: number): void
 }
@@ -237,7 +239,10 @@ export class Follower {
     for (const index of step.endpoints) {
       if (this.#outcomes.has(step.header.hash)) break
       const { endpoint, window } = must(this.#watched[index], 'an endpoint of the run')
-      const headers = this.#withFollowing(step.header, index, window.outcomes)
+      const headers = this.#withFollowing(step.header, index, window.outcomes).map((header) => {
+        const ids = header.ids?.filter((id) => this.#events.isAwaited(id))
+        return ids === undefined ? header : { ...header, ids }
+      })
       const read = await this.#network.chain.outcomes(endpoint, headers).catch(rpcErrorOf)
       window.outcomes = this.#nextWindow(window.outcomes, read)
       if (read instanceof RpcError) problem = read

@@ -7,6 +7,8 @@ import { type Endpoint, LIMIT_WAIT_MS, RpcError, rpcErrorOf } from './endpoint.t
 
 const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
+/** The attempts before an error is believed. One that takes longer than `ms` is not repeated. */
+const INSIST = { tries: 5, ms: 5_000 }
 const WATCH_EVERY_MS = 20
 /** The longest interval between blocks that is waited for on a chain that is not timed yet. */
 export const SLOW_BLOCK_MS = 60_000
@@ -70,14 +72,14 @@ const preferred = new WeakMap<readonly Endpoint[], number>()
 
 /**
  * Asks one endpoint after the other, until one answers.
- * @throws {LoadError} when none has for 15 seconds, or at once when they lack a method.
+ * @throws {LoadError} after 15 seconds of errors, or at once for a missing method or lasting limit.
  */
 export async function ask<Result>(
   { endpoints }: Pick<Access, 'endpoints'>,
   question: (endpoint: Endpoint) => Promise<Result>,
 ): Promise<Result> {
-  const [untilMs, first] = [performance.now() + ASK_MS, preferred.get(endpoints) ?? 0]
-  for (let tries = 0; ; tries++) {
+  const first = preferred.get(endpoints) ?? 0
+  for (let [tries, untilMs] = [0, Infinity]; ; tries++) {
     const index = (first + tries) % endpoints.length
     const endpoint = must(endpoints[index], 'a chain has endpoints')
     try {
@@ -86,13 +88,32 @@ export async function ask<Result>(
       return result
     } catch (error) {
       const failure = rpcErrorOf(error)
-      const isOver = performance.now() > untilMs || isMissingMethod(failure)
-      if (isOver && tries + 1 >= endpoints.length) {
-        const what = failure.code === 'silent' ? 'does not answer' : 'answers with an error'
-        throw new LoadError('unreachable', `${endpoint.name} ${what} (${failure.message}).`)
-      }
+      untilMs = Math.min(untilMs, performance.now() + ASK_MS)
+      const isOver =
+        performance.now() > untilMs || failure.code === 'limited' || isMissingMethod(failure)
+      if (isOver && tries + 1 >= endpoints.length) throw loadErrorOf(endpoint, failure)
       await delay(ASK_AGAIN_MS)
     }
+  }
+}
+
+function loadErrorOf({ name }: Endpoint, { code, message }: RpcError): LoadError {
+  const what =
+    code === 'silent'
+      ? 'does not answer'
+      : code === 'limited'
+        ? 'limits requests'
+        : 'answers with an error'
+  return new LoadError('unreachable', `${name} ${what} (${message}).`)
+}
+
+/** Asks a few times, so that a passing error is not taken for a mistake in the input. */
+async function insist<Result>(question: () => Promise<Result>): Promise<Result | RpcError> {
+  for (let tries = 1; ; tries++) {
+    const [startMs, answer] = [performance.now(), await question().catch(rpcErrorOf)]
+    const isSlow = performance.now() - startMs > INSIST.ms
+    if (!(answer instanceof RpcError) || isSlow || tries === INSIST.tries) return answer
+    await delay(ASK_AGAIN_MS)
   }
 }
 
@@ -115,6 +136,8 @@ export function submitAll(access: Access, transactions: readonly Encoded[]): Pro
       if (limits.length < open.length) servedMs = performance.now()
       else if (performance.now() - servedMs > LIMIT_WAIT_MS)
         throw new RpcError('limited', limits[0] ?? '')
+      // Only a read tells a limit on sends from a proxy whose node is dead.
+      else await access.chain.head(endpoint, 'latest')
       open = open.filter(([index]) => answers[index]?.kind === 'limited')
     }
     return answers
@@ -129,12 +152,9 @@ export async function identify({ chain, endpoints }: Access, spec: ChainSpec): P
   const found = await Promise.all(
     endpoints.map(async (endpoint) => {
       const { name } = endpoint
-      const identity = await chain.identify(endpoint).catch(rpcErrorOf)
+      const identity = await insist(() => chain.identify(endpoint))
       if (!(identity instanceof RpcError)) return { ...identity, name }
-      if (identity.code === 'silent')
-        throw new LoadError('unreachable', `${name} does not answer (${identity.message}).`)
-      if (identity.code === 'limited')
-        throw new LoadError('unreachable', `${name} limits requests (${identity.message}).`)
+      if (['silent', 'limited'].includes(identity.code)) throw loadErrorOf(endpoint, identity)
       const expected =
         identity.code === 'denied'
           ? 'access to the node (check the user and token of its URL, or add a --header)'
@@ -214,8 +234,8 @@ export function timingByWait(blockMs: number): BlockTiming {
 
 async function mustKnowTag({ chain, endpoints, tag }: Access): Promise<void> {
   for (const endpoint of tag === 'latest' ? [] : endpoints) {
-    const head = await chain.head(endpoint, tag).catch(rpcErrorOf)
-    if (!(head instanceof RpcError) || head.code === 'silent') continue
+    const head = await insist(() => chain.head(endpoint, tag))
+    if (!(head instanceof RpcError) || ['silent', 'limited'].includes(head.code)) continue
     const got = `${tag}, for which ${endpoint.name} returns ${head.message}`
     throw ChainInputError.of('finality', 'a tag that the node has (try latest)', got)
   }

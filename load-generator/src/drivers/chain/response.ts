@@ -89,7 +89,8 @@ export function outcomesOf(
   if (all.length === 0 || (!isAnswered && limit === undefined && error === undefined))
     return { code: 'malformed', words: `no JSON-RPC (${words})` }
   // Nodes refuse a long batch with one error, each in its own words, or answer only its start.
-  const rest: Limit = limit ?? { kind: 'size', words: error ?? 'a batch was cut short', askedMs }
+  const why = isAnswered || error === undefined ? 'a batch was cut short' : error
+  const rest: Limit = limit ?? { kind: 'size', words: why, askedMs }
   return ids.map((id) => byId.get(id) ?? rest)
 }
 

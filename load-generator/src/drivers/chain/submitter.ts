@@ -8,6 +8,8 @@ import type { Flight, Outbox, Request } from './outbox.ts'
 
 /** How long an endpoint is left alone after a failed request or with a full pool. */
 const PAUSE_MS = 200
+/** How far a node behind an endpoint's URL may lag: the longer of this time and these blocks. */
+const LAG = { ms: 2_000, blocks: 5 }
 /** The maximum number of distinct error texts that a result counts separately. */
 const CODES_MAX = 32
 
@@ -96,7 +98,7 @@ export class Submitter {
     this.#underWay.delete(request)
     link.requests -= 1
     if (this.#isClosed) return
-    const answers = reply instanceof RpcError ? [] : reply
+    const answers = reply instanceof RpcError ? [] : reply.map((each) => this.#allowingForLag(each))
     if (reply instanceof RpcError) tally.onRefusal(this.codeOf(`request failed: ${reply.message}`))
     const isHeldUp = answers.every(({ kind }) => ['full', 'fee', 'other'].includes(kind))
     link.requestsMax = isHeldUp ? 1 : Math.min(SENDS_MAX, link.requestsMax + 1)
@@ -104,6 +106,14 @@ export class Submitter {
     for (const [index, flight] of request.flights.entries()) this.#count(flight, answers[index])
     for (const flight of this.#outbox.onAnswers(request, answers)) this.#onRefused(flight)
     if (!isHeldUp) this.flush()
+  }
+
+  /** At the start of a run, a node that lags may not have seen the payment to a sender yet. */
+  #allowingForLag(answer: Answer): Answer {
+    const isEarly =
+      this.#context.clock.nowMs() < Math.max(LAG.ms, LAG.blocks * this.#network.blockMs)
+    const isUnfunded = answer.kind === 'invalid' && /funds|balance/i.test(answer.text)
+    return isEarly && isUnfunded ? { ...answer, kind: 'fee' } : answer
   }
 
   #count(flight: Flight, answer: Answer | undefined): void {

@@ -6,6 +6,8 @@ const PAUSE_MS = { min: 200, max: 1_000 }
 const BATCH_REFUSED_MS = 1_500
 /** Shortened batches double after this time, since a refusal may be a gateway's passing error. */
 const REGROW_MS = 2_000
+/** After a pause that sends caused, blocks are read for this long before sends cause the next. */
+const READS_FIRST_MS = 300
 /** How long after a pause an endpoint still counts as limiting. */
 const LIMITING_MS = 5_000
 
@@ -47,7 +49,10 @@ export class Throttle {
 
   callsMax(nowMs: number): number {
     const { callsMax, atMs } = this.#shortened
-    return Math.min(this.#callsMax, callsMax * 2 ** Math.floor((nowMs - atMs) / REGROW_MS))
+    return Math.min(
+      this.#callsMax,
+      callsMax * 2 ** Math.floor(Math.max(0, nowMs - atMs) / REGROW_MS),
+    )
   }
 
   /** How long a request still has to wait. */
@@ -66,20 +71,26 @@ export class Throttle {
     const sinceMs = this.#refusedSinceMs.get(method) ?? nowMs
     const met = (this.#met ??= { words: limit.words, sends: 0, reads: 0, waitedMs: 0 })
     met[use === 'send' ? 'sends' : 'reads'] += calls - served
-    if (calls > 1 && (limit.kind === 'size' || nowMs - sinceMs > BATCH_REFUSED_MS)) {
-      const callsMax = Math.min(this.callsMax(nowMs), served > 0 ? served : Math.ceil(calls / 2))
-      this.#shortened = { callsMax, atMs: nowMs }
+    if (calls > 1 && (limit.kind === 'size' || served > 0 || nowMs - sinceMs > BATCH_REFUSED_MS)) {
+      // What a quota served may be only its rest, and a batch that was cut shows the exact limit.
+      const isCut = limit.kind === 'size' && served > 0
+      const callsMax = isCut ? served : Math.max(served, Math.ceil(calls / 2))
+      this.#shortened = { callsMax: Math.min(this.callsMax(nowMs), callsMax), atMs: nowMs }
     }
     if (limit.kind === 'size') return
     this.#refusedSinceMs.set(method, sinceMs)
     const ownMs = Math.min(PAUSE_MS.max, nowMs - sinceMs)
     const untilMs = nowMs + Math.max(PAUSE_MS.min, limit.askedMs ?? ownMs)
     met.waitedMs += Math.max(0, untilMs - Math.max(nowMs, this.#untilMs.send))
+    // Batches do not grow while requests pause.
+    this.#shortened = { callsMax: this.callsMax(nowMs), atMs: untilMs }
     met.words = this.words = limit.words
     // Blocks are still read under a limit that may concern sends alone.
     const paused: readonly Use[] =
       use === 'send' && limit.askedMs === null ? [use] : [use, 'send', 'read']
     for (const each of paused) this.#untilMs[each] = Math.max(this.#untilMs[each], untilMs)
+    if (use === 'send' && limit.askedMs !== null)
+      this.#untilMs.send = Math.max(this.#untilMs.send, untilMs + READS_FIRST_MS)
   }
 
   /** Returns the limits since the last call; a pause that goes on is left for the next. */

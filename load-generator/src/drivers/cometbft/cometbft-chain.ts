@@ -11,7 +11,7 @@ import {
   type Outcome,
   type Source,
 } from '../chain/chain.ts'
-import { type Endpoint, RpcError } from '../chain/endpoint.ts'
+import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import type { Reply } from '../chain/response.ts'
 
 /** The number of keys that a load writes, which bounds the state of kvstore. */
@@ -124,8 +124,8 @@ export async function includedIn(endpoint: Endpoint, header: Header): Promise<re
 
 /** Whether a node is configured to keep no results of its blocks. */
 export async function discardsResults(endpoint: Endpoint): Promise<boolean> {
-  const [reply] = await endpoint.replies([['block_results', {}]])
-  return reply !== undefined && 'error' in reply && reply.error.includes('not persisting')
+  const read = await endpoint.read(z.unknown(), 'block_results', {}).catch(rpcErrorOf)
+  return read instanceof RpcError && read.message.includes('not persisting')
 }
 
 /** `key=value` for CometBFT's example application; no two are equal, in this run or another. */

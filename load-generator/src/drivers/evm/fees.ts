@@ -6,6 +6,8 @@ import type { Draft, Fee } from './signing.ts'
 export const TRANSFER_GAS = 21_000n
 /** How often a replacement raises mainly its fee cap before its tip, which is paid in full. */
 const CAP_RAISES = 6
+/** Later raises add this part of the cap, since doubling a tip of almost zero gets nowhere. */
+const TIP_DIVISOR = 64n
 /** The first guess at a fee beside gas is this part of a balance. */
 const EXTRA_FEE_DIVISOR = 2n ** 20n
 
@@ -94,7 +96,8 @@ export function nextOffer(
   switch (objection) {
     case 'replacement': {
       // Pools want both parts a tenth higher than those of a transaction that they do not show.
-      if (context.tries >= CAP_RAISES) return { ...offer, fee: withTip(2n * (tip ?? cap) + 1n) }
+      if (context.tries >= CAP_RAISES)
+        return { ...offer, fee: withTip(2n * (tip ?? cap) + cap / TIP_DIVISOR + 1n) }
       const next = tip === null ? null : bumped(tip)
       return { ...offer, fee: { cap: greatestOf(bumped(cap + cap / 3n), next ?? 0n), tip: next } }
     }

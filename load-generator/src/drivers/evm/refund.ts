@@ -176,7 +176,21 @@ async function negotiate(
   const givenUp: Undelivered[] = []
   let open = orders.map((order) => ({ ...order, offer: withinMeans(order, order.offer, cap) }))
   for (let tries = 0, stuck = 0; open.length > 0; tries++) {
-    const failures = await deliver(network, open.map(deliveryOf))
+    const refused = await deliver(network, open.map(deliveryOf))
+    // A transfer whose answer was lost is refused when it is repeated, although a block has it.
+    const nonces =
+      refused.length === 0
+        ? []
+        : await noncesOf(
+            network,
+            open.map(({ key }) => key),
+          )
+    const done = new Set(
+      open.flatMap(({ key, nonce, count }, index) =>
+        (nonces[index] ?? 0) >= nonce + count ? key : [],
+      ),
+    )
+    const failures = refused.filter(({ key }) => !done.has(key))
     if (failures.some(({ objection }) => objection === 'stuck')) stuck += 1
     const byKey = new Map(failures.map((each) => [each.key, each]))
     open = open.flatMap((order) => {
