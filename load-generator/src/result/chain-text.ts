@@ -10,8 +10,8 @@ import type { Verdict } from './verdict-shape.ts'
 /** The cause of transactions that were lost without having reached a node's pool. */
 export const NEVER_ACCEPTED = 'no node accepted them'
 
-/** A saturated chain that commits less of the offered rate is overloaded. */
-const COMMITTED_SHARE_MIN = 0.8
+/** A chain that commits less of the offered rate is overloaded, if it is saturated or unsteady. */
+const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 
 /** The verdict of a run on another chain, where agreement takes the place of the safety check. */
 export function chainVerdictOf(
@@ -65,16 +65,11 @@ function withOverload(
   { committedShare, steadyState, search }: Evidence,
   { kind }: LoadResult['bottleneck'],
 ): Verdict {
-  // A share can also be low because a short run ends between two blocks.
-  const isSaturated =
-    ['gasLimit', 'pool'].includes(kind) || (kind !== 'none' && steadyState.kind === 'notSteady')
-  if (
-    verdict.kind !== 'passed' ||
-    search !== null ||
-    !isSaturated ||
-    committedShare >= COMMITTED_SHARE_MIN
-  )
-    return verdict
+  // A share can also be low because of a stall, or because a short run ends between two blocks.
+  const { saturated, unsteady } = COMMITTED_SHARE_MIN
+  const isUnsteady = kind !== 'none' && steadyState.kind === 'notSteady'
+  const shareMin = ['gasLimit', 'pool'].includes(kind) ? saturated : isUnsteady ? unsteady : 0
+  if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict
   const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
   const notes = verdict.notes.filter((note) => !note.includes('of the offered rate'))
   return { ...verdict, kind: 'notSteady', reasons: [reason, ...verdict.reasons], notes }
