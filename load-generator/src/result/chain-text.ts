@@ -10,7 +10,7 @@ import type { Verdict } from './verdict-shape.ts'
 /** The cause of transactions that were lost without having reached a node's pool. */
 export const NEVER_ACCEPTED = 'no node accepted them'
 
-/** A chain that commits less of the offered rate is overloaded, if it is saturated or unsteady. */
+/** A saturated or unsteady chain is overloaded if it commits less than this share of the offer. */
 const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 
 /** The verdict of a run on another chain, where agreement takes the place of the safety check. */
@@ -99,7 +99,8 @@ export function moneyText({ funder, wei, problem }: Money): string {
     wei === null || (problem !== null && wei.left === '0') ? 'an unknown sum' : text(wei.left)
   if (wei === null || problem !== null)
     return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with the same --target, --chain-id and --key-file, and without --fee-cap`
-  return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders`
+  const why = wei.left === '0' ? '' : ' (not worth a transfer at the current fees)'
+  return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders${why}`
 }
 
 /** The summary rows (label, text) of a run on an EVM or CometBFT chain; none for a testnet. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { ChainSpec } from '../../src/chain/spec.ts'
 import { deliver } from '../../src/drivers/evm/delivery.ts'
+import { nextOffer } from '../../src/drivers/evm/fees.ts'
 import { Funder } from '../../src/drivers/evm/funder.ts'
 import { readGasPrices } from '../../src/drivers/evm/plan.ts'
 import { sweep } from '../../src/drivers/evm/refund.ts'
@@ -41,8 +42,8 @@ test('a transfer is sent although a limit has delayed the first read by a minute
 })
 
 /** A sender whose transactions offer less than the base fee. */
-function withWaiting(count: number, balance: bigint): FeeNode {
-  const node = new FeeNode({})
+function withWaiting(count: number, balance: bigint, charges: Charges = {}): FeeNode {
+  const node = new FeeNode(charges)
   node.baseFee = 100n * GWEI
   node.balances.set(SENDER.address, balance)
   const draft = { to: SENDER.address, gas: 21_000n, fee: { cap: 90n * GWEI, tip: 20n * GWEI } }
@@ -63,7 +64,32 @@ test('a refund replaces what waits in the pool, whose fees it does not know', as
 test('what a pool keeps back is reported, and a part comes back at once', async (context) => {
   const node = withWaiting(20, ETHER / 10n)
   assert.notEqual(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
-  assert.ok(node.balanceOf(FUNDER.address) > ETHER / 40n)
+  // The pool keeps back 36 % of the balance for the 19 transactions behind the first.
+  assert.ok(node.balanceOf(FUNDER.address) > (40n * (ETHER / 10n)) / 100n)
+})
+
+test('a refund replaces what waits, although the node suggests no tip', async (context) => {
+  const balance = 21_000n * 600n * GWEI
+  const node = withWaiting(1, balance, { lacks: ['eth_maxPriorityFeePerGas', 'eth_gasPrice'] })
+  assert.equal(await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET), null)
+  // The base fee and the tip of the replacement take at least a fifth.
+  assert.ok(node.balanceOf(FUNDER.address) > (70n * balance) / 100n)
+})
+
+test('a refund that no block includes raises a tip of zero to a usual one', () => {
+  const offer = { gas: 21_000n, fee: { cap: 28n, tip: 0n }, extraFee: 0n }
+  const context = { market: { gasLimit: 1e7, baseFee: 7n, tip: 0n }, balance: ETHER, tries: 0 }
+  assert.equal(nextOffer(offer, { objection: 'stuck', words: null }, context)?.fee.tip, GWEI)
+})
+
+test('a sender that cannot pay for a replacement is said to be too poor', async (context) => {
+  const problemAt = async (baseFee: bigint) => {
+    const node = withWaiting(1, 21_000n * 95n * GWEI)
+    node.baseFee = baseFee
+    return (await sweep(await node.listen(context), [SENDER], FUNDER.address, UNSET)) ?? ''
+  }
+  assert.match(await problemAt(100n * GWEI), /^an account has too little .* base fee of 100gwei$/)
+  assert.match(await problemAt(91n * GWEI), /^an account has too little .* higher fee.*underpriced/)
 })
 
 test('a refund offers no more than the fee cap, and says what the node wants', async (context) => {

@@ -13,7 +13,7 @@ export interface Chain {
   /** The height of the newest block with that tag. */
   head(endpoint: Endpoint, tag: 'latest' | 'safe' | 'finalized'): Promise<number>
   headers(endpoint: Endpoint, heights: readonly number[]): Promise<readonly Header[]>
-  /** Reads the outcomes of transactions by block: of a header's `ids`, or of all without them. */
+  /** Reads the outcomes of each header's `ids`, or of its whole block if it has no such list. */
   outcomes(endpoint: Endpoint, headers: readonly Header[]): Promise<readonly (readonly Outcome[])[]>
   submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]>
   encode(bytes: Buffer): Encoded

@@ -24,9 +24,9 @@ export const SENDS_MAX = 16
 /** How long a limit is waited out while nothing is served; quotas by the minute end within it. */
 export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
-/** How often in a row, and within what time, the failed calls of a list are repeated. */
+/** The failed calls of a list are repeated at most this often in a row, and for this long. */
 const REPEATS = { max: 5, ms: 5_000 }
-/** The words with which a gateway says that it got no answer from its node. */
+/** A gateway says with these words that it got no answer from its node. */
 const GATEWAY_WORDS = /timed? ?out|bad gateway|upstream|try again/i
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20

@@ -21,7 +21,7 @@ const FALL_BLOCKS = 2
 const AHEAD_BLOCKS_MAX = 1_024
 
 export interface FollowerEvents {
-  /** Whether the outcome of a transaction is needed; those of others may cost a call each. */
+  /** Returns whether a transaction's outcome is needed, since each outcome may cost a call. */
   isAwaited(id: string): boolean
   onBlock(block: Sighting, outcomes: readonly Outcome[]): void
   onRewind(height: number, depth: number): void

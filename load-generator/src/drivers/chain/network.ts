@@ -7,7 +7,7 @@ import { type Endpoint, LIMIT_WAIT_MS, RpcError, rpcErrorOf } from './endpoint.t
 
 const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
-/** The attempts before an error is believed. One that takes longer than `ms` is not repeated. */
+/** An error counts as lasting after this many attempts, or after one attempt of this length. */
 const INSIST = { tries: 5, ms: 5_000 }
 const WATCH_EVERY_MS = 20
 /** The longest interval between blocks that is waited for on a chain that is not timed yet. */

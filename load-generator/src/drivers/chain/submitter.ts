@@ -8,7 +8,7 @@ import type { Flight, Outbox, Request } from './outbox.ts'
 
 /** How long an endpoint is left alone after a failed request or with a full pool. */
 const PAUSE_MS = 200
-/** How far a node behind an endpoint's URL may lag: the longer of this time and these blocks. */
+/** A node behind an endpoint's URL may lag by this time or these blocks, whichever is longer. */
 const LAG = { ms: 2_000, blocks: 5 }
 /** The maximum number of distinct error texts that a result counts separately. */
 const CODES_MAX = 32
@@ -108,7 +108,10 @@ export class Submitter {
     if (!isHeldUp) this.flush()
   }
 
-  /** At the start of a run, a node that lags may not have seen the payment to a sender yet. */
+  /**
+   * Makes a refusal for lack of funds temporary at the start of a run, when a node that lags may
+   * not have seen the payment to the sender yet.
+   */
   #allowingForLag(answer: Answer): Answer {
     const isEarly =
       this.#context.clock.nowMs() < Math.max(LAG.ms, LAG.blocks * this.#network.blockMs)

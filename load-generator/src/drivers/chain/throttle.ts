@@ -6,7 +6,7 @@ const PAUSE_MS = { min: 200, max: 1_000 }
 const BATCH_REFUSED_MS = 1_500
 /** Shortened batches double after this time, since a refusal may be a gateway's passing error. */
 const REGROW_MS = 2_000
-/** After a pause that sends caused, blocks are read for this long before sends cause the next. */
+/** After a pause that sends caused, reads resume this much earlier than sends. */
 const READS_FIRST_MS = 300
 /** How long after a pause an endpoint still counts as limiting. */
 const LIMITING_MS = 5_000
@@ -72,7 +72,7 @@ export class Throttle {
     const met = (this.#met ??= { words: limit.words, sends: 0, reads: 0, waitedMs: 0 })
     met[use === 'send' ? 'sends' : 'reads'] += calls - served
     if (calls > 1 && (limit.kind === 'size' || served > 0 || nowMs - sinceMs > BATCH_REFUSED_MS)) {
-      // What a quota served may be only its rest, and a batch that was cut shows the exact limit.
+      // A batch that was cut shows the exact limit, but a quota may have served only its remainder.
       const isCut = limit.kind === 'size' && served > 0
       const callsMax = isCut ? served : Math.max(served, Math.ceil(calls / 2))
       this.#shortened = { callsMax: Math.min(this.callsMax(nowMs), callsMax), atMs: nowMs }

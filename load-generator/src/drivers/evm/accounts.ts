@@ -17,6 +17,8 @@ const BEHIND =
 
 /** For each list of endpoints, the greatest height at which state has been read. */
 const heightsRead = new WeakMap<readonly Endpoint[], number>()
+/** The last nonce of each account that two reads have confirmed. */
+const noncesRead = new WeakMap<Key, number>()
 
 /**
  * Reads state that is at least as new as all state that was read before, since one URL may lead to
@@ -56,8 +58,24 @@ function readEach<Result>(shape: z.ZodType<Result>, method: string, keys: readon
   }
 }
 
-export function noncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
-  return readState(network, readEach(Count, 'eth_getTransactionCount', keys))
+/**
+ * Reads the accounts' nonces, such that all state that is read later includes their transactions.
+ * While anvil mines a block, it may answer for the block before with the new state, so a nonce that
+ * has risen is confirmed by a second read.
+ */
+export async function noncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
+  const read = (some: readonly Key[]) =>
+    readState(network, readEach(Count, 'eth_getTransactionCount', some))
+  const first = await read(keys)
+  const nonces = new Map(keys.map((key, index) => [key, first[index] ?? 0]))
+  const risen = keys.filter((key, index) => (first[index] ?? 0) > (noncesRead.get(key) ?? 0))
+  const second = risen.length === 0 ? [] : await read(risen)
+  for (const [index, key] of risen.entries()) {
+    const nonce = Math.min(nonces.get(key) ?? 0, second[index] ?? 0)
+    nonces.set(key, nonce)
+    noncesRead.set(key, nonce)
+  }
+  return keys.map((key) => nonces.get(key) ?? 0)
 }
 
 /** Reads the nonces that include pooled transactions. The list is empty if the node refuses. */
@@ -121,9 +139,11 @@ export function estimate(
 
 /** Polls until a condition holds; returns false after a timeout. */
 export async function waitFor(network: Network, holds: () => Promise<boolean>): Promise<boolean> {
-  for (const startMs = performance.now(); !(await holds()); await pause(network, startMs))
-    if (performance.now() - startMs > stuckMsOf(network)) return false
-  return true
+  for (const startMs = performance.now(); ; await pause(network, startMs)) {
+    const isLast = performance.now() - startMs > stuckMsOf(network)
+    if (await holds()) return true
+    if (isLast) return false
+  }
 }
 
 /** Returns the milliseconds without progress after which a wait for the chain times out. */

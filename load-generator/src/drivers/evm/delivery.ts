@@ -72,6 +72,7 @@ export async function deliver(
   let [movedMs, sentMs] = [performance.now(), performance.now()]
   for (let open = all; open.length > 0; await pause(network, movedMs)) {
     const keys = open.map(({ key }) => key)
+    const askedMs = performance.now()
     const nonces = await noncesOf(network, keys)
     const nowMs = performance.now()
     // The timeout starts with the first send, since a rate limit may delay the read before it.
@@ -84,7 +85,8 @@ export async function deliver(
       if (stop?.signal.aborted === true) each.until = stop.completes ? each.sent : each.used
     }
     open = open.filter(({ used, until }) => used < until)
-    if (nowMs - movedMs > stuckMsOf(network)) break
+    // A slow read shows the chain as it was when the read began.
+    if (askedMs - movedMs > stuckMsOf(network)) break
     if (await sendNext(network, open)) sentMs = performance.now()
     // Time that a send spent waiting for a rate limit does not count towards the timeout.
     if (sentMs - nowMs > RESEND.ms) movedMs += sentMs - nowMs

@@ -6,8 +6,13 @@ import type { Draft, Fee } from './signing.ts'
 export const TRANSFER_GAS = 21_000n
 /** How often a replacement raises mainly its fee cap before its tip, which is paid in full. */
 const CAP_RAISES = 6
-/** Later raises add this part of the cap, since doubling a tip of almost zero gets nowhere. */
-const TIP_DIVISOR = 64n
+/** The cap alone is raised only within this part of a balance, since a refund cannot return it. */
+const CAP_DIVISOR = 4n
+/**
+ * A raised tip is at least the customary 1 gwei, or a sixteenth of the balance if that is less,
+ * since doubling a tip of almost zero would take too many offers.
+ */
+const RAISED_TIP_MIN = { wei: 10n ** 9n, divisor: 16n }
 /** The first guess at a fee beside gas is this part of a balance. */
 const EXTRA_FEE_DIVISOR = 2n ** 20n
 
@@ -91,21 +96,23 @@ export function nextOffer(
   const { gas, fee, extraFee } = offer
   const { cap, tip } = fee
   const moreExtra = 4n * extraFee + context.balance / EXTRA_FEE_DIVISOR + 1n
-  const withTip = (next: bigint): Fee =>
-    tip === null ? { cap: next, tip } : { cap: bumped(cap) + next - tip, tip: next }
+  const [price, priceMax] = [tip ?? cap, context.balance / gas]
+  const raisedBy = (factor: bigint): bigint =>
+    greatestOf(factor * price + 1n, leastOf(RAISED_TIP_MIN.wei, priceMax / RAISED_TIP_MIN.divisor))
+  const withTip = (next: bigint, from = cap): Fee =>
+    tip === null ? { cap: next, tip } : { cap: from + next - tip, tip: next }
   switch (objection) {
     case 'replacement': {
       // Pools want both parts a tenth higher than those of a transaction that they do not show.
-      if (context.tries >= CAP_RAISES)
-        return { ...offer, fee: withTip(2n * (tip ?? cap) + cap / TIP_DIVISOR + 1n) }
-      const next = tip === null ? null : bumped(tip)
-      return { ...offer, fee: { cap: greatestOf(bumped(cap + cap / 3n), next ?? 0n), tip: next } }
+      const higher = bumped(cap + cap / 3n)
+      if (context.tries >= CAP_RAISES || CAP_DIVISOR * higher > priceMax)
+        return { ...offer, fee: withTip(raisedBy(2n)) }
+      return { ...offer, fee: { cap: higher, tip: tip === null ? null : bumped(tip) } }
     }
     case 'price': {
-      const price = tip ?? cap
       const named = (words?.match(/\b\d+\b/g) ?? []).map(BigInt).filter((each) => each > price)
-      const least = leastOf(named[0] ?? 0n, ...named)
-      return { ...offer, fee: withTip(greatestOf(2n * price + 1n, least)) }
+      const least = leastOf(named[0] ?? raisedBy(2n), ...named)
+      return { ...offer, fee: withTip(greatestOf(2n * price + 1n, least), bumped(cap)) }
     }
     case 'funds': {
       // geth names the missing amount, which may be for a rollup's data or for pooled transactions.
@@ -116,7 +123,7 @@ export function nextOffer(
     case 'gas':
       return { ...offer, gas: 2n * gas }
     case 'stuck':
-      return { gas, fee: withTip(4n * (tip ?? cap) + 1n), extraFee: moreExtra }
+      return { gas, fee: withTip(raisedBy(4n), bumped(cap)), extraFee: moreExtra }
     case 'type':
     case 'unknown':
       return tip === null ? null : { ...offer, fee: legacyFeeOf(fee, context.market) }

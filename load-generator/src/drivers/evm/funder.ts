@@ -112,10 +112,6 @@ export class Funder {
       return value > 0n ? { to, value, gas, fee: draft.fee } : []
     })
     await this.#pay(payments, signal)
-    // A node that is making a block may show its nonces before the block has a number.
-    await waitFor(this.#network, async () =>
-      (await balancesOf(this.#network, senders)).every((wei) => wei >= perSender),
-    )
     const token = profile === 'erc20' ? await this.#issueToken(prices, senders, signal) : {}
     await this.#letEndpointsFollow()
     return { profile, accounts, perSender, draft: { ...draft, ...token } }
@@ -222,7 +218,7 @@ export class Funder {
   ): Promise<{ to: Hex; gas: bigint }> {
     const nonce = await this.#pay([{ data: TOKEN_CODE, gas: tokenGas, fee: draft.fee }], signal)
     const to = ContractAddress.fromCreate({ from: this.#key.address, nonce: BigInt(nonce) })
-    if (!(await waitFor(this.#network, () => hasCode(this.#network, to))))
+    if (!(await hasCode(this.#network, to)))
       throw new LoadError('accounts', 'The deployment of the token failed.')
     const gifts = senders.map(({ address }) => {
       return { ...draft, to, data: tokenTransfer(address, TOKENS_PER_SENDER) }

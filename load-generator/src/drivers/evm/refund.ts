@@ -173,24 +173,14 @@ async function negotiate(
   market: Market,
   { cap }: Terms,
 ): Promise<string | null> {
+  const baseFee = market.baseFee ?? 0n
   const givenUp: Undelivered[] = []
-  let open = orders.map((order) => ({ ...order, offer: withinMeans(order, order.offer, cap) }))
+  const offered = orders.map((order) => ({ ...order, offer: withinMeans(order, order.offer, cap) }))
+  // No block would include an offer below the base fee, whatever the pool says to it.
+  let open = offered.filter(({ offer }) => offer.fee.cap >= baseFee)
+  let poor = offered.length - open.length
   for (let tries = 0, stuck = 0; open.length > 0; tries++) {
-    const refused = await deliver(network, open.map(deliveryOf))
-    // A transfer whose answer was lost is refused when it is repeated, although a block has it.
-    const nonces =
-      refused.length === 0
-        ? []
-        : await noncesOf(
-            network,
-            open.map(({ key }) => key),
-          )
-    const done = new Set(
-      open.flatMap(({ key, nonce, count }, index) =>
-        (nonces[index] ?? 0) >= nonce + count ? key : [],
-      ),
-    )
-    const failures = refused.filter(({ key }) => !done.has(key))
+    const failures = await failuresOf(network, open)
     if (failures.some(({ objection }) => objection === 'stuck')) stuck += 1
     const byKey = new Map(failures.map((each) => [each.key, each]))
     open = open.flatMap((order) => {
@@ -201,13 +191,32 @@ async function negotiate(
       const wanted = isOver ? null : nextOffer(last, failure, { market, balance, tries })
       const offer = wanted && withinMeans(order, wanted, cap)
       const isSame = offer && costOf(offer) === costOf(last) && offer.fee.tip === last.fee.tip
-      if (offer && !isSame && offer.fee.cap >= (market.baseFee ?? 0n) && costOf(offer) < balance)
+      if (offer && !isSame && offer.fee.cap >= baseFee && costOf(offer) < balance)
         return { ...order, offer }
+      const isTooDear = offer && offer.fee.cap < leastOf(wanted.fee.cap, cap ?? wanted.fee.cap)
+      if (isTooDear && failure.objection !== 'funds') poor += 1
       givenUp.push(failure)
       return []
     })
   }
-  return undeliveredText(givenUp)
+  const refusal = undeliveredText(givenUp)
+  if (poor === 0) return refusal
+  const who = poor === 1 ? 'an account has' : `${poor} accounts have`
+  return refusal === null
+    ? `${who} too little money for a transfer at the base fee of ${amountText(baseFee)}`
+    : `${who} too little money for a higher fee, after ${refusal}`
+}
+
+/** Delivers orders with their current offers, and returns those that are in no block. */
+async function failuresOf(network: Network, orders: readonly Order[]) {
+  const refused = await deliver(network, orders.map(deliveryOf))
+  if (refused.length === 0) return refused
+  // A transfer whose answer was lost is refused when it is repeated, although a block has it.
+  const keys = orders.map(({ key }) => key)
+  const nonces = await noncesOf(network, keys)
+  const done = orders.filter(({ nonce, count }, index) => (nonces[index] ?? 0) >= nonce + count)
+  const doneKeys = new Set(done.map(({ key }) => key))
+  return refused.filter(({ key }) => !doneKeys.has(key))
 }
 
 /** Lowers an offer's fee to the user's cap, and to what the account can pay. */
