@@ -8,8 +8,10 @@ import type { Answer, Call, SharedChain } from './shared-chain.ts'
 const GWEI = 10n ** 9n
 export const LEAST_TIP = 3n * GWEI
 const DATA_FEE = 20_000n * GWEI
-/** The base fee is this high from the given number of transactions on, briefly or for good. */
-const SPIKE = { baseFee: 5n * GWEI, afterSends: 30, briefMs: 4_000 }
+/** A spike of the base fee begins after this many sends, and a brief one lasts this long. */
+const SPIKE = { afterSends: 30, briefMs: 4_000 }
+/** The time that a node with early nonces takes to mine a block. */
+const MINING_MS = 600
 const STATE_METHODS = /^eth_(?:getBalance|getTransactionCount|getCode|estimateGas)$/
 
 type Sent = ReturnType<typeof sentOf>
@@ -17,13 +19,16 @@ type Sent = ReturnType<typeof sentOf>
 const hex = (value: number | bigint) => `0x${value.toString(16)}`
 const error = (message: string, code = -32_000): Answer => ({ error: { code, message } })
 
-/** The nodes behind a provider: their methods, heights, fees and pool, on top of a real chain. */
+/** Imitates the methods, heights, fees and pool of a provider's nodes, on top of a real chain. */
 export class ProviderNode {
   readonly #chain: SharedChain
   readonly #plan: Plan
   readonly #random: Random
   /** Transactions below the base fee, by sender and nonce. They wait, as in geth's pool. */
   readonly #waiting = new Map<string, Sent>()
+  readonly #spikeFee: bigint
+  /** The newest block whose nonces were shown before its height. */
+  #earlyHeight = 0
   #sends = 0
   #spikeMs = Infinity
 
@@ -31,21 +36,36 @@ export class ProviderNode {
     this.#chain = chain
     this.#plan = plan
     this.#random = random
+    this.#spikeFee = BigInt(plan.spikeGwei) * GWEI
+  }
+
+  /** Lets the base fee fall back after a lasting spike. */
+  endSpike(): void {
+    this.#spikeMs = Infinity
   }
 
   /** Answers the calls of one request, which all reach the same node. */
   async answer(calls: readonly Call[]): Promise<Answer[]> {
-    const { lag } = this.#plan
-    const behind = lag !== null && this.#random.chance(lag.share) ? lag.blocks : 0
+    const { lag, hasEarlyNonces } = this.#plan
+    const isMining = hasEarlyNonces && performance.now() - this.#chain.minedMs < MINING_MS
+    const behind = lag !== null && this.#random.chance(lag.share) ? lag.blocks : Number(isMining)
     const head = behind === 0 ? null : this.#chain.head - behind
     for (const [key, { raw }] of this.#hasSpike() ? [] : this.#waiting) {
       this.#waiting.delete(key)
       await this.#chain.call('eth_sendRawTransaction', [raw])
     }
+    const asksNonces = calls[0]?.method === 'eth_getTransactionCount'
+    if (isMining && asksNonces && this.#earlyHeight < this.#chain.head) {
+      this.#earlyHeight = this.#chain.head
+      const early = calls.map(({ method, params: [address = '', tag] }) => {
+        return { method, params: [address, tag === 'pending' ? tag : 'latest'] }
+      })
+      return Promise.all(early.map((call) => this.#answerCall(call, null)))
+    }
     return Promise.all(calls.map((call) => this.#answerCall(call, head)))
   }
 
-  /** @param head that of a node that lags; null for one that does not. */
+  /** @param head the height of the node if it lags, and null if it does not. */
   async #answerCall({ method, params }: Call, head: number | null): Promise<Answer> {
     const [{ lacks, obstacle, gap }, chain] = [this.#plan, this.#chain]
     const [first = '', second = 'latest'] = params
@@ -55,8 +75,6 @@ export class ProviderNode {
     switch (method) {
       case 'eth_blockNumber':
         return { result: hex(head ?? chain.head) }
-      case 'eth_gasPrice':
-        return this.#hasSpike() ? { result: hex(SPIKE.baseFee + GWEI) } : chain.call(method, params)
       case 'eth_sendRawTransaction':
         return this.#send(sentOf(first), head)
       case 'eth_getBlockByNumber': {
@@ -70,7 +88,7 @@ export class ProviderNode {
         return {
           result:
             block && typeof block === 'object' && this.#hasSpike()
-              ? { ...block, baseFeePerGas: hex(SPIKE.baseFee) }
+              ? { ...block, baseFeePerGas: hex(this.#spikeFee) }
               : block,
         }
       }
@@ -128,7 +146,7 @@ export class ProviderNode {
       if (old !== undefined && (10n * sent.cap < 11n * old.cap || 10n * sent.tip < 11n * old.tip))
         return error('replacement transaction underpriced')
       this.#waiting.set(key, sent)
-      if (sent.cap < SPIKE.baseFee) return { result: sent.hash() }
+      if (sent.cap < this.#spikeFee) return { result: sent.hash() }
       this.#waiting.delete(key)
     }
     return this.#chain.call('eth_sendRawTransaction', [sent.raw])
@@ -140,7 +158,7 @@ export class ProviderNode {
   }
 }
 
-/** The fields of a signed transaction. Its sender and hash cost time, and are found on demand. */
+/** Decodes a signed transaction. Its sender and hash cost time, and are computed on demand. */
 function sentOf(raw: string) {
   const envelope = TxEnvelope.deserialize(`0x${raw.slice(2)}`)
   const amount = (name: string) =>

@@ -6,7 +6,7 @@ const NOISE = ['502', 'reset', 'page', 'cutJson', 'null', 'empty', 'stale', 'tim
 const OPTIONAL = ['eth_getBlockReceipts', 'eth_maxPriorityFeePerGas', 'web3_clientVersion']
 const REQUIRED = ['eth_sendRawTransaction', 'eth_getBalance', 'eth_getTransactionReceipt']
 
-/** How a provider behaves, and which load meets it. */
+/** The behaviour of a provider, and the settings of the load that is sent through it. */
 export type Plan = ReturnType<typeof planOf>
 
 /** Draws the plan of a seed. Each part has its own stream, so a new one changes no other. */
@@ -16,7 +16,7 @@ export function planOf(seed: number) {
     return random.chance(share) ? draw(random) : null
   }
   return {
-    /** What it demands beside the token in its path. */
+    /** The credential that the provider demands beside the token in its path. */
     access: part('access', 0.6, (random) => random.pick(['user', 'header', 'agent'] as const)),
     batch: part('batch', 0.45, (random) => {
       return { callsMax: random.pick([1, 3, 10, 50]), form: random.pick(BATCH_FORMS) }
@@ -27,7 +27,7 @@ export function planOf(seed: number) {
       return { of, perSecond, form: random.pick(RATE_FORMS) }
     }),
     lacks: part('lacks', 0.4, (random) => random.sample(OPTIONAL, 1 + random.below(3))) ?? [],
-    /** A method that it has only in part. */
+    /** The way in which one of the provider's methods is incomplete. */
     gap: part('gap', 0.25, (random) =>
       random.pick(['receiptsByNumber', 'receiptsCut', 'noPending', 'noGenesis'] as const),
     ),
@@ -35,15 +35,19 @@ export function planOf(seed: number) {
     lag: part('lag', 0.3, (random) => {
       return { blocks: 1 + random.below(3), share: random.pick([0.2, 0.5]) }
     }),
+    /** A node that is mining answers with the next block's nonces, as anvil does. */
+    hasEarlyNonces: part('earlyNonces', 0.2, () => true) ?? false,
+    /** The base fee of a spike. Senders of plain transfers can pay only the lower one. */
+    spikeGwei: new Random(seed, 'provider/spike').pick([5, 50]),
     fee: part('fee', 0.3, (random) =>
       random.pick(['leastTip', 'legacyOnly', 'dataFee', 'briefSpike', 'lastingSpike'] as const),
     ),
-    /** What its pool does with every eighth transaction. */
+    /** The pool refuses or drops one transaction in eight, on average. */
     pool: part('pool', 0.25, (random) => random.pick(['full', 'drops'] as const)),
     noise: part('noise', 0.35, (random) => {
       return { share: random.pick([0.03, 0.1]), forms: random.sample(NOISE, 1 + random.below(3)) }
     }),
-    /** Why no load can run. */
+    /** The reason why no load can run through this provider. */
     obstacle: part('obstacle', 0.08, (random) =>
       random.pick(['wrongToken', 'quotaUsedUp', 'noSafeTag', ...REQUIRED]),
     ),

@@ -10,10 +10,8 @@ import type { Answer, Call, SharedChain } from './shared-chain.ts'
 /** Every secret of a provider begins with this. */
 export const SECRET = 'hush'
 const [TOKEN, USER, KEY] = [`/v2/${SECRET}-token`, `ann:${SECRET}-word`, `Bearer ${SECRET}-key`]
-/** A request that comes this long after a `Retry-After` was not under way already. */
-const UNDER_WAY_MS = 700
 
-/** An HTTP response; a body that is no text is sent as JSON. Null resets the connection. */
+/** An HTTP response, whose body is sent as JSON unless it is a string. Null stands for a reset. */
 type Reply = {
   readonly status?: number
   readonly retryAfter?: string
@@ -24,17 +22,17 @@ const page = (title: string) => `<html><head><title>${title}</title></head><body
 const failure = (code: number, message: string) => ({ error: { code, message } })
 const isSend = ({ method }: Call) => method === 'eth_sendRawTransaction'
 
-/** The gateway of a provider: access, limits and errors. Its errors repeat all secrets. */
+/** A provider's gateway, which checks access, sets limits and adds errors that quote secrets. */
 export class Provider implements AsyncDisposable {
-  /** Requests that came while the provider had asked to wait. */
+  /** The number of requests that came while the provider had asked to wait. */
   impatient = 0
-  /** When it turned a call away for its rate. */
+  /** The times at which the rate limit turned a call away, by `performance.now`. */
   readonly limitedMs: number[] = []
+  readonly node: ProviderNode
   readonly #plan: Plan
   readonly #random: Random
-  readonly #node: ProviderNode
-  readonly #server = createServer()
-  /** By method, the last answers, for a cache that ignores parameters. */
+  readonly #server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 })
+  /** The last answers of each method, which imitate a cache that ignores parameters. */
   readonly #cache = new Map<string, readonly Answer[]>()
   #period = { second: 0, used: 0 }
   #asked = { fromMs: 0, untilMs: 0 }
@@ -42,12 +40,11 @@ export class Provider implements AsyncDisposable {
   constructor(chain: SharedChain, plan: Plan, seed: number) {
     this.#plan = plan
     this.#random = new Random(seed, 'provider')
-    this.#node = new ProviderNode(chain, plan, this.#random)
+    this.node = new ProviderNode(chain, plan, this.#random)
   }
 
   /** Starts to listen, and returns the URL and the headers that a user is given. */
   async listen(): Promise<{ endpoints: string[]; headers: string[] }> {
-    this.#server.keepAliveTimeout = 0
     this.#server.on('request', (request, response) => {
       const send = (reply: Reply) => {
         if (reply === null) return response.destroy()
@@ -90,8 +87,7 @@ export class Provider implements AsyncDisposable {
         body: failure(429, `daily quota of ${who} used up`),
       }
     const nowMs = Date.now()
-    if (nowMs > this.#asked.fromMs + UNDER_WAY_MS && nowMs < this.#asked.untilMs)
-      this.impatient += 1
+    if (nowMs > this.#asked.fromMs && nowMs < this.#asked.untilMs) this.impatient += 1
     let rest: Answer | null = null
     let count = calls.length
     if (batch !== null && count > batch.callsMax) {
@@ -111,7 +107,7 @@ export class Provider implements AsyncDisposable {
     }
     // A batch that is cut short has been executed in full.
     const isCut = count < calls.length && rest === null
-    const answers = await this.#node.answer(isCut ? calls : calls.slice(0, allowed))
+    const answers = await this.node.answer(isCut ? calls : calls.slice(0, allowed))
     return this.#withNoise(
       calls,
       who,
@@ -120,7 +116,7 @@ export class Provider implements AsyncDisposable {
     )
   }
 
-  /** How many of the calls the quota of this second allows. Only `eachError` serves a part. */
+  /** Returns how many calls this second's quota allows. Only `eachError` serves a part. */
   #allowed(calls: readonly Call[]): number {
     const [{ rate }, second] = [this.#plan, Math.floor(Date.now() / 1_000)]
     if (rate === null || (rate.of === 'sends' && !calls.some(isSend))) return calls.length
@@ -139,7 +135,7 @@ export class Provider implements AsyncDisposable {
     if (form.endsWith('Page'))
       return { status, body: page(status === 429 ? 'Slow down' : 'Unavailable') }
     const untilMs = form === '429Date' ? (this.#period.second + 2) * 1_000 : nowMs + 1_000
-    if (nowMs > this.#asked.untilMs) this.#asked = { fromMs: nowMs, untilMs: untilMs - 20 }
+    if (nowMs >= this.#asked.untilMs) this.#asked = { fromMs: nowMs, untilMs }
     const retryAfter = form === '429Date' ? new Date(untilMs).toUTCString() : '1'
     return { status, retryAfter, body: status === 429 ? error : '' }
   }

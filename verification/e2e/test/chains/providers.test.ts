@@ -1,6 +1,7 @@
 /**
- * Loads through providers whose behaviour is drawn from a seed. For one seed alone:
- * npm test -- verification/e2e/test/chains/providers.test.ts --only 'seed 17$'
+ * These tests send loads through providers whose behaviour is drawn from a seed. They run on a
+ * virtual clock, so the speed of the machine changes only how long they take. This runs one seed:
+ * npm run suites -- verification/e2e/test/chains/providers.test.ts --only 'seed 17$'
  */
 import { LoadError, type LoadResult, renderReport } from '@shardnet/load-generator'
 import { evmAddressOf } from '@shardnet/load-generator/bench'
@@ -13,10 +14,12 @@ import {
   chainRows,
   criteriaOf,
   CriteriaSpec,
+  moneyText,
 } from '@shardnet/load-generator/schema'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { after, before, describe, test, type TestContext } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { LEAST_TIP } from './provider-node.ts'
 import { type Plan, planOf } from './provider-plan.ts'
@@ -25,13 +28,14 @@ import { SharedChain } from './shared-chain.ts'
 
 const SEEDS = 200
 const AT_ONCE = 40
+/** The time after which a seed counts as hanging, on the virtual clock. */
 const SEED_MS_MAX = 600_000
 const FUNDS = 10n ** 20n
-/** The most that a sender may keep: the unused part of a refund's fee, at 25 gwei. */
-const KEPT_MAX = 21_000n * 25n * 10n ** 9n
+/** A sender may keep the unused part of a refund's fee, at these prices in gwei. */
+const KEPT_GWEI_MAX = { usual: 4n, inSpike: 25n }
 const ARRIVALS = arrivalsOf(ArrivalsSpec.parse({ schedule: [{ rate: 8, for: '6s' }] }))
 
-/** What the refusal has to say for each obstacle; for a missing method, its name. */
+/** The words that a refusal must have for each obstacle. A missing method must be named. */
 const REASONS: Readonly<Record<string, RegExp>> = {
   wrongToken: /expected access to the node.*HTTP 401: invalid key/,
   quotaUsedUp: /limits requests.*daily quota.*asks to wait/,
@@ -42,18 +46,24 @@ let chain: SharedChain
 
 describe(
   'a load counts what the chain has or says why it cannot, pays back, and shows no secret',
-  { concurrency: AT_ONCE },
+  { concurrency: AT_ONCE, timeout: Infinity },
   () => {
     before(async ({ signal }) => {
       chain = await SharedChain.start(signal)
-      // A node that has pruned its first block has more than the few that a load reads back.
+      // A load reads a few blocks back, which must not reach a first block that is pruned.
       await chain.blocks(8)
     })
     after(() => chain[Symbol.asyncDispose]())
     for (let seed = 1; seed <= SEEDS; seed++)
-      test(`seed ${seed}`, { timeout: SEED_MS_MAX }, (context) => check(seed, context))
+      test(`seed ${seed}`, (context) =>
+        Promise.race([check(seed, context), failIfHanging(context)]))
   },
 )
+
+async function failIfHanging({ signal }: TestContext): Promise<void> {
+  await delay(SEED_MS_MAX, undefined, { signal })
+  assert.fail('the load did not end')
+}
 
 async function check(seed: number, context: TestContext): Promise<void> {
   const [plan, key] = [planOf(seed), randomBytes(32).toString('hex')]
@@ -107,19 +117,38 @@ async function check(seed: number, context: TestContext): Promise<void> {
       // Only a fee above the load's cap may need the command that the summary advises.
       let money = run.chain?.money
       if (plan.fee === 'lastingSpike' && money?.problem)
-        money = await refundSenders({ ...target, spec: { kind: 'evm' } })
+        money = await refundInSpike(provider, plan, { ...target, spec: { kind: 'evm' } })
       assert.equal(money?.problem, null)
-      assert.equal(money.wei?.left, String(await keptBySenders(funder)))
+      assert.equal(money.wei?.left, String(await keptBySenders(funder, plan)))
     }
-    await keptBySenders(funder)
+    await keptBySenders(funder, plan)
     const shown = typeof run === 'string' ? '' : JSON.stringify(run) + renderReport(run)
     const secret = new RegExp(`.{0,60}(?:${SECRET}-|${btoa(`ann:${SECRET}`).slice(0, 10)}|${key})`)
     assert.equal(secret.exec(said.join('\n') + shown)?.[0], undefined)
-    assert.ok(provider.impatient <= 2, `${provider.impatient} requests ignored Retry-After`)
+    assert.equal(provider.impatient, 0, 'requests ignored Retry-After')
   } catch (error) {
     context.diagnostic([JSON.stringify(plan), ...said].join('\n'))
     throw error
   }
+}
+
+/** Senders that cannot pay the base fee must be called poor, and pay back once it has fallen. */
+async function refundInSpike(
+  provider: Provider,
+  { spikeGwei, gap, profile }: Plan,
+  target: Parameters<typeof refundSenders>[0],
+) {
+  const money = await refundSenders(target)
+  if (spikeGwei < 50) return money
+  // Senders of tokens are rich enough to pay. Where a node hides its pool, nothing tells the
+  // balances of the others from what an earlier refund has left.
+  const reason =
+    profile === 'erc20' || gap === 'noPending'
+      ? /left with the senders \(not worth a transfer at the current fees/
+      : /NOT PAID BACK.*too little money for a transfer at the base fee of 50gwei/
+  assert.match(money === null ? '' : moneyText(money), reason)
+  provider.node.endSpike()
+  return refundSenders(target)
 }
 
 function specOf({ profile, confirmations, obstacle }: Plan): ChainSpec {
@@ -128,7 +157,7 @@ function specOf({ profile, confirmations, obstacle }: Plan): ChainSpec {
   return { kind: 'evm', profile, ...finality }
 }
 
-/** The accounts that a funder has paid, by the chain's own record. */
+/** Returns the accounts that a funder has paid, by the chain's own record. */
 function sendersOf(funder: string): Set<string> {
   const paid = chain.mined.flatMap(({ from, to }) =>
     from === funder && to !== funder ? (to ?? []) : [],
@@ -154,7 +183,7 @@ function mustCount(
   if (plan.fee !== 'lastingSpike') assert.deepEqual([committed, ofLoad.length], [sent, sent])
 }
 
-/** @param limitedMs when the provider turned calls away, from the start of the run. */
+/** @param limitedMs the times at which the provider turned calls away, since the run began. */
 function mustNameLimit(run: LoadResult, limitedMs: readonly number[]): void {
   const seconds = limitedMs
     .filter((ms) => ms > 0 && ms < run.window.toMs)
@@ -167,12 +196,14 @@ function mustNameLimit(run: LoadResult, limitedMs: readonly number[]): void {
 }
 
 /** Returns what the senders have left, and fails if one has more than a refund leaves. */
-async function keptBySenders(funder: string): Promise<bigint> {
+async function keptBySenders(funder: string, { fee, spikeGwei }: Plan): Promise<bigint> {
+  const isInSpike = fee === 'lastingSpike' && spikeGwei < 50
+  const keptMax = 21_000n * KEPT_GWEI_MAX[isInSpike ? 'inSpike' : 'usual'] * 10n ** 9n
   const kept = await Promise.all([...sendersOf(funder)].map((each) => chain.balanceOf(each)))
   const refunded = new Set(chain.mined.flatMap(({ from, to }) => (to === funder ? from : [])))
   for (const [index, sender] of [...sendersOf(funder)].entries()) {
     const wei = kept[index] ?? 0n
-    assert.ok(wei <= (refunded.has(sender) ? KEPT_MAX : 0n), `${sender} kept ${wei} wei`)
+    assert.ok(wei <= (refunded.has(sender) ? keptMax : 0n), `${sender} kept ${wei} wei`)
   }
   return kept.reduce((sum, wei) => sum + wei, 0n)
 }

@@ -2,8 +2,11 @@ import { EvmNode } from '@shardnet/bench/peers'
 import { Agent, request } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { VirtualClock } from './virtual-clock.ts'
 
-const POLL_MS = 25
+const BLOCK_MS = 1_000
+/** The step of the clock. A timer that is due within a step runs at its end. */
+const TICK_MS = 25
 
 /** A JSON-RPC call. */
 export interface Call {
@@ -31,26 +34,30 @@ interface Receipt extends Pick<Mined, 'from' | 'to'> {
 }
 
 /**
- * An anvil that many loads share, and the record of its blocks. To be cheap, it polls the head for
- * all of them, and sends the calls of one turn of the event loop as one batch.
+ * An anvil that many loads share, with a record of its blocks. It runs the process on a
+ * {@link VirtualClock}, and mines a block for each second of that clock. The calls of one turn of
+ * the event loop go to anvil as one batch, which saves processor time.
  */
 export class SharedChain implements AsyncDisposable {
-  /** The newest block that is in `mined`. */
+  /** The height of the newest block. */
   head = 0
+  /** When the newest block was mined, by `performance.now`. */
+  minedMs = 0
+  /** The transactions of all blocks. */
   readonly mined: Mined[] = []
   readonly #node: EvmNode
   readonly #agent = new Agent({ keepAlive: true })
-  readonly #following: Promise<void>
+  readonly #running: Promise<void>
   #queue: { readonly call: object; readonly resolve: (answer: Answer) => void }[] = []
   #isClosed = false
 
   static async start(signal: AbortSignal): Promise<SharedChain> {
-    return new SharedChain(await EvmNode.start('anvil', '--block-time 1 --base-fee 1000', signal))
+    return new SharedChain(await EvmNode.start('anvil', '--no-mining --base-fee 1000', signal))
   }
 
   private constructor(node: EvmNode) {
     this.#node = node
-    this.#following = this.#follow()
+    this.#running = this.#run()
   }
 
   call(method: string, params: readonly unknown[]): Promise<Answer> {
@@ -60,39 +67,31 @@ export class SharedChain implements AsyncDisposable {
   }
 
   async balanceOf(address: string): Promise<bigint> {
-    return BigInt(await this.#node.call('eth_getBalance', address, 'latest'))
+    return BigInt((await this.call('eth_getBalance', [address, 'latest'])).result as string)
   }
 
-  /** Resolves when so many more blocks are recorded. */
+  /** Resolves when `count` more blocks are mined. */
   async blocks(count: number): Promise<void> {
-    for (const height = this.head + count; this.head < height && !this.#isClosed;)
-      await delay(POLL_MS)
+    for (const height = this.head + count; this.head < height;) await delay(TICK_MS)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true
-    await this.#following
+    await this.#running
     this.#agent.destroy()
     this.#node[Symbol.dispose]()
   }
 
-  async #follow(): Promise<void> {
-    for (; !this.#isClosed; await delay(POLL_MS)) {
-      const { result: newest } = await this.call('eth_blockNumber', [])
-      // All at once, or on a busy machine the record would fall further and further behind.
-      const heights = Array.from(
-        { length: Number(newest) - this.head },
-        (_, i) => this.head + 1 + i,
-      )
-      const asked = heights.map((height) =>
-        this.call('eth_getBlockReceipts', [`0x${height.toString(16)}`]),
-      )
-      for (const { result } of await Promise.all(asked)) {
-        if (!Array.isArray(result)) break
-        const height = ++this.head
-        for (const { from, to, status } of result as Receipt[])
-          this.mined.push({ height, from, to, isSuccess: status === '0x1' })
-      }
+  async #run(): Promise<void> {
+    using clock = new VirtualClock()
+    while (!this.#isClosed) {
+      for (let ms = 0; ms < BLOCK_MS && !this.#isClosed; ms += TICK_MS) await clock.advance(TICK_MS)
+      await this.call('evm_mine', [])
+      const { result } = await this.call('eth_getBlockReceipts', ['latest'])
+      this.head += 1
+      this.minedMs = performance.now()
+      for (const { from, to, status } of result as Receipt[])
+        this.mined.push({ height: this.head, from, to, isSuccess: status === '0x1' })
     }
   }
 
@@ -108,7 +107,7 @@ export class SharedChain implements AsyncDisposable {
       request(this.#node.url, options, (response) => resolve(json(response)))
         .on('error', reject)
         .end(JSON.stringify(queue.map(({ call }) => call)))
-    }).catch((error: unknown) => (this.#isClosed ? [] : Promise.reject(error)))
+    })
     for (const { id, ...answer } of answers as (Answer & { id: number })[])
       queue[id]?.resolve(answer)
   }
