@@ -53,7 +53,8 @@ test('blocks that are quicker than a round trip are read as they come', async (c
 
 test('blocks that are slower than the first watch are timed by transfers', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 7')
-  const run = await chain.load('--rate 5 --duration 3s').report()
+  // A run is undecided unless a block falls into its window, which may be only its second half.
+  const run = await chain.load('--rate 5 --duration 18s').report()
   assert.deepEqual([run.code, run.chain?.isIdle], [0, false])
   assert.match(run.output, /makes a block every [67]/)
   await chain.mustBePaidBack()
