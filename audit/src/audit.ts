@@ -1,4 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
+import type { BlockHeader } from '@shardnet/protocol/wire'
 import { auditGeneration, type AuditedGeneration, type Generation } from './audit-generation.ts'
 import type { DrainOutcome } from './drain-outcome.ts'
 import { FindingLog } from './finding-log.ts'
@@ -19,6 +20,8 @@ export interface AuditOptions {
   readonly onExecuted?: (executed: ExecutedTransaction, generation: number) => void
   /** Is called for each decision on a deal, after the transactions of its block. */
   readonly onDecided?: (decided: ExecutedDecision, generation: number) => void
+  /** Is called for each block, after its transactions and decisions. */
+  readonly onBlock?: (header: BlockHeader, generation: number) => void
 }
 
 type Audited = AuditedGeneration & Generation & { readonly findings: FindingLog }
@@ -84,10 +87,14 @@ function isToldBySuccessor({ report, facts }: Audited, history: readonly Audited
   )
 }
 
-function hooksOf({ onExecuted, onDecided }: AuditOptions, generation: number): ReplayHooks {
+function hooksOf(
+  { onExecuted, onDecided, onBlock }: AuditOptions,
+  generation: number,
+): ReplayHooks {
   return {
     onExecuted: (executed) => onExecuted?.(executed, generation),
     onDecided: (decided) => onDecided?.(decided, generation),
+    onBlock: (header) => onBlock?.(header, generation),
   }
 }
 

@@ -21,7 +21,7 @@ export type DrawRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'rec
 
 /** What a reconfiguration reads of a block; a network without one needs none of it. */
 export interface DrawInput {
-  readonly header?: Pick<BlockHeader, 'timeMs' | 'configuration' | 'proposer'>
+  readonly header?: BlockHeader
   readonly draw?: DrawStep | undefined
   /** The configuration whose proof the block carries. */
   readonly next?: Configuration | undefined

@@ -1,5 +1,5 @@
 import { must, bytesOfHash, hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
-import { type Roots, pairLeafOf, type PairState } from '@shardnet/protocol/wire'
+import { type BlockHeader, type Roots, pairLeafOf, type PairState } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
 import { addressOfKey, nodeOf, rootOfLeaves, ZERO_NODE } from './own-hash.ts'
 import { cut } from './lock-form.ts'
@@ -55,6 +55,8 @@ export interface ReplayHooks {
   readonly onExecuted?: (executed: ExecutedTransaction) => void
   /** Is called for each decision on a deal, after the transactions of its block. */
   readonly onDecided?: (decided: ExecutedDecision) => void
+  /** Is called for each block, after its transactions and decisions. */
+  readonly onBlock?: (header: BlockHeader) => void
 }
 
 /** What a block's commit event has to show beside the results. */
@@ -182,6 +184,7 @@ export class Replay {
     if (!hasMark) this.drain.advance(this.deals.escrows.count)
     if (!hasMark) this.#draws.advance(drawn, this.drain.isStopped)
     for (const decision of decisions) this.#hooks.onDecided?.(decision)
+    if (drawn.header !== undefined) this.#hooks.onBlock?.(drawn.header)
     return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
   }
 

@@ -176,6 +176,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     membership: onPods('pods-membership'),
     release: onPods('pods-release'),
     outages: onPods('pods-outages', 'prometheus', 'grafana'),
+    starved: onPods('pods-starved'),
     chain: onPods('pods-chain'),
   },
   monitoring: {

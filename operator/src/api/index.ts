@@ -34,3 +34,4 @@ export {
 export { nearestNames } from './round-trip-table.ts'
 export { Shard } from './shard.ts'
 export { Testnet } from './testnet.ts'
+export type { ShardStatus, TestnetStatus } from './testnet-status.ts'

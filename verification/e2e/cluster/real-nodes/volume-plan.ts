@@ -46,7 +46,10 @@ export interface StorageClass {
 
 export interface Volume {
   readonly metadata: { readonly name: string }
-  readonly spec: { readonly storageClassName?: string }
+  readonly spec: {
+    readonly storageClassName?: string
+    readonly persistentVolumeReclaimPolicy?: string
+  }
   readonly status?: { readonly phase?: string }
 }
 
@@ -76,10 +79,11 @@ export function claimPlan(found: DisksFound, folder: string): readonly VolumeAct
     })
 }
 
-/** Volumes to remove: those whose claim is gone. */
+/** Volumes to remove: those whose claim is gone, unless they are to be retained. */
 export function volumePlan(found: DisksFound): readonly VolumeAction[] {
   return found.volumes
     .filter(({ spec, status }) => isOurs(spec, found) && status?.phase === 'Released')
+    .filter(({ spec }) => spec.persistentVolumeReclaimPolicy !== 'Retain')
     .map(({ metadata: { name } }) => ({ name, path: `${VOLUMES}/${name}` }))
 }
 
