@@ -28,6 +28,8 @@ export interface ShardReading {
 const SHARE = 0.99
 /** The window of a rate. It is a little longer than the interval between status writes. */
 const RATE_WINDOW_MS = 35_000
+/** The shortest time over which a rate is measured. A shorter one shows single blocks. */
+const RATE_SPAN_MS_MIN = 10_000
 
 /** Keeps the readings within the rate's window before `nowMs`, and always the newest one. */
 export function recentReadings(
@@ -79,7 +81,7 @@ function lowerMedian(numbers: readonly number[]): number | undefined {
 function committedPerSecond(earlier: readonly ShardReading[], now: ShardReading): number | null {
   const rates = new Map<string, number>()
   let reached = 0
-  for (const before of earlier.filter(({ atMs }) => atMs < now.atMs)) {
+  for (const before of earlier.filter(({ atMs }) => now.atMs - atMs >= RATE_SPAN_MS_MIN)) {
     const heights = [...before.of.values()].map(({ executedHeight }) => executedHeight)
     reached = Math.max(reached, reachedByAThird(heights, (height) => height) ?? 0)
     for (const [name, old] of before.of) {

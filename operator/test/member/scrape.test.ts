@@ -64,3 +64,13 @@ test('a large committee has a rate although the first validator that answers is 
   const second = readingAt(10, namesToAsk(all, { readings: [first], commits, rounds: 1 }))
   assert.equal(figuresOf([first], second, NO_FIGURES).committedPerSecond, 20)
 })
+
+test('a shard has no rate until its readings span ten seconds', () => {
+  const readingAt = (seconds: number, committed: number) => {
+    const figures = { height: 2, executedHeight: 2, results: 0, committed, orderSeconds: [] }
+    return { atMs: 1_000 * seconds, of: new Map([['v0', figures]]) }
+  }
+  const rateAfter = (seconds: number) =>
+    figuresOf([readingAt(0, 0)], readingAt(seconds, 100), NO_FIGURES).committedPerSecond
+  assert.deepEqual([rateAfter(1), rateAfter(10)], [null, 10])
+})
