@@ -2045,7 +2045,7 @@ spec:
                 caveats:
                   type: string
                   description: Why rate and latency should not be quoted, such as "not steady", and what was not checked.
-                  maxLength: 128
+                  maxLength: 256
                 message:
                   type: string
                   description: Reasons for the verdict.

@@ -267,7 +267,7 @@ export const LoadTestStatus = z.strictObject({
     ),
   caveats: z
     .string()
-    .max(128)
+    .max(256)
     .optional()
     .describe(
       'Why rate and latency should not be quoted, such as "not steady", and what was not checked.',
