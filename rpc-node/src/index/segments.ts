@@ -140,8 +140,11 @@ export class Segments {
     const dropped = this.#segments.slice(at)
     this.#segments = this.#segments.slice(0, at)
     for (const { level, fromMs } of dropped) {
-      await level.close()
-      this.#remove(fromMs)
+      // A read must not fail because of this. What cannot be deleted now is tried after a restart.
+      await level
+        .close()
+        .then(() => this.#remove(fromMs))
+        .catch(() => undefined)
     }
   }
 
