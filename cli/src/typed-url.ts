@@ -14,6 +14,11 @@ export function normalisedAddress(typed: string): string | null {
   return href === `http://${host}/` ? `${hostname}:${port === '' ? '80' : port}` : href
 }
 
+/** Replaces the user, path and query of a text that may be a URL, since each may hold a token. */
+function withoutSecrets(text: string): string {
+  return text.replace(/[^/]*@/, '…@').replace(/(?<![:/])[/?#].+/s, '/…')
+}
+
 /** The addresses of `--target`, which may be repeated or have commas. Adds to `problems`. */
 export function parseTargets(typed: readonly string[], problems: string[]): readonly string[] {
   const addresses = typed
@@ -23,11 +28,11 @@ export function parseTargets(typed: readonly string[], problems: string[]): read
       if (address !== null) return address
       const expected =
         'an address such as http://10.0.0.7:8545 or https://host/path, without a user'
-      problems.push(flagProblem('--target', expected, JSON.stringify(text.replace(/[^/]*@/, '…@'))))
+      problems.push(flagProblem('--target', expected, JSON.stringify(withoutSecrets(text))))
       return []
     })
   const repeated = addresses.filter((address, index) => addresses.indexOf(address) !== index)
   for (const address of new Set(repeated))
-    problems.push(flagProblem('--target', 'each address once', `${address} again`))
+    problems.push(flagProblem('--target', 'each address once', `${withoutSecrets(address)} again`))
   return addresses
 }

@@ -62,6 +62,10 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     'load --target ftp://x 127.0.0.1:1 http://127.0.0.1:1/',
     [/--target: expected an address .*got "ftp:\/\/x"/, /--target: expected each address once/],
   ],
+  [
+    'load --target ftp://x/token https://y/token https://y/token',
+    [/got "ftp:\/\/x\/…"/, /got https:\/\/y\/… again/],
+  ],
   ['load --target 127.0.0.1:1 --name x', [/--name: expected no name together with --target/]],
   [
     'verify account 12 --max-age 3 --target ftp://x --name y',
