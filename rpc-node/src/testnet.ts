@@ -64,7 +64,8 @@ export class Testnet {
     if (description !== this.#description) this.#update(description)
     for (const network of this.networks) network.tick()
     const { serving } = this
-    if (serving?.shards.some((shard) => serving.sees(shard))) this.#activity.observe(Date.now())
+    const isFollowing = serving?.shards.some((shard) => serving.sees(shard)) ?? false
+    this.#activity.observe(Date.now(), isFollowing)
   }
 
   /** Polls the validators if that is due, and resolves when {@link overview} is current. */

@@ -31,7 +31,7 @@ test('figures count results that are OK, and time a credit from the proposal of 
   activity.add('n', block(debit), 1_060)
   const credits = [{ source: 0, first: 0, count: 2, tags: tagsOf(2, 9) }]
   activity.add('n', block({ shard: 1, timeMs: 1_300, credits }), 1_400)
-  activity.observe(3_000)
+  activity.observe(3_000, true)
   assert.deepEqual(activity.figuresAt(4_000), {
     committedPerSecond: 1,
     insideMs: 60,
@@ -39,9 +39,23 @@ test('figures count results that are OK, and time a credit from the proposal of 
   })
   assert.deepEqual(activity.seriesAt(4_000).committed, [2, null, 0])
   assert.equal(activity.shardOf('n', 0)?.blocks.at(-1)?.skippedViews, 2)
-  activity.observe(60_000)
+  activity.observe(60_000, true)
   assert.equal(activity.seriesAt(61_000).acrossMs[0], 400)
   assert.equal(activity.figuresAt(61_000).acrossMs, null)
+})
+
+test('seconds in which the RPC node had no CPU count in the rate, and those without a connection do not', () => {
+  const rateWith = (isFollowing: boolean) => {
+    const activity = new Activity()
+    activity.observe(1_000, true)
+    activity.observe(1_500, isFollowing)
+    const batch = { author: 0, sequence: 0, count: 10, reads: new Uint8Array() }
+    const batches = [{ ...batch, tags: new Uint8Array(80), results: new Uint8Array(10) }]
+    activity.add('n', block({ batches }), 5_100)
+    activity.observe(5_200, true)
+    return activity.figuresAt(6_000).committedPerSecond
+  }
+  assert.deepEqual([rateWith(true), rateWith(false)], [2, 5])
 })
 
 test('a fault or resharding ends when the description drops it, and stays on the chart', () => {

@@ -32,14 +32,24 @@ export interface ShardActivity {
 
 /** Rates and latencies of a testnet by the second, from its confirmed blocks. It has no clock. */
 export class Activity {
-  /** The counts and latency samples of each observed Unix second, in ascending order. */
+  /** The counts and latency samples of each observed Unix second; the oldest comes first. */
   readonly #seconds = new Map<number, Second>()
   readonly #shards = new Map<string, ShardActivity & { readonly view: number }>()
   /** By the tag of a sampled transaction, when its block was proposed. */
   readonly #proposedAtMs = new Map<number, number>()
+  /** The time of the last observation; null if blocks were not being followed then. */
+  #followedAtMs: number | null = null
 
-  /** Records that blocks would be seen at this moment, so that a second without any counts as 0. */
-  observe(nowMs: number): void {
+  /**
+   * Records whether blocks would be seen at this moment, so that a second without any counts as 0.
+   * That includes the seconds between two such moments: if this process had no CPU then, their
+   * blocks are confirmed later, and a rate without these seconds would be too high.
+   */
+  observe(nowMs: number, isFollowing: boolean): void {
+    const fromMs = Math.max(this.#followedAtMs ?? nowMs, nowMs - HISTORY_MS)
+    this.#followedAtMs = isFollowing ? nowMs : null
+    if (!isFollowing) return
+    for (let atMs = fromMs; atMs < nowMs; atMs += 1_000) this.#secondAt(atMs)
     this.#secondAt(nowMs)
   }
 
