@@ -15,9 +15,11 @@ const TENTH_OF_A_CORE = { requests: { cpu: '100m' }, limits: { cpu: '100m' } }
 /** The burst is more than such validators can take, so a backlog forms and latency rises. */
 const SCHEDULE = [
   { rate: 20, for: '90s' },
-  { rate: 1_200, for: '30s' },
+  { rate: 3_000, for: '15s' },
   { rate: 20, for: '2m' },
 ]
+/** A generator without CPU would spread the burst out, and the validators would not be slow. */
+const FOR_THE_BURST = { requests: { cpu: '800m' } }
 /** Two validators on each side leave the shard without a quorum, and its pods ready. */
 const SPLIT = { action: 'partition', selector: { shards: [0], validators: [0, 1] }, for: '75s' }
 /** Where a run leaves what it compared, so that a failure can be studied without another run. */
@@ -37,8 +39,8 @@ async function runCommands(fixture: PodFixture) {
   using page = await forwarded(fixture, 'service/demo')
   await using recorder = new Recorder(fixture, page.address)
   const first = await keepGeneration(fixture, 1)
-  const arrivals = { schedule: SCHEDULE }
-  await fixture.apply('LoadTest', 'long', { ...(await specOf('long-load.yaml')), arrivals })
+  const load = { arrivals: { schedule: SCHEDULE }, resources: FOR_THE_BURST }
+  await fixture.apply('LoadTest', 'long', { ...(await specOf('long-load.yaml')), ...load })
   await fixture.until('jsonpath={.status.startTime}', 'loadtest/long')
   await fixture.kubectl('scale', 'testnet', 'demo', '--replicas=2')
   await fixture.until('condition=Ready', 'testnet/demo')
