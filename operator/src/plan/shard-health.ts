@@ -102,7 +102,7 @@ const NO_ANSWER = available(
 const NEVER_REACHED = available(
   'Unknown',
   'NotObserved',
-  'No block was seen yet. The operator can poll validators only from inside their cluster.',
+  'No block was seen yet: no validator has answered a poll. They may be short of CPU, or the operator may run outside their cluster.',
 )
 
 /** Whether a validator of the Shard ever answered an operator. */
