@@ -45,6 +45,7 @@ const OWN_CONTAINERS = new Set<string>([...Object.values(COMPONENT), 'operator']
 /** The annotations of shardnet and Kubernetes, except the two that hold a copy of the object. */
 const PUBLIC_ANNOTATION =
   /^(?:[^/]+\.)?(?:shardnet\.dev|kubernetes\.io)\/(?!last-applied|pod-template)/
+const URL_PATH = /\b((?:https?|tcp):\/\/[^\s/"]+)\/[^\s"]+/g
 const OMITTED = '(omitted)'
 const PODS_MAX = 200
 const LOG_LINES_MAX = 20_000
@@ -98,7 +99,7 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
 /**
  * Serialises objects as JSON, without managed fields and binary data. Settings of other software
  * may hold credentials, so its variables and annotations lose their values, and its containers keep
- * only name, image and resources.
+ * only name, image and resources. URLs lose their paths, where providers put tokens.
  */
 function redactedJson(objects: object): string {
   const replace = (key: string, value: unknown): unknown => {
@@ -110,6 +111,7 @@ function redactedJson(objects: object): string {
           PUBLIC_ANNOTATION.test(name) ? text : OMITTED,
         ]),
       )
+    if (typeof value === 'string') return value.replaceAll(URL_PATH, `$1/${OMITTED}`)
     if (!Array.isArray(value)) return value
     if (/^(?:c|initC|ephemeralC)ontainers$/.test(key))
       return value.map((each: Wire<V1Container>) => {

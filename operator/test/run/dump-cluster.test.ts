@@ -39,6 +39,11 @@ test('a dump has the log of a crashed container and the metrics of a running one
     ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', spec: {} },
     metadata: { name: 'demo', namespace: 'default' },
   })
+  server.put('/apis/shardnet.dev/v1alpha1/namespaces/default/loadtests/load', {
+    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest' },
+    metadata: { name: 'load', namespace: 'default' },
+    spec: { testnet: 'demo', chain: { endpoints: ['https://node.example/v2/sesame'] } },
+  })
   const waiting = { reason: 'CrashLoopBackOff' }
   server.put(`${PODS}/up`, podOf('up', { state: { running: {} } }))
   server.put(`${PODS}/down`, podOf('down', { state: { waiting }, lastState: { terminated: {} } }))
@@ -71,6 +76,7 @@ test('a dump has the log of a crashed container and the metrics of a running one
   assert.match(String(files['objects/pods.json']), /"API_KEY",\s*"value": "\(omitted\)"/)
   assert.match(String(files['objects/pods.json']), /testnet-uid": "one".*"image": "agent:1"/s)
   assert.doesNotMatch(String(files['objects/pods.json']), /sesame/)
+  assert.match(String(files['objects/loadtests.json']), /"https:\/\/node.example\/\(omitted\)"/)
   assert.equal(gaps['logs/down.log'], 'it does not run (CrashLoopBackOff)')
   assert.match(gaps['events.txt'] ?? '', /no events for you/)
   assert.ok(!server.requests.some((request) => request.includes('secrets')))
