@@ -14,9 +14,13 @@ export function normalisedAddress(typed: string): string | null {
   return href === `http://${host}/` ? `${hostname}:${port === '' ? '80' : port}` : href
 }
 
-/** Replaces the user, path and query of a text that may be a URL, since each may hold a token. */
-function withoutSecrets(text: string): string {
-  return text.replace(/[^/]*@/, '…@').replace(/(?<![:/])[/?#].+/s, '/…')
+/** A typed address without its user, path and query, which may hold a token. */
+export function withoutSecrets(typed: string): string {
+  const [, scheme = '', user, host = '', rest = ''] =
+    /^(\w+:\/\/)?([^/]*@)?([^/?#]*)(.*)$/s.exec(typed) ?? []
+  // The host is unknown if a password with a slash may have been taken for a path.
+  if (rest.includes('@')) return `${scheme}…`
+  return `${scheme}${user === undefined ? '' : '…@'}${host}${rest.length > 1 ? '/…' : rest}`
 }
 
 /** The addresses of `--target`, which may be repeated or have commas. Adds to `problems`. */

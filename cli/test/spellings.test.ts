@@ -120,6 +120,7 @@ test('names, paths and ids that commands print are accepted as arguments', async
     )
     const copy = readFileSync(join(home, 'copy.json'))
     assert.deepEqual(copy, readFileSync(join(home, 'run/result.json')))
+    assert.ok(!copy.includes(proxy.https), 'the path of a URL may hold a token')
   })
   await table.try('REPORT', (_, use) => reportSpellings(context, home, use.includes(' rm ')))
   await untilPrints(user, 'snapshot export 0/2 state', /^0 /)

@@ -68,3 +68,8 @@ export interface LoadProblem {
   readonly expected: string
   readonly got: string
 }
+
+/** Returns an address without its path and query, which may hold a token. */
+export function originOf(address: string): string {
+  return /^https?:\/\//i.test(address) ? new URL(address).origin : address
+}

@@ -117,6 +117,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
   const { problemsOfInput } = await import('../load-input.ts')
   refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
+  const { withoutTokens } = await import('../chain-input.ts')
   const { factsOf } = await import('../run/facts.ts')
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
   const { loadTestnet } = await import('../run/load.ts')
@@ -140,7 +141,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
       isFresh: false,
       prices,
       facts: factsOf({ keys: access.keys, ...access.protocol }),
-      command: commandText(process.argv.slice(2)),
+      command: commandText(withoutTokens(process.argv.slice(2), flags)),
       signal: interrupt.signal,
       onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
     }

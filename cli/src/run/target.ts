@@ -8,7 +8,7 @@ import { localPlace } from '../place.ts'
 import { testnetName } from '../testnet-name.ts'
 import { parseHash } from '../typed-hash.ts'
 import { parseDuration } from '../typed-number.ts'
-import { parseTargets } from '../typed-url.ts'
+import { parseTargets, withoutSecrets } from '../typed-url.ts'
 import { upNetworkOf } from './load-network.ts'
 import { mustServe } from './must-serve.ts'
 
@@ -25,7 +25,7 @@ export interface TargetFlags {
 export interface Target {
   readonly testnet: Testnet
   readonly timeoutMs: number | undefined
-  /** The flags by which another command means the same testnet. */
+  /** The flags by which another command means the same testnet, without the secrets of a URL. */
   readonly words: readonly string[]
   /** The URL of the testnet's page; absent with `--target`, which may name validators. */
   readonly url?: string | null
@@ -49,7 +49,7 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   using _ = printWaits('no validator of the testnet has sent its genesis')
   if (target !== undefined) {
     const pinned = networkId === undefined ? [] : ['--genesis', networkId]
-    const words = ['--target', urls.join(','), ...pinned]
+    const words = ['--target', urls.map(withoutSecrets).join(','), ...pinned]
     return { testnet: await connect(urls, { networkId, timeoutMs, bls }), timeoutMs, words }
   }
   const status = await statusOf(localPlace(), testnetName(localPlace(), name))

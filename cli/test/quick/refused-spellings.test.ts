@@ -15,6 +15,13 @@ const MANIFEST = '{"apiVersion":"shardnet.dev/v1alpha1","kind":"Testnet","metada
 writeFileSync(join(folder, 'a.json'), MANIFEST)
 writeFileSync(join(folder, 'a.gz'), gzipSync(MANIFEST))
 
+test('a refused --target is shown without its path, which may hold a token', async (context) => {
+  const urls = 'https://a/sesame,https://a/sesame,wss://a?key=sesame,https://u:sesame/x@a'
+  const { code, errors } = await runHere(context, ['balance', '0/1', '--target', urls])
+  assert.deepEqual([code, errors.match(/--target: /g)?.length], [2, 3])
+  assert.doesNotMatch(errors, /sesame/)
+})
+
 const REFUSALS = {
   'config print file:///a.json': 'FILE: expected a path without file://',
   'committees --json file:///b.json': '--json: expected a path without file://',

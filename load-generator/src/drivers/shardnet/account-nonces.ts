@@ -100,7 +100,8 @@ async function readSome(
       const answers = await fetchAccounts(validator, network.accountTable, request.accounts)
       for (const { id, result } of answers) {
         // No account is ever removed.
-        if (result === null) throw new Error(`${validator.httpAddress} belongs to another shard`)
+        if (result === null)
+          throw new Error(`validator ${validator.validator} belongs to another shard`)
         if (request.accounts.includes(id)) {
           request.nonces.begin(id, result.nonceBase, result.nonceBitmap)
         }

@@ -1,7 +1,7 @@
 import type { ServerFrame } from '@shardnet/node/client'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
-import { LoadError, type Target } from '../../network.ts'
+import { LoadError, originOf, type Target } from '../../network.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { type NetworkLayout, Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
@@ -261,7 +261,7 @@ export class ConnectionPool {
     if (welcome === null) return
     const { networkId, id, shard, validator, configuration } = welcome
     if (networkId !== this.#network.networkId || seatName(id) !== seatName(target)) {
-      this.#wrongNetwork = `${target.httpAddress} is not validator ${target.validator} of shard ${target.shard} of this testnet`
+      this.#wrongNetwork = `${originOf(target.httpAddress)} is not validator ${target.validator} of shard ${target.shard} of this testnet`
       link.reject()
       return this.#onWelcome()
     }

@@ -2,7 +2,7 @@ import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import type { AccountPlan, ProtocolParameters } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type Seat } from '@shardnet/protocol/wire'
-import { LoadError, type LoadNetwork, type Target } from '../../network.ts'
+import { LoadError, type LoadNetwork, originOf, type Target } from '../../network.ts'
 
 type Network = RpcReply<'shardnet_getNetwork'>
 
@@ -114,11 +114,6 @@ async function queryValidator(
     }
     return { failure: error.message }
   }
-}
-
-/** Returns an address without its path and query, which may hold a token. */
-function originOf(address: string): string {
-  return /^https?:\/\//i.test(address) ? new URL(address).origin : address
 }
 
 function problemsAmong(answers: readonly Answer[], first: Answer): readonly string[] {
