@@ -4,6 +4,7 @@ import { Endpoint } from '../drivers/chain/endpoint.ts'
 import {
   type BlockTiming,
   identify,
+  interruptibly,
   type Network,
   networkOf,
   timeBlocks,
@@ -53,19 +54,21 @@ export async function withNetwork<Result>(
   const { finality: tag = 'latest', confirmations = 0 } = spec
   const access = { chain, endpoints, tag, confirmations }
   try {
-    const identities = await identify(access, spec)
-    if (chain === cometbftChain) await mustKeepResults(endpoints)
-    if (spec.kind === 'evm')
-      await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
-    say(
-      tag === 'latest'
-        ? 'Timing the blocks of the chain.'
-        : `Waiting for the ${tag} block to advance.`,
-    )
     const hasFunder = inputs.funder !== undefined
-    const timing = await timeBlocks(access, hasFunder, signal)
-    const network = networkOf({ ...access, identities, ...timing }, spec)
-    if (timing.isTimed || !hasFunder) say(timingText(network))
+    const network = await interruptibly(access, signal, async () => {
+      const identities = await identify(access, spec)
+      if (chain === cometbftChain) await mustKeepResults(endpoints)
+      if (spec.kind === 'evm')
+        await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
+      say(
+        tag === 'latest'
+          ? 'Timing the blocks of the chain.'
+          : `Waiting for the ${tag} block to advance.`,
+      )
+      const timing = await timeBlocks(access, hasFunder, signal)
+      return networkOf({ ...access, identities, ...timing }, spec)
+    })
+    if (network.isTimed || !hasFunder) say(timingText(network))
     return await work(network)
   } finally {
     for (const endpoint of endpoints) endpoint.close()

@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { Network } from '../drivers/chain/network.ts'
+import { interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
@@ -70,7 +70,7 @@ export async function refundSenders(target: ChainTarget): Promise<Money | null> 
   return withNetwork(target, evmChain, async (network) => {
     const key = new Key(secret, Number(network.chainId))
     const funder = new Funder(network, key, target.spec, target.say)
-    await funder.findSenders(target.signal)
+    await interruptibly(network, target.signal, () => funder.findSenders(target.signal))
     return funder.refund()
   })
 }
@@ -90,8 +90,10 @@ async function runFunded(
   const evm = await loadEvm()
   const key = new evm.Key(secret, Number(found.chainId))
   if (team.share.index > 0) {
-    const source = new evm.Senders(found, key, await sharePlan(team, null), team.share)
-    return runSession(options, { network: found, source, senders: source.facts }, null, team)
+    const plan = await sharePlan(team, null)
+    const network = networkOf({ ...found, ...plan.timing }, spec)
+    const source = new evm.Senders(network, key, plan, team.share)
+    return runSession(options, { network, source, senders: source.facts }, null, team)
   }
   const planOf = (prices: Prices, network: Network) => {
     const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
@@ -99,14 +101,16 @@ async function runFunded(
     const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
     return { search, volume, budget }
   }
-  const quoted = await evm.readGasPrices(found, key, spec)
-  // This throws before anything is signed if the load costs too much. The plan is made again after
-  // the trial transfer, which may change prices and block timing.
-  planOf(quoted, found)
   const funder = new evm.Funder(found, key, spec, say)
-  await funder.findSenders(signal)
-  say('Trying a transfer from the funder to itself.')
-  const [prices, network] = await funder.prepare(quoted, signal)
+  const [prices, network] = await interruptibly(found, signal, async () => {
+    const quoted = await evm.readGasPrices(found, key, spec)
+    // This throws before anything is signed if the load costs too much. The plan is made again
+    // after the trial transfer, which may change prices and block timing.
+    const { spare } = planOf(quoted, found).budget
+    await funder.findSenders(signal)
+    say('Trying a transfer from the funder to itself.')
+    return funder.prepare(quoted, signal, spare)
+  })
   if (!found.isTimed) say(timingText(network))
   if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
   const { search, volume, budget } = planOf(prices, network)
@@ -117,7 +121,9 @@ async function runFunded(
   let settle: (() => Promise<unknown>) | undefined
   let result: LoadResult | null
   try {
-    const plan = await sharePlan(team, await funder.fund(prices, budget, signal))
+    const { blockMs, isTimed, isIdle, lagBlocks } = network
+    const timing = { blockMs, isTimed, isIdle, lagBlocks }
+    const plan = await sharePlan(team, { ...(await funder.fund(prices, budget, signal)), timing })
     const source = new evm.Senders(network, key, plan, team.share)
     settle = () => source.settle()
     result = await runSession(options, { network, source, senders: source.facts }, search, team)

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { BlockTiming } from '../drivers/chain/network.ts'
 import type { SendingPlan } from '../drivers/evm/senders.ts'
 import type { Rendezvous } from '../pod/rendezvous.ts'
 import type { Share } from '../workload/share.ts'
@@ -25,13 +26,19 @@ const Plan = z.object({
     extraFee: Wei.exactOptional(),
     fee: z.object({ cap: Wei, tip: Wei.nullable() }),
   }),
+  timing: z.object({
+    blockMs: z.number(),
+    isTimed: z.boolean(),
+    isIdle: z.boolean(),
+    lagBlocks: z.number(),
+  }),
 })
 
+/** A plan with the first generator's block timing, since only a funder can time a slow chain. */
+type TeamPlan = SendingPlan & { readonly timing: BlockTiming }
+
 /** Waits for all generators, and resolves with the plan that the first one has passed. */
-export async function sharePlan(
-  { rendezvous }: Team,
-  plan: SendingPlan | null,
-): Promise<SendingPlan> {
+export async function sharePlan({ rendezvous }: Team, plan: TeamPlan | null): Promise<TeamPlan> {
   const text = JSON.stringify(plan, (_, value) => (typeof value === 'bigint' ? `${value}` : value))
   return Plan.parse(JSON.parse(await rendezvous.present(text)))
 }

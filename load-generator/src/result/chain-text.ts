@@ -17,10 +17,10 @@ const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 export function chainVerdictOf(
   evidence: Evidence,
   chain: ChainResult,
-  bottleneck: LoadResult['bottleneck'],
+  result: LoadResult,
 ): Verdict {
-  const seen = { ...withLimit(evidence, chain, bottleneck), safety: checkOf(chain) }
-  const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, bottleneck)
+  const seen = { ...withLimit(evidence, chain, result.bottleneck), safety: checkOf(chain) }
+  const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, result)
   const { money, lostByCause, isIdle } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
   return {
@@ -63,12 +63,15 @@ function withLimit(
 function withOverload(
   verdict: Verdict,
   { committedShare, steadyState, search }: Evidence,
-  { kind }: LoadResult['bottleneck'],
+  { bottleneck: { kind }, marks }: LoadResult,
 ): Verdict {
   // A share can also be low because of a stall, or because a short run ends between two blocks.
   const { saturated, unsteady } = COMMITTED_SHARE_MIN
   const isUnsteady = kind !== 'none' && steadyState.kind === 'notSteady'
-  const shareMin = ['gasLimit', 'pool'].includes(kind) ? saturated : isUnsteady ? unsteady : 0
+  // A provider may enforce its limit by delaying requests. A node that stalls answers late too.
+  const isQueueing = kind === 'rpc' && isUnsteady && marks.length === 0
+  const isSaturated = isQueueing || ['gasLimit', 'pool'].includes(kind)
+  const shareMin = isSaturated ? saturated : isUnsteady ? unsteady : 0
   if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict
   const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
   const notes = verdict.notes.filter((note) => !note.includes('of the offered rate'))
@@ -98,8 +101,10 @@ export function moneyText({ funder, wei, problem }: Money): string {
   const left =
     wei === null || (problem !== null && wei.left === '0') ? 'an unknown sum' : text(wei.left)
   if (wei === null || problem !== null)
-    return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with the same --target, --chain-id and --key-file, and without --fee-cap`
-  const why = wei.left === '0' ? '' : ' (not worth a transfer at the current fees)'
+    return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with this load’s --target or --target-file, --header, --chain-id and --key-file, and without --fee-cap`
+  // Nothing tells what a refund has left from a whole funding that a risen fee holds back.
+  const advice = wei.refunded === '0' ? '; run --refund when they are lower' : ''
+  const why = wei.left === '0' ? '' : ` (not worth a transfer at the current fees${advice})`
   return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders${why}`
 }
 

@@ -77,7 +77,7 @@ export function withVerdict(result: LoadResult): LoadResult {
   const [{ chain }, evidence] = [result, evidenceOf(result)]
   return {
     ...result,
-    verdict: chain ? chainVerdictOf(evidence, chain, result.bottleneck) : verdictOf(evidence),
+    verdict: chain ? chainVerdictOf(evidence, chain, result) : verdictOf(evidence),
   }
 }
 

@@ -7,6 +7,7 @@ import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
+import type { LoadResult } from '../../src/result/result.ts'
 import { withVerdict } from '../../src/result/verdict.ts'
 import { exampleResult } from '../example-result.ts'
 
@@ -64,6 +65,21 @@ test('a run that a limit shaped, or that overloaded the chain, does not pass', (
   assert.equal(limited.kind, 'invalid')
   assert.match(limited.reasons.join(), /not the chain’s.*597 sends.*slow down/)
   assert.equal(verdictWith(chainWith(100), 0.3).kind, 'notSteady')
+})
+
+test('a provider that delays sends instead of refusing them does not pass, unlike a stall', () => {
+  const kindWith = (marks: LoadResult['marks']) => {
+    const [base, chain] = [exampleResult({ marks }), { ...chainWith(40), answerP90Ms: 6_000 }]
+    const steadyState = { ...base.steadyState, kind: 'notSteady' } as const
+    const unasked = { steady: false, committedPerSecondMin: null, p99MaxMs: null }
+    const criteria = { ...base.configuration.criteria, ...unasked }
+    const configuration = { ...base.configuration, criteria }
+    const offeredPerSecond = base.committedPerSecond / 0.6
+    const run = { ...base, chain, configuration, steadyState, offeredPerSecond }
+    return withVerdict({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict.kind
+  }
+  assert.equal(kindWith([]), 'notSteady')
+  assert.equal(kindWith([{ kind: 'note', atMs: 1, text: 'No block was seen for 5 s' }]), 'passed')
 })
 
 test('the user hears once that an endpoint is lost, and once that it is back', () => {

@@ -33,6 +33,8 @@ export class FeeNode {
   baseFee = GWEI
   readonly balances = new Map<string, bigint>()
   pool: Transfer[] = []
+  /** Returns the HTTP status with which a proxy rejects a method, or null to let it through. */
+  rejects: (method: string) => { status: number; retryAfter?: string } | null = () => null
   readonly #nonces = new Map<string, number>()
   readonly #receipts = new Map<string, object>()
   readonly #charges: Charges
@@ -45,6 +47,9 @@ export class FeeNode {
     const server = createServer((request, response) => {
       void json(request).then((body) => {
         const calls = [body].flat() as { id: number; method: string; params: Hex[] }[]
+        const { status, retryAfter } = this.rejects(calls[0]?.method ?? '') ?? {}
+        if (retryAfter !== undefined) response.setHeader('retry-after', retryAfter)
+        if (status !== undefined) return response.writeHead(status).end()
         const answers = calls.map(({ id, method, params }) => {
           const result = this.#answer(method, params)
           return result instanceof Error
@@ -79,6 +84,7 @@ export class FeeNode {
     const waiting = tag === 'pending' ? this.pool.filter(({ from }) => from === first).length : 0
     const block = { number, hash: HASH, parentHash: HASH, gasUsed: '0x0', gasLimit: '0xffffff' }
     const results: Record<string, () => unknown> = {
+      eth_chainId: () => '0x1',
       eth_blockNumber: () => number,
       eth_getBlockByNumber: () => ({
         ...block,

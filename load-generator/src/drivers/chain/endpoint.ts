@@ -75,6 +75,8 @@ export interface EndpointOptions {
 export class Endpoint {
   /** Scheme, host and port. */
   readonly name: string
+  /** While this is set and aborted, calls throw its reason instead of waiting or being sent. */
+  signal: AbortSignal | undefined
   readonly #open: (agent: http.Agent) => http.ClientRequest
   readonly #redact: (text: string) => string
   readonly #agents: Readonly<Record<Use, http.Agent>>
@@ -207,7 +209,9 @@ export class Endpoint {
         throw new RpcError('limited', `${throttle.words}; ${wait}`)
       }
       await delay(Math.min(ms, PAUSE_AHEAD_MS))
+      this.signal?.throwIfAborted()
     }
+    this.signal?.throwIfAborted()
     const batch = calls.map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
     const response = await this.#post(JSON.stringify(batch.length === 1 ? batch[0] : batch), use)
     const nowMs = performance.now()

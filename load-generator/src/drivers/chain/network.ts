@@ -63,8 +63,28 @@ export async function finalHead(access: Access, endpoint: Endpoint): Promise<num
 }
 
 /** Whether a node has answered that it lacks a method. */
-export function isMissingMethod({ code, message }: RpcError): boolean {
+function isMissingMethod({ code, message }: RpcError): boolean {
   return code === 'refused' && MISSING_METHOD.test(message)
+}
+
+/** Whether a node lacks a method, or a proxy forbids it. */
+export function isUnavailable(error: RpcError): boolean {
+  return error.code === 'denied' || isMissingMethod(error)
+}
+
+/**
+ * Runs a step that `signal` may end at any request, also during a pause for a rate limit. No refund
+ * may follow a step that fails, since the endpoints then keep the signal.
+ */
+export async function interruptibly<Result>(
+  { endpoints }: Pick<Access, 'endpoints'>,
+  signal: AbortSignal,
+  step: () => Promise<Result>,
+): Promise<Result> {
+  for (const endpoint of endpoints) endpoint.signal = signal
+  const result = await step()
+  for (const endpoint of endpoints) endpoint.signal = undefined
+  return result
 }
 
 /** The endpoint of a list that answered last: one that hangs is waited for only once. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
-import { ask, isMissingMethod, type Network, SLOW_BLOCK_MS } from '../chain/network.ts'
+import { ask, isUnavailable, type Network, SLOW_BLOCK_MS } from '../chain/network.ts'
 import { Block, Count, Quantity, quantityOf } from './evm-chain.ts'
 import { greatestOf, type Market } from './fees.ts'
 import type { Draft, Hex, Key } from './signing.ts'
@@ -45,9 +45,9 @@ async function readState<Result>(
   return ask(network, readLatest)
 }
 
-/** A `catch` handler that returns an error reply of the node, and rethrows any other error. */
+/** A `catch` handler that returns the refusal of a node or proxy, and rethrows any other error. */
 function refusalOf(error: unknown): RpcError {
-  if (rpcErrorOf(error).code === 'refused') return rpcErrorOf(error)
+  if (['refused', 'denied'].includes(rpcErrorOf(error).code)) return rpcErrorOf(error)
   throw error
 }
 
@@ -61,7 +61,7 @@ function readEach<Result>(shape: z.ZodType<Result>, method: string, keys: readon
 /**
  * Reads the accounts' nonces, such that all state that is read later includes their transactions.
  * While anvil mines a block, it may answer for the block before with the new state, so a nonce that
- * has risen is confirmed by a second read.
+ * has risen is confirmed by a second read (findings/anvil-nonce-of-next-block.sh).
  */
 export async function noncesOf(network: Network, keys: readonly Key[]): Promise<number[]> {
   const read = (some: readonly Key[]) =>
@@ -132,7 +132,7 @@ export function estimate(
     async (each) => {
       const gas = await each.read(Quantity, 'eth_estimateGas', [call]).catch(refusalOf)
       if (!(gas instanceof RpcError)) return gas
-      return isMissingMethod(gas) ? null : gas.message
+      return isUnavailable(gas) ? null : gas.message
     },
   )
 }

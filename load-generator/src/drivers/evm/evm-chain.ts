@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { ChainInputError } from '../../chain/spec.ts'
 import { answerOfError, type Chain, type ErrorWords, type Header } from '../chain/chain.ts'
 import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
-import { isMissingMethod } from '../chain/network.ts'
+import { isUnavailable } from '../chain/network.ts'
 import { encode } from './signing.ts'
 
 /** A number of Ethereum's JSON-RPC. */
@@ -121,7 +121,7 @@ export async function mustHaveReceipts(endpoints: readonly Endpoint[]): Promise<
   const call = ['eth_getTransactionReceipt', [`0x${'11'.repeat(32)}`]] as const
   for (const endpoint of endpoints) {
     const error = await endpoint.read(z.unknown(), ...call).catch(rpcErrorOf)
-    if (!(error instanceof RpcError) || !isMissingMethod(error)) continue
+    if (!(error instanceof RpcError) || !isUnavailable(error)) continue
     const got = `${endpoint.name}, which returns ${error.message}`
     throw ChainInputError.of('endpoints', 'nodes that give receipts', got)
   }
@@ -145,10 +145,10 @@ async function receiptsOf(endpoint: Endpoint, headers: readonly Header[]) {
       misses.delete(endpoint)
       return whole
     }
-    if (!['refused', 'malformed'].includes(whole.code)) throw whole
+    if (!['refused', 'malformed', 'denied'].includes(whole.code)) throw whole
     // This call throws if the node only lags, which must not count against the block method.
     await single(ids.slice(-1))
-    misses.set(endpoint, isMissingMethod(whole) ? MISSES_MAX : missed + 1)
+    misses.set(endpoint, isUnavailable(whole) ? MISSES_MAX : missed + 1)
   }
   return checked(headers, await single(ids))
 }

@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import * as ContractAddress from 'ox/ContractAddress'
+import { amountText } from '../../chain/amount.ts'
 import { ACCOUNTS_MAX, ChainInputError, type ChainSpec } from '../../chain/spec.ts'
 import { LoadError } from '../../network.ts'
 import type { Money } from '../../result/chain-shape.ts'
@@ -17,7 +18,7 @@ import {
   waitFor,
 } from './accounts.ts'
 import { deliver, undeliveredText } from './delivery.ts'
-import { feeSettingsOf, leastOf, withMargin } from './fees.ts'
+import { feeSettingsOf, greatestOf, leastOf, withMargin } from './fees.ts'
 import { type Budget, loadDraftOf, type Prices } from './plan.ts'
 import { clearPool, sweep, type Terms } from './refund.ts'
 import { rehearse } from './rehearsal.ts'
@@ -74,17 +75,26 @@ export class Funder {
   /**
    * Replaces the transactions that are stuck in the pool, and makes a trial transfer. The funder
    * pays only fees.
+   * @param spare the most that the replacements may cost, in wei; null for no limit.
    * @returns the prices and the network, corrected by what the trial transfer showed.
    * @throws as {@link rehearse}.
    */
-  async prepare(planned: Prices, signal: AbortSignal): Promise<[Prices, Network]> {
-    const stuck = await clearPool(this.#network, [this.#key, ...this.#senders], this.#terms)
+  async prepare(
+    planned: Prices,
+    signal: AbortSignal,
+    spare: bigint | null = null,
+  ): Promise<[Prices, Network]> {
+    const keys = [this.#key, ...this.#senders]
+    const stuck = await clearPool(this.#network, keys, this.#terms, spare)
     if (stuck !== null) {
       const advice = 'Use another key, and get this one’s money back with --refund'
-      const text = `Transactions of an earlier load could not be replaced: ${stuck}. ${advice}.`
+      const within = spare === null ? '' : ` with the ${amountText(spare)} that --spend-max leaves`
+      const text = `Transactions of an earlier load could not be replaced${within}: ${stuck}. ${advice}.`
       throw new LoadError('accounts', text)
     }
-    const plan = { planned, settings: this.#terms }
+    const left = sumOf(await balancesOf(this.#network, keys))
+    const clearing = greatestOf(0n, (this.#before ?? left) - left)
+    const plan = { planned: { ...planned, clearing }, settings: this.#terms }
     const { prices, timing } = await rehearse(this.#network, this.#key, plan, signal)
     const { extraFee, draft } = prices
     this.#terms = { ...this.#terms, extraFee, loadFee: draft.fee, baseFeeMax: draft.fee.cap }

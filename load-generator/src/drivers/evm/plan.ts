@@ -48,6 +48,8 @@ export interface Prices {
   readonly gasLimit: number
   /** The funder's balance in wei. */
   readonly balance: bigint
+  /** The fees in wei that were paid to replace the pooled transactions of an earlier load. */
+  readonly clearing?: bigint
 }
 
 /** How much a load sends. */
@@ -66,6 +68,8 @@ export interface Budget {
   readonly perSender: bigint
   /** The most that leaves the funder, its own fees included. */
   readonly total: bigint
+  /** The part of `spendMax` that the load can do without; null without that limit. */
+  readonly spare: bigint | null
 }
 
 /** @throws {ChainInputError} for a fee cap or a call that no block would take. */
@@ -134,7 +138,7 @@ export function budgetOf(
   { blockMs, funder }: { readonly blockMs: number; readonly funder: string },
   spec: Pick<ChainSpec, 'accounts' | 'spendMax'>,
 ): Budget {
-  const { gasUsed, gasLimit, fundingGas, tokenGas, extraFee, balance } = prices
+  const { gasUsed, gasLimit, fundingGas, tokenGas, extraFee, balance, clearing = 0n } = prices
   const draft = loadDraftOf(prices)
   const inBlock = Math.min((peakRate * blockMs) / 1_000, gasLimit / Number(gasUsed), count)
   const wanted = spec.accounts ?? Math.min(ACCOUNTS.max, Math.max(ACCOUNTS.min, inBlock))
@@ -143,7 +147,7 @@ export function budgetOf(
   const transfer = costOf({ gas: fundingGas, fee: draft.fee, extraFee })
   const deployment = { gas: tokenGas, fee: draft.fee, extraFee: extraFeeFor(TOKEN_CODE, extraFee) }
   const token = tokenGas > 0n ? costOf(deployment) + senders * costOf(draft) : 0n
-  const setUp = token + (REHEARSALS + senders) * transfer
+  const setUp = clearing + token + (REHEARSALS + senders) * transfer
   const totalOf = (all: number) => setUp + senders * (needOf(draft, all, accounts) + transfer)
   const least = totalOf(count)
   const spendMax = spec.spendMax === undefined ? null : weiOf(spec.spendMax)
@@ -159,7 +163,8 @@ export function budgetOf(
     )
   const allowed = leastOf(totalOf(runs * count), balance, spendMax ?? balance / 2n)
   const perSender = (greatestOf(allowed, least) - setUp) / senders
-  return { accounts, perSender, total: setUp + senders * perSender }
+  const spare = spendMax === null ? null : spendMax - least
+  return { accounts, perSender, total: setUp + senders * perSender, spare }
 }
 
 function chosenFee(market: Market, settings: FeeSettings): Fee {

@@ -104,6 +104,7 @@ export async function sweep(
 
 /**
  * Replaces the pooled transactions of accounts by empty transfers to themselves.
+ * @param feesMax the most that all replacements may cost, in wei; null for no limit.
  * @returns why that failed, or null if none of them is left in the pool.
  * @throws {LoadError} when no endpoint answers.
  */
@@ -111,13 +112,17 @@ export async function clearPool(
   network: Network,
   keys: readonly Key[],
   terms: Terms,
+  feesMax: bigint | null = null,
 ): Promise<string | null> {
   const accounts = (await accountsOf(network, keys)).filter(({ waiting }) => waiting > 0)
   if (accounts[0] === undefined) return null
   const market = await affordableMarket(network, terms)
   if (typeof market === 'string') return market
   const gas = await transferGasOf(network, accounts[0].key, accounts[0].key.address)
-  const orders = accounts.map((account) => {
+  const count = BigInt(accounts.reduce((sum, { waiting }) => sum + waiting, 0))
+  const orders = accounts.map((whole) => {
+    const share = feesMax === null ? whole.balance : (feesMax * BigInt(whole.waiting)) / count
+    const account = { ...whole, balance: leastOf(whole.balance, share) }
     const offer = firstOffer(account, gas, market, terms)
     return { ...account, offer, count: account.waiting, to: null }
   })

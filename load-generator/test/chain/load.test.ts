@@ -1,0 +1,125 @@
+import { must } from '@shardnet/protocol/primitives'
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { refundSenders, runChainLoad, runChainPart } from '../../src/chain/load.ts'
+import type { ChainSpec } from '../../src/chain/spec.ts'
+import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
+import { type Hex, Key, parseSecret } from '../../src/drivers/evm/signing.ts'
+import { alone } from '../../src/pod/rendezvous.ts'
+import { moneyText } from '../../src/result/chain-text.ts'
+import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
+import { FeeNode, GWEI } from './fee-node.ts'
+
+const ETHER = 10n ** 18n
+const SECRET = '46'.repeat(32)
+const FUNDER = new Key(parseSecret(SECRET), 1)
+const SENDER = FUNDER.derive(0)
+
+/** A node with a rich funder, and a load that is interrupted when it says `lastWords`. */
+async function setUp(context: TestContext, lastWords: RegExp, spec: Partial<ChainSpec> = {}) {
+  const [node, stop] = [new FeeNode({}), new AbortController()]
+  node.balances.set(FUNDER.address, ETHER)
+  const endpoint = must((await node.listen(context)).endpoints[0], 'the node has an endpoint')
+  const options = {
+    spec: { kind: 'evm', accounts: 2, ...spec },
+    inputs: { endpoints: [endpoint.name], funder: SECRET },
+    arrivals: { process: 'constant', schedule: [{ rate: 2, forMs: 1_000 }] },
+    criteria: criteriaOf(CriteriaSpec.parse({})),
+    ...{ seed: 1, search: null, signal: stop.signal },
+    say: (text: string): void => {
+      if (lastWords.test(text)) stop.abort(new Error('interrupted'))
+    },
+  } as const
+  return { node, endpoint, options, stop }
+}
+
+for (const method of ['eth_chainId', 'eth_getBalance', 'eth_sendRawTransaction'])
+  test(`before any sender is paid, an interruption ends the pause for ${method}`, async (context) => {
+    const { node, options } = await setUp(context, /limits requests/)
+    let rejected = 0
+    node.rejects = (each) =>
+      each === method ? { status: 429, retryAfter: rejected++ === 0 ? '5' : '999' } : null
+    await assert.rejects(runChainLoad(options), /interrupted/)
+    assert.equal(rejected, 1)
+  })
+
+test('the refund after an interruption waits for a limit', async (context) => {
+  const { node, options } = await setUp(context, /limits requests/)
+  let rejected = 0
+  node.rejects = () =>
+    node.balanceOf(SENDER.address) > 0n && rejected++ < 2 ? { status: 429, retryAfter: '1' } : null
+  await assert.rejects(runChainLoad(options), /interrupted/)
+  assert.ok(rejected > 2 && node.balanceOf(SENDER.address) <= 21_000n * 4n * GWEI)
+})
+
+test('replacing the transactions of an earlier load counts against spendMax', async (context) => {
+  const spendMax = 2_000_000n * GWEI
+  const outcomeWith = async (waiting: number) => {
+    const spec = { spendMax: `${spendMax}wei`, feeCap: '10gwei' }
+    const { node, options } = await setUp(context, /^Funding/, spec)
+    const draft = { to: FUNDER.address, gas: 21_000n, fee: { cap: GWEI / 2n, tip: 0n } }
+    node.balances.set(SENDER.address, ETHER)
+    for (let nonce = 0; nonce < waiting; nonce++) node.take(SENDER.sign(draft, nonce).wire)
+    // The transactions count as stuck after a wait, which this clock shortens.
+    const now = performance.now.bind(performance)
+    let aheadMs = 0
+    context.mock.method(performance, 'now', () => now() + aheadMs)
+    const say = (text: string): void => {
+      if (text.startsWith('Waiting for earlier')) aheadMs += 100_000
+      options.say(text)
+    }
+    const load = runChainLoad({ ...options, say, spec: { ...options.spec, accounts: 1 } })
+    const message = await load.then(
+      () => 'it ran',
+      (error: Error) => error.message,
+    )
+    const spent = 2n * ETHER - [...node.balances.values()].reduce((sum, wei) => sum + wei)
+    assert.ok(spent <= spendMax, `${spent} wei were spent`)
+    return message
+  }
+  assert.match(await outcomeWith(60), /could not be replaced.*--spend-max/)
+  assert.equal(await outcomeWith(2), 'interrupted')
+})
+
+test('optional methods that a proxy forbids count as missing', async (context) => {
+  const { node, endpoint, options } = await setUp(context, /never/)
+  const forbidden = ['eth_maxPriorityFeePerGas', 'eth_estimateGas', 'eth_getBlockReceipts']
+  node.rejects = (method) => (forbidden.includes(method) ? { status: 403 } : null)
+  const draft = { to: SENDER.address, value: ETHER / 2n, gas: 21_000n, fee: { cap: GWEI, tip: 0n } }
+  const id = node.take(FUNDER.sign(draft, 0).wire) as Hex
+  assert.equal((await refundSenders(options))?.problem, null)
+  const hash = `0x${'00'.repeat(32)}`
+  const header = { height: 1, hash, parent: hash, transactions: 1, ids: [id], gas: null }
+  assert.deepEqual(await evmChain.outcomes(endpoint, [header]), [[{ id, failure: null }]])
+  forbidden.push('eth_getTransactionReceipt')
+  await assert.rejects(runChainLoad(options), /expected nodes that give receipts.*HTTP 403/)
+})
+
+test('further generators take the timing that the first has measured', async (context) => {
+  const { options, stop } = await setUp(context, /never/)
+  let note = '{}'
+  const present = async (own = '') => ((note = own), stop.abort(), own)
+  const first = { share: { index: 0, of: 2 }, rendezvous: { ...alone, present } }
+  const results = [await runChainPart(options, first)]
+  const second = { share: { index: 1, of: 2 }, rendezvous: { ...alone } }
+  const late = new AbortController()
+  second.rendezvous.present = async () => (late.abort(), note)
+  results.push(await runChainPart({ ...options, signal: late.signal }, second))
+  const [pollMs, ...others] = results.map((result) => result?.chain?.pollMs)
+  assert.deepEqual(others, [pollMs])
+  assert.notEqual(pollMs, undefined)
+})
+
+test('the advice to refund names every flag that gives access to a node', () => {
+  const advice = moneyText({ funder: FUNDER.address, wei: null, problem: 'no answer' })
+  for (const flag of ['target', 'target-file', 'header', 'chain-id', 'key-file'])
+    assert.match(advice, new RegExp(`--${flag}[ ,]`))
+})
+
+test('a refund that no sender can pay for says how to get the money later', async (context) => {
+  const { node, options } = await setUp(context, /never/)
+  node.balances.set(SENDER.address, ETHER / 100n)
+  node.baseFee = 10_000n * GWEI
+  const money = must(await refundSenders(options), 'a refund has a result')
+  assert.match(moneyText(money), /0.01ether left with the senders .*--refund when they are lower/)
+})
