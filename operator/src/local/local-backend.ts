@@ -173,16 +173,19 @@ export class LocalBackend {
    * It must be called before any validator starts.
    */
   async replaceTakenPorts(): Promise<void> {
-    for (const { state, sets } of this.generations) {
-      for (const set of sets) {
-        const before = JSON.stringify(set.state.validators)
-        for (const seat of set.state.validators) await this.#replaceTakenPortsOf(seat)
-        if (JSON.stringify(set.state.validators) !== before) await this.#applyShard(set.plan)
-      }
+    const moved = []
+    for (const set of this.generations.flatMap(({ sets }) => sets)) {
+      const before = JSON.stringify(set.state.validators)
+      for (const seat of set.state.validators) await this.#replaceTakenPortsOf(seat)
+      if (JSON.stringify(set.state.validators) !== before) moved.push(set)
+    }
+    if (moved.length === 0) return
+    for (const { state } of this.generations) {
       const predecessor = this.find(state.network.predecessor)?.state
       if (predecessor !== undefined)
         await writePredecessorAddressBook(this.#options.folder, state.network, predecessor.sets)
     }
+    for (const set of moved) await this.#applyShard(set.plan)
   }
 
   /** Ends all validators. None is started afterwards. */
