@@ -174,7 +174,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'config print --round-trips': ['config print --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'up --round-trips': ['up --name x --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'load --key-file': [`${EVM} --key-file %`, /^3 .*does not answer/, 'key'],
-    'load --target-file': [`${EVM} --target-file %`, /^2 .*invalid URL at position 2/s, 'key'],
+    'load --target-file': [`${EVM} --target-file %`, /^2 .*nor port at position 2/s, 'key'],
     'load --file': [`${EVM} --profile signed --file %`, /^2 .*invalid entry in line 1/, 'key'],
     'up --snapshot': ['up --snapshot % --genesis $HASH --shards 0', ONLY_SHARDS, 'state'],
     'snapshot export FILE': ['snapshot export 0/2 %', /^0 .*Written to/s],
