@@ -3,7 +3,8 @@ interface Growth {
   readonly firstHeight: number
   lastMs: number
   lastHeight: number
-  longestGapMs: number
+  /** The longest time between two observed rises, and the number of blocks in the second one. */
+  longestGap: { readonly ms: number; readonly blocks: number }
 }
 
 /** Measures the time between blocks, from the heights of the shards as they are seen. */
@@ -23,10 +24,11 @@ export class BlockIntervals {
       const growth = this.#shards.get(shard)
       if (height <= (growth?.lastHeight ?? start.heights[shard] ?? 0)) continue
       if (growth === undefined) {
-        const first = { firstMs: nowMs, firstHeight: height }
-        this.#shards.set(shard, { ...first, lastMs: nowMs, lastHeight: height, longestGapMs: 0 })
+        const first = { firstMs: nowMs, firstHeight: height, longestGap: { ms: 0, blocks: 0 } }
+        this.#shards.set(shard, { ...first, lastMs: nowMs, lastHeight: height })
       } else if (nowMs <= this.#endMs || growth.lastHeight - growth.firstHeight < 2) {
-        growth.longestGapMs = Math.max(growth.longestGapMs, nowMs - growth.lastMs)
+        const gap = { ms: nowMs - growth.lastMs, blocks: height - growth.lastHeight }
+        if (gap.ms > growth.longestGap.ms) growth.longestGap = gap
         growth.lastMs = nowMs
         growth.lastHeight = height
       }
@@ -43,7 +45,9 @@ export class BlockIntervals {
       const gaps = growth.lastHeight - growth.firstHeight
       const spanMs = growth.lastMs - growth.firstMs
       if (gaps === 0) return growth.firstMs - (this.#start?.atMs ?? 0)
-      return gaps === 1 ? spanMs : (spanMs - growth.longestGapMs) / (gaps - 1)
+      // A generator that had no CPU sees several blocks at the end of one long gap.
+      const { ms, blocks } = growth.longestGap
+      return gaps === blocks ? spanMs / gaps : (spanMs - ms) / (gaps - blocks)
     })
     return means.length === 0 ? null : Math.min(...means)
   }
