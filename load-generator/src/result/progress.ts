@@ -96,7 +96,7 @@ function withoutBlock(
   if (counts.unobserved > 0 && counts.lost === 0)
     return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
   const { nodes } = termsOf({ chain })
-  return [{ outcome: 'missed', text: `${name} made no block, although its ${nodes} answered` }]
+  return [{ outcome: 'missed', text: `${name} made no block, although enough of its ${nodes} answered to report one` }]
 }
 
 function unobservedProgressOf(rows: readonly Row[]): readonly ShardProgress[] {
@@ -128,7 +128,7 @@ function standstillOf(
   const isForGood = !rows.some(
     (row) => (row.hasBlock || row.isUnseen) && row.atMs > (last[0]?.atMs ?? 0),
   )
-  const answered = `although its ${run.nodes} answered`
+  const answered = `although enough of its ${run.nodes} answered to report a block`
   if (last.length >= rowsMin && isForGood) {
     const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
     return [{ outcome: 'missed', text: `${name} made no block from ${from} on, ${answered}` }]

@@ -84,7 +84,7 @@ test('a node that hangs for most of a run is not said to have answered', async (
   chain.node.child.kill('SIGCONT')
   const run = await load.report()
   assert.deepEqual([run.verdict.kind, run.counts.committed], ['undecided', run.counts.sent])
-  assert.doesNotMatch(run.output, /although its endpoints answered/)
+  assert.doesNotMatch(run.output, /although enough of its endpoints answered/)
   await chain.recount(run)
 })
 
