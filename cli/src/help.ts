@@ -55,7 +55,7 @@ export function arrangeHelp(program: Command, all: readonly Command[]): void {
   }
   program.addHelpText(
     'after',
-    '\nEach command has its own --help. SHARDNET_HOME sets the folder for testnets and reports.',
+    '\nEach command has its own --help. SHARDNET_HOME sets the folder for testnets.',
   )
 }
 
