@@ -96,7 +96,12 @@ function withoutBlock(
   if (counts.unobserved > 0 && counts.lost === 0)
     return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
   const { nodes } = termsOf({ chain })
-  return [{ outcome: 'missed', text: `${name} made no block, although enough of its ${nodes} answered to report one` }]
+  return [
+    {
+      outcome: 'missed',
+      text: `${name} made no block, although enough of its ${nodes} answered to report one`,
+    },
+  ]
 }
 
 function unobservedProgressOf(rows: readonly Row[]): readonly ShardProgress[] {

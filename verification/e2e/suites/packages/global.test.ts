@@ -100,10 +100,7 @@ describe('the command, installed globally on Node 20', () => {
       await testnet.scale('many').catch((error) => console.log(error.message))
       await testnet[Symbol.asyncDispose]()`
     for (const name of ['own.mjs', 'own.mts']) writeFileSync(join(project, name), program)
-    assert.match(
-      await user.must('node own.mjs', project),
-      /^200 0\/1\nshards: expected/,
-    )
+    assert.match(await user.must('node own.mjs', project), /^200 0\/1\nshards: expected/)
     const tsc = `'${process.execPath}' '${join(ROOT, 'node_modules/.bin/tsc')}'`
     await user.must(`${tsc} --noEmit --strict --module nodenext --target es2022 own.mts`, project)
   })

@@ -213,7 +213,7 @@ function wrongResult({ result, loadTest }: Recording, ledger: readonly Block[]):
     [`the safety check is ${safety.kind}, and the ledger is sound`]: safety.kind === 'passed',
     'the safety check does not cover the first generation and its handover':
       safety.facts.some(
-        ({ name, value }) => name.startsWith('inherited') && /^passed/.test(value),
+        ({ name, value }) => name.startsWith('inherited') && value.startsWith('passed'),
       ) && safety.leftOut?.some(({ generation }) => generation === 1) !== true,
     [`the LoadTest's verdict ${String(loadTest.verdict)} is ${verdict.kind} in the result`]:
       String(loadTest.verdict).toLowerCase() === verdict.kind.toLowerCase(),
