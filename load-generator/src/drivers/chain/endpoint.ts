@@ -24,7 +24,7 @@ export const SENDS_MAX = 16
 /** How long a limit is waited out while nothing is served; quotas by the minute end within it. */
 export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
-/** The failed calls of a list are repeated at most this often in a row, and for this long. */
+/** The maximum number of consecutive retries of failed RPC calls, and their maximum duration. */
 const REPEATS = { max: 5, ms: 5_000 }
 /** A gateway says with these words that it got no answer from its node. */
 const GATEWAY_WORDS = /timed? ?out|bad gateway|upstream|try again/i

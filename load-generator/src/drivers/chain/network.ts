@@ -37,7 +37,7 @@ export interface Access {
 
 /** How a chain made blocks before the load. */
 export interface BlockTiming {
-  /** The block interval, or the wait for a block on demand. It is a guess unless `isTimed`. */
+  /** Milliseconds between blocks, or until a block on demand; measured only if `isTimed`. */
   readonly blockMs: number
   readonly isTimed: boolean
   /** The chain made no block without a transaction. */
