@@ -60,7 +60,7 @@ const HEALTHY: Readonly<Record<string, (second: number) => number>> = {
 function catalogueOf(job: string, { isSlow = false }: Outage): Scrape {
   const metrics = exporters.find((each) => each.job === job)?.metrics ?? []
   const own = metrics.filter(
-    ({ name }) => read.includes(name) && !/^shardnet_(testnet|shard|cluster)/.test(name),
+    ({ name }) => read.includes(name) && !/^shardnet_(testnet|shard|cluster|fault)/.test(name),
   )
   return (second) => own.flatMap((metric) => samplesOf(metric, second, isSlow))
 }
