@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES, SHARDS_MAX } from '@shardnet/protocol/wire'
+import { EvmGenesis } from './evm-parameters.ts'
 import { ProtocolParameters } from './protocol-parameters.ts'
 import {
   hexText,
@@ -66,6 +67,7 @@ export const GenesisDocument = z
     shards: z.int().min(1).max(SHARDS_MAX),
     validatorsPerShard: z.int().min(VALIDATORS_PER_SHARD_MIN).max(VALIDATORS_PER_SHARD_MAX),
     protocol: ProtocolParameters,
+    evm: EvmGenesis.optional().describe('The Ethereum chains; absent if the testnet has none.'),
     accounts: z.strictObject({
       shards: z
         .int()

@@ -1,3 +1,4 @@
+import type { EvmBlockId } from '../evm/engine.ts'
 import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Hash } from '../primitives/hash.ts'
@@ -29,6 +30,8 @@ export interface CommitEvent {
   readonly decisions: readonly Decision[]
   /** The shard's progress in a resharding after this block; absent before the first attempt. */
   readonly drain?: Drain
+  /** The Ethereum blocks that this block made, by chain; absent if it made none. */
+  readonly evmBlocks?: readonly EvmBlockId[]
 }
 
 /**

@@ -181,6 +181,7 @@ export {
   transactionIdOf,
   transactionLengthAt,
   transactionTagOf,
+  writeTransactionHeader,
 } from './transaction.ts'
 export { type Trust, checkCommitCertificate } from './check-commit.ts'
 export {

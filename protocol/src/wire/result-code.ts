@@ -1,8 +1,8 @@
 /**
- * What became of a transaction that a committed block ordered. `expired` to `unknown` and `stopped`
- * leave no trace but the code; with the others the nonce is used up and the fee is paid, except in
- * the owner's requests, which have no account. Only `ok` counts as committed; a deal counts by its
- * decision.
+ * What became of a transaction that a committed block ordered. `expired` to `unknown`, `stopped`,
+ * and `deferred` to `chainFull` leave no trace but the code; with the others the nonce is used up
+ * and the fee is paid, except in the owner's requests, which have no account. Only `ok` counts as
+ * committed; a deal counts by its decision.
  */
 export const resultCode = {
   ok: 0,
@@ -33,6 +33,16 @@ export const resultCode = {
    * else the payer signs again for the successor, with the same nonce.
    */
   stopped: 11,
+  /** An Ethereum transaction failed. It is in its chain's block, and has paid for its gas. */
+  reverted: 12,
+  /** The gas limit of an Ethereum transaction did not fit into the rest of the block. */
+  deferred: 13,
+  /** The sender cannot pay for an Ethereum transaction, or the EVM refuses it otherwise. */
+  unpayable: 14,
+  /** The meter or a panic of the engine stopped an Ethereum transaction. */
+  aborted: 15,
+  /** An Ethereum transaction would add a cell to a chain that is permanently full. */
+  chainFull: 16,
 } as const
 
 /** A value of {@link resultCode}. */
@@ -40,7 +50,8 @@ export type ResultCode = (typeof resultCode)[keyof typeof resultCode]
 
 /** True when a transaction had no effect at all: no nonce was used, and no fee paid. */
 export function isWithoutTrace(code: number): boolean {
-  return (code >= resultCode.expired && code <= resultCode.unknown) || code === resultCode.stopped
+  if (code >= resultCode.deferred || code === resultCode.stopped) return true
+  return code >= resultCode.expired && code <= resultCode.unknown
 }
 
 /** The names of all results, by code. */
@@ -57,6 +68,11 @@ export const RESULT_NAMES = [
   'LOCKED',
   'DECLINED',
   'STOPPED',
+  'REVERTED',
+  'DEFERRED',
+  'UNPAYABLE',
+  'ABORTED',
+  'CHAIN_FULL',
 ] as const
 /** A transaction's result as RPC and reports show it. */
 export type ResultName = (typeof RESULT_NAMES)[number]

@@ -7,4 +7,6 @@ export const transactionKind = {
   lock: 5,
   reshard: 6,
   register: 7,
+  /** An envelope, whose data is an Ethereum transaction. */
+  evm: 8,
 } as const

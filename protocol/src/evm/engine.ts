@@ -1,0 +1,89 @@
+import type { Hash } from '../primitives/hash.ts'
+import type { ResultCode } from '../wire/result-code.ts'
+import type { EvmParameters } from './chains.ts'
+
+/**
+ * Reads the cell with a key of 32 bytes; the result is empty if there is none. Key and result are
+ * views that are valid only until the next read.
+ */
+export type ReadCell = (key: Uint8Array) => Uint8Array
+
+/** A signed Ethereum transaction with its sender, which the engine takes on trust. */
+export interface SentTransaction {
+  /** The sender's address, 20 bytes. */
+  readonly sender: Uint8Array
+  /** The transaction in the encoding of EIP-2718. */
+  readonly raw: Uint8Array
+}
+
+/** Names an Ethereum block. The hash is the Keccak-256 of its header. */
+export interface EvmBlockId {
+  readonly chain: number
+  readonly number: number
+  readonly hash: Hash
+}
+
+/** An Ethereum block with all that is needed to execute it again. */
+export interface EvmBlock extends EvmBlockId {
+  /** Ethereum's header in RLP. */
+  readonly header: Uint8Array
+  readonly transactions: readonly SentTransaction[]
+}
+
+/** A cell's key with its new value of 1 to 128 bytes. */
+export interface CellWrite {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+}
+
+/** An Ethereum block with the results of its execution. */
+export interface ExecutedEvmBlock extends EvmBlock {
+  /** The block's time in Unix seconds. */
+  readonly timestamp: number
+  readonly gasUsed: number
+  /** The number of the chain's cells after the block. */
+  readonly cellCount: number
+  /** The receipt of each transaction, in the encoding of EIP-2718. */
+  readonly receipts: readonly Uint8Array[]
+  /** Every cell whose value the block changes, ascending by key. The caller stores them. */
+  readonly writes: readonly CellWrite[]
+}
+
+/** The Ethereum transactions that one block of a shard ordered, with its environment. */
+export interface EvmInput {
+  /** The block's time in Unix seconds. A chain whose newest block is later keeps its own time. */
+  readonly timestamp: number
+  /** The chains that may make a block, ascending, each with the PREVRANDAO of 32 bytes. */
+  readonly chains: readonly { readonly chain: number; readonly random: Uint8Array }[]
+  /** The transactions of all these chains, in the order of consensus. */
+  readonly candidates: readonly (SentTransaction & { readonly chain: number })[]
+}
+
+/** The results of {@link EvmEngine.execute}. They share no memory with the engine. */
+export interface EvmOutput {
+  /**
+   * The result of each candidate. Those with `ok` and `reverted` are in a block. The others are
+   * `stale`, `ahead`, `deferred`, `unpayable`, `aborted` and `chainFull`.
+   */
+  readonly results: readonly ResultCode[]
+  /** The new block of each chain that has a transaction, or whose second has advanced. */
+  readonly blocks: readonly ExecutedEvmBlock[]
+  /** The metered work of all candidates, in units of gas. */
+  readonly work: number
+  /** The index of the candidate at which the engine panicked; null if it did not. */
+  readonly panickedAt: number | null
+}
+
+/**
+ * The port through which the ledger executes Ethereum transactions. An engine is deterministic,
+ * keeps no state between calls, and writes no cell itself.
+ */
+export interface EvmEngine {
+  /** Makes block 0 of a chain, which writes `alloc` and the predeployed contracts. */
+  genesis(parameters: EvmParameters, chain: number): ExecutedEvmBlock
+  /**
+   * Executes the candidates on the cells that `read` gives, within the gas limit of one block.
+   * Executing only the transactions of one of the resulting blocks gives that block again.
+   */
+  execute(parameters: EvmParameters, input: EvmInput, read: ReadCell): EvmOutput
+}

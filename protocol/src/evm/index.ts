@@ -1,0 +1,5 @@
+/** The Ethereum chains of a testnet: their place in the ledger, and the port of their engine. */
+export * from './block-record.ts'
+export * from './chains.ts'
+export * from './engine.ts'
+export * from './head-cell.ts'
