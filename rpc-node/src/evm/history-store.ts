@@ -1,0 +1,119 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { ClassicLevel } from 'classic-level'
+import { FolderInUseError } from '../index/segments.ts'
+
+/** A key with its new value, which is null to delete the entry. */
+export type Change = readonly [key: Buffer, value: Uint8Array | null]
+
+const CHECKSUM_BYTES = 4
+/** A file with this name says that a read has found the database damaged. */
+const DAMAGE_MARK = 'DAMAGED'
+const LEVEL_OPTIONS = {
+  keyEncoding: 'buffer',
+  valueEncoding: 'buffer',
+  cacheSize: 4 * 2 ** 20,
+  maxOpenFiles: 100,
+}
+
+/**
+ * The LevelDB database of a chain's history. Each value has a checksum, since LevelDB's Node
+ * binding does not verify LevelDB's own.
+ */
+export class HistoryStore {
+  /** The first failure of a read or write. After it, the store must be opened again. */
+  problem: Error | null = null
+  readonly #level: ClassicLevel<Buffer, Buffer>
+
+  private constructor(level: ClassicLevel<Buffer, Buffer>) {
+    this.#level = level
+  }
+
+  /**
+   * Opens the database. It is replaced by an empty one if it is damaged or not `isUsable`.
+   * @throws FolderInUseError
+   */
+  static async open(folder: string, isUsable: (store: HistoryStore) => boolean) {
+    mkdirSync(folder, { recursive: true })
+    const level = new ClassicLevel<Buffer, Buffer>(folder, LEVEL_OPTIONS)
+    try {
+      await level.open()
+      const store = new HistoryStore(level)
+      if (!existsSync(join(folder, DAMAGE_MARK)) && isUsable(store)) return store
+    } catch (error) {
+      const code: unknown = Reflect.get(Object(Reflect.get(Object(error), 'cause')), 'code')
+      if (code === 'LEVEL_LOCKED')
+        throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
+    }
+    await level.close()
+    rmSync(folder, { recursive: true, force: true })
+    await level.open()
+    return new HistoryStore(level)
+  }
+
+  /** @throws Error if the database is damaged. */
+  get(key: Buffer): Buffer | null {
+    return this.#checked(() => {
+      const stored = this.#level.getSync(key)
+      return stored === undefined ? null : valueOf(key, stored)
+    })
+  }
+
+  /** Yields the entries with keys from `gte` and below `lt`, ascending. */
+  async *entries(gte: Buffer, lt: Buffer): AsyncGenerator<readonly [Buffer, Buffer]> {
+    try {
+      for await (const [key, stored] of this.#level.iterator({ gte, lt }))
+        yield [key, valueOf(key, stored)]
+    } catch (error) {
+      throw this.#markDamaged(error)
+    }
+  }
+
+  /** Applies all changes or none. It does not sync, so a loss of power may undo the last writes. */
+  async write(changes: Iterable<Change>): Promise<void> {
+    const batch = this.#level.batch()
+    for (const [key, value] of changes) {
+      if (value === null) batch.del(key)
+      else batch.put(key, storedOf(key, value))
+    }
+    await batch.write().catch((error: unknown) => {
+      // After a failed write, LevelDB refuses later ones or loses them at its next start.
+      this.problem ??= new Error(`${this.#level.location} cannot be written`, { cause: error })
+      throw error
+    })
+  }
+
+  close(): Promise<void> {
+    return this.#level.close()
+  }
+
+  #checked<T>(read: () => T): T {
+    try {
+      return read()
+    } catch (error) {
+      throw this.#markDamaged(error)
+    }
+  }
+
+  #markDamaged(cause: unknown): unknown {
+    // A read that failed because the store was closing is no sign of damage.
+    if (this.#level.status !== 'open') return cause
+    this.problem ??= new Error(`${this.#level.location} is damaged`, { cause })
+    writeFileSync(join(this.#level.location, DAMAGE_MARK), '')
+    return this.problem
+  }
+}
+
+function storedOf(key: Buffer, value: Uint8Array): Buffer {
+  const stored = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length)
+  stored.writeUInt32BE(crc32(value, crc32(key)))
+  stored.set(value, CHECKSUM_BYTES)
+  return stored
+}
+
+function valueOf(key: Buffer, stored: Buffer): Buffer {
+  const value = stored.subarray(CHECKSUM_BYTES)
+  if (stored.readUInt32BE() === crc32(value, crc32(key))) return value
+  throw new Error(`the entry ${key.toString('hex')} has a wrong checksum`)
+}

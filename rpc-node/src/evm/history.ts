@@ -1,0 +1,296 @@
+import { keccak } from '@shardnet/node/evm'
+import {
+  type CellWrite,
+  type EvmBlockId,
+  type ExecutedEvmBlock,
+  type ReadCell,
+  readEvmBlock,
+  writeEvmBlock,
+} from '@shardnet/protocol/evm'
+import {
+  ByteReader,
+  ByteWriter,
+  bytesOfHash,
+  Defect,
+  type Hash,
+} from '@shardnet/protocol/primitives'
+import { type Change, HistoryStore } from './history-store.ts'
+import type { ChainHistory, StoredBlock } from './ports.ts'
+
+/** Options of {@link openHistory}. */
+export interface HistoryOptions {
+  readonly chain: number
+  /** Block 0. Its hash tells the history of this chain from that of another. */
+  readonly genesis: ExecutedEvmBlock
+  /** The budget for blocks, receipts and old states, before compression. It excludes the head's. */
+  readonly bytesMax: number
+}
+
+/** A {@link ChainHistory} on disk. */
+export interface OpenHistory extends ChainHistory {
+  /** Set once a read has found damage or a write has failed. It must then be opened again. */
+  readonly problem: Error | null
+  close(): Promise<void>
+}
+
+/** Which blocks a history has. It is written with each block. */
+interface Extent {
+  readonly head: EvmBlockId
+  readonly oldest: number
+  /** The oldest block after block 0 that is stored. It is below `oldest` if there is a gap. */
+  readonly first: number
+  readonly bytes: number
+}
+
+/**
+ * The first byte of each kind of key. Numbers have 6 bytes.
+ *
+ *     extent                        hash of block 0, then `Extent`
+ *     header       number           the header in RLP
+ *     block        number           the block's record, then its receipts
+ *     blockHash    hash             number
+ *     transaction  hash             number, index
+ *     cell         key              the newest version: since, ordinal, value
+ *     version      key, ordinal     an older version, in the same form
+ *     owned        number           bytes and keys of the entries that are dropped with the block
+ *
+ * A cell's versions have consecutive ordinals, so that an old state is read by bisection. `since`
+ * is the number of the block that wrote the version.
+ */
+const KIND = {
+  extent: 0,
+  header: 1,
+  block: 2,
+  blockHash: 3,
+  transaction: 4,
+  cell: 5,
+  version: 6,
+  owned: 7,
+}
+const NUMBER_BYTES = 6
+/** What LevelDB stores for an entry beside its key and value, with the checksum. */
+const ENTRY_BYTES = 16
+/** Bounds the work of one write when a large block displaces many small ones. */
+const DROPS_MAX = 1_024
+const NO_BYTES = new Uint8Array(0)
+
+/**
+ * Opens a chain's history in a folder of its own. A folder that is damaged, or holds another chain,
+ * starts anew at block 0. Each block is one atomic write, so a killed process leaves a whole history.
+ * @throws FolderInUseError
+ */
+export async function openHistory(folder: string, options: HistoryOptions): Promise<OpenHistory> {
+  const extentIn = (store: HistoryStore) => readExtent(store, options)
+  const store = await HistoryStore.open(folder, (each) => extentIn(each) !== null)
+  const extent = extentIn(store)
+  const history = new History(store, options, extent)
+  if (extent === null) await history.restart(options.genesis, options.genesis.writes)
+  return history
+}
+
+class History implements OpenHistory {
+  readonly #store: HistoryStore
+  readonly #options: HistoryOptions
+  #extent: Extent
+
+  constructor(store: HistoryStore, options: HistoryOptions, extent: Extent | null) {
+    const { chain, genesis } = options
+    this.#store = store
+    this.#options = options
+    const head = { chain, number: -1, hash: genesis.hash }
+    this.#extent = extent ?? { head, oldest: 0, first: 1, bytes: 0 }
+  }
+
+  get head(): EvmBlockId {
+    return this.#extent.head
+  }
+
+  get oldest(): number {
+    return this.#extent.oldest
+  }
+
+  get problem(): Error | null {
+    return this.#store.problem
+  }
+
+  blockAt(number: number): StoredBlock | null {
+    const record = this.#recordAt(KIND.block, number)
+    if (record === null) return null
+    const reader = new ByteReader(record)
+    const block = readEvmBlock(reader)
+    return { ...block, receipts: block.transactions.map(() => reader.sized(record.length)) }
+  }
+
+  headerAt(number: number): Uint8Array | null {
+    return this.#recordAt(KIND.header, number)
+  }
+
+  numberOfBlock(hash: Hash): number | null {
+    const value = this.#store.get(keyOf(KIND.blockHash, bytesOfHash(hash)))
+    return value !== null && numberIn(value, 0) <= this.head.number ? numberIn(value, 0) : null
+  }
+
+  placeOfTransaction(hash: Hash): { number: number; index: number } | null {
+    const value = this.#store.get(keyOf(KIND.transaction, bytesOfHash(hash)))
+    if (value === null || numberIn(value, 0) > this.head.number) return null
+    return { number: numberIn(value, 0), index: numberIn(value, 1) }
+  }
+
+  stateAt(number: number): ReadCell | null {
+    if (number < this.oldest || number > this.head.number) return null
+    return (key) => {
+      if (number < this.oldest) throw new Error(`the state of block ${number} was pruned`)
+      return this.#versionAt(key, number)?.subarray(2 * NUMBER_BYTES) ?? NO_BYTES
+    }
+  }
+
+  append(block: ExecutedEvmBlock): Promise<void> {
+    if (block.number !== this.head.number + 1)
+      throw new Defect(`block ${block.number} is no child of block ${this.head.number}`)
+    return this.#add(block, block.writes)
+  }
+
+  restart(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void> {
+    if (block.number <= this.head.number)
+      throw new Defect(`block ${block.number} is not above block ${this.head.number}`)
+    // Cells are never removed, so those given replace all that are stored.
+    return this.#add(block, cells)
+  }
+
+  close(): Promise<void> {
+    return this.#store.close()
+  }
+
+  /** A write is visible in the store before it resolves, so nothing above the head is read. */
+  #recordAt(kind: number, number: number): Buffer | null {
+    if (number < 0 || number > this.head.number) return null
+    return this.#store.get(keyOf(kind, number))
+  }
+
+  /** The version of a cell that was the newest after a block; null if the cell did not exist. */
+  #versionAt(key: Uint8Array, number: number): Buffer | null {
+    const newest = this.#store.get(keyOf(KIND.cell, key))
+    if (newest === null || numberIn(newest, 0) <= number) return newest
+    let found: Buffer | null = null
+    let [low, high] = [0, numberIn(newest, 1) - 1]
+    // Recent blocks are asked for most, so the first guess is the version before the newest.
+    for (let guess = high; low <= high; guess = Math.floor((low + high) / 2)) {
+      const version = this.#store.get(keyOf(KIND.version, key, guess))
+      // A version that was dropped is older than every state that is kept.
+      if (version !== null && numberIn(version, 0) > number) high = guess - 1
+      else [found, low] = [version, guess + 1]
+    }
+    return found
+  }
+
+  async #add(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void> {
+    const { chain, number, hash } = block
+    const owned = entriesOf(block)
+    const changes: Change[] = []
+    const isAfterGap = number > this.head.number + 1
+    for (const { key, value } of cells) {
+      const cellKey = keyOf(KIND.cell, key)
+      const before = this.#store.get(cellKey)
+      if (before?.subarray(2 * NUMBER_BYTES).equals(value) === true) continue
+      const ordinal = before === null ? 0 : numberIn(before, 1) + 1
+      changes.push([cellKey, joined(number, ordinal, value)])
+      if (before !== null) owned.push([keyOf(KIND.version, key, ordinal - 1), before])
+    }
+    let { bytes } = this.#extent
+    // Tools identify a chain by block 0, so it is never dropped.
+    if (number > 0) {
+      const list = listOfOwned(owned)
+      bytes += numberIn(list, 0)
+      changes.push([keyOf(KIND.owned, number), list])
+    }
+    const kept = await this.#dropOldest(bytes, changes)
+    const oldest = isAfterGap ? number : this.oldest
+    const extent = { ...kept, oldest, head: { chain, number, hash } }
+    changes.push([keyOf(KIND.extent), encodeExtent(this.#options.genesis.hash, extent)])
+    await this.#store.write([...owned, ...changes])
+    this.#extent = extent
+  }
+
+  /** Adds to `changes` the deletion of the oldest blocks below the head, down to the budget. */
+  async #dropOldest(bytesBefore: number, changes: Change[]) {
+    let [bytes, { first }, drops] = [bytesBefore, this.#extent, 0]
+    if (bytes <= this.#options.bytesMax) return { bytes, first }
+    const [from, to] = [keyOf(KIND.owned, first), keyOf(KIND.owned, this.head.number)]
+    for await (const [key, list] of this.#store.entries(from, to)) {
+      for (let at = NUMBER_BYTES; at < list.length; at += 1 + list.readUInt8(at))
+        changes.push([list.subarray(at + 1, at + 1 + list.readUInt8(at)), null])
+      changes.push([key, null])
+      bytes -= numberIn(list, 0)
+      first = key.readUIntBE(1, NUMBER_BYTES) + 1
+      if (bytes <= this.#options.bytesMax || ++drops === DROPS_MAX) break
+    }
+    // Readers must stop asking for these blocks before they vanish.
+    if (first > 1) this.#extent = { ...this.#extent, oldest: Math.max(this.oldest, first) }
+    return { bytes, first }
+  }
+}
+
+function entriesOf(block: StoredBlock): (readonly [Buffer, Uint8Array])[] {
+  const { number, transactions } = block
+  const record = new ByteWriter()
+  writeEvmBlock(record, block)
+  for (const receipt of block.receipts) record.sized(receipt)
+  return [
+    [keyOf(KIND.header, number), block.header],
+    [keyOf(KIND.block, number), record.finish()],
+    [keyOf(KIND.blockHash, bytesOfHash(block.hash)), joined(number)],
+    ...transactions.map(
+      ({ raw }, index) => [keyOf(KIND.transaction, keccak(raw)), joined(number, index)] as const,
+    ),
+  ]
+}
+
+/** The size of the entries and of this list, followed by each key with its length (u8). */
+function listOfOwned(entries: readonly (readonly [Buffer, Uint8Array])[]): Buffer {
+  const length = entries.reduce((sum, [key]) => sum + 1 + key.length, NUMBER_BYTES)
+  const list = Buffer.allocUnsafe(length)
+  let [at, bytes] = [NUMBER_BYTES, length + ENTRY_BYTES]
+  for (const [key, value] of entries) {
+    list[at] = key.length
+    list.set(key, at + 1)
+    at += 1 + key.length
+    bytes += key.length + value.length + ENTRY_BYTES
+  }
+  list.writeUIntBE(bytes, 0, NUMBER_BYTES)
+  return list
+}
+
+function encodeExtent(genesis: Hash, { head, oldest, first, bytes }: Extent): Uint8Array {
+  const writer = new ByteWriter().hash(genesis).u64(head.number).hash(head.hash)
+  return writer.u64(oldest).u64(first).u64(bytes).finish()
+}
+
+/** Null if the store is empty, or holds another chain. */
+function readExtent(store: HistoryStore, { chain, genesis }: HistoryOptions): Extent | null {
+  const value = store.get(keyOf(KIND.extent))
+  const reader = value && new ByteReader(value)
+  if (reader?.hash() !== genesis.hash) return null
+  const head = { chain, number: reader.u64(), hash: reader.hash() }
+  return { head, oldest: reader.u64(), first: reader.u64(), bytes: reader.u64() }
+}
+
+function keyOf(kind: number, ...parts: readonly (number | Uint8Array)[]): Buffer {
+  return joined(Uint8Array.of(kind), ...parts)
+}
+
+function joined(...parts: readonly (number | Uint8Array)[]): Buffer {
+  let length = 0
+  for (const part of parts) length += typeof part === 'number' ? NUMBER_BYTES : part.length
+  const bytes = Buffer.allocUnsafe(length)
+  let at = 0
+  for (const part of parts) {
+    if (typeof part === 'number') bytes.writeUIntBE(part, at, NUMBER_BYTES)
+    else bytes.set(part, at)
+    at += typeof part === 'number' ? NUMBER_BYTES : part.length
+  }
+  return bytes
+}
+
+function numberIn(bytes: Buffer, index: number): number {
+  return bytes.readUIntBE(index * NUMBER_BYTES, NUMBER_BYTES)
+}
