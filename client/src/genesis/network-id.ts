@@ -1,4 +1,5 @@
 import { drawFirstSeats } from '@shardnet/protocol/ceremony'
+import type { EvmParameters } from '@shardnet/protocol/evm'
 import { bytesOfHex, ByteWriter, domainHash, type Hash, must } from '@shardnet/protocol/primitives'
 import {
   BLS_KEY_BYTES,
@@ -44,8 +45,29 @@ export function networkIdOf(genesis: Genesis): Hash {
     )
   // Snapshots take 2 + 32 n bytes, so these 32 cannot be mistaken for them.
   if (genesis.ceremony !== undefined) parts.push(bytesOfHex(genesis.ceremony.randomness))
+  // Both have an even length, so these 33 bytes cannot be mistaken for them.
+  if (genesis.evm !== undefined)
+    parts.push(new ByteWriter().u8(1).hash(evmHashOf(genesis.evm)).finish())
   // mutant: same-network-id
   return domainHash('shardnet/genesis/v1', ...parts)
+}
+
+/** The hash of the chains' settings, whatever the order of accounts and slots in the file. */
+function evmHashOf(evm: EvmParameters): Hash {
+  const writer = new ByteWriter().u32(evm.version).u32(evm.chains).u64(evm.chainId)
+  writer.u64(evm.gasLimit).u32(evm.cellsMax)
+  const bytesOf = (text: string) => bytesOfHex(text.slice(2))
+  writer.u32(Object.keys(evm.alloc).length)
+  for (const [address, { balance, nonce = 0, code = '0x', storage = {} }] of sorted(evm.alloc)) {
+    writer.raw(bytesOf(address)).raw(bytesOfHex(balance.slice(2).padStart(64, '0')))
+    writer.u64(nonce).sized(bytesOf(code)).u32(Object.keys(storage).length)
+    for (const [slot, value] of sorted(storage)) writer.raw(bytesOf(slot)).raw(bytesOf(value))
+  }
+  return domainHash('shardnet/evm-genesis/v1', writer.finish())
+}
+
+function sorted<Value>(record: Readonly<Record<string, Value>>): [string, Value][] {
+  return Object.entries(record).toSorted(([a], [b]) => (a < b ? -1 : 1))
 }
 
 function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {

@@ -8,6 +8,7 @@ import { contradictionsOf } from './protocol-checks.ts'
 
 const Committees = z.array(GenesisCommittee)
 type Committees = z.infer<typeof Committees>
+const ALLOC_BYTES_MAX = 256 * 1_024
 const KEY_FIELDS = ['blsKey', 'peerKey'] as const
 
 /**
@@ -32,6 +33,7 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
       problems.push({ path: 'accounts.shards', expected, got: describeValue(funded) })
     }
   }
+  problems.push(...allocProblems(shape.evm.safeParse(fields['evm']).data?.alloc ?? {}))
   const hasEpochs = Reflect.get(Object(fields['protocol']), 'epochBlocks') !== 0
   if (fields['predecessor'] !== undefined && !hasEpochs) {
     const expected = 'above 0, because a successor begins with a snapshot'
@@ -53,6 +55,22 @@ export function ceremonyProblems({ shards, validatorsPerShard }: Genesis): Probl
   if (shards * validatorsPerShard > CEREMONY_VALIDATORS_MAX) {
     const expected = `at most ${CEREMONY_VALIDATORS_MAX} validators in all, without a dealer`
     problems.push({ path: 'shards', expected, got: `${shards} x ${validatorsPerShard}` })
+  }
+  return problems
+}
+
+function allocProblems(alloc: NonNullable<Genesis['evm']>['alloc']): Problem[] {
+  const problems: Problem[] = []
+  const bytes = JSON.stringify(alloc).length
+  if (bytes > ALLOC_BYTES_MAX) {
+    const expected = `at most ${ALLOC_BYTES_MAX} bytes as JSON without spaces`
+    problems.push({ path: 'evm.alloc', expected, got: `${bytes}` })
+  }
+  for (const [address, { nonce = 0, code, storage = {} }] of Object.entries(alloc)) {
+    // CREATE must refuse an address with storage (EIP-7610), and cells cannot tell that it has any.
+    if (nonce > 0 || code !== undefined || Object.keys(storage).length === 0) continue
+    const expected = 'code or a nonce above 0 in an account with storage'
+    problems.push({ path: `evm.alloc.${address}`, expected, got: 'neither' })
   }
   return problems
 }

@@ -108,6 +108,8 @@ export interface GenesisOptions {
   readonly shards: number
   readonly validatorsPerShard: number
   readonly protocol?: Partial<ProtocolParameters>
+  /** The Ethereum chains. A network with a predecessor must have the same as that. */
+  readonly evm?: Genesis['evm']
   /**
    * The id of the network whose ledger the new one inherits. `seed` and `accounts` must be the same
    * as there.
@@ -172,6 +174,7 @@ export function draftGenesis(options: GenesisOptions): Genesis {
     ...(options.snapshots === undefined ? {} : { snapshots: options.snapshots }),
     accounts: { shards, ...options.accounts },
     protocol: { ...options.protocol },
+    ...(options.evm === undefined ? {} : { evm: options.evm }),
     committees: [],
   }
   // Counts and bounds first: keys for a billion validators are not worth waiting for.

@@ -157,5 +157,6 @@ export function formRulesOf({
     payloadBytesMax: genesis.protocol.payloadBytesMax,
     // Without epochs there is no snapshot that a successor could start from.
     ownerKey: genesis.protocol.epochBlocks === 0 ? null : bytesOfHex(genesis.ownerKey),
+    evm: genesis.evm,
   }
 }

@@ -2,4 +2,5 @@
 export * from './cells.ts'
 export * from './engine.ts'
 export * from './envelope.ts'
+export * from './ledger-evm.ts'
 export type * from './types.ts'

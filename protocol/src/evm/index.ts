@@ -2,4 +2,5 @@
 export * from './block-record.ts'
 export * from './chains.ts'
 export * from './engine.ts'
+export * from './envelope.ts'
 export * from './head-cell.ts'

@@ -1,11 +1,12 @@
+import type { EvmParameters } from '../evm/chains.ts'
 import { SHARDS_MAX } from '../wire/committee.ts'
 
 /** The minimum fee for creating a cell, which is never removed. Overwriting has no minimum. */
 export const CELL_CREATION_FEE = 100
 
 /**
- * The maximum number of cells that clients can create in a shard. At 262 bytes each, they take at
- * most 17 MB of a validator's memory, and 11 MB of its checkpoint.
+ * The maximum number of cells that clients can create in a shard without Ethereum chains. At 262
+ * bytes each, they take at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
  */
 export const CELLS_MAX = 65_536
 
@@ -22,4 +23,15 @@ export const systemCell = {
 } as const
 
 /** System cells have places of their own, so that a full shard can be resharded. */
-export const CELL_ROWS_MAX = CELLS_MAX + systemCell.firstRegistration + REGISTRATIONS_MAX
+export const SYSTEM_CELLS_MAX = systemCell.firstRegistration + REGISTRATIONS_MAX
+
+/** The cells that a chain may have beyond `cellsMax`, since a full chain still makes blocks. */
+const CHAIN_RESERVE_CELLS = 2 ** 16
+
+/**
+ * The maximum number of cells in a shard, without its system cells. With Ethereum chains there is
+ * room for all of them, so that one shard can always inherit them.
+ */
+export function cellsMaxOf(evm: Pick<EvmParameters, 'chains' | 'cellsMax'> | undefined): number {
+  return evm === undefined ? CELLS_MAX : evm.chains * (evm.cellsMax + CHAIN_RESERVE_CELLS)
+}

@@ -1,8 +1,9 @@
 import { must } from '../primitives/errors.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import { CELL_VALUE_BYTES_MAX, isSystemKey } from '../wire/cell-form.ts'
-import { CELL_ROWS_MAX, CELLS_MAX } from './cell-limits.ts'
+import { cellsMaxOf, SYSTEM_CELLS_MAX } from './cell-limits.ts'
 import { grown, KeyTable, NO_ROW, type Row } from './key-table.ts'
+import type { LedgerParameters } from './ledger-parameters.ts'
 
 /** The initial capacity, small so that a shard without cells costs little. */
 const FIRST_CAPACITY = 16
@@ -15,21 +16,23 @@ export class CellTable extends KeyTable {
   lengths = new Uint8Array(FIRST_CAPACITY)
   /** The values of all rows: that of row r starts at byte 128 × r. */
   values = new Uint8Array(FIRST_CAPACITY * CELL_VALUE_BYTES_MAX)
-  #clientCount = 0
+  #clientPlaces: number
 
-  constructor(hash: KeyedHash) {
-    super(hash, FIRST_CAPACITY, CELL_ROWS_MAX)
+  constructor(hash: KeyedHash, { evm }: Pick<LedgerParameters, 'evm'>) {
+    const cellsMax = cellsMaxOf(evm?.parameters)
+    super(hash, FIRST_CAPACITY, cellsMax + SYSTEM_CELLS_MAX)
+    this.#clientPlaces = cellsMax
   }
 
   /** Cells that clients can still create. */
   get clientPlaces(): number {
-    return CELLS_MAX - this.#clientCount
+    return this.#clientPlaces
   }
 
   override findOrAdd(view: DataView, offset: number): Row {
     const { count } = this
     const row = super.findOrAdd(view, offset)
-    if (this.count > count && !isSystemKey(view, offset)) this.#clientCount += 1
+    if (this.count > count && !isSystemKey(view, offset)) this.#clientPlaces -= 1
     return row
   }
 

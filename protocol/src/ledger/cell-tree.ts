@@ -5,7 +5,7 @@ import { CELL_TAG, CELL_VALUE_HASH_BYTES } from './cell-leaf.ts'
 import type { CellTable } from './cell-table.ts'
 import type { Row } from './key-table.ts'
 import { KeyTries, placeOf, type TrieNode } from './key-trie.ts'
-import { copyDigest, RowHasher, type HashRows } from './row-hasher.ts'
+import { copyDigest, RowHasher, SLICE_ROWS, type HashRows } from './row-hasher.ts'
 
 const HASH_WORDS = 8
 const ROW_BYTES = 64
@@ -33,7 +33,8 @@ export class CellTree {
     this.#tries.beginBlock()
     for (; this.#linkedCount < count; this.#linkedCount++)
       this.#head = this.#tries.insert(this.#head, this.#linkedCount)
-    this.#hashLeaves()
+    for (let first = 0; first < touchedCount; first += SLICE_ROWS)
+      this.#hashLeaves(touched.subarray(first, Math.min(touchedCount, first + SLICE_ROWS)))
     for (let i = 0; i < touchedCount; i++)
       this.#tries.mark(this.#head, must(touched[i], 'a touched row is listed'))
     this.#tries.hashMarked()
@@ -63,8 +64,9 @@ export class CellTree {
     return { row, branches }
   }
 
-  #hashLeaves(): void {
-    const { touched, touchedCount, keyWords, leafWords } = this.#cells
+  #hashLeaves(touched: Int32Array): void {
+    const { keyWords, leafWords } = this.#cells
+    const touchedCount = touched.length
     const hasher = this.#hasher
     hasher.reserve(touchedCount)
     for (let i = 0; i < touchedCount; i++) {

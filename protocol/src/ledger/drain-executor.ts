@@ -16,7 +16,7 @@ import { decodeMarker, encodeMarker, type Marker, type Share } from '../wire/mar
 import type { ReshardRequest } from '../wire/reshard-request.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import { arenaOf } from '../wire/transaction.ts'
-import { CELLS_MAX } from './cell-limits.ts'
+import { cellsMaxOf } from './cell-limits.ts'
 import type { ExecutedState } from './executed-state.ts'
 import { NO_ROW } from './key-table.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
@@ -170,7 +170,8 @@ export class DrainExecutor {
 
   /** The first shard of the successor that has no room for what it would get; null if all have. */
   #overfullShard(): number | null {
-    const { shards, accountsMax } = this.#parameters
+    const { shards, accountsMax, evm } = this.#parameters
+    const cellsMax = cellsMaxOf(evm?.parameters)
     const next = this.#current().shards
     const sums = Array.from({ length: next }, () => ({ accounts: 0, cells: 0 }))
     const add = (to: number, share: Share): void => {
@@ -184,7 +185,7 @@ export class DrainExecutor {
       add(first, shares.first)
       if (last !== first) add(last, shares.last)
     }
-    const at = sums.findIndex(({ accounts, cells }) => accounts >= accountsMax || cells > CELLS_MAX)
+    const at = sums.findIndex(({ accounts, cells }) => accounts >= accountsMax || cells > cellsMax)
     return at === -1 ? null : at
   }
 

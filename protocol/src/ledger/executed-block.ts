@@ -1,3 +1,4 @@
+import type { EvmOutput } from '../evm/engine.ts'
 import type { DrawProgress } from '../membership/draw.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
@@ -50,4 +51,6 @@ export interface ExecutedBlock {
   readonly escrowCount: number
   /** The state of the randomness draw; null except in shard 0 of a reconfiguring network. */
   readonly drawProgress: DrawProgress | null
+  /** What the EVM's pass did; absent in a closing block, a stopped shard, or without chains. */
+  readonly evm?: EvmOutput
 }

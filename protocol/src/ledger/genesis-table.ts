@@ -6,6 +6,7 @@ import { arenaOf } from '../wire/transaction.ts'
 import { AccountTable } from './account-table.ts'
 import { CellTable } from './cell-table.ts'
 import { EscrowTable } from './escrow-table.ts'
+import { EvmPass } from './evm-pass.ts'
 import type { LedgerParts } from './executed-state.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { PairTable } from './pair-table.ts'
@@ -36,16 +37,18 @@ export function genesisTableOf(
   return table
 }
 
-/** The rest of the state at height 0, which is empty, around these accounts. */
+/** The state at height 0 around these accounts: empty, but for block 0 of each Ethereum chain. */
 export function genesisPartsOf(
   parameters: LedgerParameters,
   accounts: AccountTable,
   hash: KeyedHash,
 ): LedgerParts {
+  const cells = new CellTable(hash, parameters)
+  new EvmPass(parameters, cells).writeGenesis()
   return {
     accounts,
     pairs: new PairTable(parameters.shard, parameters.shards),
-    cells: new CellTable(hash),
+    cells,
     escrows: new EscrowTable(parameters.escrowsMax),
     height: 0,
     resultRoot: ZERO_HASH,

@@ -6,7 +6,7 @@ export {
   writeAccountProof,
 } from './account-proof.ts'
 export { cellLeafOf } from './cell-leaf.ts'
-export { CELLS_MAX, CELL_CREATION_FEE } from './cell-limits.ts'
+export { CELLS_MAX, CELL_CREATION_FEE, cellsMaxOf } from './cell-limits.ts'
 export { type CellProof, readCellProof, verifyCellProof, writeCellProof } from './cell-proof.ts'
 export { checkReshardRequest } from './drain-executor.ts'
 export { joinEntries, type StateChanges, type StateEntry, StateStoreError } from './state-entry.ts'

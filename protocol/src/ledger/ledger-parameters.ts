@@ -1,3 +1,5 @@
+import type { EvmParameters } from '../evm/chains.ts'
+import type { EvmEngine } from '../evm/engine.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { type Committee, slotRangeOf } from '../wire/committee.ts'
@@ -34,6 +36,8 @@ export interface LedgerParameters {
   readonly accountsMax: number
   /** The rules for changing committees; absent if they never change. */
   readonly reconfiguration?: ReconfigurationRules | undefined
+  /** The Ethereum chains and their engine; absent if the testnet has none. */
+  readonly evm?: { readonly parameters: EvmParameters; readonly engine: EvmEngine } | undefined
   /** The maximum number of escrows, `ESCROWS_MAX` by default. Only tests lower it. */
   readonly escrowsMax?: number
   /** An optional faster SHA-256. It affects only speed, so validators may differ in it. */

@@ -1,3 +1,4 @@
+import type { ReadCell } from '../evm/engine.ts'
 import type { DrawProgress } from '../membership/draw.ts'
 import { joinBytes } from '../primitives/bytes.ts'
 import { must, mustHold } from '../primitives/errors.ts'
@@ -23,7 +24,6 @@ import { genesisPartsOf, genesisTableOf } from './genesis-table.ts'
 import type { BundleRange, SupplyParts } from './ledger-answers.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
-import { NO_ROW } from './key-table.ts'
 import { checkNonce, type NonceVerdict } from './nonce-window.ts'
 import type { PairTable } from './pair-table.ts'
 import type { EscrowTable, EscrowSummary } from './escrow-table.ts'
@@ -143,7 +143,7 @@ export class Ledger {
     return this.#roots
   }
 
-  /** Executes the next committed block: imports, batches, deadlines, drain, reconfiguration. */
+  /** Executes the next committed block: imports, envelopes, other transactions, then its end. */
   executeBlock(block: CommittedBlock): ExecutedBlock {
     mustHold(block.height === this.#height + 1, 'blocks execute in order')
     this.#accounts.beginBlock()
@@ -152,6 +152,8 @@ export class Ledger {
     const credits = block.imports.map((bundle) =>
       executeImport(bundle, block.height, this.#pairs, this.#executor),
     )
+    const evm = this.#executor.evm.run(block, this.#executor.drain.isStopped)
+    const evmBlocks = evm?.blocks.map(({ chain, number, hash }) => ({ chain, number, hash })) ?? []
     const resultLeaves: Hash[] = []
     const resultCounts = Array.from<number>({ length: RESULT_CODES }).fill(0)
     const batches = block.batches.map((batch) => {
@@ -180,6 +182,7 @@ export class Ledger {
       forfeits: joinBytes(this.#executor.forfeits.splice(0)),
       decisions: this.#executor.deals.takeDecisions(),
       ...this.#drainField(),
+      ...(evmBlocks.length > 0 && { evmBlocks }),
     }
     return {
       height,
@@ -189,6 +192,7 @@ export class Ledger {
       resultCounts,
       escrowCount: this.#escrows.count,
       drawProgress: this.drawProgress(),
+      ...(evm && { evm }),
     }
   }
 
@@ -257,9 +261,12 @@ export class Ledger {
 
   /** The cell's value, empty when there is none; null when the key belongs to another shard. */
   cellOf(key: Uint8Array): Uint8Array | null {
-    if (!this.#isOwn(key)) return null
-    const row = this.#cells.find(arenaOf(key).view, 0)
-    return row === NO_ROW ? new Uint8Array(0) : this.#cells.valueAt(row).slice()
+    return this.#isOwn(key) ? this.readCell(key).slice() : null
+  }
+
+  /** Reads cells in place; a key of another shard has no cell. */
+  get readCell(): ReadCell {
+    return this.#executor.evm.read
   }
 
   /** Proves a cell's value or absence under `roots.state`; null in the wrong shard. */

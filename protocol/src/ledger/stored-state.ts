@@ -9,7 +9,6 @@ import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
 import { StoredAccounts } from './account-pages.ts'
 import { AccountTable } from './account-table.ts'
-import { CELL_ROWS_MAX } from './cell-limits.ts'
 import { CellTable } from './cell-table.ts'
 import {
   ENTRY_KIND,
@@ -53,7 +52,7 @@ export function loadState(
 ): LoadedState {
   const accounts = new AccountTable(hash, parameters.accountsMax)
   const pages = new StoredAccounts(parameters.accountsMax)
-  const cells = new CellTable(hash)
+  const cells = new CellTable(hash, parameters)
   const pairs = new Map<number, StoredPair>()
   const messages = new Map<number, Map<number, Uint8Array>>()
   const escrows: (Uint8Array | null)[] = []
@@ -115,7 +114,7 @@ function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {
   if (value.length === 0 || value.length > CELL_VALUE_BYTES_MAX)
     throw new StateStoreError('a cell has another length')
   const view = new DataView(key.buffer, key.byteOffset, CELL_KEY_BYTES)
-  if (cells.freeRows === 0) throw new StateStoreError(`more than ${CELL_ROWS_MAX} cells are stored`)
+  if (cells.freeRows === 0) throw new StateStoreError(`more than ${cells.count} cells are stored`)
   cells.setValue(cells.findOrAdd(view, 0), value, 0, value.length)
 }
 

@@ -26,6 +26,7 @@ import { NO_ACCOUNT, type AccountRow, type AccountTable } from './account-table.
 import { CellExecutor } from './cell-executor.ts'
 import { DealExecutor } from './deal-executor.ts'
 import { DrainExecutor } from './drain-executor.ts'
+import { EvmPass } from './evm-pass.ts'
 import type { ExecutedState } from './executed-state.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, checkNonce } from './nonce-window.ts'
@@ -54,13 +55,14 @@ interface PaidLock {
 }
 
 /**
- * Executes transactions in place; cells, deals, drains and reconfigurations have executors of their
- * own. Bodies passed the static check when they were ordered, so amounts are 1 .. 2^53 - 1, payers
- * are of this shard, and the sum of a transfer is a safe integer.
+ * Executes transactions in place; cells, envelopes, deals, drains and reconfigurations have
+ * executors of their own. Bodies passed the static check when they were ordered, so amounts are
+ * 1 .. 2^53 - 1, payers are of this shard, and the sum of a transfer is a safe integer.
  */
 export class TransactionExecutor {
   readonly deals: DealExecutor
   readonly drain: DrainExecutor
+  readonly evm: EvmPass
   readonly reconfiguration: ReconfigurationExecutor
   /** Tags of the running block's credits that went to the fee account. */
   readonly forfeits: Uint8Array[] = []
@@ -90,6 +92,7 @@ export class TransactionExecutor {
       this.credit(arenaOf(address).view, 0, amount)
     this.deals = new DealExecutor(parameters, { escrows, pairs, credit, forfeits: this.forfeits })
     this.drain = new DrainExecutor(parameters, state)
+    this.evm = new EvmPass(parameters, cells)
     this.reconfiguration = new ReconfigurationExecutor(parameters, state)
     this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
@@ -139,6 +142,7 @@ export class TransactionExecutor {
     const { view } = arena
     const offset = must(this.#payers.offsets[i], 'start of a transaction')
     const kind = view.getUint8(offset + offsetOf.kind)
+    if (kind === transactionKind.evm) return this.evm.takeResult()
     // mutant: stopped-cancel
     if (kind === transactionKind.reshard)
       return this.drain.onRequest(reshardRequestAt(arena, offset), this.reconfiguration.isApplying)

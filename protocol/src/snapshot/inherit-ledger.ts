@@ -126,7 +126,7 @@ export function inheritedLedgerOf(
 ): Ledger {
   const { shard, shards } = parameters
   const accounts = new AccountTable(hash, parameters.accountsMax)
-  const cells = new CellTable(hash)
+  const cells = new CellTable(hash, parameters)
   for (const source of sources) {
     const own = (kind: TreeKind, places: number) => ownRows(source[kind], kind, parameters, places)
     // mutant: dropped-nonces

@@ -1,5 +1,5 @@
 import { ACCUMULATOR_DEPTH, zeroNodeOf } from '../crossshard/accumulator.ts'
-import { CELL_ROWS_MAX } from '../ledger/cell-limits.ts'
+import { cellsMaxOf, SYSTEM_CELLS_MAX } from '../ledger/cell-limits.ts'
 import { branchHashOf } from '../ledger/key-trie.ts'
 import { stateRootOf } from '../ledger/key-walk.ts'
 import { merkleRootOf, packHashes } from '../ledger/merkle.ts'
@@ -130,7 +130,8 @@ function readFork(reading: Reading, kind: TreeKind, depth: number): Pick<Piece, 
   const left = readNode(reading, kind, level + 1)
   const right = readNode(reading, kind, level + 1)
   const count = left.count + right.count
-  const countMax = kind === 'cells' ? CELL_ROWS_MAX : context.parameters.accountsMax
+  const { evm, accountsMax } = context.parameters
+  const countMax = kind === 'cells' ? cellsMaxOf(evm?.parameters) + SYSTEM_CELLS_MAX : accountsMax
   // A finer cut has true hashes too, but a file made of it would differ from everybody's.
   if (count <= rowsMaxOf(kind, context) || count > countMax)
     throw new FormatError(`a fork has ${count} rows`)

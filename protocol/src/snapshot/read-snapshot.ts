@@ -81,7 +81,7 @@ function readTables(
   const escrows = new EscrowTable(parameters.escrowsMax, places)
   const accounts = new AccountTable(hash, parameters.accountsMax)
   addAccountRows(accounts, rows.raw(manifest.accounts * ROW_BYTES.accounts))
-  const cells = new CellTable(hash)
+  const cells = new CellTable(hash, parameters)
   addCellRows(cells, rows.raw(manifest.cells * ROW_BYTES.cells))
   const outboxes = manifest.pairs.map((pair) => {
     if (pair === null) return undefined

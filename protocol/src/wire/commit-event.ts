@@ -1,3 +1,4 @@
+import { EVM_CHAINS_MAX } from '../evm/chains.ts'
 import type { EvmBlockId } from '../evm/engine.ts'
 import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
@@ -74,6 +75,7 @@ export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   writer.u32(event.decisions.length)
   for (const { deal, tag, code } of event.decisions) writer.raw(deal).raw(tag).u8(code)
   writeDrain(writer, event.drain)
+  writer.list(event.evmBlocks ?? [], (to, id) => to.u8(id.chain).u64(id.number).hash(id.hash))
 }
 
 /** Reads a commit event; use with `decodeWith`. Its byte fields are views of the input. */
@@ -90,7 +92,17 @@ export function readCommitEvent(reader: ByteReader): CommitEvent {
     forfeits: reader.raw(reader.u32() * TAG_BYTES),
     decisions: readDecisions(reader),
     ...readDrain(reader),
+    ...readEvmBlocks(reader),
   }
+}
+
+function readEvmBlocks(reader: ByteReader): Pick<CommitEvent, 'evmBlocks'> {
+  const evmBlocks = reader.list(EVM_CHAINS_MAX, (from) => ({
+    chain: from.u8(),
+    number: from.u64(),
+    hash: from.hash(),
+  }))
+  return evmBlocks.length === 0 ? {} : { evmBlocks }
 }
 
 function readDecisions(reader: ByteReader): Decision[] {

@@ -8,6 +8,8 @@ export interface FormRules {
   readonly payloadBytesMax: number
   /** The ed25519 key that may ask for a resharding or register keys; null where nobody may. */
   readonly ownerKey: Uint8Array | null
+  /** The Ethereum chains, if any. They allow envelopes, and rule out cell transactions. */
+  readonly evm?: { readonly chains: number; readonly gasLimit: number } | undefined
 }
 
 /** Why `checkForm` refuses a transaction. */

@@ -1,3 +1,4 @@
+import { chainOfSlot, EVM_TRANSACTION_GAS_MAX } from '../evm/chains.ts'
 import { sha256, domainHash, type Hash } from '../primitives/hash.ts'
 import { equalBytes, hexOf, joinBytes } from '../primitives/bytes.ts'
 import { checkCellForm } from './cell-form.ts'
@@ -107,7 +108,7 @@ export function checkForm(arena: Arena, offset: number, rules: FormRules): numbe
   if (view.getUint8(offset + offsetOf.version) !== TRANSACTION_VERSION) return 'UNSUPPORTED_VERSION'
   if (view.getUint32(offset + offsetOf.networkTag) !== rules.networkTag) return 'WRONG_NETWORK'
   const kind = view.getUint8(offset + offsetOf.kind)
-  if (kind < transactionKind.transfer || kind > transactionKind.register) return 'UNSUPPORTED_KIND'
+  if (kind !== transactionKind.transfer && !isSupported(kind, rules)) return 'UNSUPPORTED_KIND'
   const slot = view.getUint16(offset + offsetOf.payerSlot)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return 'WRONG_SHARD'
   if (amountAt(arena, offset + offsetOf.nonce) > Number.MAX_SAFE_INTEGER - 64) return 'MALFORMED'
@@ -115,7 +116,31 @@ export function checkForm(arena: Arena, offset: number, rules: FormRules): numbe
   if (kind === transactionKind.lock) return checkLockForm(arena, offset, rules) ?? length
   if (kind === transactionKind.reshard) return checkReshardForm(arena, offset, rules) ?? length
   if (kind === transactionKind.register) return checkRegisterForm(arena, offset, rules) ?? length
+  if (kind === transactionKind.evm) return checkEnvelopeForm(arena, offset, rules) ?? length
   return checkCellForm(view, offset, rules) ?? length
+}
+
+/** Cell transactions could write any cell, so a testnet has either them or Ethereum chains. */
+function isSupported(kind: number, { evm }: FormRules): boolean {
+  if (kind >= transactionKind.lock && kind <= transactionKind.register) return true
+  if (evm !== undefined) return kind === transactionKind.evm
+  return kind >= transactionKind.put && kind <= transactionKind.get
+}
+
+/** The rules that need no decoding. The batch check compares all bytes with the data's envelope. */
+function checkEnvelopeForm(
+  { view }: Arena,
+  offset: number,
+  rules: FormRules,
+): FormRejection | null {
+  const { chains = 0, gasLimit = 0 } = rules.evm ?? {}
+  if (chainOfSlot(view.getUint16(offset + offsetOf.payerSlot), chains) === null) return 'MALFORMED'
+  if (view.getUint32(offset + offsetOf.validUntil) !== 0xffff_ffff) return 'MALFORMED'
+  // No payees, and the three reserved bytes.
+  if (view.getUint32(offset + offsetOf.payeeCount) !== 0) return 'MALFORMED'
+  if (view.getUint32(offset + offsetOf.payloadLength) > rules.payloadBytesMax) return 'TOO_LARGE'
+  const gas = view.getUint32(offset + offsetOf.fee)
+  return gas > Math.min(gasLimit, EVM_TRANSACTION_GAS_MAX) ? 'TOO_LARGE' : null
 }
 
 /** What the owner's requests have in common. */

@@ -1,6 +1,7 @@
 import { committeesOf, hasConfigurations } from '@shardnet/client/genesis'
 import { ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
 import type { NodeSetup } from '../../config/node-setup.ts'
+import { ledgerEvmOf } from '../../evm/ledger-evm.ts'
 import { createCryptoVerifier } from './crypto.ts'
 import { rowHashing } from './row-hashing.ts'
 
@@ -19,6 +20,7 @@ export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): L
           registry: { committees: committeesOf(genesis), verifier: createCryptoVerifier() },
         }
       : undefined,
+    evm: ledgerEvmOf(genesis.evm),
     hashRows: rowHashing.hashRows,
   }
 }

@@ -201,6 +201,10 @@ export function commitEventVectors(): VectorFile {
     vectors: [
       vectorOf('a batch and an import', 'commitEvent', fixedEvent),
       vectorOf('an empty block', 'commitEvent', empty),
+      vectorOf('a block of an Ethereum chain', 'commitEvent', {
+        ...empty,
+        evmBlocks: [{ chain: 2, number: 7, hash: hashOfBytes(fixedBytes('ethereum', 32)) }],
+      }),
     ],
     digests: [digestOf('digest of the event', hashOfBytes(sha256(bytes)), [bytes])],
     signatures: [],

@@ -25,7 +25,7 @@ export function ledgerAfter(drained: readonly Ledger[], parameters: LedgerParame
   }
   return Ledger.ofStored(parameters, {
     accounts,
-    cells: new CellTable(hash),
+    cells: new CellTable(hash, {}),
     pairs: new PairTable(parameters.shard, parameters.shards),
     escrows: new EscrowTable(parameters.escrowsMax),
     height: 0,
