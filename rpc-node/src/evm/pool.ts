@@ -1,0 +1,227 @@
+import {
+  type EvmAccount,
+  type EvmRefusal,
+  type EvmTransaction,
+  readAccount,
+} from '@shardnet/node/evm'
+import { equalBytes, type Hash, must } from '@shardnet/protocol/primitives'
+import { type CommitEvent, PAYLOAD_BYTES_MAX, resultCode } from '@shardnet/protocol/wire'
+import { Dispatcher } from './pool/dispatcher.ts'
+import { createLinks, type LinkListener, type Links } from './pool/links.ts'
+import {
+  advance,
+  checkFunds,
+  type Entry,
+  type Sender,
+  WaitingTransactions,
+} from './pool/waiting.ts'
+import type { ChainContext, ChainListener, StoredBlock, TransactionPool } from './ports.ts'
+
+/** The memory of the pools of all chains together. */
+const POOLS_BYTES = 64 * 2 ** 20
+/** The transactions of a sender whose next nonce has been missing for this long are dropped. */
+const GAP_MS_MAX = 600_000
+/** Minimum time between reads of the account of a sender whose next nonce is missing. */
+const SETTLE_EVERY_MS = 1_000
+const SETTLED_IN_A_TICK = 64
+
+/** Why a transaction is dropped, by the result that it had in a block. */
+const DROP_REASONS: Readonly<Record<number, string>> = {
+  [resultCode.unpayable]:
+    'insufficient funds for gas * price + value, or the sender is not an externally owned account',
+  [resultCode.aborted]: 'execution aborted: the transaction needs more work than the meter allows',
+  [resultCode.chainFull]: 'the chain is full: it has no room for new accounts, storage or code',
+}
+
+type PoolListener = Pick<ChainListener, 'onAccepted' | 'onDropped'>
+
+/** The clock and the network of a pool. */
+export interface PoolHost {
+  nowMs(): number
+  /** Runs the work after the input that is waiting, so that one frame takes many transactions. */
+  defer(work: () => void): void
+  createLinks(listener: LinkListener): Links
+}
+
+const PROCESS: PoolHost = { nowMs: () => performance.now(), defer: setImmediate, createLinks }
+
+/** Creates the pool of one chain. It is in memory, so a restart of the RPC node empties it. */
+export function createPool(
+  context: ChainContext,
+  listener: PoolListener,
+  host = PROCESS,
+): TransactionPool {
+  return new Pool(context, listener, host)
+}
+
+class Pool implements TransactionPool {
+  readonly #context: ChainContext
+  readonly #listener: PoolListener
+  readonly #host: PoolHost
+  readonly #waiting: WaitingTransactions
+  readonly #dispatcher: Dispatcher
+  readonly #links: Links
+  #state: 'idle' | 'sendDue' | 'stopped' = 'idle'
+
+  constructor(context: ChainContext, listener: PoolListener, host: PoolHost) {
+    this.#context = context
+    this.#listener = listener
+    this.#host = host
+    this.#waiting = new WaitingTransactions(POOLS_BYTES / context.parameters.chains)
+    const dispatcher = new Dispatcher({
+      chain: context.chain,
+      gasLimit: context.parameters.gasLimit,
+      nowMs: () => host.nowMs(),
+      onResult: (sender, entry, code) => this.#onResult(sender, entry, code),
+      onFailed: (sender) => this.#settle(sender, []),
+    })
+    const thenSend =
+      <Given extends unknown[]>(act: (...given: Given) => void) =>
+      (...given: Given) => {
+        act(...given)
+        this.#sendSoon()
+      }
+    this.#dispatcher = dispatcher
+    this.#links = host.createLinks({
+      onOpen: () => this.#sendSoon(),
+      onRefused: thenSend(dispatcher.onRefused.bind(dispatcher)),
+      onBusy: thenSend(dispatcher.onBusy.bind(dispatcher)),
+      onClose: thenSend(dispatcher.onClose.bind(dispatcher)),
+    })
+  }
+
+  get size(): number {
+    return this.#waiting.size
+  }
+
+  add(raw: Uint8Array, client: string): EvmTransaction | EvmRefusal {
+    const { chain, parameters, engine, history, shards } = this.#context
+    const bytesMax = shards()[0]?.payloadBytesMax ?? PAYLOAD_BYTES_MAX
+    if (raw.length > bytesMax)
+      return { refusal: `oversized data: transaction size ${raw.length}, limit ${bytesMax}` }
+    // A copy, because a view would keep the whole request in memory.
+    const transaction = engine.parseTransaction(parameters, chain, new Uint8Array(raw))
+    if ('refusal' in transaction || this.#waiting.find(transaction.hash)) return transaction
+    const account = this.#accountOf(transaction.sender)
+    if (transaction.nonce < account.nonce)
+      return history.placeOfTransaction(transaction.hash) === null
+        ? { refusal: nonceTooLow(account, transaction) }
+        : transaction
+    const added = this.#waiting.add(transaction, { client, account, nowMs: this.#host.nowMs() })
+    if ('refusal' in added) return added
+    if (added.replaced !== undefined)
+      this.#listener.onDropped(added.replaced.transaction.hash, 'the transaction was replaced')
+    this.#listener.onAccepted(transaction)
+    this.#dispatcher.offer(added.sender)
+    this.#sendSoon()
+    return transaction
+  }
+
+  find(hash: Hash): EvmTransaction | null {
+    return this.#waiting.find(hash)?.transaction ?? null
+  }
+
+  nextNonceOf(address: Uint8Array): number {
+    const { nonce } = this.#accountOf(address)
+    const sender = this.#waiting.senderOf(address)
+    if (sender !== undefined) advance(sender, nonce)
+    return sender?.end ?? nonce
+  }
+
+  onBlock({ transactions }: StoredBlock): void {
+    if (this.#waiting.size === 0) return
+    const bySender = Map.groupBy(transactions, ({ sender }) => this.#waiting.senderOf(sender))
+    for (const [sender, own] of bySender) if (sender !== undefined) this.#settle(sender, own)
+    this.#sendSoon()
+  }
+
+  onEvent(_networkId: Hash, event: CommitEvent): void {
+    this.#dispatcher.onEvent(event)
+    this.#sendSoon()
+  }
+
+  tick(): void {
+    const nowMs = this.#host.nowMs()
+    const [shard] = this.#context.shards()
+    if (shard !== undefined) this.#dispatcher.tick(shard.viewTimeoutMs)
+    // A sender that cannot send is settled in turn, since an authorization (EIP-7702) or a gap in
+    // the history advances its nonce without a block that names it.
+    const stuck = []
+    for (const sender of this.#waiting.senders)
+      if (sender.entries.has(sender.next)) sender.activeAtMs = nowMs
+      else if (nowMs - sender.settledAtMs >= SETTLE_EVERY_MS) stuck.push(sender)
+    stuck.sort((a, b) => a.settledAtMs - b.settledAtMs)
+    for (const sender of stuck.slice(0, SETTLED_IN_A_TICK)) {
+      this.#settle(sender, [])
+      if (sender.entries.has(sender.next) || nowMs - sender.activeAtMs < GAP_MS_MAX) continue
+      for (const entry of sender.entries.values())
+        this.#drop(sender, entry, `nonce too high: nonce ${sender.next} did not arrive in time`)
+    }
+    this.#sendSoon()
+  }
+
+  stop(): void {
+    this.#state = 'stopped'
+    this.#links.close()
+  }
+
+  #sendSoon(): void {
+    if (this.#state !== 'idle' || this.#waiting.size === 0) return
+    this.#state = 'sendDue'
+    this.#host.defer(() => {
+      if (this.#state === 'stopped') return
+      this.#state = 'idle'
+      const shard = this.#context.shards().find((each) => each.isServing)
+      if (shard !== undefined) this.#dispatcher.send(shard, this.#links.openTo(shard))
+    })
+  }
+
+  #onResult(sender: Sender, entry: Entry, code: number): void {
+    const reason = DROP_REASONS[code]
+    if (reason !== undefined) this.#drop(sender, entry, reason)
+    // The entry stays until the history has its block, so that its hash is never unknown.
+    else if (code === resultCode.ok || code === resultCode.reverted || code === resultCode.stale)
+      advance(sender, entry.transaction.nonce + 1)
+  }
+
+  /**
+   * Removes what the sender's account has passed or cannot pay for.
+   * @param included the sender's transactions in the newest block, which need no lookup.
+   */
+  #settle(sender: Sender, included: StoredBlock['transactions']): void {
+    const account = this.#accountOf(sender.address)
+    sender.settledAtMs = this.#host.nowMs()
+    const passed = [...sender.entries.values()].filter((it) => it.transaction.nonce < account.nonce)
+    advance(sender, account.nonce)
+    for (const entry of passed) {
+      const { raw, hash, nonce } = entry.transaction
+      const isIncluded =
+        equalBytes(included.at(nonce - account.nonce)?.raw ?? new Uint8Array(0), raw) ||
+        this.#context.history.placeOfTransaction(hash) !== null
+      if (isIncluded) this.#waiting.remove(sender, entry)
+      else this.#drop(sender, entry, nonceTooLow(account, entry.transaction))
+    }
+    // Validators refuse such a transaction, so no block would ever give it a result.
+    const first = sender.next === account.nonce ? sender.entries.get(sender.next) : undefined
+    const refusal = first && checkFunds(account.balance, 0n, first.transaction)
+    if (first && refusal && included.length === 0) this.#drop(sender, first, refusal)
+    this.#dispatcher.onSettled(sender, account.nonce)
+    this.#dispatcher.offer(sender)
+  }
+
+  #drop(sender: Sender, entry: Entry, reason: string): void {
+    if (this.#waiting.find(entry.transaction.hash) !== entry) return
+    this.#waiting.remove(sender, entry)
+    this.#listener.onDropped(entry.transaction.hash, reason)
+  }
+
+  #accountOf(address: Uint8Array): EvmAccount {
+    const { chain, history } = this.#context
+    const read = must(history.stateAt(history.head.number), 'the head has a state')
+    return readAccount(chain, address, read)
+  }
+}
+
+function nonceTooLow(account: EvmAccount, { nonce }: EvmTransaction): string {
+  return `nonce too low: next nonce ${account.nonce}, tx nonce ${nonce}`
+}

@@ -1,0 +1,234 @@
+import type { RefusalName } from '@shardnet/client/rpc'
+import { envelopeOf } from '@shardnet/node/evm'
+import { hexOf, joinBytes } from '@shardnet/protocol/primitives'
+import { type CommitEvent, resultCode, TAG_BYTES, transactionTagOf } from '@shardnet/protocol/wire'
+import type { ChainShard } from '../ports.ts'
+import type { Link } from './links.ts'
+import { Pace } from './pace.ts'
+import { Turns } from './turns.ts'
+import type { Entry, Sender } from './waiting.ts'
+
+/** The longest run. A validator that is one run behind still has it within its 64 nonces. */
+const RUN_MAX = 32
+/** A run ends once it has this part of a block's gas, so that other clients get their turn. */
+const RUN_GAS_SHARE = 1 / 8
+/** No further run is added to a frame of this size, which keeps it below the stream's limit. */
+const FRAME_BYTES = 262_144
+/** How long a validator is avoided after it refused a run, and after a run got no results. */
+const AVOID_MS = { refused: 1_000, silent: 30_000 }
+/** A sender's pause after its second refusal in a row, which doubles up to `most`. */
+const PAUSE_MS = { first: 200, most: 2_000 }
+
+/** Consecutive transactions of one sender that are under way to one validator. */
+interface Run {
+  readonly sender: Sender
+  readonly link: Link
+  readonly sentAtMs: number
+  /** Its transactions without a result, by their references on the stream. */
+  readonly open: Map<number, { readonly entry: Entry; readonly tag: string }>
+  /** Whether it has a transaction that left before, so that its time is no sample. */
+  hasCopy: boolean
+  isRefused: boolean
+}
+
+/** What a {@link Dispatcher} needs from its pool. */
+export interface DispatchPorts {
+  readonly chain: number
+  readonly gasLimit: number
+  nowMs(): number
+  /** A confirmed block gave this result to a transaction that was under way. */
+  onResult(sender: Sender, entry: Entry, code: number): void
+  /** A run was refused or got no results, so the sender's account has to be read again. */
+  onFailed(sender: Sender): void
+}
+
+/**
+ * Sends a pool's transactions to validators until a block has them. Submissions overtake each
+ * other, so a sender has one run under way, and the next leaves when that has its results. Only
+ * confirmed blocks decide a transaction; a refusal merely leads to another validator.
+ */
+export class Dispatcher {
+  readonly #ports: DispatchPorts
+  readonly #pace: Pace
+  readonly #turns = new Turns()
+  readonly #runs = new Map<Sender, Run>()
+  readonly #byReference = new Map<number, Run>()
+  readonly #referenceOfTag = new Map<string, number>()
+  readonly #refusals = new WeakMap<Sender, number>()
+  readonly #pausedUntilMs = new Map<Sender, number>()
+  #reference = 0
+  #frames = 0
+  #gasUnderWay = 0
+  #isWindowFull = false
+
+  constructor(ports: DispatchPorts) {
+    this.#ports = ports
+    this.#pace = new Pace(ports.gasLimit)
+  }
+
+  /** Gives the sender a turn, if its next transaction waits and can be sent now. */
+  offer(sender: Sender): void {
+    const entry = this.#nextOf(sender)
+    if (entry !== undefined) this.#turns.add(entry.client, sender)
+  }
+
+  /** Sends runs in turns while the window has room. */
+  send(shard: ChainShard, links: readonly Link[]): void {
+    for (let link = this.#choose(links); link !== undefined; link = this.#choose(links)) {
+      const first = this.#reference
+      const envelopes = this.#fillFrame(shard, link)
+      if (envelopes.length === 0) return
+      this.#frames += 1
+      link.submit(first, joinBytes(envelopes))
+    }
+  }
+
+  /** Takes the results of a confirmed block. */
+  onEvent({ batches }: CommitEvent): void {
+    if (this.#runs.size === 0) return
+    if (batches.some(({ results }) => results.includes(resultCode.deferred)))
+      this.#pace.onOverload()
+    else if (this.#isWindowFull && batches.length > 0) this.#pace.onRoom()
+    for (const { tags, results } of batches)
+      for (const [index, code] of results.entries()) {
+        const tag = hexOf(tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES))
+        this.#onResult(this.#referenceOfTag.get(tag) ?? -1, code)
+      }
+  }
+
+  /** The sender's transactions below this nonce are in a block, whose event may have been missed. */
+  onSettled(sender: Sender, nonce: number): void {
+    for (const [reference, { entry }] of this.#runs.get(sender)?.open ?? [])
+      if (entry.transaction.nonce < nonce) this.#onResult(reference, resultCode.stale)
+  }
+
+  onRefused(link: Link, reference: number, reason: RefusalName | null): void {
+    const run = this.#byReference.get(reference)
+    // A validator that has an earlier copy will order that one.
+    if (run?.link !== link || reason === 'NONCE_TAKEN') return
+    link.avoidedUntilMs = Math.max(link.avoidedUntilMs, this.#ports.nowMs() + AVOID_MS.refused)
+    run.isRefused = true
+    this.#close(run, reference)
+  }
+
+  onBusy(link: Link, first: number, count: number): void {
+    if (this.#byReference.get(first)?.link !== link) return
+    if (link.avoidedUntilMs <= this.#ports.nowMs()) this.#pace.onOverload()
+    for (let i = Math.min(count, this.#byReference.size) - 1; i >= 0; i--)
+      this.onRefused(link, (first + i) >>> 0, null)
+  }
+
+  /** Takes back the runs of a link that closed. */
+  onClose(link: Link): void {
+    for (const run of this.#runs.values()) if (run.link === link) this.#abandon(run)
+  }
+
+  /** Ends pauses, and takes back the runs that have waited too long for their results. */
+  tick(viewTimeoutMs: number): void {
+    const nowMs = this.#ports.nowMs()
+    for (const [sender, untilMs] of this.#pausedUntilMs)
+      if (untilMs <= nowMs && this.#pausedUntilMs.delete(sender)) this.offer(sender)
+    const timeoutMs = this.#pace.timeoutMs(viewTimeoutMs)
+    const late = [...this.#runs.values()].filter((run) => nowMs - run.sentAtMs >= timeoutMs)
+    if (late.length > 0) this.#pace.onTimeout()
+    for (const run of late) {
+      run.link.avoidedUntilMs = nowMs + AVOID_MS.silent
+      this.#abandon(run)
+    }
+  }
+
+  #nextOf(sender: Sender): Entry | undefined {
+    if (this.#runs.has(sender) || this.#pausedUntilMs.has(sender)) return undefined
+    return sender.entries.get(sender.next)
+  }
+
+  /** The links take turns, and one that is avoided is used only if there is no better one. */
+  #choose(links: readonly Link[]): Link | undefined {
+    const soonestMs = Math.min(...links.map((link) => link.avoidedUntilMs))
+    const limitMs = Math.max(this.#ports.nowMs(), soonestMs)
+    const usable = links.filter((link) => link.avoidedUntilMs <= limitMs)
+    return usable[this.#frames % usable.length]
+  }
+
+  #fillFrame(shard: ChainShard, link: Link): Uint8Array[] {
+    const envelopes: Uint8Array[] = []
+    let bytes = 0
+    for (let turn = this.#turns.peek(); turn !== null; turn = this.#turns.peek()) {
+      const { client, sender } = turn
+      const gasBefore = this.#gasUnderWay
+      const entry = this.#nextOf(sender)
+      this.#isWindowFull = entry !== undefined && !this.#fits(entry)
+      if (this.#isWindowFull || bytes >= FRAME_BYTES) break
+      for (const envelope of entry === undefined ? [] : this.#startRun(shard, link, sender)) {
+        envelopes.push(envelope)
+        bytes += envelope.length
+      }
+      this.#turns.take(client, sender, this.#gasUnderWay - gasBefore)
+    }
+    return envelopes
+  }
+
+  #fits({ transaction }: Entry): boolean {
+    return this.#gasUnderWay === 0 || this.#gasUnderWay + transaction.gasLimit <= this.#pace.window
+  }
+
+  #startRun({ networkId }: ChainShard, link: Link, sender: Sender): Uint8Array[] {
+    const sentAtMs = this.#ports.nowMs()
+    const run: Run = { sender, link, sentAtMs, open: new Map(), hasCopy: false, isRefused: false }
+    const gasMax = this.#gasUnderWay + RUN_GAS_SHARE * this.#ports.gasLimit
+    const envelopes: Uint8Array[] = []
+    this.#runs.set(sender, run)
+    for (let bytes = 0; run.open.size < RUN_MAX && bytes < FRAME_BYTES;) {
+      const entry = sender.entries.get(sender.next + run.open.size)
+      if (entry === undefined || this.#gasUnderWay >= gasMax || !this.#fits(entry)) break
+      const envelope = envelopeOf(networkId, this.#ports.chain, entry.transaction)
+      const tag = transactionTagOf(envelope)
+      run.open.set(this.#reference, { entry, tag })
+      run.hasCopy ||= entry.hasLeft
+      entry.hasLeft = true
+      this.#byReference.set(this.#reference, run)
+      this.#referenceOfTag.set(tag, this.#reference)
+      this.#reference = (this.#reference + 1) >>> 0
+      this.#gasUnderWay += entry.transaction.gasLimit
+      bytes += envelope.length
+      envelopes.push(envelope)
+    }
+    return envelopes
+  }
+
+  #onResult(reference: number, code: number): void {
+    const run = this.#byReference.get(reference)
+    const entry = run?.open.get(reference)?.entry
+    if (run === undefined || entry === undefined) return
+    if (run.open.size === 1 && !run.hasCopy) this.#pace.onSample(this.#ports.nowMs() - run.sentAtMs)
+    run.isRefused ||= code === resultCode.stopped
+    this.#ports.onResult(run.sender, entry, code)
+    this.#close(run, reference)
+  }
+
+  #abandon(run: Run): void {
+    run.isRefused = true
+    for (const reference of run.open.keys()) this.#close(run, reference)
+  }
+
+  /** Takes one transaction out of its run, and ends the run with the last one. */
+  #close(run: Run, reference: number): void {
+    const { sender, open } = run
+    const sent = open.get(reference)
+    if (sent === undefined) return
+    open.delete(reference)
+    this.#byReference.delete(reference)
+    this.#referenceOfTag.delete(sent.tag)
+    this.#gasUnderWay -= sent.entry.transaction.gasLimit
+    if (open.size > 0) return
+    this.#runs.delete(sender)
+    const refusals = run.isRefused ? (this.#refusals.get(sender) ?? 0) + 1 : 0
+    this.#refusals.set(sender, refusals)
+    if (refusals > 1) {
+      const pauseMs = Math.min(PAUSE_MS.most, PAUSE_MS.first * 2 ** (refusals - 2))
+      this.#pausedUntilMs.set(sender, this.#ports.nowMs() + pauseMs)
+    }
+    if (run.isRefused) this.#ports.onFailed(sender)
+    this.offer(sender)
+  }
+}
