@@ -1,0 +1,55 @@
+import { setImmediate as nextIteration } from 'node:timers/promises'
+
+/** The codes of errors, as geth and EIP-7966 use them. */
+export const errorCode = {
+  reverted: 3,
+  receiptTimeout: 4,
+  dropped: 5,
+  pruned: 4444,
+  refused: -32_000,
+  limitExceeded: -32_005,
+  unknownMethod: -32_601,
+  invalidParams: -32_602,
+} as const
+
+/** Ends a call with a JSON-RPC error. Tools match the message, so it has geth's words. */
+export class EthError extends Error {
+  readonly code: number
+  readonly data: string | undefined
+
+  constructor(message: string, code: number = errorCode.refused, data?: string) {
+    super(message)
+    this.code = code
+    this.data = data
+  }
+}
+
+/** A Buffer that shares its memory with the bytes. */
+export function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+}
+
+/** Encodes bytes as JSON-RPC's DATA: `0x` and two digits for each byte. */
+export function dataOf(bytes: Uint8Array): string {
+  return `0x${bufferOf(bytes).toString('hex')}`
+}
+
+/** Encodes a number as JSON-RPC's QUANTITY: `0x` and digits without leading zeros. */
+export function quantityOf(value: number | bigint): string {
+  return `0x${value.toString(16)}`
+}
+
+const SLICE_MS = 10
+
+/**
+ * Returns a function that long work awaits between its steps. It yields to the event loop when the
+ * work has had the thread for 10 ms, so that blocks and other calls do not wait for all of it.
+ */
+export function createPause(): () => Promise<void> {
+  let resumedMs = performance.now()
+  return async () => {
+    if (performance.now() - resumedMs < SLICE_MS) return
+    await nextIteration()
+    resumedMs = performance.now()
+  }
+}

@@ -1,0 +1,108 @@
+import type { ReadCell } from '@shardnet/protocol/evm'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { ChainHistory, StoredBlock, TransactionPool } from '../ports.ts'
+import { errorCode, EthError } from './answers.ts'
+import { BlockView } from './block-view.ts'
+import { decodeTransaction } from './decoding.ts'
+import type { BlockName } from './params.ts'
+
+const CACHE_BYTES_MAX = 16 * 2 ** 20
+const NOT_IN_A_BLOCK = { blockHash: null, blockNumber: null, transactionIndex: null }
+
+/**
+ * Finds blocks, states and transactions by the names that requests use, and caches the blocks that
+ * were used last. Reading something that is pruned throws an {@link EthError} that says so.
+ */
+export class ChainReader {
+  readonly history: ChainHistory
+  readonly #pool: TransactionPool
+  /** Views by block number, the least recently used first. */
+  readonly #views = new Map<number, BlockView>()
+  #cachedBytes = 0
+
+  constructor(history: ChainHistory, pool: TransactionPool) {
+    this.history = history
+    this.#pool = pool
+  }
+
+  /** The number that a tag or number stands for, which may be above the head. */
+  numberOf(name: Exclude<BlockName, object>): number {
+    if (typeof name === 'number') return name
+    return name === 'earliest' ? this.history.oldest : this.history.head.number
+  }
+
+  /** The number of a block that has to exist. */
+  existingNumberOf(name: BlockName): number {
+    const number = this.#find(name)
+    if (number !== null) return number
+    throw new EthError(typeof name === 'object' ? 'header for hash not found' : 'header not found')
+  }
+
+  /** The named block; null if its hash is unknown or its number is above the head. */
+  block(name: BlockName): BlockView | null {
+    const number = this.#find(name)
+    return number === null ? null : this.blockAt(number)
+  }
+
+  blockAt(number: number): BlockView {
+    const view = this.#views.get(number)
+    if (view === undefined) return this.add(this.history.blockAt(number) ?? this.#pruned(number))
+    this.#views.delete(number)
+    this.#views.set(number, view)
+    return view
+  }
+
+  headerAt(number: number): Uint8Array {
+    return this.history.headerAt(number) ?? this.#pruned(number)
+  }
+
+  /** The cells after the named block. */
+  state(name: BlockName): ReadCell {
+    const number = this.existingNumberOf(name)
+    const read = this.history.stateAt(number)
+    if (read !== null) return read
+    throw new EthError(`historical state is not available: ${this.#whyPruned(number)}`)
+  }
+
+  /** The transaction in a block or in the pool; null if it is in neither. */
+  transaction(hash: Hash): object | null {
+    const place = this.history.placeOfTransaction(hash)
+    if (place !== null) return this.blockAt(place.number).transactionAt(place.index)
+    const waiting = this.#pool.find(hash)
+    if (waiting === null) return null
+    const json = decodeTransaction(waiting, `0x${hash}`)
+    return { ...json, gasPrice: json.maxFeePerGas ?? json.gasPrice, ...NOT_IN_A_BLOCK }
+  }
+
+  receipt(hash: Hash): object | null {
+    const place = this.history.placeOfTransaction(hash)
+    return place === null ? null : this.blockAt(place.number).receiptAt(place.index)
+  }
+
+  /** Puts a block into the cache, and returns its view. */
+  add(block: StoredBlock): BlockView {
+    const view = this.#views.get(block.number) ?? new BlockView(block)
+    if (!this.#views.has(block.number)) this.#cachedBytes += view.bytes
+    this.#views.set(block.number, view)
+    for (const [number, oldest] of this.#views) {
+      if (this.#cachedBytes <= CACHE_BYTES_MAX || oldest === view) break
+      this.#views.delete(number)
+      this.#cachedBytes -= oldest.bytes
+    }
+    return view
+  }
+
+  #find(name: BlockName): number | null {
+    if (typeof name === 'object') return this.history.numberOfBlock(name.hash)
+    const number = this.numberOf(name)
+    return number > this.history.head.number ? null : number
+  }
+
+  #pruned(number: number): never {
+    throw new EthError(`pruned history unavailable: ${this.#whyPruned(number)}`, errorCode.pruned)
+  }
+
+  #whyPruned(number: number): string {
+    return `block ${number} is pruned, and the history starts at block ${this.history.oldest}`
+  }
+}

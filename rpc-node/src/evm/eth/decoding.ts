@@ -1,0 +1,159 @@
+import * as Rlp from 'ox/Rlp'
+import { keccak } from '@shardnet/node/evm'
+import { EVM_BASE_FEE, type SentTransaction } from '@shardnet/protocol/evm'
+import { must } from '@shardnet/protocol/primitives'
+import { bufferOf, dataOf, quantityOf } from './answers.ts'
+
+/** An item of RLP. The engine has checked or made everything that this file decodes. */
+type Item = Buffer | readonly Item[]
+/** The fields of an RLP list in order, each with its name in JSON and its encoding there. */
+type Layout = readonly (readonly [name: string, encode: (item: Item) => unknown])[]
+
+const data = (item: Item) => `0x${(item as Buffer).toString('hex')}`
+const quantity = (item: Item) => {
+  const digits = (item as Buffer).toString('hex')
+  return `0x${digits.startsWith('0') ? digits.slice(1) : digits || '0'}`
+}
+const recipient = (item: Item) => (item.length === 0 ? null : data(item))
+const dataList = (item: Item) => (item as Item[]).map(data)
+const listOf = (layout: Layout) => (item: Item) =>
+  (item as Item[]).map((each) => fieldsOf(layout, each))
+const named = (encode: Layout[number][1], ...names: string[]): Layout =>
+  names.map((name) => [name, encode])
+
+const HEADER: Layout = [
+  ...named(data, 'parentHash', 'sha3Uncles', 'miner', 'stateRoot'),
+  ...named(data, 'transactionsRoot', 'receiptsRoot', 'logsBloom'),
+  ...named(quantity, 'difficulty', 'number', 'gasLimit', 'gasUsed', 'timestamp'),
+  ...named(data, 'extraData', 'mixHash', 'nonce'),
+  ['baseFeePerGas', quantity],
+  ['withdrawalsRoot', data],
+  ...named(quantity, 'blobGasUsed', 'excessBlobGas'),
+  ...named(data, 'parentBeaconBlockRoot', 'requestsHash'),
+]
+/** The fields before a header's bloom have fixed lengths, so it is always at this offset. */
+const BLOOM_OFFSET = 192
+const BLOOM_BYTES = 256
+
+const CALL: Layout = [
+  ['gas', quantity],
+  ['to', recipient],
+  ['value', quantity],
+  ['input', data],
+]
+const ACCESS_LIST = named(
+  listOf([...named(data, 'address'), ...named(dataList, 'storageKeys')]),
+  'accessList',
+)
+const SIGNATURE = named(quantity, 'yParity', 'r', 's')
+const AUTHORIZATION: Layout = [
+  ['chainId', quantity],
+  ['address', data],
+  ['nonce', quantity],
+  ...SIGNATURE,
+]
+const DYNAMIC_FEE: Layout = [
+  ...named(quantity, 'chainId', 'nonce', 'maxPriorityFeePerGas', 'maxFeePerGas'),
+  ...CALL,
+  ...ACCESS_LIST,
+]
+const TRANSACTION_BY_TYPE: Readonly<Record<number, Layout>> = {
+  0: [...named(quantity, 'nonce', 'gasPrice'), ...CALL, ...named(quantity, 'v', 'r', 's')],
+  1: [...named(quantity, 'chainId', 'nonce', 'gasPrice'), ...CALL, ...ACCESS_LIST, ...SIGNATURE],
+  2: [...DYNAMIC_FEE, ...SIGNATURE],
+  4: [...DYNAMIC_FEE, ['authorizationList', listOf(AUTHORIZATION)], ...SIGNATURE],
+}
+
+/** A header's 21 fields in JSON. Only those that the methods read are named here. */
+export type HeaderJson = Readonly<Record<'gasLimit' | 'gasUsed' | 'timestamp' | 'mixHash', string>>
+
+/** A transaction in JSON. Only the fields that the methods read or add are named here. */
+export interface TransactionJson {
+  type: string
+  hash: string
+  from: string
+  to: string | null
+  nonce: string
+  gasPrice: string
+  maxFeePerGas?: string
+  maxPriorityFeePerGas?: string
+  chainId?: string
+  v: string
+  yParity?: string
+}
+
+/** A receipt's own fields. Its logs are RLP lists of address, topics and data. */
+export interface Receipt {
+  readonly status: string
+  readonly cumulativeGas: number
+  readonly bloom: Buffer
+  readonly logs: readonly (readonly [Buffer, readonly Buffer[], Buffer])[]
+}
+
+/** Decodes a header in RLP. */
+export function decodeHeader(header: Uint8Array): HeaderJson {
+  return fieldsOf(HEADER, decodeList(header)) as HeaderJson
+}
+
+/** The bloom filter of the logs in a header in RLP, as a view. */
+export function bloomOf(header: Uint8Array): Uint8Array {
+  return header.subarray(BLOOM_OFFSET, BLOOM_OFFSET + BLOOM_BYTES)
+}
+
+/** Decodes a signed transaction. Its `gasPrice` is what it pays at the constant base fee. */
+export function decodeTransaction({ sender, raw }: SentTransaction, hash: string): TransactionJson {
+  const type = typeOf(raw)
+  const layout = must(TRANSACTION_BY_TYPE[type], 'the engine accepts only known types')
+  const json = fieldsOf(layout, decodeList(raw)) as TransactionJson
+  json.type = quantityOf(type)
+  json.hash = hash
+  json.from = dataOf(sender)
+  if (json.yParity !== undefined) json.v = json.yParity
+  else if (BigInt(json.v) >= 35n) json.chainId = quantityOf((BigInt(json.v) - 35n) / 2n)
+  if (json.maxFeePerGas !== undefined) {
+    const offered = BigInt(EVM_BASE_FEE) + BigInt(json.maxPriorityFeePerGas ?? 0)
+    json.gasPrice = offered < BigInt(json.maxFeePerGas) ? quantityOf(offered) : json.maxFeePerGas
+  }
+  return json
+}
+
+/** Decodes a receipt in the encoding of EIP-2718. */
+export function decodeReceipt(receipt: Uint8Array): Receipt {
+  const [status, gas, bloom, logs] = decodeList(receipt) as [Item, Item, Buffer, Receipt['logs']]
+  return { status: quantity(status), cumulativeGas: Number(quantity(gas)), bloom, logs }
+}
+
+/** The address of the contract that a transaction without a recipient creates. */
+export function createdAddressOf(sender: Uint8Array, nonce: string): string {
+  return dataOf(keccak(Rlp.fromBytes([sender, integerBytesOf(BigInt(nonce))])).subarray(12))
+}
+
+/** An integer as RLP holds it: big-endian without leading zeros, and empty for 0. */
+export function integerBytesOf(value: bigint): Uint8Array {
+  const digits = value === 0n ? '' : value.toString(16)
+  return Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex')
+}
+
+/** The length of a block in Ethereum's RLP, with empty lists of uncles and withdrawals. */
+export function blockSizeOf(header: Uint8Array, transactions: readonly SentTransaction[]): number {
+  const prefixed = (length: number) =>
+    length + 1 + (length < 56 ? 0 : Math.ceil(length.toString(16).length / 2))
+  let body = 0
+  for (const { raw } of transactions) body += typeOf(raw) === 0 ? raw.length : prefixed(raw.length)
+  return prefixed(header.length + prefixed(body) + 2)
+}
+
+function typeOf([first = 0]: Uint8Array): number {
+  return first < 0x80 ? first : 0
+}
+
+/** Decodes an RLP list, after the type byte of EIP-2718 if there is one. */
+function decodeList(bytes: Uint8Array): Item {
+  return Rlp.toBytes(bufferOf(bytes).subarray(typeOf(bytes) === 0 ? 0 : 1)) as Item
+}
+
+function fieldsOf(layout: Layout, list: Item): object {
+  const json: Record<string, unknown> = {}
+  layout.forEach(([name, encode], index) => (json[name] = encode(list[index] as Item)))
+  return json
+}

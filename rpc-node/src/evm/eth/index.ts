@@ -1,0 +1,73 @@
+/** Ethereum's JSON-RPC for one chain, without its transport. */
+import type { ChainListener } from '../ports.ts'
+import { errorCode, EthError } from './answers.ts'
+import { ChainReader } from './chain-reader.ts'
+import { createMethods, type MethodParts } from './methods.ts'
+import { Sender } from './sending.ts'
+import type { EthSession } from './session.ts'
+import { Watches } from './watches.ts'
+
+export type { EthSession } from './session.ts'
+
+/** A JSON-RPC response without `jsonrpc` and `id`. */
+export type EthAnswer =
+  | { readonly result: unknown }
+  | { readonly error: { readonly code: number; readonly message: string; readonly data?: string } }
+
+/** The methods of one chain. It has to hear of every new block, and of the pool's changes. */
+export interface EthApi extends ChainListener {
+  /**
+   * Answers one call. Estimates and searches of logs yield to the event loop while they work, and
+   * `eth_sendRawTransactionSync` waits for up to a minute. It rejects only for a fault of the node.
+   */
+  call(method: string, params: unknown, session: EthSession): Promise<EthAnswer>
+  /** Ends the subscriptions and the waiting calls of a session whose connection has closed. */
+  endSession(session: EthSession): void
+  /** Whether a subscription or a call waits for blocks. */
+  readonly isWatched: boolean
+  /** Expires filters and waiting calls. It has to run about four times a second. */
+  tick(): void
+}
+
+/** Creates the methods of a chain. */
+export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'follower'>): EthApi {
+  const { context, pool, follower } = parts
+  const reader = new ChainReader(context.history, pool)
+  const sender = new Sender(reader, pool)
+  const watches = new Watches(reader, context.log)
+  const methods = createMethods({ context, pool, follower, reader, sender, watches })
+  return {
+    async call(name, params, session) {
+      try {
+        if (follower.failure !== null) {
+          throw new EthError(`this chain is no longer served: ${follower.failure}`)
+        }
+        const method = methods.get(name)
+        if (method !== undefined) return { result: await method(params, session) }
+        const message = `the method ${name.slice(0, 64)} does not exist/is not available`
+        throw new EthError(message, errorCode.unknownMethod)
+      } catch (error) {
+        if (!(error instanceof EthError)) throw error
+        const { code, message, data } = error
+        return { error: data === undefined ? { code, message } : { code, message, data } }
+      }
+    },
+    endSession(session) {
+      watches.endSession(session)
+      sender.endSession(session)
+    },
+    get isWatched() {
+      return watches.hasSubscriptions || sender.isWaiting
+    },
+    tick() {
+      watches.expire()
+      sender.expire()
+    },
+    onBlock(block) {
+      sender.onBlock(reader.add(block))
+      watches.notify()
+    },
+    onAccepted: ({ hash }) => watches.onAccepted(hash),
+    onDropped: (hash, reason) => sender.onDropped(hash, reason),
+  }
+}

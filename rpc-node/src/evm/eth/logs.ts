@@ -1,0 +1,146 @@
+import { keccak } from '@shardnet/node/evm'
+import { createPause, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
+import type { LogJson } from './block-view.ts'
+import type { ChainReader } from './chain-reader.ts'
+import { bloomOf } from './decoding.ts'
+import {
+  listOf,
+  objectOf,
+  optional,
+  parseAddress,
+  parseBlockNumber,
+  parseHash,
+  type Parser,
+  parseWord,
+  refuseParams,
+} from './params.ts'
+
+const RANGE_BLOCKS_MAX = 500_000
+const RESULTS_MAX = 10_000
+const RESULT_DATA_CHARACTERS_MAX = 16 * 2 ** 20
+const SEARCH_MS_MAX = 5_000
+const TOPICS_MAX = 4
+const ALTERNATIVES_MAX = 1_000
+
+/** The values that a log may have as its address or as one topic. Without any, all values match. */
+interface Alternatives {
+  readonly values: ReadonlySet<string>
+  /** The three bits that each value sets in a bloom filter. */
+  readonly bits: readonly (readonly number[])[]
+}
+
+/** The parameter of `eth_getLogs`, `eth_newFilter` and a subscription to logs. */
+export type LogFilter = ReturnType<typeof parseFields>
+
+/** The logs of the blocks up to, but without, `next`. */
+interface Found {
+  readonly logs: LogJson[]
+  readonly next: number
+  /** The limit that ended the search early; null if it reached its last block. */
+  readonly limit: string | null
+}
+
+function alternativesOf(parse: Parser<Buffer>): Parser<Alternatives> {
+  return (value) => {
+    const given: unknown[] = Array.isArray(value) ? value : [value]
+    if (given.length > ALTERNATIVES_MAX) {
+      refuseParams('exceed max addresses or topics per search position')
+    }
+    const values = given.includes(null) || value === undefined ? [] : given.map(parse)
+    const bits = values.map((each) => {
+      const hash = keccak(each)
+      return [0, 2, 4].map((offset) => hash.readUInt16BE(offset) & 2_047)
+    })
+    return { values: new Set(values.map(dataOf)), bits }
+  }
+}
+
+const parseTopics = listOf(alternativesOf(parseWord))
+const parseFields = objectOf({
+  fromBlock: optional(parseBlockNumber),
+  toBlock: optional(parseBlockNumber),
+  blockHash: optional(parseHash),
+  address: alternativesOf(parseAddress),
+  topics: (value) =>
+    Array.isArray(value) && value.length > TOPICS_MAX
+      ? refuseParams('exceed max topics')
+      : parseTopics(value ?? []),
+})
+
+/** Accepts a filter of logs. */
+export function parseLogFilter(value: unknown): LogFilter {
+  const filter = parseFields(value)
+  if (filter.blockHash !== undefined && (filter.fromBlock ?? filter.toBlock) !== undefined) {
+    refuseParams('cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other')
+  }
+  return filter
+}
+
+/** Answers `eth_getLogs`. The error at a limit names a range that is within it. */
+export async function getLogs(reader: ChainReader, filter: LogFilter): Promise<LogJson[]> {
+  const [first, last] = rangeOf(reader, filter)
+  const { logs, next, limit } = await searchLogs(reader, filter, first, last)
+  if (limit === null) return logs
+  const range = `[${quantityOf(first)}, ${quantityOf(next - 1)}]`
+  throw new EthError(`${limit}. Try with this block range ${range}.`, errorCode.limitExceeded)
+}
+
+/** Collects the logs of whole blocks until a limit is reached, and always those of the first. */
+export async function searchLogs(
+  reader: ChainReader,
+  filter: LogFilter,
+  first: number,
+  last: number,
+): Promise<Found> {
+  const pause = createPause()
+  const deadlineMs = performance.now() + SEARCH_MS_MAX
+  const logs: LogJson[] = []
+  let characters = 0
+  for (let next = first; next <= last; next++) {
+    const found = logsAt(reader, filter, next)
+    for (const { data } of found) characters += data.length
+    const stop = (limit: string) => ({ logs, next, limit })
+    if (next > first && found.length > 0) {
+      if (logs.length + found.length > RESULTS_MAX) {
+        return stop(`query returned more than ${RESULTS_MAX} results`)
+      }
+      if (characters > RESULT_DATA_CHARACTERS_MAX) return stop('log response size exceeded')
+    }
+    if (next > first && performance.now() > deadlineMs) return stop('query timeout exceeded')
+    for (const log of found) logs.push(log)
+    await pause()
+  }
+  return { logs, next: Math.max(first, last + 1), limit: null }
+}
+
+/** The matching logs of one block. It reads the block only if the header's bloom allows a match. */
+function logsAt(reader: ChainReader, { address, topics }: LogFilter, number: number): LogJson[] {
+  const bloom = bloomOf(reader.headerAt(number))
+  const isSet = (bit: number) => ((bloom[255 - (bit >> 3)] ?? 0) & (1 << (bit & 7))) !== 0
+  const mayMatch = ({ bits }: Alternatives) =>
+    bits.length === 0 || bits.some((each) => each.every(isSet))
+  if (!mayMatch(address) || !topics.every(mayMatch) || bloom.every((byte) => byte === 0)) return []
+  const allows = ({ values }: Alternatives, value: string | undefined) =>
+    value !== undefined && (values.size === 0 || values.has(value))
+  const matches = (log: LogJson) =>
+    allows(address, log.address) && topics.every((topic, i) => allows(topic, log.topics[i]))
+  return reader.blockAt(number).logs().filter(matches)
+}
+
+function rangeOf(reader: ChainReader, filter: LogFilter): [first: number, last: number] {
+  if (filter.blockHash !== undefined) {
+    const number = reader.history.numberOfBlock(filter.blockHash)
+    if (number === null) throw new EthError('unknown block')
+    return [number, number]
+  }
+  const first = reader.numberOf(filter.fromBlock ?? 'latest')
+  const last = reader.numberOf(filter.toBlock ?? 'latest')
+  if (first > last) refuseParams('invalid block range params')
+  if (last > reader.history.head.number) {
+    refuseParams('block range extends beyond current head block')
+  }
+  if (last - first >= RANGE_BLOCKS_MAX) {
+    refuseParams(`exceed maximum block range ${RANGE_BLOCKS_MAX}`)
+  }
+  return [first, last]
+}

@@ -1,0 +1,220 @@
+import { evmKeyOf, readAccount, readCode } from '@shardnet/node/evm'
+import { EVM_BASE_FEE, evmCellKind } from '@shardnet/protocol/evm'
+import type { ChainContext, ChainFollower, TransactionPool } from '../ports.ts'
+import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
+import type { ChainReader } from './chain-reader.ts'
+import { decodeHeader } from './decoding.ts'
+import { getLogs, parseLogFilter } from './logs.ts'
+import {
+  type BlockName,
+  listOf,
+  optional,
+  parseAddress,
+  parseBlockName,
+  parseBlockNumber,
+  parseBoolean,
+  parseBytes,
+  parseCount,
+  parseCountOrNumber,
+  parseHash,
+  parseNumber,
+  parseParams,
+  type Parser,
+  parseSlot,
+  parseString,
+} from './params.ts'
+import type { Sender } from './sending.ts'
+import type { EthSession } from './session.ts'
+import { call, estimateGas } from './simulation.ts'
+import type { Interest, Watches } from './watches.ts'
+
+const FEE_HISTORY_BLOCKS_MAX = 1_024
+const PERCENTILES_MAX = 100
+/** A chain counts as syncing when its history is more than this many blocks behind. */
+const SYNCED_LAG_MAX = 32
+
+/** The parts of a chain's service that the methods use. */
+export interface MethodParts {
+  readonly context: ChainContext
+  readonly pool: TransactionPool
+  readonly follower: ChainFollower
+  readonly reader: ChainReader
+  readonly sender: Sender
+  readonly watches: Watches
+}
+
+/** Returns a call's result or a promise of it, or throws an {@link EthError}. */
+type Method = (params: unknown, session: EthSession) => unknown
+type Methods = Record<string, Method>
+
+/** All methods of a chain by name. */
+export function createMethods(parts: MethodParts): ReadonlyMap<string, Method> {
+  const groups = [chainMethods, blockMethods, stateMethods, transactionMethods, watchMethods]
+  return new Map(groups.flatMap((group) => Object.entries(group(parts))))
+}
+
+function withoutParams(answer: () => unknown): Method {
+  return (params) => {
+    parseParams(params)
+    return answer()
+  }
+}
+
+function chainMethods({ context, follower, reader }: MethodParts): Methods {
+  const { history } = context
+  const chainId = context.parameters.chainId + context.chain
+  const startingBlock = quantityOf(history.head.number)
+  return {
+    web3_clientVersion: withoutParams(() => 'shardnet'),
+    net_version: withoutParams(() => String(chainId)),
+    net_listening: withoutParams(() => true),
+    eth_chainId: withoutParams(() => quantityOf(chainId)),
+    eth_accounts: withoutParams(() => []),
+    eth_blockNumber: withoutParams(() => quantityOf(history.head.number)),
+    eth_syncing: withoutParams(() => {
+      const [current, highest] = [history.head.number, follower.confirmed]
+      if (highest - current <= SYNCED_LAG_MAX) return false
+      return { startingBlock, currentBlock: quantityOf(current), highestBlock: quantityOf(highest) }
+    }),
+    eth_gasPrice: withoutParams(() => quantityOf(EVM_BASE_FEE)),
+    eth_maxPriorityFeePerGas: withoutParams(() => '0x0'),
+    eth_feeHistory: (params) => feeHistory(reader, params),
+  }
+}
+
+function blockMethods({ reader }: MethodParts): Methods {
+  const methodsBy = (suffix: string, parseName: Parser<BlockName>): Methods => ({
+    [`eth_getBlockBy${suffix}`]: (params) => {
+      const [name, isFull = false] = parseParams(params, parseName, optional(parseBoolean))
+      return reader.block(name)?.block(isFull) ?? null
+    },
+    [`eth_getBlockTransactionCountBy${suffix}`]: (params) => {
+      const block = reader.block(...parseParams(params, parseName))
+      return block === null ? null : quantityOf(block.count)
+    },
+    [`eth_getUncleCountByBlock${suffix}`]: (params) =>
+      reader.block(...parseParams(params, parseName)) === null ? null : '0x0',
+    [`eth_getTransactionByBlock${suffix}AndIndex`]: (params) => {
+      const [name, index] = parseParams(params, parseName, parseCount)
+      const block = reader.block(name)
+      return block !== null && index < block.count ? block.transactionAt(index) : null
+    },
+  })
+  return {
+    ...methodsBy('Number', parseBlockNumber),
+    ...methodsBy('Hash', (value) => ({ hash: parseHash(value) })),
+    eth_getBlockReceipts: (params) =>
+      reader.block(...parseParams(params, parseBlockName))?.receipts() ?? null,
+    eth_getLogs: (params) => getLogs(reader, ...parseParams(params, parseLogFilter)),
+  }
+}
+
+function stateMethods({ context, pool, reader }: MethodParts): Methods {
+  const { chain } = context
+  return {
+    eth_getBalance: (params) => {
+      const [address, name] = parseParams(params, parseAddress, parseBlockName)
+      return quantityOf(readAccount(chain, address, reader.state(name)).balance)
+    },
+    eth_getTransactionCount: (params) => {
+      const [address, name] = parseParams(params, parseAddress, parseBlockName)
+      if (name === 'pending') return quantityOf(pool.nextNonceOf(address))
+      return quantityOf(readAccount(chain, address, reader.state(name)).nonce)
+    },
+    eth_getCode: (params) => {
+      const [address, name] = parseParams(params, parseAddress, parseBlockName)
+      const read = reader.state(name)
+      return dataOf(readCode(chain, readAccount(chain, address, read).codeHash, read))
+    },
+    eth_getStorageAt: (params) => {
+      const [address, slot, name] = parseParams(params, parseAddress, parseSlot, parseBlockName)
+      const value = reader.state(name)(evmKeyOf(chain, evmCellKind.storage, address, slot))
+      return dataOf(value.length === 0 ? new Uint8Array(32) : value)
+    },
+    eth_call: (params) => call(context, reader, params),
+    eth_estimateGas: (params) => estimateGas(context, reader, params),
+  }
+}
+
+function transactionMethods({ reader, sender }: MethodParts): Methods {
+  return {
+    eth_getTransactionByHash: (params) => reader.transaction(...parseParams(params, parseHash)),
+    eth_getTransactionReceipt: (params) => reader.receipt(...parseParams(params, parseHash)),
+    eth_sendRawTransaction: (params, session) =>
+      `0x${sender.send(...parseParams(params, parseBytes), session).hash}`,
+    eth_sendRawTransactionSync: (params, session) => {
+      const [raw, timeoutMs = 0] = parseParams(params, parseBytes, optional(parseCountOrNumber))
+      return sender.sendAndWait(raw, timeoutMs, session)
+    },
+  }
+}
+
+function watchMethods({ watches }: MethodParts): Methods {
+  const hashFilter =
+    (kind: 'blocks' | 'transactions'): Method =>
+    (params, session) => {
+      parseParams(params)
+      return watches.install({ kind, isFull: false }, session)
+    }
+  return {
+    eth_newBlockFilter: hashFilter('blocks'),
+    eth_newPendingTransactionFilter: hashFilter('transactions'),
+    eth_newFilter: (params, session) => {
+      const [filter] = parseParams(params, parseLogFilter)
+      return watches.install({ kind: 'logs', filter }, session)
+    },
+    eth_getFilterChanges: (params) => watches.poll(...parseParams(params, parseString)),
+    eth_getFilterLogs: (params) => watches.logsOf(...parseParams(params, parseString)),
+    eth_uninstallFilter: (params) => watches.uninstall(...parseParams(params, parseString)),
+    eth_subscribe: (params, session) => watches.subscribe(parseInterest(params), session),
+    eth_unsubscribe: (params, session) =>
+      watches.unsubscribe(...parseParams(params, parseString), session),
+  }
+}
+
+function parseInterest(params: unknown): Interest {
+  const [name] = parseParams(params, parseString, (value) => value)
+  if (name === 'newHeads') return { kind: 'blocks', isFull: true }
+  if (name === 'logs') {
+    const [, filter] = parseParams(params, parseString, (value) => parseLogFilter(value ?? {}))
+    return { kind: 'logs', filter }
+  }
+  if (name === 'newPendingTransactions') {
+    const [, isFull = false] = parseParams(params, parseString, optional(parseBoolean))
+    return { kind: 'transactions', isFull }
+  }
+  const message = `no "${name.slice(0, 64)}" subscription in eth namespace`
+  throw new EthError(message, errorCode.unknownMethod)
+}
+
+/** Tools derive their tip from the rewards. A tip buys nothing here, so all rewards are 0. */
+function feeHistory(reader: ChainReader, params: unknown): object {
+  const [asked, name, percentiles = []] = parseParams(
+    params,
+    parseCountOrNumber,
+    parseBlockNumber,
+    optional(listOf(parseNumber)),
+  )
+  const isValid = (each: number, i: number) =>
+    each >= 0 && each <= 100 && each >= (percentiles[i - 1] ?? 0)
+  if (percentiles.length > PERCENTILES_MAX || !percentiles.every(isValid)) {
+    throw new EthError('invalid reward percentile')
+  }
+  const [last, { head, oldest }] = [reader.numberOf(name), reader.history]
+  if (last > head.number) {
+    throw new EthError(`request beyond head block: requested ${last}, head ${head.number}`)
+  }
+  const count = Math.min(asked, FEE_HISTORY_BLOCKS_MAX, Math.max(1, last + 1 - oldest))
+  const first = last + 1 - count
+  const gasUsedRatio = Array.from({ length: count }, (_, offset) => {
+    const { gasUsed, gasLimit } = decodeHeader(reader.headerAt(first + offset))
+    return Number(gasUsed) / Number(gasLimit)
+  })
+  const rewards = percentiles.map(() => '0x0')
+  return {
+    oldestBlock: quantityOf(first),
+    baseFeePerGas: Array.from({ length: count + 1 }, () => quantityOf(EVM_BASE_FEE)),
+    gasUsedRatio,
+    ...(rewards.length > 0 && { reward: gasUsedRatio.map(() => rewards) }),
+  }
+}

@@ -1,0 +1,110 @@
+import type { EvmTransaction } from '@shardnet/node/evm'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { TransactionPool } from '../ports.ts'
+import { errorCode, EthError } from './answers.ts'
+import type { BlockView } from './block-view.ts'
+import type { ChainReader } from './chain-reader.ts'
+import { type EthSession, Quota } from './session.ts'
+
+const WAITS_MAX = { each: 1_024, all: 4_096 }
+const TIMEOUT_MS = { usual: 20_000, most: 60_000 }
+
+/** A call of `eth_sendRawTransactionSync` that waits for its receipt. */
+interface Wait {
+  readonly transaction: EvmTransaction
+  readonly session: EthSession
+  readonly startedMs: number
+  readonly timeoutMs: number
+  readonly settle: (outcome: object) => void
+}
+
+/** Hands transactions to the pool, and keeps the calls that wait for a receipt (EIP-7966). */
+export class Sender {
+  readonly #reader: ChainReader
+  readonly #pool: TransactionPool
+  readonly #quota = new Quota('calls that wait for a receipt', WAITS_MAX)
+  /** The waiting calls by their transaction's hash. */
+  readonly #waits = new Map<string, Set<Wait>>()
+
+  constructor(reader: ChainReader, pool: TransactionPool) {
+    this.#reader = reader
+    this.#pool = pool
+  }
+
+  get isWaiting(): boolean {
+    return this.#waits.size > 0
+  }
+
+  /** Adds a transaction to the pool, or throws the pool's refusal as an {@link EthError}. */
+  send(raw: Uint8Array, session: EthSession): EvmTransaction {
+    const outcome = this.#pool.add(raw, session.client)
+    if ('refusal' in outcome) throw new EthError(outcome.refusal)
+    return outcome
+  }
+
+  /** Sends a transaction and resolves with its receipt. A timeout of 0 means the usual one. */
+  async sendAndWait(raw: Uint8Array, askedMs: number, session: EthSession): Promise<object> {
+    // The limit comes first, so that a call which it refuses has sent nothing.
+    this.#quota.take(session.client)
+    try {
+      const transaction = this.send(raw, session)
+      const timeoutMs = Math.min(askedMs || TIMEOUT_MS.usual, TIMEOUT_MS.most)
+      const outcome =
+        this.#reader.receipt(transaction.hash) ??
+        (await new Promise<object>((settle) => {
+          const waits = this.#waits.get(transaction.hash) ?? new Set()
+          waits.add({ transaction, session, startedMs: Date.now(), timeoutMs, settle })
+          this.#waits.set(transaction.hash, waits)
+        }))
+      if (outcome instanceof EthError) throw outcome
+      return outcome
+    } finally {
+      this.#quota.release(session.client)
+    }
+  }
+
+  onBlock(block: BlockView): void {
+    for (let index = 0; index < block.count && this.isWaiting; index++) {
+      const waits = this.#waits.get(block.hashAt(index).slice(2)) ?? []
+      for (const wait of waits) this.#end(wait, block.receiptAt(index))
+    }
+  }
+
+  onDropped(hash: Hash, reason: string): void {
+    for (const wait of this.#waits.get(hash) ?? []) {
+      this.#end(wait, new EthError(reason, errorCode.dropped, `0x${hash}`))
+    }
+  }
+
+  endSession(session: EthSession): void {
+    this.#timeOut((wait) => wait.session === session)
+  }
+
+  /** Ends the calls whose time is up. Their transactions stay in the pool. */
+  expire(): void {
+    const nowMs = Date.now()
+    this.#timeOut(({ startedMs, timeoutMs }) => nowMs - startedMs >= timeoutMs)
+  }
+
+  #timeOut(isOver: (wait: Wait) => boolean): void {
+    for (const waits of this.#waits.values()) {
+      for (const wait of waits) if (isOver(wait)) this.#end(wait, this.#timeoutOf(wait))
+    }
+  }
+
+  #timeoutOf({ transaction, timeoutMs }: Wait): EthError {
+    const missing = this.#pool.nextNonceOf(transaction.sender)
+    const message =
+      "The transaction was added to the transaction pool but wasn't processed in " +
+      `${timeoutMs / 1_000}s${missing < transaction.nonce ? `: it waits for nonce ${missing}` : ''}`
+    return new EthError(message, errorCode.receiptTimeout, `0x${transaction.hash}`)
+  }
+
+  #end(wait: Wait, outcome: object): void {
+    const { hash } = wait.transaction
+    const waits = this.#waits.get(hash)
+    waits?.delete(wait)
+    if (waits?.size === 0) this.#waits.delete(hash)
+    wait.settle(outcome)
+  }
+}

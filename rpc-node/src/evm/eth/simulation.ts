@@ -1,0 +1,173 @@
+import { type EvmCall, type EvmCallResult, keccak, readAccount } from '@shardnet/node/evm'
+import { EVM_TRANSACTION_GAS_MAX, type ReadCell } from '@shardnet/protocol/evm'
+import type { ChainContext } from '../ports.ts'
+import { bufferOf, createPause, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
+import {
+  callOf,
+  overriddenCellsOf,
+  parseBlockOverrides,
+  parseCallRequest,
+  parseStateOverrides,
+} from './call-params.ts'
+import type { ChainReader } from './chain-reader.ts'
+import { decodeHeader } from './decoding.ts'
+import { optional, parseBlockName, parseBytes, parseParams } from './params.ts'
+
+const TRANSFER_GAS = 21_000
+const CALL_STIPEND = 2_300
+/** An estimate may exceed the least sufficient gas by this share, as in geth. */
+const ESTIMATE_ERROR = 0.015
+/** The most that the meter adds to the work of one run. */
+const SURCHARGE_MAX = 4_000_000
+/** The work after which an estimate's search settles for the lowest limit that has succeeded. */
+const SEARCH_WORK_MAX = 64_000_000
+
+const ERROR_SELECTOR = '08c379a0'
+const PANIC_SELECTOR = '4e487b71'
+/** Solidity's panic codes in geth's words. */
+const PANICS: Readonly<Record<number, string>> = {
+  0x00: 'generic panic',
+  0x01: 'assert(false)',
+  0x11: 'arithmetic underflow or overflow',
+  0x12: 'division or modulo by zero',
+  0x21: 'enum overflow',
+  0x22: 'invalid encoded storage byte array accessed',
+  0x31: 'out-of-bounds array access; popping on an empty array',
+  0x32: 'out-of-bounds access of an array or bytesN',
+  0x41: 'out of memory',
+  0x51: 'uninitialized function',
+}
+
+/** A call on the state of one block, which can run with different gas limits. */
+interface Simulation {
+  readonly call: Omit<EvmCall, 'gasLimit'>
+  /** The gas that the request allows, within the limit of a transaction. */
+  readonly gasMax: number
+  readonly state: () => ReadCell
+  readonly run: (gasLimit: number) => EvmCallResult
+}
+
+/** Answers `eth_call`. It runs in the named block's environment, and `pending` in the next one's. */
+export function call(context: ChainContext, reader: ChainReader, params: unknown): string {
+  const { run, gasMax } = prepare(context, reader, params, 'call')
+  const result = run(gasMax)
+  if (result.kind === 'returned') return dataOf(result.output)
+  if (result.kind !== 'invalid') throw errorOf(result)
+  throw new EthError(`err: ${result.reason} (supplied gas ${gasMax})`)
+}
+
+/** Answers `eth_estimateGas` by geth's search. At the head, it runs in the next block. */
+export async function estimateGas(
+  context: ChainContext,
+  reader: ChainReader,
+  params: unknown,
+): Promise<string> {
+  const pause = createPause()
+  const simulation = prepare(context, reader, params, 'estimate')
+  let high = affordableGasOf(simulation)
+  const first = simulation.run(high)
+  if (first.kind !== 'returned') {
+    const reason = 'reason' in first ? first.reason : ''
+    if (/^out of gas|intrinsic gas|floor data gas/.test(reason)) {
+      throw new EthError(`gas required exceeds allowance (${high})`)
+    }
+    if (first.kind !== 'invalid') throw errorOf(first)
+    throw new EthError(`failed with ${high} gas: ${reason}`)
+  }
+  let low = first.gasUsed - 1
+  // A call passes on only 63/64 of its gas, so most transactions need a little more than they spend.
+  const likely = Math.floor(((Math.max(first.gasSpent, first.gasUsed) + CALL_STIPEND) * 64) / 63)
+  let gas = first.gasUsed === TRANSFER_GAS ? TRANSFER_GAS : Math.min(likely, high - 1)
+  for (let work = 0; work < SEARCH_WORK_MAX && high - low > high * ESTIMATE_ERROR;) {
+    await pause()
+    if (simulation.run(gas).kind === 'returned') high = gas
+    else low = gas
+    work += gas + SURCHARGE_MAX
+    gas = Math.min(Math.floor((low + high) / 2), 2 * low)
+  }
+  return quantityOf(high)
+}
+
+function prepare(
+  context: ChainContext,
+  reader: ChainReader,
+  params: unknown,
+  purpose: 'call' | 'estimate',
+): Simulation {
+  const { chain, parameters, engine } = context
+  const [request, name, stateOverrides = [], blockOverrides] = parseParams(
+    params,
+    parseCallRequest,
+    parseBlockName,
+    optional(parseStateOverrides),
+    optional(parseBlockOverrides),
+  )
+  const number = reader.existingNumberOf(name)
+  const cells = overriddenCellsOf(chain, stateOverrides, reader.state(number))
+  const isNext = name === 'pending' || (name === 'latest' && purpose === 'estimate')
+  const usual = environmentOf(reader, number, isNext)
+  const block = {
+    number: blockOverrides?.number ?? usual.number,
+    timestamp: blockOverrides?.time ?? usual.timestamp,
+    random: blockOverrides?.prevRandao ?? usual.random,
+  }
+  const call = { ...callOf(request, context), block }
+  // The state is looked up for each run, since the history moves on while an estimate pauses.
+  const state = (): ReadCell => {
+    const read = reader.state(number)
+    return cells.size === 0 ? read : (key) => cells.get(dataOf(key)) ?? read(key)
+  }
+  const { gas = Infinity } = request
+  const allowed = purpose === 'estimate' && gas < TRANSFER_GAS ? Infinity : gas
+  return {
+    call,
+    gasMax: Math.min(allowed, EVM_TRANSACTION_GAS_MAX, parameters.gasLimit),
+    state,
+    run: (gasLimit) => engine.call(parameters, { ...call, gasLimit }, state()),
+  }
+}
+
+function environmentOf(reader: ChainReader, number: number, isNext: boolean): EvmCall['block'] {
+  const header = decodeHeader(reader.headerAt(number))
+  const [timestamp, random] = [Number(header.timestamp), parseBytes(header.mixHash)]
+  if (!isNext) return { number, timestamp, random }
+  // The head of an idle chain can be old. And a contract that stores the time needs more gas in a
+  // new second, so the estimate assumes one.
+  const next = Math.max(timestamp + 1, Math.floor(Date.now() / 1_000))
+  return { number: number + 1, timestamp: next, random: keccak(random) }
+}
+
+function affordableGasOf({ call, gasMax, state }: Simulation): number {
+  if (call.feeCap === 0n) return gasMax
+  const available = readAccount(call.chain, call.from, state()).balance - call.value
+  if (available <= 0n) throw new EthError('insufficient funds for transfer')
+  return Math.min(gasMax, Number(available / call.feeCap))
+}
+
+function errorOf(result: EvmCallResult): EthError {
+  if ('reason' in result) return new EthError(result.reason)
+  if ('output' in result) {
+    const reason = revertReasonOf(bufferOf(result.output))
+    const message = reason === null ? 'execution reverted' : `execution reverted: ${reason}`
+    return new EthError(message, errorCode.reverted, dataOf(result.output))
+  }
+  return new EthError(
+    result.kind === 'aborted'
+      ? 'execution aborted: it exceeds the work that a transaction may do in precompiles and code'
+      : 'the chain is full: it has no room for a new account, storage slot or contract',
+  )
+}
+
+/** Decodes Solidity's `Error(string)` and `Panic(uint256)`; null for any other output. */
+function revertReasonOf(output: Buffer): string | null {
+  const [selector, body] = [output.toString('hex', 0, 4), output.subarray(4)]
+  const wordAt = (offset: number) =>
+    offset + 32 <= body.length ? Number(dataOf(body.subarray(offset, offset + 32))) : Infinity
+  const first = wordAt(0)
+  if (selector === PANIC_SELECTOR && first !== Infinity) {
+    return PANICS[first] ?? `unknown panic code: ${quantityOf(first)}`
+  }
+  const end = first + 32 + wordAt(first)
+  const isError = selector === ERROR_SELECTOR && end <= body.length
+  return isError ? body.toString('utf8', first + 32, end) : null
+}

@@ -1,0 +1,194 @@
+import { randomBytes } from 'node:crypto'
+import { setImmediate as nextIteration } from 'node:timers/promises'
+import { keccak } from '@shardnet/node/evm'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { createPause, dataOf, errorCode, EthError } from './answers.ts'
+import type { ChainReader } from './chain-reader.ts'
+import { getLogs, type LogFilter, searchLogs } from './logs.ts'
+import { refuseParams } from './params.ts'
+import { type EthSession, Quota } from './session.ts'
+
+const WATCHES_MAX = { each: 256, all: 1_024 }
+const FILTER_IDLE_MS_MAX = 300_000
+/** The number of the newest accepted transactions whose hashes are kept for watches. */
+const ACCEPTED_KEPT = 16_384
+/** The number of blocks or transactions that one poll of a filter covers. */
+const POLL_STEPS_MAX = 16_384
+
+/** What a filter or subscription reports. With `isFull`, it reports objects in place of hashes. */
+export type Interest =
+  | { readonly kind: 'blocks' | 'transactions'; readonly isFull: boolean }
+  | { readonly kind: 'logs'; readonly filter: LogFilter }
+
+interface Watch {
+  readonly interest: Interest
+  readonly session: EthSession
+  /** The number of the next block, or of the next accepted transaction, to report. */
+  next: number
+  polledMs: number
+}
+
+/**
+ * A chain's filters and subscriptions. Each is a cursor into the history or into the list of
+ * accepted transactions, so none queues its results, and none adds work to appending a block.
+ */
+export class Watches {
+  readonly #reader: ChainReader
+  readonly #log: (line: string) => void
+  readonly #quota = new Quota('filters and subscriptions', WATCHES_MAX)
+  readonly #filters = new Map<string, Watch>()
+  readonly #subscriptions = new Map<string, Watch>()
+  /** A ring of the hashes of accepted transactions. */
+  readonly #accepted: Hash[] = []
+  #acceptedCount = 0
+  #isNotifying = false
+
+  constructor(reader: ChainReader, log: (line: string) => void) {
+    this.#reader = reader
+    this.#log = log
+  }
+
+  get hasSubscriptions(): boolean {
+    return this.#subscriptions.size > 0
+  }
+
+  /** Installs a filter, and returns its id. */
+  install(interest: Interest, session: EthSession): string {
+    return this.#add(this.#filters, interest, { client: session.client, push: null })
+  }
+
+  uninstall(id: string): boolean {
+    return this.#remove(this.#filters, id)
+  }
+
+  /** What has happened since the last poll of a filter. What exceeds a limit comes with the next. */
+  poll(id: string): Promise<unknown[]> {
+    return this.#advance(this.#use(id), POLL_STEPS_MAX)
+  }
+
+  /** All logs in the range of a filter. */
+  logsOf(id: string): Promise<unknown[]> {
+    const { interest } = this.#use(id)
+    if (interest.kind !== 'logs') throw new EthError('filter not found')
+    return getLogs(this.#reader, interest.filter)
+  }
+
+  /** Starts a subscription, and returns its id. */
+  subscribe(interest: Interest, session: EthSession): string {
+    if (session.push !== null) return this.#add(this.#subscriptions, interest, session)
+    throw new EthError('notifications not supported', errorCode.unknownMethod)
+  }
+
+  unsubscribe(id: string, session: EthSession): boolean {
+    if (this.#subscriptions.get(id)?.session === session) {
+      return this.#remove(this.#subscriptions, id)
+    }
+    throw new EthError('subscription not found')
+  }
+
+  endSession(session: EthSession): void {
+    if (session.push === null) return
+    for (const [id, watch] of this.#subscriptions) {
+      if (watch.session === session) this.#remove(this.#subscriptions, id)
+    }
+  }
+
+  onAccepted(hash: Hash): void {
+    this.#accepted[this.#acceptedCount++ % ACCEPTED_KEPT] = hash
+    this.notify()
+  }
+
+  /** Removes the filters that nobody polls. */
+  expire(): void {
+    const oldestMs = Date.now() - FILTER_IDLE_MS_MAX
+    for (const [id, { polledMs }] of this.#filters) if (polledMs < oldestMs) this.uninstall(id)
+  }
+
+  /** Starts to send the subscriptions what they have not had yet. */
+  notify(): void {
+    if (this.#isNotifying || !this.hasSubscriptions) return
+    this.#isNotifying = true
+    this.#notifyInTurns().catch((error) => this.#log(`cannot notify subscribers: ${String(error)}`))
+  }
+
+  async #notifyInTurns(): Promise<void> {
+    const isBehind = (watch: Watch) => watch.next < this.#spanOf(watch.interest).end
+    try {
+      await nextIteration()
+      const pause = createPause()
+      while (this.#subscriptions.values().some(isBehind)) {
+        for (const [subscription, watch] of this.#subscriptions) {
+          if (!isBehind(watch)) continue
+          for (const result of await this.#advance(watch, 1)) {
+            if (!this.#subscriptions.has(subscription)) break
+            const params = { subscription, result }
+            watch.session.push?.({ jsonrpc: '2.0', method: 'eth_subscription', params })
+          }
+          await pause()
+        }
+      }
+    } finally {
+      this.#isNotifying = false
+    }
+  }
+
+  /** Moves a cursor by up to `steps` blocks or transactions, and returns what it has passed. */
+  async #advance(watch: Watch, steps: number): Promise<unknown[]> {
+    const reader = this.#reader
+    const { interest } = watch
+    const span = this.#spanOf(interest)
+    const start = Math.max(watch.next, span.start)
+    const end = Math.min(span.end, start + steps)
+    watch.next = end
+    if (interest.kind === 'logs') {
+      const { fromBlock, toBlock } = interest.filter
+      const first = typeof fromBlock === 'number' ? Math.max(start, fromBlock) : start
+      const last = typeof toBlock === 'number' ? Math.min(end - 1, toBlock) : end - 1
+      const { logs, next, limit } = await searchLogs(reader, interest.filter, first, last)
+      if (limit !== null) watch.next = Math.min(watch.next, next)
+      return logs
+    }
+    const numbers = Array.from({ length: end - start }, (_, offset) => start + offset)
+    if (interest.kind === 'blocks') {
+      return interest.isFull
+        ? numbers.map((number) => reader.blockAt(number).header())
+        : numbers.map((number) => dataOf(keccak(reader.headerAt(number))))
+    }
+    const hashes = numbers.flatMap((number) => this.#accepted[number % ACCEPTED_KEPT] ?? [])
+    return hashes.flatMap<unknown>((hash) =>
+      interest.isFull ? (reader.transaction(hash) ?? []) : `0x${hash}`,
+    )
+  }
+
+  /** The numbers that a cursor can still read: from `start` up to, but without, `end`. */
+  #spanOf({ kind }: Interest): { start: number; end: number } {
+    const { oldest, head } = this.#reader.history
+    if (kind !== 'transactions') return { start: oldest, end: head.number + 1 }
+    return { start: this.#acceptedCount - this.#accepted.length, end: this.#acceptedCount }
+  }
+
+  #add(watches: Map<string, Watch>, interest: Interest, session: EthSession): string {
+    if (interest.kind === 'logs') {
+      const { fromBlock, toBlock } = interest.filter
+      if (Number(fromBlock) > Number(toBlock)) refuseParams('invalid block range params')
+    }
+    this.#quota.take(session.client)
+    // An id is a QUANTITY, so it must not begin with a zero.
+    const id = `0x1${randomBytes(16).toString('hex').slice(1)}`
+    watches.set(id, { interest, session, next: this.#spanOf(interest).end, polledMs: Date.now() })
+    return id
+  }
+
+  #remove(watches: Map<string, Watch>, id: string): boolean {
+    const watch = watches.get(id)
+    if (watch !== undefined) this.#quota.release(watch.session.client)
+    return watches.delete(id)
+  }
+
+  #use(id: string): Watch {
+    const watch = this.#filters.get(id)
+    if (watch === undefined) throw new EthError('filter not found')
+    watch.polledMs = Date.now()
+    return watch
+  }
+}
