@@ -68,7 +68,7 @@ export const committeeMethods = {
       'address reaches all. The signature is over the domain hash `shardnet/answer/v1` of the ' +
       'network id, the shard in which it sits (u16) ' +
       'and the SHA-256 of both texts; a random `id` in the request makes it fresh. ' +
-      'The calls may be those of this page but for blocks, certificates, peers, genesis and ' +
+      'The calls may be those of this page but for blocks of either kind, certificates, peers, genesis and ' +
       '`shardnet_fetchState`.',
     example: '{"shard":1,"validator":2,"request":"…JSON-RPC as a string…"}',
     params: z.strictObject({

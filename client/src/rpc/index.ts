@@ -1,6 +1,7 @@
 /** The JSON-RPC methods, as both ends know them, and a client of one validator. */
 export { ENTRY_POINTS_MAX, SIGNED_CALLS_MAX, signedAnswerDigest } from './committee-methods.ts'
 export { CONFIGURATIONS_PER_PAGE_MAX } from './configuration-methods.ts'
+export { EVM_BLOCKS_PER_PAGE_MAX, EVM_PAGE_BYTES_MAX } from './evm-methods.ts'
 export {
   connectionProblemOf,
   headersOf,

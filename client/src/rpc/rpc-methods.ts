@@ -9,6 +9,7 @@ import {
   replacementsField,
 } from './configuration-methods.ts'
 import { dealMethods, dealOfLock } from './deal-methods.ts'
+import { evmMethods } from './evm-methods.ts'
 import { proofMethods } from './proof-methods.ts'
 import { drainFields, reshardingMethods, reshardingStatus } from './resharding-methods.ts'
 import {
@@ -233,6 +234,7 @@ const methods = {
   ...dealMethods,
   ...committeeMethods,
   ...reshardingMethods,
+  ...evmMethods,
   shardnet_getBlock: {
     text: 'A committed block with everything that it orders ([its fields](wire-format.md#block)), unless it is [pruned](#pruned).',
     example: '{"height":5}',

@@ -239,9 +239,14 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_findTag: { tag: '00'.repeat(8) },
     shardnet_getBlock: { height },
     shardnet_fetchState: { successor: '00'.repeat(32), request: '000000000000000100' },
+    shardnet_getEvmBlocks: { chain: 0 },
     shardnet_getCertificate: { height: await certifiedHeightOf(must(clients[1], 'a client')) },
   }
   for (const [method, { result }] of Object.entries(rpcMethods)) {
+    if (method === 'shardnet_getEvmBlocks') {
+      assert.equal(await ask(seat, method, params[method]), null, 'this testnet has no chains')
+      continue
+    }
     // This validator may be behind those that agreed on the outcome.
     const answer = await until(`an answer to ${method}`, () =>
       ask(seat, method, Reflect.get(params, method)),

@@ -9,6 +9,7 @@ import { domainHash } from '@shardnet/protocol/primitives'
 import { tableHash } from '../../src/host/crypto/table-hash.ts'
 import { Checkpointer } from '../../src/host/chain/checkpointer.ts'
 import { EventHistory } from '../../src/host/chain/event-history.ts'
+import { EvmHistory } from '../../src/host/chain/evm-history.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'
 import { RootsHistory } from '../../src/host/chain/roots-history.ts'
 import { StateStore } from '../../src/host/storage/state-store.ts'
@@ -78,7 +79,8 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   ]
   const log = { synced: () => durable.promise }
   const results = new ResultHistory(0)
-  const checkpointer = new Checkpointer({ ledger, store, log, roots, events, results }, (error) => {
+  const histories = { roots, events, results, evmBlocks: new EvmHistory(store) }
+  const checkpointer = new Checkpointer({ ledger, store, log, ...histories }, (error) => {
     throw error
   })
   const execute = (height: number): void =>

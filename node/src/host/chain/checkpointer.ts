@@ -18,7 +18,7 @@ const BLOCKS_MIN = 4
 export class Checkpointer {
   readonly #ledger: Ledger
   readonly #store: StateStore
-  readonly #histories: Pick<OpenedChain, 'roots' | 'events' | 'results'>
+  readonly #histories: Pick<OpenedChain, 'roots' | 'events' | 'results' | 'evmBlocks'>
   readonly #log: Pick<WriteAheadLog, 'synced'>
   readonly #fatal: (error: unknown) => void
   #saving: Promise<void> | null = null
@@ -26,7 +26,7 @@ export class Checkpointer {
   #savedAtMs = performance.now()
 
   constructor(
-    chain: Pick<OpenedChain, 'ledger' | 'store' | 'roots' | 'events' | 'results'> & {
+    chain: Pick<OpenedChain, 'ledger' | 'store' | 'roots' | 'events' | 'results' | 'evmBlocks'> & {
       readonly log: Pick<WriteAheadLog, 'synced'>
     },
     fatal: (error: unknown) => void,
@@ -60,6 +60,7 @@ export class Checkpointer {
     // All of one height, taken in one turn: blocks go on being executed while the disk works.
     const events = this.#histories.events.takeChanges()
     const results = this.#histories.results.takeChanges()
+    const evmBlocks = this.#histories.evmBlocks.takeChanges()
     const roots = this.#histories.roots.stored()
     this.#savedHeight = changes.height
     this.#savedAtMs = performance.now()
@@ -67,8 +68,8 @@ export class Checkpointer {
       await this.#log.synced()
       await this.#store.save({
         ...changes,
-        puts: joinEntries(changes.puts, events.puts, results.puts, [roots]),
-        deletes: [...changes.deletes, ...events.deletes, ...results.deletes],
+        puts: joinEntries(changes.puts, events.puts, results.puts, evmBlocks.puts, [roots]),
+        deletes: [...changes.deletes, ...events.deletes, ...results.deletes, ...evmBlocks.deletes],
       })
     } catch (error) {
       this.#fatal(error)

@@ -11,6 +11,7 @@ import { StateStore, type StateStoreOptions } from '../storage/state-store.ts'
 import { tableHash } from '../crypto/table-hash.ts'
 import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import { EventHistory } from './event-history.ts'
+import { EvmHistory } from './evm-history.ts'
 import { ResultHistory } from './result-history.ts'
 import { RootsHistory } from './roots-history.ts'
 import { stateSourcesOf } from './state-sources.ts'
@@ -24,6 +25,7 @@ export interface OpenedState {
   readonly roots: RootsHistory
   readonly events: EventHistory
   readonly results: ResultHistory
+  readonly evmBlocks: EvmHistory
   /** Commit events at and below the checkpoint, ascending. */
   readonly notices: readonly CommitNotice[]
 }
@@ -75,7 +77,9 @@ async function restoreState(
   const anew = async (ledger: Ledger, hasState = true): Promise<OpenedState> => {
     const histories = { roots: new RootsHistory(), events: new EventHistory(), notices: [] }
     const results = new ResultHistory(ledger.height)
-    return { store: await emptied(store, options.store), hasState, ledger, results, ...histories }
+    const empty = await emptied(store, options.store)
+    const evmBlocks = new EvmHistory(empty)
+    return { store: empty, hasState, ledger, results, evmBlocks, ...histories }
   }
   const filled = async (ledger: Ledger): Promise<OpenedState> => {
     const state = await anew(ledger)
@@ -137,7 +141,8 @@ async function loadCheckpoint(
   const results = new ResultHistory(height)
   const { notices, rest } = events.load(results.load(entries))
   const ledger = Ledger.restore(parameters, roots.load(rest), tableHash)
-  return { store, hasState: true, ledger, roots, events, results, notices }
+  const evmBlocks = new EvmHistory(store, await store.unloadedKeys())
+  return { store, hasState: true, ledger, roots, events, results, evmBlocks, notices }
 }
 
 async function restoreSnapshot({ epoch, bytes }: SnapshotFile, options: StateOptions) {

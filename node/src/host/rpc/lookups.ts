@@ -15,6 +15,7 @@ import type { ChainReader } from '../chain/chain-reader.ts'
 import type { DecisionCache } from '../chain/decision-cache.ts'
 import type { ReceiptCache } from '../chain/receipt-cache.ts'
 import { drainView } from './drain-status.ts'
+import { evmLookups } from './evm-lookups.ts'
 import type { CommitRing } from './commit-ring.ts'
 import { canonicalText } from '../common/canonical-text.ts'
 import { proofLookups } from './proof-lookups.ts'
@@ -33,7 +34,7 @@ export interface LookupSources {
   readonly identity: ValidatorIdentity
   readonly genesis: Genesis
   readonly configurations?: Configurations | undefined
-  readonly chain?: Pick<OpenedChain, 'inherited'>
+  readonly chain: Pick<OpenedChain, 'inherited' | 'evmBlocks'>
   readonly status: () => ValidatorStatus
   readonly peers: () => readonly PeerAnswer[]
   readonly ledger: Ledger
@@ -55,7 +56,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
   const { networkId, shards, validatorsPerShard } = identity
   const { protocol, accounts, seed, instance, predecessor, snapshots } = genesis
   const parameters = { protocol, accounts, seed, instance, predecessor, snapshots }
-  const inherited = inheritedChainOf(sources.chain?.inherited?.configurations)
+  const inherited = inheritedChainOf(sources.chain.inherited?.configurations)
   return {
     shardnet_status: () => ({ ...identity, ...status(), ...messageCountsOf(ledger) }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
@@ -68,6 +69,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
     ...dealLookups(identity, decisions, () => lowestResultHeightOf(sources)),
     ...tagLookups(sources.ring, ledger),
     ...blockLookups(reader),
+    ...evmLookups(ledger, genesis.evm === undefined ? null : sources.chain.evmBlocks),
     shardnet_fetchState: async ({ successor, request }) => {
       const bytes = await sources.snapshots.answerSuccessor(successor, request)
       const { shard, validator } = identity

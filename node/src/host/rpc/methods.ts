@@ -127,7 +127,8 @@ function lookup<M extends LookupMethod>(
       if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
       const joining = WITHOUT_STATE.has(name) ? null : api.joining()
       if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
-      api.keepAwake()
+      // The RPC node fetches every Ethereum block, and the next block of the shard makes another.
+      if (name !== 'shardnet_getEvmBlocks') api.keepAwake()
       try {
         const found = find(params)
         if (!(found instanceof Promise)) return ok(found)

@@ -32,8 +32,10 @@ const STORE_FORMAT_VERSION = 1
 /** Not a first byte of the ledger's keys, which are all behind ENTRY. */
 const META_KEY = Uint8Array.of(0)
 const ENTRY = 1
+/** First byte of the entries that `load` leaves out. They are read one at a time. */
+export const UNLOADED_KEY = 0xff
 const READ_AT_ONCE = 1_024
-/** A quarter of LevelDB's default: nothing is read while it runs, so memory gains nothing. */
+/** A quarter of LevelDB's default: little is read while it runs, so memory gains nothing. */
 const WRITE_BUFFER_BYTES = 1_048_576
 
 /**
@@ -105,11 +107,28 @@ export class StateStore {
     }
   }
 
+  /** The keys that begin with {@link UNLOADED_KEY}, ascending. Throws like `load`. */
+  async unloadedKeys(): Promise<Uint8Array[]> {
+    try {
+      const keys = await this.#level.keys({ gte: Uint8Array.of(ENTRY, UNLOADED_KEY) }).all()
+      return keys.map((key) => key.subarray(1))
+    } catch (error) {
+      throw platformError(error, this.#options.directory)
+    }
+  }
+
+  /** The value of one entry; null if it is missing or damaged. */
+  async read(key: Uint8Array): Promise<Uint8Array | null> {
+    const stored = storedKey(key)
+    const sealed = await this.#level.get(stored)
+    return sealed === undefined ? null : openEntry(stored, sealed)
+  }
+
   async #entries(): Promise<PackedEntries> {
     const entries = new PackedEntries()
     const iterator = this.#level.iterator({
       gte: Uint8Array.of(ENTRY),
-      lt: Uint8Array.of(ENTRY + 1),
+      lt: Uint8Array.of(ENTRY, UNLOADED_KEY),
     })
     try {
       for (

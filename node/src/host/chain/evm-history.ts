@@ -1,0 +1,109 @@
+import { EVM_PAGE_BYTES_MAX } from '@shardnet/client/rpc'
+import { type EvmBlock, writeEvmBlock } from '@shardnet/protocol/evm'
+import type { StateEntry } from '@shardnet/protocol/ledger'
+import { ByteReader, ByteWriter } from '@shardnet/protocol/primitives'
+import { type StateStore, UNLOADED_KEY } from '../storage/state-store.ts'
+
+/** A kept block. Its key has all these numbers, so that a start reads only keys. */
+interface Kept {
+  /** The height of the shard's block that made it. */
+  readonly height: number
+  readonly chain: number
+  readonly number: number
+  readonly bytes: number
+}
+
+/**
+ * The latest Ethereum blocks of the shard's chains, each chain's without a gap up to its newest.
+ * They are saved with the checkpoint, because a restart does not execute them again.
+ */
+export class EvmHistory {
+  readonly #store: StateStore
+  /** The blocks in the order of execution, by `idOf`. */
+  readonly #blocks = new Map<string, Kept>()
+  /** The lowest kept number of each chain that ever had a block here. */
+  readonly #oldest = new Map<number, number>()
+  /** Blocks that are pruned and still in the checkpoint. */
+  readonly #stale: Kept[] = []
+  #unsaved = new Map<Kept, Uint8Array>()
+  /** The records of the latest checkpoint, which may not be in the store yet. */
+  #saving = new Map<Kept, Uint8Array>()
+  #bytes = 0
+
+  /** @param keys the store's `unloadedKeys`. */
+  constructor(store: StateStore, keys: readonly Uint8Array[] = []) {
+    this.#store = store
+    for (const key of keys) {
+      const from = new ByteReader(key.subarray(1))
+      this.#keep({ height: from.u64(), chain: from.u8(), number: from.u64(), bytes: from.u32() })
+    }
+  }
+
+  /** Adds the blocks that the shard made at a height. Call it in order of height. */
+  add(height: number, blocks: readonly EvmBlock[]): void {
+    for (const block of blocks) {
+      const writer = new ByteWriter(1_024)
+      writeEvmBlock(writer, block)
+      const record = writer.finish()
+      const kept = { height, chain: block.chain, number: block.number, bytes: record.length }
+      this.#keep(kept)
+      this.#unsaved.set(kept, record)
+    }
+  }
+
+  /** Drops the blocks that were made below a height, and then the oldest beyond `bytesMax`. */
+  prune(lowestHeight: number, bytesMax: number): void {
+    for (const [id, kept] of this.#blocks) {
+      if (kept.height >= lowestHeight && this.#bytes <= bytesMax) return
+      this.#blocks.delete(id)
+      this.#bytes -= kept.bytes
+      this.#oldest.set(kept.chain, kept.number + 1)
+      if (!this.#unsaved.delete(kept)) this.#stale.push(kept)
+    }
+  }
+
+  /** The number from which a chain's blocks are kept; null if none was made here. */
+  oldestOf(chain: number): number | null {
+    return this.#oldest.get(chain) ?? null
+  }
+
+  /**
+   * Reads the records of a chain's blocks with these numbers. It stops before a block that is
+   * missing or damaged, and at the size of a page.
+   */
+  async read(chain: number, numbers: readonly number[]): Promise<Uint8Array[]> {
+    const reads: Promise<Uint8Array | null>[] = []
+    let bytes = 0
+    for (const number of numbers) {
+      const kept = this.#blocks.get(idOf({ chain, number }))
+      if (kept === undefined || (bytes > 0 && bytes + kept.bytes > EVM_PAGE_BYTES_MAX)) break
+      bytes += kept.bytes
+      const record = this.#unsaved.get(kept) ?? this.#saving.get(kept)
+      reads.push(record ? Promise.resolve(record) : this.#store.read(keyOf(kept)))
+    }
+    const records = [...(await Promise.all(reads)), null]
+    return records.slice(0, records.indexOf(null)).filter((record) => record !== null)
+  }
+
+  /** What the next checkpoint has to write and to remove. The one before it must be saved. */
+  takeChanges(): { readonly puts: StateEntry[]; readonly deletes: Uint8Array[] } {
+    this.#saving = this.#unsaved
+    this.#unsaved = new Map()
+    const puts = Array.from(this.#saving, ([kept, value]) => ({ key: keyOf(kept), value }))
+    return { puts, deletes: this.#stale.splice(0).map(keyOf) }
+  }
+
+  #keep(kept: Kept): void {
+    this.#blocks.set(idOf(kept), kept)
+    this.#bytes += kept.bytes
+    if (!this.#oldest.has(kept.chain)) this.#oldest.set(kept.chain, kept.number)
+  }
+}
+
+function idOf({ chain, number }: Pick<Kept, 'chain' | 'number'>): string {
+  return `${chain}/${number}`
+}
+
+function keyOf({ height, chain, number, bytes }: Kept): Uint8Array {
+  return new ByteWriter(22).u8(UNLOADED_KEY).u64(height).u8(chain).u64(number).u32(bytes).finish()
+}
