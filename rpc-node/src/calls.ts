@@ -14,6 +14,7 @@ import {
   type RpcResult,
   withParams,
 } from '@shardnet/node/rpc'
+import { slotOfChain } from '@shardnet/protocol/evm'
 import { offsetOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Archive } from './archive.ts'
 import type { Network } from './follow/network.ts'
@@ -225,6 +226,10 @@ const NO_NETWORK = fault(rpcErrorCode.notForwarded, 'the validators of this netw
 
 /** The address, cell key or deal id among a method's parameters, which names a shard. */
 function keyIn(method: RpcMethod, params: object): Uint8Array | undefined {
+  if ('chain' in params) {
+    const slot = slotOfChain(Number(params.chain))
+    return Uint8Array.of(slot >> 8, slot & 0xff)
+  }
   const name = method === 'shardnet_getDeal' ? 'id' : 'address' in params ? 'address' : 'key'
   const key: unknown = Reflect.get(params, name)
   return key instanceof Uint8Array ? key : undefined

@@ -1,0 +1,52 @@
+import * as Rlp from 'ox/Rlp'
+import { keccak } from '@shardnet/node/evm'
+import { type EvmBlock, readEvmBlock } from '@shardnet/protocol/evm'
+import { decodeWith, equalBytes, type Hash, hashOfBytes } from '@shardnet/protocol/primitives'
+import { MismatchError } from './follower-sources.ts'
+import type { ChainContext } from './ports.ts'
+
+/** The places of the fields that following needs in Ethereum's header. */
+const FIELD = { parentHash: 0, transactionsRoot: 4, timestamp: 11, extraData: 12, mixHash: 13 }
+
+/** A block whose header has a trusted hash, with the fields of that header. */
+export interface CheckedBlock extends EvmBlock {
+  readonly parentHash: Hash
+  readonly transactionsRoot: Hash
+  readonly sendersHash: Uint8Array
+  readonly timestamp: number
+  readonly random: Uint8Array
+}
+
+/**
+ * Decodes a block record in base64, and checks its header against the block's trusted hash.
+ * @throws MismatchError
+ */
+export function checkHeader(text: string, number: number, hash: Hash): CheckedBlock {
+  const record = decodeWith(Buffer.from(text, 'base64'), readEvmBlock)
+  if (record.kind === 'malformed') throw new MismatchError(`block ${number} is malformed`)
+  const { header } = record.value
+  if (hashOfBytes(keccak(header)) !== hash)
+    throw new MismatchError(`the header of block ${number} has another hash`)
+  const fields = Rlp.toBytes(header) as readonly Uint8Array[]
+  const field = (name: keyof typeof FIELD) => fields[FIELD[name]] ?? new Uint8Array(0)
+  return {
+    ...record.value,
+    number,
+    hash,
+    parentHash: hashOfBytes(field('parentHash')),
+    transactionsRoot: hashOfBytes(field('transactionsRoot')),
+    sendersHash: field('extraData'),
+    timestamp: field('timestamp').reduce((sum, byte) => sum * 256 + byte, 0),
+    random: field('mixHash'),
+  }
+}
+
+/** Checks a block's transactions and senders against its header. @throws MismatchError */
+export function checkBody(block: CheckedBlock, { engine }: Pick<ChainContext, 'engine'>): void {
+  const { number, transactions } = block
+  const senders = Buffer.concat(transactions.map(({ sender }) => sender))
+  if (!equalBytes(keccak(senders), block.sendersHash))
+    throw new MismatchError(`the senders of block ${number} have another hash`)
+  if (engine.transactionsRootOf(transactions.map(({ raw }) => raw)) !== block.transactionsRoot)
+    throw new MismatchError(`the transactions of block ${number} have another root`)
+}

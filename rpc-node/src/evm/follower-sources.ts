@@ -1,0 +1,109 @@
+import { RpcCallError, RpcClient, type RpcCallOptions } from '@shardnet/client/rpc'
+import { firstOf } from '@shardnet/client/waiting'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import type { ChainContext, ChainShard } from './ports.ts'
+
+/** Time after which the next validator is asked beside one that has not answered. */
+const STAGGER_MS = 250
+const TIMEOUT_MS = 5_000
+/** Time for which a validator that failed, lied or was overtaken is asked last. */
+const AVOID_MS = 30_000
+/** Maximum size of an answer: what a validator buffers for one client. */
+const ANSWER_BYTES_MAX = 8 * 2 ** 20
+
+/** A validator's answer does not match the hash that it must have. */
+export class MismatchError extends Error {
+  override readonly name = 'MismatchError'
+}
+
+/** One validator, with the options for a call to it. */
+export interface Source {
+  readonly shard: ChainShard
+  readonly client: RpcClient
+  readonly options: RpcCallOptions
+}
+
+/** Asks a validator for something. It resolves to null if the validator says that it lacks it. */
+type Ask<T> = (source: Source) => Promise<T | null>
+
+/** The validators of a chain's shard in all generations that run. None of them is trusted. */
+export class Sources {
+  readonly #context: ChainContext
+  readonly #signal: AbortSignal
+  /** The time until which each address is avoided. */
+  readonly #avoided = new Map<string, number>()
+  #turn = 0
+
+  constructor(context: ChainContext, signal: AbortSignal) {
+    this.#context = context
+    this.#signal = signal
+  }
+
+  /**
+   * The first answer of any validator; null if none has one. The validators take turns, so that a
+   * slow one delays only its share, and those of the `preferred` generation come first.
+   */
+  async first<T>(preferred: Hash | null, ask: Ask<T>): Promise<T | null> {
+    const nowMs = performance.now()
+    for (const [address, untilMs] of this.#avoided)
+      if (untilMs <= nowMs) this.#avoided.delete(address)
+    const turn = this.#turn++
+    const rankOf = ({ shard, address }: { shard: ChainShard; address: string }) =>
+      (this.#avoided.get(address) ?? 0) + (shard.networkId === preferred ? 0 : 1)
+    const members = this.#context.shards().flatMap((shard) => {
+      const sorted = shard.addresses.toSorted()
+      const rotated = [...sorted.splice(turn % sorted.length), ...sorted]
+      return rotated.map((address) => ({ shard, address }))
+    })
+    members.sort((a, b) => rankOf(a) - rankOf(b))
+    const waiting = new Set<string>()
+    const limits = { signal: this.#signal, staggerMs: STAGGER_MS }
+    try {
+      return await firstOf(members, limits, async ({ shard, address }, signal) => {
+        waiting.add(address)
+        const answer = await this.#ask(shard, address, signal, ask)
+        const earlier = [...waiting].slice(0, [...waiting].indexOf(address))
+        waiting.delete(address)
+        if (answer === null) throw new Error(`${address} has no answer`)
+        for (const overtaken of earlier) this.#avoid(overtaken)
+        return answer
+      })
+    } catch (error) {
+      if (!(error instanceof AggregateError)) throw error
+      return null
+    }
+  }
+
+  /** An answer that f + 1 validators of one generation give, by its `keyOf`; null if none is. */
+  async agreed<T>(shard: ChainShard, ask: Ask<T>, keyOf: (answer: T) => string): Promise<T | null> {
+    const counts = new Map<string, number>()
+    const votes = shard.addresses.map(async (address) => {
+      const answer = await this.#ask(shard, address, this.#signal, ask)
+      if (answer === null) throw new Error(`${address} has no answer`)
+      const key = keyOf(answer)
+      const count = (counts.get(key) ?? 0) + 1
+      counts.set(key, count)
+      if (count <= faultyMaxOf(shard.validatorsPerShard)) throw new Error('too few agree')
+      return answer
+    })
+    return Promise.any(votes).catch(() => null)
+  }
+
+  async #ask<T>(shard: ChainShard, address: string, signal: AbortSignal, ask: Ask<T>) {
+    const options = { signal, timeoutMs: TIMEOUT_MS, answerBytesMax: ANSWER_BYTES_MAX }
+    try {
+      return await ask({ shard, client: new RpcClient(address), options })
+    } catch (error) {
+      if (signal.aborted) return null
+      if (!(error instanceof RpcCallError) && !this.#avoided.has(address))
+        this.#context.log(`the answer of ${address} is refused: ${String(error)}`)
+      this.#avoid(address)
+      return null
+    }
+  }
+
+  #avoid(address: string): void {
+    this.#avoided.set(address, performance.now() + AVOID_MS)
+  }
+}

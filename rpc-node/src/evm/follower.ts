@@ -1,0 +1,199 @@
+import { setImmediate } from 'node:timers/promises'
+import { EVM_BLOCKS_PER_PAGE_MAX } from '@shardnet/client/rpc'
+import type { EvmBlockId } from '@shardnet/protocol/evm'
+import { type Hash, must } from '@shardnet/protocol/primitives'
+import type { CommitEvent } from '@shardnet/protocol/wire'
+import { checkBody, type CheckedBlock, checkHeader } from './follower-blocks.ts'
+import { Sources } from './follower-sources.ts'
+import type { ChainContext, ChainFollower, ChainListener } from './ports.ts'
+
+/** Hashes of events are kept for this many blocks ahead. Later ones are found by `parentHash`. */
+const AHEAD_MAX = 4 * EVM_BLOCKS_PER_PAGE_MAX
+/** Time without an event after which the validators are asked for their newest block. */
+const QUIET_MS = 10_000
+/** Pause between two such questions while too few answers are equal. */
+const RETRY_MS = 1_000
+
+type Listener = Pick<ChainListener, 'onBlock'>
+
+/** Creates the follower of a chain (docs/reference/rpc-node.md). It begins at its first tick. */
+export function createFollower(context: ChainContext, listener: Listener): ChainFollower {
+  return new Follower(context, listener)
+}
+
+class Follower implements ChainFollower {
+  failure: string | null = null
+  readonly #context: ChainContext
+  readonly #listener: Listener
+  readonly #stopping = new AbortController()
+  readonly #sources: Sources
+  /** Trusted hashes of blocks that are not fetched yet, by number. */
+  readonly #hashes = new Map<number, Hash>()
+  /** The newest confirmed block, and the generation that confirmed it. */
+  #newest: EvmBlockId & { readonly networkId: Hash | null }
+  /** The number of the next block to fetch. Those below it are executed, or wait for that. */
+  #next: number
+  #isFetching = false
+  #executing = Promise.resolve()
+  /** The generations that ran at the last tick, and when they are next asked for their head. */
+  #poll = { generations: '', dueMs: 0, isUnderWay: false }
+
+  constructor(context: ChainContext, listener: Listener) {
+    const { head } = context.history
+    this.#context = context
+    this.#listener = listener
+    this.#sources = new Sources(context, this.#stopping.signal)
+    this.#newest = { ...head, networkId: null }
+    this.#next = head.number + 1
+  }
+
+  get confirmed(): number {
+    return this.#newest.number
+  }
+
+  onEvent(networkId: Hash, event: CommitEvent): void {
+    const block = event.evmBlocks?.find(({ chain }) => chain === this.#context.chain)
+    if (block === undefined) return
+    this.#poll.dueMs = performance.now() + QUIET_MS
+    this.#confirm(networkId, block)
+  }
+
+  tick(): void {
+    if (this.#stopping.signal.aborted) return
+    const shards = this.#context.shards()
+    const generations = shards.map((shard) => `${shard.networkId} ${shard.isServing}`).join()
+    const isDue = generations !== this.#poll.generations || performance.now() >= this.#poll.dueMs
+    if (isDue && !this.#poll.isUnderWay) void this.#askForHead(generations)
+    void this.#fetch()
+  }
+
+  stop(): void {
+    this.#stopping.abort()
+  }
+
+  /** Learns the head without an event: the shard may be asleep, or have made its last block. */
+  async #askForHead(generations: string): Promise<void> {
+    const { chain, shards } = this.#context
+    this.#poll = { generations, dueMs: 0, isUnderWay: true }
+    const asked = shards().map(async (shard) => {
+      const head = await this.#sources.agreed(
+        shard,
+        ({ client, options }) => client.call('shardnet_getEvmBlocks', { chain, count: 0 }, options),
+        ({ newest, newestHash }) => `${newest} ${newestHash}`,
+      )
+      if (head !== null)
+        this.#confirm(shard.networkId, {
+          chain,
+          number: head.newest,
+          hash: head.newestHash as Hash,
+        })
+      return head
+    })
+    const pauseMs = (await Promise.all(asked)).includes(null) ? RETRY_MS : QUIET_MS
+    const dueMs = Math.max(this.#poll.dueMs, performance.now() + pauseMs)
+    this.#poll = { generations, dueMs, isUnderWay: false }
+  }
+
+  #confirm(networkId: Hash, block: EvmBlockId): void {
+    const ahead = block.number - this.#next
+    if (ahead >= 0 && ahead < AHEAD_MAX) this.#hashes.set(block.number, block.hash)
+    if (block.number > this.#newest.number) this.#newest = { ...block, networkId }
+    void this.#fetch()
+  }
+
+  /** Fetches until nothing is left or no validator answers. The next tick or event tries again. */
+  async #fetch(): Promise<void> {
+    if (this.#isFetching) return
+    this.#isFetching = true
+    try {
+      while (this.#next <= this.confirmed && !this.#stopping.signal.aborted)
+        if (!(await (this.#hashes.has(this.#next) ? this.#fetchBlocks() : this.#fetchHashes())))
+          break
+    } catch (error) {
+      this.#fail(error)
+    } finally {
+      this.#isFetching = false
+    }
+  }
+
+  /**
+   * Follows `parentHash` one page down from the nearest trusted hash. Far from the next block only
+   * the page's lowest hash is kept, so a long gap costs one hash for each page.
+   */
+  async #fetchHashes(): Promise<boolean> {
+    const first = this.#hashes.keys().reduce((a, b) => Math.min(a, b), this.confirmed)
+    const firstHash = this.#hashes.get(first) ?? this.#newest.hash
+    this.#hashes.set(first, firstHash)
+    const count = Math.min(first - this.#next, EVM_BLOCKS_PER_PAGE_MAX)
+    if (count === 0) return true
+    const parents = await this.#fetchPage({ first, count, headers: true }, (records) => {
+      let hash = firstHash
+      return records.map((text, at) => (hash = checkHeader(text, first - at, hash).parentHash))
+    })
+    if (parents === null) return false
+    for (const [at, hash] of parents.entries()) {
+      const number = first - at - 1
+      if (number - this.#next < AHEAD_MAX || at === parents.length - 1)
+        this.#hashes.set(number, hash)
+    }
+    return true
+  }
+
+  /** Fetches a page of blocks with trusted hashes, while the page before it is executed. */
+  async #fetchBlocks(): Promise<boolean> {
+    const first = this.#next
+    let count = 1
+    while (count < EVM_BLOCKS_PER_PAGE_MAX && this.#hashes.has(first + count)) count++
+    const blocks = await this.#fetchPage({ first, count, headers: false }, (records) =>
+      records.map((text, at) => {
+        const hash = must(this.#hashes.get(first + at), 'a requested block has a hash')
+        const block = checkHeader(text, first + at, hash)
+        checkBody(block, this.#context)
+        return block
+      }),
+    )
+    if (blocks === null) return false
+    this.#next += blocks.length
+    for (const { number } of blocks) this.#hashes.delete(number)
+    await this.#executing
+    this.#executing = this.#execute(blocks).catch((error: unknown) => this.#fail(error))
+    return true
+  }
+
+  /** The first page of any validator that passes `check`; null if there is none. */
+  #fetchPage<T>(
+    page: { readonly first: number; readonly count: number; readonly headers: boolean },
+    check: (records: readonly string[]) => T,
+  ): Promise<T | null> {
+    const params = { chain: this.#context.chain, ...page }
+    return this.#sources.first(this.#newest.networkId, async ({ client, options }) => {
+      const answer = await client.call('shardnet_getEvmBlocks', params, options)
+      options.signal?.throwIfAborted()
+      const records = answer?.blocks.slice(0, page.count) ?? []
+      return records.length === 0 ? null : check(records)
+    })
+  }
+
+  async #execute(blocks: readonly CheckedBlock[]): Promise<void> {
+    const { chain, parameters, engine, history } = this.#context
+    for (const [at, { number, hash, timestamp, random, transactions }] of blocks.entries()) {
+      if (at > 0) await setImmediate()
+      if (this.#stopping.signal.aborted) return
+      const candidates = transactions.map((transaction) => ({ ...transaction, chain }))
+      const input = { timestamp, chains: [{ chain, random }], candidates }
+      const read = must(history.stateAt(number - 1), 'the head has a state')
+      const [block] = engine.execute(parameters, input, read).blocks
+      if (block?.hash !== hash)
+        throw new Error(`block ${number} has another result here than at the validators`)
+      await history.append(block)
+      this.#listener.onBlock(block)
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.#stopping.signal.aborted) return
+    this.failure = error instanceof Error ? error.message : String(error)
+    this.#context.log(`chain ${this.#context.chain} is no longer followed: ${this.failure}`)
+    this.stop()
+  }
+}
