@@ -32,7 +32,7 @@ export function withTestnetFlags(command: Command): Command {
   )
 }
 
-/** Declares the flags for a testnet's size, regions, reconfiguration and keys. */
+/** Declares the flags for a testnet's size, regions, reconfiguration, keys and chains. */
 export function withShapeFlags(command: Command): Command {
   return command
     .option('--shards <N>', 'number of shards (default: 2)')
@@ -52,6 +52,11 @@ export function withShapeFlags(command: Command): Command {
     .option(
       '--keys <KIND>',
       'dealer (default): all keys derive from one secret; distributed: each validator generates its own keys and gets a random seat',
+    )
+    .option('--evm', 'run Ethereum chains for Solidity contracts, each with its own JSON-RPC URL')
+    .option(
+      '--evm-chains <N>',
+      'number of Ethereum chains, a power of two; implies --evm (default: 4)',
     )
 }
 

@@ -31,6 +31,8 @@ export interface DocumentFlags {
   readonly roundTrips?: string
   readonly reconfigureEvery?: string
   readonly keys?: string
+  readonly evm?: boolean
+  readonly evmChains?: string
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
@@ -57,6 +59,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.placement.roundTrips': '--round-trips',
   'spec.protocol.reconfiguration.every': '--reconfigure-every',
   'spec.genesis.keys': '--keys',
+  'spec.genesis.evm.chains': '--evm-chains',
   'spec.arrivals.schedule[0].for': '--duration',
   'spec.arrivals.schedule[0].rate': '--rate',
   'spec.workload.crossShard': '--cross-shard',
@@ -232,7 +235,13 @@ function genesisWith(
   )
   if (flags.keys !== undefined && typed === undefined)
     problems.push(flagProblem('--keys', 'dealer or distributed', JSON.stringify(flags.keys)))
-  return typed === undefined ? genesis : { ...genesis, keys: typed }
+  const chains = flags.evmChains === undefined ? {} : { chains: numberOr(flags.evmChains, 0) }
+  const hasEvm = flags.evm === true || flags.evmChains !== undefined
+  return {
+    ...genesis,
+    ...(typed !== undefined && { keys: typed }),
+    ...(hasEvm && { evm: { ...genesis.evm, ...chains } }),
+  }
 }
 
 function protocolWith(protocol: Testnet['spec']['protocol'], every: string | undefined): object {

@@ -279,6 +279,39 @@ spec:
                       description: Absent if a dealer derives the keys.
                       enum:
                         - Distributed
+                    evm:
+                      type: object
+                      description: The Ethereum chains; absent if there are none.
+                      required:
+                        - chainId
+                      properties:
+                        chains:
+                          type: integer
+                          description: Number of chains, a power of two. A shard beyond this number holds no chain.
+                          default: 4
+                          minimum: 1
+                          maximum: 32
+                          format: int32
+                        chainId:
+                          type: integer
+                          description: Id of chain 0; chain i has this id plus i.
+                          minimum: 1
+                          maximum: 4503599627370496
+                          format: int64
+                        gasLimit:
+                          type: integer
+                          description: Gas of one block of a shard, for all its chains together.
+                          default: 20000000
+                          minimum: 5000000
+                          maximum: 1000000000
+                          format: int32
+                        cellsMax:
+                          type: integer
+                          description: Number of cells (accounts, storage slots, 128 bytes of code) that fill a chain.
+                          default: 262144
+                          minimum: 1024
+                          maximum: 1048576
+                          format: int32
                     predecessor:
                       type: object
                       description: The network whose ledger this one inherits.

@@ -332,6 +332,11 @@ spec:
                     accountsPerShard: 10000
                     balance: "1000000"
                     keys: Dealer
+                  x-kubernetes-validations:
+                    - rule: "has(self.evm) ? has(oldSelf.evm) && self.evm == oldSelf.evm : !has(oldSelf.evm)"
+                      message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
+                      fieldPath: .evm
+                      reason: FieldValueForbidden
                   properties:
                     seed:
                       type: string
@@ -378,6 +383,69 @@ spec:
                         - rule: self == oldSelf
                           message: "the genesis of an existing testnet cannot change: delete the testnet, or create one with another name"
                           reason: FieldValueForbidden
+                    evm:
+                      type: object
+                      description: Ethereum chains for Solidity contracts, served at /evm/0, /evm/1, … of the testnet’s URL. None by default;
+                        {} gives four.
+                      properties:
+                        chains:
+                          type: integer
+                          description: Number of chains, a power of two. A shard beyond this number holds no chain.
+                          default: 4
+                          minimum: 1
+                          maximum: 32
+                          format: int32
+                          x-kubernetes-validations:
+                            - rule: self in [1, 2, 4, 8, 16, 32]
+                              message: a power of two, so that the chains spread evenly over the shards
+                        chainId:
+                          type: integer
+                          description: Id of chain 0; chain i has this id plus i. By default each new ledger gets ids of its own, since tools
+                            cache by them.
+                          minimum: 1
+                          maximum: 4503599627370496
+                          format: int64
+                        gasLimit:
+                          type: integer
+                          description: Gas of one block of a shard, for all its chains together.
+                          default: 20000000
+                          minimum: 5000000
+                          maximum: 1000000000
+                          format: int32
+                        cellsMax:
+                          type: integer
+                          description: Number of cells (accounts, storage slots, 128 bytes of code) that fill a chain.
+                          default: 262144
+                          minimum: 1024
+                          maximum: 1048576
+                          format: int32
+                        alloc:
+                          type: object
+                          description: Accounts with which every chain starts, by address, in geth’s format and up to 256 KiB. By default ten
+                            accounts of the public test mnemonic have a billion ether each.
+                          maxProperties: 4200
+                          additionalProperties:
+                            type: object
+                            properties:
+                              balance:
+                                description: "Wei, below 2^120: decimal, or hexadecimal after 0x."
+                                maxLength: 78
+                                x-kubernetes-int-or-string: true
+                              nonce:
+                                description: "Nonce: decimal, or hexadecimal after 0x."
+                                maxLength: 78
+                                x-kubernetes-int-or-string: true
+                              code:
+                                type: string
+                                description: Deployed code, in hexadecimal digits.
+                                maxLength: 262144
+                              storage:
+                                type: object
+                                description: Values by slot, each of up to 64 hexadecimal digits.
+                                maxProperties: 4200
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 66
                 placement:
                   type: object
                   description: Where the validators run.

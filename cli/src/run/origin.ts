@@ -2,11 +2,12 @@ import { durationText } from '@shardnet/load-generator/schema'
 import type { Genesis } from '@shardnet/client/genesis'
 import { checkOrigin, readOrigin } from '@shardnet/node/origin'
 import { describeExport } from '@shardnet/node/snapshots'
-import { defaultTestnet, type Testnet } from '@shardnet/operator/api'
+import { defaultTestnet, evmParametersOf, type Testnet } from '@shardnet/operator/api'
 import type { LaunchOptions } from '@shardnet/operator/local'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { SnapshotError } from '@shardnet/protocol/snapshot'
 import type { Payee } from '@shardnet/protocol/wire'
+import { isDeepStrictEqual } from 'node:util'
 import { type DocumentFlags, readChange, readRun } from '../flags.ts'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { readTypedBytes } from '../typed-file.ts'
@@ -52,8 +53,8 @@ export function readSeeded(
   const summary =
     `Ledger of network ${networkId}: accounts ${accounts}, cells ${cells}. ` +
     `Money in flight delivered: ${totalAmount(delivered)}; deposits of open deals returned: ${totalAmount(refunded)}.`
-  const fundedShards = genesis.accounts.shards
-  return { document, origin: { networkId, blocks, fundedShards, files }, summary }
+  const facts = { fundedShards: genesis.accounts.shards, chainId: genesis.evm?.chainId }
+  return { document, origin: { networkId, blocks, ...facts, files }, summary }
 }
 
 /** The files in order of shard, one of each. */
@@ -94,7 +95,10 @@ function seededDocument(
   const base = defaultTestnet()
   const keys = source.ceremony === undefined ? 'Dealer' : 'Distributed'
   const spec = { ...base.spec, shards, validatorsPerShard, protocol }
-  const like: Testnet = { ...base, spec: { ...spec, genesis: { ...genesis, keys } } }
+  const like: Testnet = {
+    ...base,
+    spec: { ...spec, genesis: { ...genesis, keys, ...evmFieldOf(source) } },
+  }
   const problems: string[] = []
   const document =
     manifest === undefined ? readChange(like, flags, problems) : readRun(manifest, flags).testnet
@@ -105,10 +109,34 @@ function seededDocument(
     if (got !== JSON.stringify(value))
       problems.push(flagProblem(`spec.genesis.${field}`, expected, got))
   }
+  problems.push(...evmProblems(document, source))
   if (document.spec.protocol.epochBlocks === 0)
     problems.push(flagProblem('spec.protocol.epochBlocks', `above 0 with ${FLAG}`, '0'))
   refuse(problems)
   return document
+}
+
+function evmFieldOf({ evm }: Genesis): Pick<Testnet['spec']['genesis'], 'evm'> {
+  if (evm === undefined) return {}
+  const { version: _, ...fields } = evm
+  return { evm: fields }
+}
+
+/** How the chains of a Testnet differ from those in the snapshots, which can never change. */
+function evmProblems({ spec }: Testnet, { evm: kept }: Genesis): string[] {
+  const path = 'spec.genesis.evm'
+  const { evm } = spec.genesis
+  if (evm === undefined && kept === undefined) return []
+  if (kept === undefined) return [flagProblem(path, 'none, as in the snapshots', 'chains')]
+  if (evm === undefined) return [flagProblem(path, 'the chains of the snapshots', 'none')]
+  const asked = evmParametersOf({ ...evm, chainId: evm.chainId ?? kept.chainId }, evm.alloc)
+  const numbers = (['chains', 'chainId', 'gasLimit', 'cellsMax'] as const)
+    .filter((field) => asked[field] !== kept[field])
+    .map((field) =>
+      flagProblem(`${path}.${field}`, `${kept[field]}, as in the snapshots`, `${asked[field]}`),
+    )
+  if (isDeepStrictEqual(asked.alloc, kept.alloc)) return numbers
+  return [...numbers, flagProblem(`${path}.alloc`, "that of the snapshots' genesis", 'another')]
 }
 
 function withSnapshotAdvice<Result>(label: string, check: () => Result): Result {

@@ -30,6 +30,7 @@ export interface RunFlags extends DocumentFlags, SearchFlags {
 export const VARIABLE_FLAGS: readonly string[] = [
   ...'shards validators regions round-trips reconfigure-every keys mode duration rate'.split(' '),
   ...'slo failed-max cross-shard deals profile replay rows seed trial rate-max'.split(' '),
+  'evm-chains',
 ]
 
 /** The fields, or groups of fields, that have an effect only in a Kubernetes cluster. */

@@ -1,6 +1,7 @@
 import { ProtocolParameters, SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { z } from 'zod'
+import { EvmSettings } from './evm.ts'
 import { API_VERSION, resourceName, textLike, wholeNumber } from './field.ts'
 import { Metadata } from './metadata.ts'
 import { DrainOrder } from './resharding.ts'
@@ -16,6 +17,7 @@ export const NetworkOfShard = z.strictObject({
   validatorsPerShard: wholeNumber(4, VALIDATORS_PER_SHARD_MAX).describe('Size of each committee.'),
   protocol: ProtocolParameters.describe('Parameters of the protocol.'),
   keys: z.enum(['Distributed']).optional().describe('Absent if a dealer derives the keys.'),
+  evm: EvmSettings.optional().describe('The Ethereum chains; absent if there are none.'),
   predecessor: z
     .strictObject({
       generation: wholeNumber(1, 2_147_483_647).describe('Generation of the predecessor.'),

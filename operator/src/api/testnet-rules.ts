@@ -28,6 +28,13 @@ const genesisRules: readonly FixedRule[] = [
   fixed('accountsPerShard', { accountsPerShard: 10 }, { accountsPerShard: 20 }),
   fixed('balance', { balance: '10' }, { balance: '20' }),
   fixed('keys', { keys: 'Dealer' }, { keys: 'Distributed' }),
+  {
+    ...fixed('evm', {}, { evm: {} }),
+    // A rule on the field itself is not evaluated when the field is added or removed.
+    at: ['spec', 'genesis'],
+    cel: 'has(self.evm) ? has(oldSelf.evm) && self.evm == oldSelf.evm : !has(oldSelf.evm)',
+    field: '.evm',
+  },
 ]
 
 /** Fields whose change is another network, with another value of each. */
@@ -157,6 +164,12 @@ export const testnetRules: readonly Rule[] = [
   ...epochRules,
   ...reconfigurationRules,
   ...distributedKeysRules,
+  {
+    at: ['spec', 'genesis', 'evm', 'chains'],
+    cel: 'self in [1, 2, 4, 8, 16, 32]',
+    message: 'a power of two, so that the chains spread evenly over the shards',
+    broken: { spec: { genesis: { evm: { chains: 3 } } } },
+  },
   {
     at: ['spec', 'placement'],
     cel: '!has(self.regions) && !has(self.roundTrips)',

@@ -5,6 +5,7 @@ import {
   VALIDATORS_PER_SHARD_MAX,
 } from '@shardnet/node/config'
 import { z } from 'zod'
+import { TestnetEvm } from './evm.ts'
 import {
   API_VERSION,
   duration,
@@ -42,6 +43,9 @@ const TestnetGenesis = z.strictObject({
     .describe(
       'Dealer derives all validators’ keys from one secret. With Distributed each validator makes its own, a ceremony draws the seats, and a lost key is replaced in its seat.',
     ),
+  evm: TestnetEvm.optional().describe(
+    'Ethereum chains for Solidity contracts, served at /evm/0, /evm/1, … of the testnet’s URL. None by default; {} gives four.',
+  ),
 })
 
 const PlacementCluster = z.strictObject({

@@ -42,6 +42,7 @@ export class GenesisCache {
     const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, snapshot.object)
     const built = await buildGenesisInWorker({
       network,
+      alloc: snapshot.desired.spec.genesis.evm?.alloc,
       rootSecret: Buffer.from(secret.reveal()).toString('hex'),
       instance: instanceOf(snapshot.object.metadata.uid ?? '', network.generation),
       cacheFolder: this.#cacheFolder,

@@ -10,6 +10,7 @@ import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { Worker } from 'node:worker_threads'
 import { createGzip } from 'node:zlib'
+import type { Alloc } from '../api/evm.ts'
 import { loadGenesisInputs } from '../genesis-inputs.ts'
 import { type Committee, buildCommittees, THREAD_MEMORY } from './committee-pool.ts'
 import { ceremonyDocument, type NetworkGenesis } from '../objects/genesis-config-map.ts'
@@ -18,6 +19,8 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 /** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
 export interface GenesisJob {
   readonly network: NetworkPlan
+  /** The Testnet's `genesis.evm.alloc`. */
+  readonly alloc?: Alloc | undefined
   /** The root secret in hexadecimal. */
   readonly rootSecret: string
   readonly instance: string
@@ -50,8 +53,8 @@ export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
 
 /** Builds the account table and the gzipped genesis, or without a dealer its parameters. */
 export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
-  const { network, rootSecret, instance, cacheFolder } = job
-  const { stated } = await loadGenesisInputs(network, cacheFolder)
+  const { network, alloc, rootSecret, instance, cacheFolder } = job
+  const { stated } = await loadGenesisInputs(network, alloc, cacheFolder)
   const draft = draftGenesis({
     ...stated,
     instance,

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
@@ -106,6 +107,8 @@ export function snapshotOf(
     generations: observedGenerations(networks, shards, records),
     revision: object.metadata.generation ?? 0,
     ageMs: nowMs - createdMs,
+    // The API server counts whole seconds, and testnets of the same second need other chain ids.
+    launchedAtMs: createdMs + (crc32(object.metadata.uid ?? '') % 1_000),
     ...idleOf({ uid, desired, shards, ended: before.ended }, sources.idle),
     discarded: Number(object.metadata.annotations?.[DISCARD_ANNOTATION] ?? 0),
     isDeleted,

@@ -15,6 +15,7 @@ import {
 import type { Seat } from '@shardnet/protocol/wire'
 import { existsSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
+import type { Alloc } from '../api/evm.ts'
 import { oneWayMs, regionOf, type Regions } from '../api/regions.ts'
 import { loadGenesisInputs } from '../genesis-inputs.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
@@ -38,15 +39,14 @@ export interface CreatedNetwork {
 /**
  * Makes genesis, account table and the keys of all validators of one generation, with an instance
  * id of its own. Without a dealer it makes the table and the parameters of the ceremony.
- * @param origin the snapshots that it begins with.
  */
 export async function createNetwork(
   folder: TestnetFolder,
   cacheFolder: string,
   network: NetworkPlan,
-  origin?: Origin,
+  { origin, alloc }: { readonly origin: Origin | undefined; readonly alloc: Alloc | undefined },
 ): Promise<CreatedNetwork> {
-  const { table, stated } = await loadGenesisInputs(network, cacheFolder)
+  const { table, stated } = await loadGenesisInputs(network, alloc, cacheFolder)
   const options = {
     ...stated,
     ...(origin && { predecessor: origin.networkId, snapshots: origin.blocks }),

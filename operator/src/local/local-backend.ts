@@ -85,6 +85,7 @@ export class LocalBackend {
     return {
       generations,
       ageMs: Date.now() - createdAtMs,
+      launchedAtMs: createdAtMs,
       idleMs,
       revision,
       lastGeneration,
@@ -197,13 +198,15 @@ export class LocalBackend {
 
   async #createNetwork(network: NetworkPlan): Promise<void> {
     const { folder, cacheFolder } = this.#options
-    const regions = regionsOf(this.#state.document.spec.placement)
+    const { genesis, placement } = this.#state.document.spec
+    const regions = regionsOf(placement)
     const root = generationFolder(folder, network)
     // A generation that was kept or half-made, and that nobody remembers: never mixed with a new
     // one.
     if (ownFilesIn(root, GENERATION_FILES).length > 0)
       await rename(root, `${root}.kept-${Date.now()}`)
-    const created = await createNetwork(folder, cacheFolder, network, this.#originOf(network))
+    const first = { origin: this.#originOf(network), alloc: genesis.evm?.alloc }
+    const created = await createNetwork(folder, cacheFolder, network, first)
     const predecessor = this.find(network.predecessor)
     if (predecessor !== undefined)
       await writePredecessorAddressBook(folder, network, predecessor.state.sets)

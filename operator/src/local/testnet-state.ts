@@ -97,6 +97,8 @@ const Origin = z.strictObject({
   blocks: z.array(z.string()).readonly(),
   /** `accounts.shards` of its genesis. */
   fundedShards: z.int().min(1),
+  /** `evm.chainId` of its genesis. */
+  chainId: z.int().optional(),
 })
 /** The snapshots of another network that generation 1 begins with. */
 export type Origin = z.infer<typeof Origin>

@@ -1,6 +1,7 @@
 import type { V1ConfigMap } from '@kubernetes/client-node'
 import { type Genesis, networkIdOf } from '@shardnet/node/config'
 import { gzipSync } from 'node:zlib'
+import { ALLOC_BYTES_MAX } from '../api/evm.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
@@ -39,8 +40,11 @@ export const ENDING_ANNOTATION = 'shardnet.dev/ending'
  * In how many parts a genesis travels: a function of its size alone, so that pods know it before it
  * exists.
  */
-export function genesisParts(network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard'>): number {
-  const bytes = REST_BYTES_MAX + network.shards * network.validatorsPerShard * VALIDATOR_BYTES_MAX
+export function genesisParts(
+  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'evm'>,
+): number {
+  const rest = REST_BYTES_MAX + (network.evm === undefined ? 0 : ALLOC_BYTES_MAX)
+  const bytes = rest + network.shards * network.validatorsPerShard * VALIDATOR_BYTES_MAX
   return Math.ceil(bytes / PART_BYTES_MAX)
 }
 

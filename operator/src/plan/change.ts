@@ -19,7 +19,7 @@ export function problemsOfChange(before: Testnet, after: Testnet): readonly Prob
 /** Two values as text; of two objects, the fields that differ. */
 function differingTexts(before: unknown, after: unknown): readonly [string, string] {
   if (typeof before !== 'object' || typeof after !== 'object')
-    return [JSON.stringify(before), JSON.stringify(after)]
+    return [JSON.stringify(before) ?? 'none', JSON.stringify(after) ?? 'none']
   const [was, is] = [new Map(Object.entries(before ?? {})), new Map(Object.entries(after ?? {}))]
   const names = [...new Set([...was.keys(), ...is.keys()])]
   const differing = names.filter(

@@ -1,6 +1,7 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
+import { type EvmSettings, newChainId } from '../api/evm.ts'
 import { timeoutsOf } from '../api/regions.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
@@ -11,6 +12,14 @@ export interface Predecessor {
   readonly networkId: string
   readonly shards: number
   readonly validatorsPerShard: number
+}
+
+/** What generation 1 takes from the network with whose snapshots it begins. */
+export interface OriginFacts {
+  /** The number of shards for which that network's accounts were funded. */
+  readonly fundedShards: number
+  /** The id of its Ethereum chain 0, if it has chains. */
+  readonly chainId?: number | undefined
 }
 
 /**
@@ -28,6 +37,11 @@ export interface NetworkPlan {
   readonly protocol: ProtocolParameters
   /** Absent if a dealer derives the validators' keys. */
   readonly keys?: 'Distributed' | undefined
+  /**
+   * The Ethereum chains; absent if there are none. Their `alloc` never changes and may be large, so
+   * it stays in the Testnet.
+   */
+  readonly evm?: EvmSettings | undefined
   /** The network whose ledger it inherits; absent if it begins with the accounts of its genesis. */
   readonly predecessor?: Predecessor | undefined
   readonly accounts: {
@@ -42,24 +56,25 @@ export interface NetworkPlan {
 /**
  * The network of a Testnet as a new generation. Unless the Testnet sets `epochBytes`, it is chosen
  * to fit the backend's disk budget.
+ * @param launchedAtMs as in `ObservedTestnet`
  */
 export function networkPlanOf(
   testnet: Testnet,
   generation: number,
   backend: Backend = 'pods',
+  launchedAtMs = 0,
 ): NetworkPlan {
-  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes)
+  const chainId = newChainId(launchedAtMs, generation)
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes, chainId)
   const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
-  return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax))
+  return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax), chainId)
 }
 
-/**
- * Generation 1 of a Testnet that begins with snapshots, whose accounts were funded for `shards`.
- */
-export function seededPlanOf(testnet: Testnet, shards: number, backend: Backend): NetworkPlan {
+/** Generation 1 of a Testnet that begins with snapshots. */
+export function seededPlanOf(testnet: Testnet, origin: OriginFacts, backend: Backend): NetworkPlan {
   const seeded = (epochBytes: number): NetworkPlan => {
-    const network = networkWith(testnet, 1, epochBytes)
-    return { ...network, accounts: { ...network.accounts, shards } }
+    const network = networkWith(testnet, 1, epochBytes, origin.chainId)
+    return { ...network, accounts: { ...network.accounts, shards: origin.fundedShards } }
   }
   const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
   return seeded(chooseEpochBytes(seeded(DEFAULT_PROTOCOL.epochBytes), diskBytesMax))
@@ -74,11 +89,11 @@ export function successorPlanOf(
 ): NetworkPlan {
   const { network, networkId } = from
   const { shards, validatorsPerShard } = network
-  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes)
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes, network.evm?.chainId)
   const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
   const epochBytes = chooseEpochBytes(diskFactorsOf(draft, from.accounts), diskBytesMax)
   return {
-    ...networkWith(testnet, generation, epochBytes),
+    ...networkWith(testnet, generation, epochBytes, network.evm?.chainId),
     predecessor: { generation: network.generation, networkId, shards, validatorsPerShard },
     accounts: { ...network.accounts, shards: network.accounts.shards ?? shards },
   }
@@ -92,19 +107,29 @@ export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFacto
 }
 
 /**
- * Whether a Testnet describes the genesis of an existing network. The network's predecessor and an
- * `epochBytes` that was chosen for it do not count as differences.
+ * Whether a Testnet describes the genesis of an existing network. The network's predecessor, and
+ * an `epochBytes` or chain id that was chosen for it, do not count as differences.
  */
 export function describesNetwork(testnet: Testnet, found: NetworkPlan): boolean {
-  const asked = networkWith(testnet, found.generation, found.protocol.epochBytes)
+  const asked = networkWith(
+    testnet,
+    found.generation,
+    found.protocol.epochBytes,
+    found.evm?.chainId,
+  )
   const accounts = { ...found.accounts, ...asked.accounts }
   return isDeepStrictEqual(found, { ...found, ...asked, accounts })
 }
 
-function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: number): NetworkPlan {
+function networkWith(
+  testnet: Testnet,
+  generation: number,
+  chosenEpochBytes: number,
+  chosenChainId = 0,
+): NetworkPlan {
   const { genesis, shards, validatorsPerShard } = testnet.spec
   const { reconfiguration, ...protocol } = testnet.spec.protocol
-  const { keys } = genesis
+  const { keys, evm } = genesis
   return {
     testnet: testnet.metadata.name,
     generation,
@@ -118,6 +143,14 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
       reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
     },
     ...(keys === 'Distributed' && { keys }),
+    ...(evm && {
+      evm: {
+        chains: evm.chains,
+        chainId: evm.chainId ?? chosenChainId,
+        gasLimit: evm.gasLimit,
+        cellsMax: evm.cellsMax,
+      },
+    }),
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
   }
 }

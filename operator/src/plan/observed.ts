@@ -1,7 +1,7 @@
 import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
 import type { Regions } from '../api/regions.ts'
 import type { Testnet } from '../api/testnet.ts'
-import type { NetworkPlan } from './network-plan.ts'
+import type { NetworkPlan, OriginFacts } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
 /** The observed state of one set: the validators of one shard in one cluster. */
@@ -65,11 +65,10 @@ export interface ObservedGeneration {
 export interface ObservedTestnet {
   /** The generations that exist, oldest first. */
   readonly generations: readonly ObservedGeneration[]
-  /**
-   * Set if generation 1 begins with another network's snapshots, as only a local testnet can. It
-   * has the number of shards for which that network's accounts were funded.
-   */
-  readonly origin?: { readonly fundedShards: number } | undefined
+  /** Set if generation 1 begins with another network's snapshots, as only a local testnet can. */
+  readonly origin?: OriginFacts | undefined
+  /** The time from which `ageMs` counts, in Unix milliseconds. New chain ids derive from it. */
+  readonly launchedAtMs?: number
   /** Milliseconds since the testnet was created or, locally, last launched. */
   readonly ageMs: number
   /**

@@ -130,7 +130,7 @@ function planCourse(
   // A genesis without sets beside a newer ledger is a late write of a former leader.
   const holder = ledgers.find(({ shards }) => shards.length > 0) ?? ledgers.at(0)
   if (generation === 1 && observed.origin !== undefined)
-    return alone(seededPlanOf(desired, observed.origin.fundedShards, backend))
+    return alone(seededPlanOf(desired, observed.origin, backend))
   if (holder === undefined) return alone(wanted.fresh)
   // It has no ledger to keep yet, and the edit may be what ends the wait.
   if (holder.ceremony !== undefined && observed.origin === undefined && !isWanted(wanted, holder)) {

@@ -39,7 +39,8 @@ export function deriveWanted(
       outdated.set(found.network.generation, placed)
   }
   const newest = observed.generations.at(-1)?.network.generation ?? 0
-  const fresh = networkPlanOf(desired, Math.max(newest, observed.lastGeneration ?? 0) + 1, backend)
+  const generation = Math.max(newest, observed.lastGeneration ?? 0) + 1
+  const fresh = networkPlanOf(desired, generation, backend, observed.launchedAtMs)
   return { fresh, parts, outdated }
 }
 

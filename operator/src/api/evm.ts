@@ -1,0 +1,190 @@
+import { EVM_CHAINS_MAX, type EvmGenesisAccount, type EvmParameters } from '@shardnet/protocol/evm'
+import { z } from 'zod'
+import { wholeNumber } from './field.ts'
+
+/** The public mnemonic whose first ten accounts Hardhat and anvil fund too. */
+export const TEST_MNEMONIC = 'test test test test test test test test test test test junk'
+
+/** The first account of {@link TEST_MNEMONIC}. */
+export const TEST_ACCOUNT = {
+  address: '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266',
+  privateKey: '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80',
+} as const
+
+const TEST_ADDRESSES = [
+  TEST_ACCOUNT.address,
+  '0x70997970C51812dc3A010C7d01b50e0d17dc79C8',
+  '0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC',
+  '0x90F79bf6EB2c4f870365E785982E1f101E93b906',
+  '0x15d34AAf54267DB7D7c367839AAf71A00a2C6A65',
+  '0x9965507D1a55bcC2695C58ba16FB37d819B0A4dc',
+  '0x976EA74026E726554dB657fA54763abd0C3a0aa9',
+  '0x14dC79964da2C08b23698B3D3cc7Ca32193d9955',
+  '0x23618e81E3f5cdF7f54C3d65f7FBc0aBf5B21E8f',
+  '0xa0Ee7A142d267C1f36714E4a8F75612F20a79720',
+]
+/** A billion ether, in wei. */
+const TEST_BALANCE = (10n ** 27n).toString()
+
+/** Maximum length of a normalised `alloc` as JSON text. */
+export const ALLOC_BYTES_MAX = 256 * 1_024
+/** A bound on accounts, and on the slots of one, for the API server. No more fit that length. */
+const ENTRIES_MAX = 4_200
+const WORD = 'up to 64 hexadecimal digits, in quotes'
+
+// These fields have no patterns. Each would become a CEL rule inside a map, whose estimated cost
+// an API server refuses, so `readAlloc` checks them instead.
+const amount = (what: string) =>
+  z.union([z.string().max(78), z.int()], {
+    error: `${what} in quotes, as decimal digits or after 0x`,
+  })
+
+const AllocAccount = z.strictObject({
+  balance: amount('wei').optional().describe('Wei, below 2^120: decimal, or hexadecimal after 0x.'),
+  nonce: amount('a number').optional().describe('Nonce: decimal, or hexadecimal after 0x.'),
+  code: z
+    .string({ error: 'hexadecimal bytes in quotes' })
+    .max(ALLOC_BYTES_MAX, { error: 'at most 128 KiB of code' })
+    .optional()
+    .describe('Deployed code, in hexadecimal digits.'),
+  storage: z
+    .record(z.string(), z.string({ error: WORD }).max(66, { error: WORD }))
+    .meta({ maxProperties: ENTRIES_MAX })
+    .optional()
+    .describe('Values by slot, each of up to 64 hexadecimal digits.'),
+})
+type AllocAccount = z.infer<typeof AllocAccount>
+
+/** The accounts of a genesis block, in the format of geth's `genesis.json`. */
+export type Alloc = Readonly<Record<string, AllocAccount>>
+
+/** Takes the path of a wrong field of an `alloc`, and what was expected there. */
+type Refuse = (path: string[], expected: string) => void
+
+/** The schema of the settings of a testnet's Ethereum chains, without their accounts. */
+export const EvmSettings = z.strictObject({
+  chains: wholeNumber(1, EVM_CHAINS_MAX)
+    .default(4)
+    .describe('Number of chains, a power of two. A shard beyond this number holds no chain.'),
+  chainId: wholeNumber(1, 2 ** 52).describe('Id of chain 0; chain i has this id plus i.'),
+  gasLimit: wholeNumber(5_000_000, 1_000_000_000)
+    .default(20_000_000)
+    .describe('Gas of one block of a shard, for all its chains together.'),
+  cellsMax: wholeNumber(1_024, 2 ** 20)
+    .default(2 ** 18)
+    .describe('Number of cells (accounts, storage slots, 128 bytes of code) that fill a chain.'),
+})
+/** The settings of a testnet's Ethereum chains, without their accounts. */
+export type EvmSettings = z.infer<typeof EvmSettings>
+
+/** The schema of a Testnet's `spec.genesis.evm`. */
+export const TestnetEvm = EvmSettings.extend({
+  chainId: wholeNumber(1, 2 ** 52)
+    .optional()
+    .describe(
+      'Id of chain 0; chain i has this id plus i. By default each new ledger gets ids of its own, since tools cache by them.',
+    ),
+  alloc: z
+    .record(z.string(), AllocAccount)
+    .meta({ maxProperties: ENTRIES_MAX })
+    .superRefine((alloc, context) => {
+      readAlloc(alloc, (path, message) => context.addIssue({ code: 'custom', path, message }))
+    })
+    .optional()
+    .describe(
+      'Accounts with which every chain starts, by address, in geth’s format and up to 256 KiB. By default ten accounts of the public test mnemonic have a billion ether each.',
+    ),
+})
+
+/**
+ * The default id of chain 0 for a ledger that begins with this generation. It grows with the time
+ * of the launch, so a later launch has other ids. It has 15 digits, of which the last two are the
+ * chain's index, and lies below the highest id that wallets accept.
+ * @param launchedAtMs in Unix milliseconds
+ */
+export function newChainId(launchedAtMs: number, generation: number): number {
+  return (Math.floor(launchedAtMs) + generation) * 100
+}
+
+/** The `evm` of a genesis. `alloc` has passed the schema, or is absent for the default. */
+export function evmParametersOf(settings: EvmSettings, alloc: Alloc | undefined): EvmParameters {
+  const { chains, chainId, gasLimit, cellsMax } = settings
+  return { version: 1, chains, chainId, gasLimit, cellsMax, alloc: normalisedAlloc(alloc) }
+}
+
+/** Whether the chains of a testnet with this `alloc` give ether to {@link TEST_ACCOUNT}. */
+export function fundsTestAccount(alloc: Alloc | undefined): boolean {
+  return BigInt(normalisedAlloc(alloc)[TEST_ACCOUNT.address.toLowerCase()]?.balance ?? 0) > 0n
+}
+
+function normalisedAlloc(alloc: Alloc | undefined): EvmParameters['alloc'] {
+  const funded = TEST_ADDRESSES.map((address) => [address, { balance: TEST_BALANCE }] as const)
+  return readAlloc(alloc ?? Object.fromEntries(funded), (path, expected) => {
+    throw new RangeError(`${['alloc', ...path].join('.')}: expected ${expected}`)
+  })
+}
+
+/** Converts an `alloc` to the one form that a genesis has, ordered by address. */
+function readAlloc(alloc: Alloc, refuse: Refuse): EvmParameters['alloc'] {
+  const accounts = new Map<string, EvmGenesisAccount>()
+  for (const [typed, account] of Object.entries(alloc)) {
+    const address = hexOf(typed, /^[0-9a-f]{40}$/)
+    if (address === null) refuse([typed], 'an address of 40 hexadecimal digits, in quotes')
+    else if (accounts.has(`0x${address}`)) refuse([typed], 'each address once')
+    const read = readAccount(account, (path, expected) => refuse([typed, ...path], expected))
+    accounts.set(`0x${address}`, read)
+  }
+  const whole = sortedRecord(accounts)
+  if (JSON.stringify(whole).length > ALLOC_BYTES_MAX) refuse([], 'at most 256 KiB of accounts')
+  return whole
+}
+
+function readAccount(account: AllocAccount, refuse: Refuse): EvmGenesisAccount {
+  const [balance, nonce] = [wholeOf(account.balance, 120n), wholeOf(account.nonce, 53n)]
+  if (balance === null) refuse(['balance'], 'wei below 2^120, as decimal digits or after 0x')
+  if (nonce === null) refuse(['nonce'], 'a number below 2^53, as decimal digits or after 0x')
+  const code = hexOf(account.code ?? '', /^(?:[0-9a-f]{2})*$/)
+  if (code === null) refuse(['code'], 'pairs of hexadecimal digits')
+  else if (code.startsWith('ef01') && !/^ef0100.{40}$/.test(code))
+    refuse(['code'], 'a delegation (0xef0100 and an address), since it begins with 0xef01')
+  const storage = readStorage(account.storage ?? {}, refuse)
+  // Ethereum lets a contract be created at such an account and clears it, which cells cannot do.
+  if (storage.size > 0 && code === '' && nonce === 0n)
+    refuse(['storage'], 'none for an account without code or nonce')
+  return {
+    balance: `0x${(balance ?? 0n).toString(16)}`,
+    ...(nonce ? { nonce: Number(nonce) } : {}),
+    ...(code ? { code: `0x${code}` } : {}),
+    ...(storage.size > 0 && { storage: sortedRecord(storage) }),
+  }
+}
+
+/** The slots whose value is not zero, with both padded to 32 bytes. */
+function readStorage(storage: Readonly<Record<string, string>>, refuse: Refuse) {
+  const words = new Map<string, string>()
+  for (const entry of Object.entries(storage)) {
+    const [slot, value] = entry.map((text) => hexOf(text, /^[0-9a-f]{0,64}$/)?.padStart(64, '0'))
+    if (slot === undefined || value === undefined)
+      refuse(['storage', entry[0]], `a slot and a value of ${WORD}`)
+    else if (words.has(`0x${slot}`)) refuse(['storage', entry[0]], 'each slot once')
+    else words.set(`0x${slot}`, `0x${value}`)
+  }
+  return new Map([...words].filter(([, value]) => BigInt(value) !== 0n))
+}
+
+/** The lower-case digits of a text with or without `0x`; null unless they match the pattern. */
+function hexOf(text: string, pattern: RegExp): string | null {
+  const digits = text.toLowerCase().replace(/^0x/, '')
+  return pattern.test(digits) ? digits : null
+}
+
+/** A decimal or hexadecimal number, or 0 if it is absent; null unless it fits into `bits`. */
+function wholeOf(typed: string | number | undefined, bits: bigint): bigint | null {
+  const text = String(typed ?? 0)
+  if (!/^(?:0x[0-9a-f]{1,64}|[0-9]{1,78})$/i.test(text)) return null
+  return BigInt(text) >> bits === 0n ? BigInt(text) : null
+}
+
+function sortedRecord<Value>(map: ReadonlyMap<string, Value>): Record<string, Value> {
+  return Object.fromEntries([...map].sort(([one], [other]) => (one < other ? -1 : 1)))
+}
