@@ -1,5 +1,3 @@
-import { setImmediate as nextIteration } from 'node:timers/promises'
-
 /** The codes of errors, as geth and EIP-7966 use them. */
 export const errorCode = {
   reverted: 3,
@@ -37,19 +35,4 @@ export function dataOf(bytes: Uint8Array): string {
 /** Encodes a number as JSON-RPC's QUANTITY: `0x` and digits without leading zeros. */
 export function quantityOf(value: number | bigint): string {
   return `0x${value.toString(16)}`
-}
-
-const SLICE_MS = 10
-
-/**
- * Returns a function that long work awaits between its steps. It yields to the event loop when the
- * work has had the thread for 10 ms, so that blocks and other calls do not wait for all of it.
- */
-export function createPause(): () => Promise<void> {
-  let resumedMs = performance.now()
-  return async () => {
-    if (performance.now() - resumedMs < SLICE_MS) return
-    await nextIteration()
-    resumedMs = performance.now()
-  }
 }

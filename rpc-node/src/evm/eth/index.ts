@@ -4,7 +4,7 @@ import { errorCode, EthError } from './answers.ts'
 import { ChainReader } from './chain-reader.ts'
 import { createMethods, type MethodParts } from './methods.ts'
 import { Sender } from './sending.ts'
-import type { EthSession } from './session.ts'
+import { type EthSession, Searches } from './session.ts'
 import { Watches } from './watches.ts'
 
 export type { EthSession } from './session.ts'
@@ -17,7 +17,7 @@ export type EthAnswer =
 /** The methods of one chain. It has to hear of every new block, and of the pool's changes. */
 export interface EthApi extends ChainListener {
   /**
-   * Answers one call. Estimates and searches of logs yield to the event loop while they work, and
+   * Answers one call. Estimates and searches of logs continue in the session's turns, and
    * `eth_sendRawTransactionSync` waits for up to a minute. It rejects only for a fault of the node.
    */
   call(method: string, params: unknown, session: EthSession): Promise<EthAnswer>
@@ -31,17 +31,14 @@ export interface EthApi extends ChainListener {
 
 /** Creates the methods of a chain. */
 export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'follower'>): EthApi {
-  const { context, pool, follower } = parts
+  const { context, pool } = parts
   const reader = new ChainReader(context.history, pool)
   const sender = new Sender(reader, pool)
   const watches = new Watches(reader, context.log)
-  const methods = createMethods({ context, pool, follower, reader, sender, watches })
+  const methods = createMethods({ ...parts, reader, sender, watches, searches: new Searches() })
   return {
     async call(name, params, session) {
       try {
-        if (follower.failure !== null) {
-          throw new EthError(`this chain is no longer served: ${follower.failure}`)
-        }
         const method = methods.get(name)
         if (method !== undefined) return { result: await method(params, session) }
         const message = `the method ${name.slice(0, 64)} does not exist/is not available`

@@ -1,5 +1,5 @@
 import { keccak } from '@shardnet/node/evm'
-import { createPause, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
+import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import type { LogJson } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { bloomOf } from './decoding.ts'
@@ -14,6 +14,7 @@ import {
   parseWord,
   refuseParams,
 } from './params.ts'
+import type { Steps } from './session.ts'
 
 const RANGE_BLOCKS_MAX = 500_000
 const RESULTS_MAX = 10_000
@@ -77,22 +78,21 @@ export function parseLogFilter(value: unknown): LogFilter {
 }
 
 /** Answers `eth_getLogs`. The error at a limit names a range that is within it. */
-export async function getLogs(reader: ChainReader, filter: LogFilter): Promise<LogJson[]> {
+export function* getLogs(reader: ChainReader, filter: LogFilter): Steps<LogJson[]> {
   const [first, last] = rangeOf(reader, filter)
-  const { logs, next, limit } = await searchLogs(reader, filter, first, last)
+  const { logs, next, limit } = yield* searchLogs(reader, filter, first, last)
   if (limit === null) return logs
   const range = `[${quantityOf(first)}, ${quantityOf(next - 1)}]`
   throw new EthError(`${limit}. Try with this block range ${range}.`, errorCode.limitExceeded)
 }
 
 /** Collects the logs of whole blocks until a limit is reached, and always those of the first. */
-export async function searchLogs(
+export function* searchLogs(
   reader: ChainReader,
   filter: LogFilter,
   first: number,
   last: number,
-): Promise<Found> {
-  const pause = createPause()
+): Steps<Found> {
   const deadlineMs = performance.now() + SEARCH_MS_MAX
   const logs: LogJson[] = []
   let characters = 0
@@ -108,9 +108,9 @@ export async function searchLogs(
     }
     if (next > first && performance.now() > deadlineMs) return stop('query timeout exceeded')
     for (const log of found) logs.push(log)
-    await pause()
+    yield
   }
-  return { logs, next: Math.max(first, last + 1), limit: null }
+  return { logs, next: last + 1, limit: null }
 }
 
 /** The matching logs of one block. It reads the block only if the header's bloom allows a match. */

@@ -1,5 +1,6 @@
 import { evmKeyOf, readAccount, readCode } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, evmCellKind } from '@shardnet/protocol/evm'
+import manifest from '../../../package.json' with { type: 'json' }
 import type { ChainContext, ChainFollower, TransactionPool } from '../ports.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
@@ -24,7 +25,7 @@ import {
   parseString,
 } from './params.ts'
 import type { Sender } from './sending.ts'
-import type { EthSession } from './session.ts'
+import { type EthSession, runInSlices, type Searches } from './session.ts'
 import { call, estimateGas } from './simulation.ts'
 import type { Interest, Watches } from './watches.ts'
 
@@ -40,6 +41,7 @@ export interface MethodParts {
   readonly follower: ChainFollower
   readonly reader: ChainReader
   readonly sender: Sender
+  readonly searches: Searches
   readonly watches: Watches
 }
 
@@ -49,7 +51,7 @@ type Methods = Record<string, Method>
 
 /** All methods of a chain by name. */
 export function createMethods(parts: MethodParts): ReadonlyMap<string, Method> {
-  const groups = [chainMethods, blockMethods, stateMethods, transactionMethods, watchMethods]
+  const groups = [chainMethods, blockMethods, stateMethods, transactionMethods, filterMethods]
   return new Map(groups.flatMap((group) => Object.entries(group(parts))))
 }
 
@@ -65,7 +67,7 @@ function chainMethods({ context, follower, reader }: MethodParts): Methods {
   const chainId = context.parameters.chainId + context.chain
   const startingBlock = quantityOf(history.head.number)
   return {
-    web3_clientVersion: withoutParams(() => 'shardnet'),
+    web3_clientVersion: withoutParams(() => `shardnet/v${manifest.version}`),
     net_version: withoutParams(() => String(chainId)),
     net_listening: withoutParams(() => true),
     eth_chainId: withoutParams(() => quantityOf(chainId)),
@@ -105,7 +107,6 @@ function blockMethods({ reader }: MethodParts): Methods {
     ...methodsBy('Hash', (value) => ({ hash: parseHash(value) })),
     eth_getBlockReceipts: (params) =>
       reader.block(...parseParams(params, parseBlockName))?.receipts() ?? null,
-    eth_getLogs: (params) => getLogs(reader, ...parseParams(params, parseLogFilter)),
   }
 }
 
@@ -132,7 +133,8 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
       return dataOf(value.length === 0 ? new Uint8Array(32) : value)
     },
     eth_call: (params) => call(context, reader, params),
-    eth_estimateGas: (params) => estimateGas(context, reader, params),
+    eth_estimateGas: (params, session) =>
+      runInSlices(estimateGas(context, reader, params), session),
   }
 }
 
@@ -149,7 +151,7 @@ function transactionMethods({ reader, sender }: MethodParts): Methods {
   }
 }
 
-function watchMethods({ watches }: MethodParts): Methods {
+function filterMethods({ reader, searches, watches }: MethodParts): Methods {
   const hashFilter =
     (kind: 'blocks' | 'transactions'): Method =>
     (params, session) => {
@@ -157,14 +159,18 @@ function watchMethods({ watches }: MethodParts): Methods {
       return watches.install({ kind, isFull: false }, session)
     }
   return {
+    eth_getLogs: (params, session) =>
+      searches.run(getLogs(reader, ...parseParams(params, parseLogFilter)), session),
     eth_newBlockFilter: hashFilter('blocks'),
     eth_newPendingTransactionFilter: hashFilter('transactions'),
     eth_newFilter: (params, session) => {
       const [filter] = parseParams(params, parseLogFilter)
       return watches.install({ kind: 'logs', filter }, session)
     },
-    eth_getFilterChanges: (params) => watches.poll(...parseParams(params, parseString)),
-    eth_getFilterLogs: (params) => watches.logsOf(...parseParams(params, parseString)),
+    eth_getFilterChanges: (params, session) =>
+      searches.run(watches.poll(...parseParams(params, parseString)), session),
+    eth_getFilterLogs: (params, session) =>
+      searches.run(watches.logsOf(...parseParams(params, parseString)), session),
     eth_uninstallFilter: (params) => watches.uninstall(...parseParams(params, parseString)),
     eth_subscribe: (params, session) => watches.subscribe(parseInterest(params), session),
     eth_unsubscribe: (params, session) =>

@@ -1,11 +1,57 @@
 import { errorCode, EthError } from './answers.ts'
 
-/** The origin of calls: a WebSocket, or one HTTP request. It is compared by identity. */
+/** The origin of calls: one connection. It is compared by identity. */
 export interface EthSession {
   /** The client's IP address, by which limits are counted. */
   readonly client: string
   /** Sends a whole JSON-RPC notification; null over HTTP. */
   readonly push: ((notification: object) => void) | null
+  /** Runs further work of a call in the client's next turn. It skips it if the client has left. */
+  readonly inTurn: (work: () => void) => Promise<void>
+}
+
+/** Long work, which yields wherever it can be interrupted. */
+export type Steps<T> = Generator<void, T, void>
+
+const SLICE_MS = 10
+
+/**
+ * Runs long work in slices of about 10 ms. The first runs at once, and each further one in a turn
+ * of the session, so that blocks and other clients do not wait for all of it.
+ */
+export async function runInSlices<T>(steps: Steps<T>, session: EthSession): Promise<T> {
+  const runSlice = () => {
+    const endMs = performance.now() + SLICE_MS
+    let step = steps.next()
+    while (!step.done && performance.now() < endMs) step = steps.next()
+    return step
+  }
+  let step = runSlice()
+  while (!step.done) step = await resultInTurn(session, runSlice)
+  return step.value
+}
+
+/** Runs one search of each client at a time, since a search holds its results until it ends. */
+export class Searches {
+  /** The end of the last search of each client that has any. */
+  readonly #ends = new Map<string, Promise<unknown>>()
+
+  run<T>(steps: Steps<T>, session: EthSession): Promise<T> {
+    const { client } = session
+    const start = () => runInSlices(steps, session)
+    const result = this.#ends.get(client)?.then(() => resultInTurn(session, start)) ?? start()
+    const forget = () => this.#ends.get(client) === end && this.#ends.delete(client)
+    const end: Promise<unknown> = result.then(forget, forget)
+    this.#ends.set(client, end)
+    return result
+  }
+}
+
+/** Runs work in the session's turn. Throws an {@link EthError} if the client has left. */
+export async function resultInTurn<T>(session: EthSession, work: () => T | Promise<T>): Promise<T> {
+  const results: Promise<T>[] = []
+  await session.inTurn(() => void results.push(Promise.try(work)))
+  return results[0] ?? Promise.reject(new EthError('the connection has closed'))
 }
 
 /** Limits how many things of one kind each client holds, and all clients together. */

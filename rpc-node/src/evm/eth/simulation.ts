@@ -1,7 +1,13 @@
-import { type EvmCall, type EvmCallResult, keccak, readAccount } from '@shardnet/node/evm'
+import {
+  accountCellOf,
+  type EvmCall,
+  type EvmCallResult,
+  keccak,
+  readAccount,
+} from '@shardnet/node/evm'
 import { EVM_TRANSACTION_GAS_MAX, type ReadCell } from '@shardnet/protocol/evm'
 import type { ChainContext } from '../ports.ts'
-import { bufferOf, createPause, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
+import { bufferOf, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import {
   callOf,
   overriddenCellsOf,
@@ -12,6 +18,7 @@ import {
 import type { ChainReader } from './chain-reader.ts'
 import { decodeHeader } from './decoding.ts'
 import { optional, parseBlockName, parseBytes, parseParams } from './params.ts'
+import type { Steps } from './session.ts'
 
 const TRANSFER_GAS = 21_000
 const CALL_STIPEND = 2_300
@@ -47,7 +54,7 @@ interface Simulation {
   readonly run: (gasLimit: number) => EvmCallResult
 }
 
-/** Answers `eth_call`. It runs in the named block's environment, and `pending` in the next one's. */
+/** Answers `eth_call`. It runs in the named block, and for `pending` in the next one. */
 export function call(context: ChainContext, reader: ChainReader, params: unknown): string {
   const { run, gasMax } = prepare(context, reader, params, 'call')
   const result = run(gasMax)
@@ -57,12 +64,11 @@ export function call(context: ChainContext, reader: ChainReader, params: unknown
 }
 
 /** Answers `eth_estimateGas` by geth's search. At the head, it runs in the next block. */
-export async function estimateGas(
+export function* estimateGas(
   context: ChainContext,
   reader: ChainReader,
   params: unknown,
-): Promise<string> {
-  const pause = createPause()
+): Steps<string> {
   const simulation = prepare(context, reader, params, 'estimate')
   let high = affordableGasOf(simulation)
   const first = simulation.run(high)
@@ -75,11 +81,11 @@ export async function estimateGas(
     throw new EthError(`failed with ${high} gas: ${reason}`)
   }
   let low = first.gasUsed - 1
-  // A call passes on only 63/64 of its gas, so most transactions need a little more than they spend.
-  const likely = Math.floor(((Math.max(first.gasSpent, first.gasUsed) + CALL_STIPEND) * 64) / 63)
+  // A call passes on only 63/64 of its gas, so a transaction may need more than it spends.
+  const likely = Math.floor(((first.gasSpent + CALL_STIPEND) * 64) / 63)
   let gas = first.gasUsed === TRANSFER_GAS ? TRANSFER_GAS : Math.min(likely, high - 1)
   for (let work = 0; work < SEARCH_WORK_MAX && high - low > high * ESTIMATE_ERROR;) {
-    await pause()
+    yield
     if (simulation.run(gas).kind === 'returned') high = gas
     else low = gas
     work += gas + SURCHARGE_MAX
@@ -103,7 +109,6 @@ function prepare(
     optional(parseBlockOverrides),
   )
   const number = reader.existingNumberOf(name)
-  const cells = overriddenCellsOf(chain, stateOverrides, reader.state(number))
   const isNext = name === 'pending' || (name === 'latest' && purpose === 'estimate')
   const usual = environmentOf(reader, number, isNext)
   const block = {
@@ -112,6 +117,15 @@ function prepare(
     random: blockOverrides?.prevRandao ?? usual.random,
   }
   const call = { ...callOf(request, context), block }
+  const cells = overriddenCellsOf(chain, stateOverrides, reader.state(number))
+  const sender = accountCellOf(
+    chain,
+    call.from,
+    readAccount(chain, call.from, reader.state(number)),
+  )
+  // A full chain still answers calls that only read, although their sender may have no cell.
+  if (purpose === 'call' && !cells.has(dataOf(sender.key)))
+    cells.set(dataOf(sender.key), sender.value)
   // The state is looked up for each run, since the history moves on while an estimate pauses.
   const state = (): ReadCell => {
     const read = reader.state(number)

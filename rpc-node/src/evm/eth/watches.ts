@@ -1,12 +1,11 @@
 import { randomBytes } from 'node:crypto'
-import { setImmediate as nextIteration } from 'node:timers/promises'
 import { keccak } from '@shardnet/node/evm'
-import type { Hash } from '@shardnet/protocol/primitives'
-import { createPause, dataOf, errorCode, EthError } from './answers.ts'
+import { type Hash, must } from '@shardnet/protocol/primitives'
+import { dataOf, errorCode, EthError } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { getLogs, type LogFilter, searchLogs } from './logs.ts'
 import { refuseParams } from './params.ts'
-import { type EthSession, Quota } from './session.ts'
+import { type EthSession, Quota, resultInTurn, runInSlices, type Steps } from './session.ts'
 
 const WATCHES_MAX = { each: 256, all: 1_024 }
 const FILTER_IDLE_MS_MAX = 300_000
@@ -14,6 +13,8 @@ const FILTER_IDLE_MS_MAX = 300_000
 const ACCEPTED_KEPT = 16_384
 /** The number of blocks or transactions that one poll of a filter covers. */
 const POLL_STEPS_MAX = 16_384
+/** The number of blocks or transactions that a subscription covers in one turn. */
+const TURN_STEPS_MAX = { blocks: 16, logs: 1, transactions: 64 }
 
 /** What a filter or subscription reports. With `isFull`, it reports objects in place of hashes. */
 export type Interest =
@@ -26,6 +27,8 @@ interface Watch {
   /** The number of the next block, or of the next accepted transaction, to report. */
   next: number
   polledMs: number
+  /** Whether a subscription waits for a turn, or is being served. */
+  isNotifying: boolean
 }
 
 /**
@@ -41,7 +44,6 @@ export class Watches {
   /** A ring of the hashes of accepted transactions. */
   readonly #accepted: Hash[] = []
   #acceptedCount = 0
-  #isNotifying = false
 
   constructor(reader: ChainReader, log: (line: string) => void) {
     this.#reader = reader
@@ -54,20 +56,20 @@ export class Watches {
 
   /** Installs a filter, and returns its id. */
   install(interest: Interest, session: EthSession): string {
-    return this.#add(this.#filters, interest, { client: session.client, push: null })
+    return this.#add(this.#filters, interest, session)
   }
 
   uninstall(id: string): boolean {
     return this.#remove(this.#filters, id)
   }
 
-  /** What has happened since the last poll of a filter. What exceeds a limit comes with the next. */
-  poll(id: string): Promise<unknown[]> {
-    return this.#advance(this.#use(id), POLL_STEPS_MAX)
+  /** What has happened since a filter's last poll. What exceeds a limit comes with the next. */
+  *poll(id: string): Steps<unknown[]> {
+    return yield* this.#advance(this.#use(id), POLL_STEPS_MAX)
   }
 
   /** All logs in the range of a filter. */
-  logsOf(id: string): Promise<unknown[]> {
+  logsOf(id: string): Steps<unknown[]> {
     const { interest } = this.#use(id)
     if (interest.kind !== 'logs') throw new EthError('filter not found')
     return getLogs(this.#reader, interest.filter)
@@ -106,35 +108,42 @@ export class Watches {
 
   /** Starts to send the subscriptions what they have not had yet. */
   notify(): void {
-    if (this.#isNotifying || !this.hasSubscriptions) return
-    this.#isNotifying = true
-    this.#notifyInTurns().catch((error) => this.#log(`cannot notify subscribers: ${String(error)}`))
-  }
-
-  async #notifyInTurns(): Promise<void> {
-    const isBehind = (watch: Watch) => watch.next < this.#spanOf(watch.interest).end
-    try {
-      await nextIteration()
-      const pause = createPause()
-      while (this.#subscriptions.values().some(isBehind)) {
-        for (const [subscription, watch] of this.#subscriptions) {
-          if (!isBehind(watch)) continue
-          for (const result of await this.#advance(watch, 1)) {
-            if (!this.#subscriptions.has(subscription)) break
-            const params = { subscription, result }
-            watch.session.push?.({ jsonrpc: '2.0', method: 'eth_subscription', params })
-          }
-          await pause()
-        }
-      }
-    } finally {
-      this.#isNotifying = false
+    for (const [id, watch] of this.#subscriptions) {
+      if (watch.isNotifying || !this.#isBehind(watch)) continue
+      this.#catchUp(id, watch).catch((error) => {
+        if (!(error instanceof EthError)) this.#log(`A subscription failed: ${String(error)}`)
+      })
     }
   }
 
+  async #catchUp(subscription: string, watch: Watch): Promise<void> {
+    const { session, interest } = watch
+    const steps = () => this.#notifications(subscription, watch, TURN_STEPS_MAX[interest.kind])
+    watch.isNotifying = true
+    try {
+      while (this.#subscriptions.has(subscription) && this.#isBehind(watch)) {
+        await resultInTurn(session, () => runInSlices(steps(), session))
+      }
+    } finally {
+      watch.isNotifying = false
+    }
+  }
+
+  *#notifications(subscription: string, watch: Watch, steps: number): Steps<void> {
+    for (const result of yield* this.#advance(watch, steps)) {
+      if (!this.#subscriptions.has(subscription)) return
+      const params = { subscription, result }
+      watch.session.push?.({ jsonrpc: '2.0', method: 'eth_subscription', params })
+      yield
+    }
+  }
+
+  #isBehind({ interest, next }: Watch): boolean {
+    return next < this.#spanOf(interest).end
+  }
+
   /** Moves a cursor by up to `steps` blocks or transactions, and returns what it has passed. */
-  async #advance(watch: Watch, steps: number): Promise<unknown[]> {
-    const reader = this.#reader
+  *#advance(watch: Watch, steps: number): Steps<unknown[]> {
     const { interest } = watch
     const span = this.#spanOf(interest)
     const start = Math.max(watch.next, span.start)
@@ -144,20 +153,27 @@ export class Watches {
       const { fromBlock, toBlock } = interest.filter
       const first = typeof fromBlock === 'number' ? Math.max(start, fromBlock) : start
       const last = typeof toBlock === 'number' ? Math.min(end - 1, toBlock) : end - 1
-      const { logs, next, limit } = await searchLogs(reader, interest.filter, first, last)
+      const { logs, next, limit } = yield* searchLogs(this.#reader, interest.filter, first, last)
       if (limit !== null) watch.next = Math.min(watch.next, next)
       return logs
     }
-    const numbers = Array.from({ length: end - start }, (_, offset) => start + offset)
-    if (interest.kind === 'blocks') {
-      return interest.isFull
-        ? numbers.map((number) => reader.blockAt(number).header())
-        : numbers.map((number) => dataOf(keccak(reader.headerAt(number))))
+    const results: unknown[] = []
+    for (let number = start; number < end; number++) {
+      const result = this.#resultAt(number, interest)
+      if (result !== null) results.push(result)
+      yield
     }
-    const hashes = numbers.flatMap((number) => this.#accepted[number % ACCEPTED_KEPT] ?? [])
-    return hashes.flatMap<unknown>((hash) =>
-      interest.isFull ? (reader.transaction(hash) ?? []) : `0x${hash}`,
-    )
+    return results
+  }
+
+  /** Null for a transaction that has been dropped since. */
+  #resultAt(number: number, { kind, isFull }: Exclude<Interest, { kind: 'logs' }>): unknown {
+    const reader = this.#reader
+    if (kind === 'blocks') {
+      return isFull ? reader.blockAt(number).header() : dataOf(keccak(reader.headerAt(number)))
+    }
+    const hash = must(this.#accepted[number % ACCEPTED_KEPT], 'the cursor is within the ring')
+    return isFull ? reader.transaction(hash) : `0x${hash}`
   }
 
   /** The numbers that a cursor can still read: from `start` up to, but without, `end`. */
@@ -175,7 +191,8 @@ export class Watches {
     this.#quota.take(session.client)
     // An id is a QUANTITY, so it must not begin with a zero.
     const id = `0x1${randomBytes(16).toString('hex').slice(1)}`
-    watches.set(id, { interest, session, next: this.#spanOf(interest).end, polledMs: Date.now() })
+    const next = this.#spanOf(interest).end
+    watches.set(id, { interest, session, next, polledMs: Date.now(), isNotifying: false })
     return id
   }
 
