@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { Archive } from './archive.ts'
 import { Calls } from './calls.ts'
 import { DescriptionFile } from './description-file.ts'
+import { Chains } from './evm/chains.ts'
 import { Indexer } from './index/indexer.ts'
 import { Search } from './index/search.ts'
 import { Segments } from './index/segments.ts'
@@ -13,7 +14,7 @@ import { Testnet } from './testnet.ts'
 export interface RpcNodeOptions {
   /** The JSON file with the `TestnetDescription`. It may appear later, and it may change. */
   readonly descriptionFile: string
-  /** The folder of the index and the archive. It is created if it is missing. */
+  /** The folder of the index, the archive and the chains. It is created if it is missing. */
   readonly dataFolder: string
   readonly host: string
   /** Port 0 takes a free one. */
@@ -25,12 +26,13 @@ const TICK_MS = 250
 
 /**
  * The lasting address of a testnet: it forwards clients' calls to the validators, follows and
- * indexes their blocks, and serves the testnet's page.
+ * indexes their blocks, and serves the testnet's page and its Ethereum chains.
  */
 export class RpcNode {
   readonly #segments: Segments
   readonly #indexer: Indexer
   readonly #testnet: Testnet
+  readonly #chains: Chains
   readonly #server: Server
   readonly #tick: () => void
   #timer: NodeJS.Timeout | undefined
@@ -40,17 +42,20 @@ export class RpcNode {
     const archive = new Archive(join(dataFolder, 'networks'), log)
     const submissions = new Submissions()
     const indexer = new Indexer(segments, { archive, submissions, log })
-    const testnet = new Testnet(archive, indexer)
+    const chains = new Chains(join(dataFolder, 'evm'), archive, log)
+    const testnet = new Testnet(archive, indexer, chains)
     const search = new Search(segments, { archive, submissions, indexer, testnet })
     const calls = new Calls({ testnet, archive, submissions, search })
     this.#segments = segments
     this.#indexer = indexer
     this.#testnet = testnet
-    this.#server = new Server({ testnet, calls, search, log })
+    this.#chains = chains
+    this.#server = new Server({ testnet, calls, search, chains, log })
     this.#tick = () => {
       testnet.tick(file.read())
       for (const network of testnet.networks) archive.learnFrom(network)
       indexer.tick(testnet.networks)
+      chains.tick(testnet.networks, testnet.serving)
     }
   }
 
@@ -76,7 +81,7 @@ export class RpcNode {
     clearInterval(this.#timer)
     this.#server.stop()
     this.#testnet.stop()
-    await this.#indexer.stop()
+    await Promise.all([this.#indexer.stop(), this.#chains.stop()])
     await this.#segments.close()
   }
 }

@@ -16,6 +16,8 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
+import type { Chains } from './evm/chains.ts'
+import { chainOfPath, EvmRoutes } from './evm/routes.ts'
 import type { Search } from './index/search.ts'
 import { pageFiles } from './page/files.ts'
 import { SearchTurns } from './search-turns.ts'
@@ -26,11 +28,20 @@ interface ServerParts {
   readonly testnet: Testnet
   readonly calls: Calls
   readonly search: Search
+  readonly chains: Chains
   readonly log: (line: string) => void
 }
 
-/** The validator's limits, with all connections for HTTP, since there are no WebSockets. */
-const LIMITS = limitsOf({ subscribersMax: 0, streamsMax: 0, bufferBytesMax: 64 * 2 ** 20 })
+/**
+ * The validator's limits, with more connections for HTTP, because Ethereum's clients open one for
+ * each call under way. The chains' WebSockets have a bound of their own.
+ */
+const LIMITS = limitsOf({
+  connectionsMax: 4_096,
+  subscribersMax: 0,
+  streamsMax: 0,
+  bufferBytesMax: 64 * 2 ** 20,
+})
 /** The share of the thread's time for all clients. The rest is for following the blocks. */
 const CLIENTS = { share: { least: 0.6, most: 0.6 }, burstMs: 200 }
 const JSON_TYPE = 'application/json'
@@ -44,12 +55,21 @@ export class Server {
   readonly #turns = new FairScheduler(CLIENTS)
   readonly #searches = new SearchTurns()
   readonly #files = pageFiles()
+  readonly #evm: EvmRoutes
   readonly #overview: CachedValue<Buffer>
 
   constructor(parts: ServerParts) {
     this.#parts = parts
     this.#overview = new CachedValue(() => Buffer.from(JSON.stringify(parts.testnet.overview())))
     this.#http.on('request', (request, response) => this.#onRequest(request, response))
+    this.#evm = new EvmRoutes(parts.chains)
+    // Java's HTTP client offers an upgrade to HTTP/2 with each POST, which has to be ignored.
+    const shouldUpgradeCallback = ({ headers }: IncomingMessage) =>
+      headers.upgrade?.toLowerCase() === 'websocket'
+    Object.assign(this.#http, { shouldUpgradeCallback })
+    this.#http.on('upgrade', (request, _socket, head) => {
+      void this.#evm.upgrade(request, head, () => this.#connections.onUpgrade(request.socket))
+    })
   }
 
   get port(): number {
@@ -64,6 +84,7 @@ export class Server {
 
   stop(): void {
     this.#parts.calls.stop()
+    this.#evm.stop()
     this.#http.close()
     this.#http.closeAllConnections()
     this.#connections.stop()
@@ -84,6 +105,8 @@ export class Server {
   async #serve(client: HttpClient, request: IncomingMessage, response: ServerResponse) {
     const { testnet } = this.#parts
     const path = pathOf(request)
+    const chain = chainOfPath(path)
+    if (chain !== null) return this.#evm.serve(chain, client, [request, response])
     const query = new URLSearchParams(request.url?.slice(path.length))
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       if (path !== '/') return sendText(response, 404, 'not found; POST / speaks JSON-RPC 2.0\n')

@@ -3,6 +3,7 @@ import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { reachedByAThird } from '@shardnet/node/commit-state'
 import type { Archive } from './archive.ts'
 import type { TestnetDescription } from './description.ts'
+import type { Chains } from './evm/chains.ts'
 import { Activity } from './follow/activity.ts'
 import {
   type SeenShard,
@@ -13,7 +14,7 @@ import {
 import { type BlockListener, FOLLOWED_VALIDATORS_MAX, Network } from './follow/network.ts'
 import { Periods } from './follow/periods.ts'
 import { StatusPoller } from './follow/status-poller.ts'
-import type { Overview } from './views.ts'
+import type { ChainRow, Overview } from './views.ts'
 
 /** Above this many shards the page has no time axis, and gets only the last blocks of each. */
 const ROWS_MAX = 16
@@ -24,6 +25,7 @@ const FIRST_STALL_MS = 30_000
 /** The testnet as the RPC node sees it: its running networks, and their state. */
 export class Testnet {
   readonly #archive: Archive
+  readonly #chains: Chains
   readonly #listener: BlockListener
   readonly #activity = new Activity()
   readonly #periods = new Periods()
@@ -32,13 +34,15 @@ export class Testnet {
   #balances = { networkId: '', byShard: new Map<number, number>() }
   #description: TestnetDescription | null = null
 
-  /** @param indexer also gets every confirmed block. */
-  constructor(archive: Archive, indexer: BlockListener) {
+  /** The indexer and the chains also get every confirmed block. */
+  constructor(archive: Archive, indexer: BlockListener, chains: Chains) {
+    this.#chains = chains
     this.#archive = archive
     this.#listener = {
       startHeightOf: (networkId, shard) => indexer.startHeightOf(networkId, shard),
       onGap: (network, shard, height) => indexer.onGap(network, shard, height),
       onBlock: (network, event, confirmedAtMs) => {
+        chains.onBlock(network, event)
         this.#activity.add(network.id, event, confirmedAtMs)
         indexer.onBlock(network, event, confirmedAtMs)
       },
@@ -84,15 +88,20 @@ export class Testnet {
     const blocksOf = (shard: number) =>
       seen[shard]?.activity?.blocks.slice(seen.length > ROWS_MAX ? -GRID_BLOCKS : 0) ?? []
     const { addresses: _, ...network } = serving?.description ?? { addresses: null }
+    const health = serving?.isFollowed
+      ? testnetHealthOf(shards, around)
+      : unfollowedHealthOf(serving)
+    const chains = this.#chains.rows()
     return {
       name: this.#description?.name ?? '',
       nowMs,
-      ...(serving?.isFollowed ? testnetHealthOf(shards, around) : unfollowedHealthOf(serving)),
+      ...withChainFailures(health, chains),
       network: 'networkId' in network ? network : null,
       figures: { ...this.#activity.figuresAt(nowMs), inFlight: this.#inFlight(seen) },
       shards: shards.map(({ shard, state, height, validators }) => {
         return { shard, state, height, validators, blocks: blocksOf(shard) }
       }),
+      chains,
       series: this.#activity.seriesAt(nowMs),
       periods: this.#periods.at(nowMs),
     }
@@ -163,7 +172,18 @@ export class Testnet {
   }
 }
 
-function unfollowedHealthOf(serving: Network | undefined): Pick<Overview, 'state' | 'sentence'> {
+type Health = Pick<Overview, 'state' | 'sentence'>
+
+function withChainFailures({ state, sentence }: Health, chains: readonly ChainRow[]): Health {
+  const failed = chains.find(({ failure }) => failure !== null)
+  if (failed === undefined) return { state, sentence }
+  return {
+    state: state === 'Available' ? 'Degraded' : state,
+    sentence: `${sentence} The RPC node does not serve chain ${failed.index}: ${failed.failure}.`,
+  }
+}
+
+function unfollowedHealthOf(serving: Network | undefined): Health {
   if (serving === undefined) return { state: 'Starting', sentence: 'No validator runs yet.' }
   const sentence = `The RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators, so it only forwards calls to this testnet. The Grafana dashboards show its state.`
   return { state: 'Unknown', sentence }

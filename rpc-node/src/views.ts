@@ -30,6 +30,8 @@ export interface Overview {
   }
   /** A row for each shard; empty for a testnet that is too large to follow. */
   readonly shards: readonly ShardRow[]
+  /** A row for each Ethereum chain; empty without contracts, or before the genesis is known. */
+  readonly chains: readonly ChainRow[]
   /** One entry for each whole second of the last ten minutes, in columns, oldest first. */
   readonly series: {
     readonly timesMs: readonly number[]
@@ -51,6 +53,22 @@ export interface ShardRow {
   readonly validators: readonly ValidatorMark[]
   /** The blocks of the last 30 seconds, oldest first. Above 16 shards there are at most 8. */
   readonly blocks: readonly BlockMark[]
+}
+
+/** One Ethereum chain, as the RPC node serves it at `/evm/INDEX`. */
+export interface ChainRow {
+  readonly index: number
+  readonly chainId: number
+  /** Its shard in the serving generation. */
+  readonly shard: number
+  /** The newest block that the RPC node has executed; null until its history is open. */
+  readonly head: { readonly number: number; readonly timeMs: number } | null
+  /** The highest block number that f + 1 validators have confirmed. */
+  readonly confirmed: number
+  /** The number of accepted transactions that are in no block yet. */
+  readonly pool: number
+  /** Why the chain is not served; null while it is. */
+  readonly failure: string | null
 }
 
 /** One member of a shard's committee. */

@@ -14,6 +14,7 @@ const ENTRIES = [
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'rpc-node/src/main.ts',
+  'rpc-node/src/evm/chain-worker.ts',
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
   'operator/src/hub/genesis-worker.ts',

@@ -14,6 +14,7 @@ export const PROGRAMS = [
   'cli/src/library/host.ts',
   'operator/src/local/main.ts',
   'rpc-node/src/main.ts',
+  'rpc-node/src/evm/chain-worker.ts',
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
   VALIDATOR,

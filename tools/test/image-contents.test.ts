@@ -50,6 +50,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
       const paths = files.map(({ path }) => path)
       for (const path of [
         'app/rpc-node/src/main.js',
+        'app/rpc-node/src/evm/chain-worker.js',
         'app/node/src/host/main.js',
         'app/node/src/host/crypto/signature-worker.js',
         'app/native/kernel.wasm',

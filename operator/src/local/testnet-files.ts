@@ -7,14 +7,16 @@ function withTemporaryNames(names: RegExp): RegExp {
 
 const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
 
+/** LevelDB's files, and the mark by which the RPC node remembers that they are damaged. */
 const LEVEL_DB = {
-  files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
+  files: /^(?:DAMAGED|CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
 } as const satisfies OwnFiles
 
 /** The data folder of the RPC node. */
 export const RPC_NODE_FILES: OwnFiles = {
   folders: [
     [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
+    [/^evm$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
     [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
   ],
 }

@@ -193,7 +193,7 @@ class Follower implements ChainFollower {
   #fail(error: unknown): void {
     if (this.#stopping.signal.aborted) return
     this.failure = error instanceof Error ? error.message : String(error)
-    this.#context.log(`chain ${this.#context.chain} is no longer followed: ${this.failure}`)
+    this.#context.log(`it is no longer followed: ${this.failure}`)
     this.stop()
   }
 }

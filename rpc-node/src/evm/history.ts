@@ -76,7 +76,7 @@ const NO_BYTES = new Uint8Array(0)
 
 /**
  * Opens a chain's history in a folder of its own. A folder that is damaged, or holds another chain,
- * starts anew at block 0. Each block is one atomic write, so a killed process leaves a whole history.
+ * starts anew at block 0. Each block is one atomic write, so a killed process leaves it whole.
  * @throws FolderInUseError
  */
 export async function openHistory(folder: string, options: HistoryOptions): Promise<OpenHistory> {

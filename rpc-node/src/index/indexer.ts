@@ -281,7 +281,7 @@ export class Indexer implements BlockListener {
 
   #indexBatch(batch: WaitingBatch, { batchBody }: TransactionProof, receipt: Buffer): void {
     const time = batch.timeMs.toString(36).padStart(9, '0')
-    this.#unwritten.push([keyOf.receipt(batch), receipt])
+    const entriesBefore = this.#unwritten.length
     for (const [position, bytes] of transactionsIn(batchBody).entries()) {
       const fields = transactionFieldsOf(batch.network, bytes)
       if (fields === null) continue
@@ -292,6 +292,9 @@ export class Indexer implements BlockListener {
       for (const { address } of [fields.payer, ...fields.payees])
         this.#unwritten.push([`${keyOf.address(address)}${time}/${place}`, NO_VALUE])
     }
+    // Batches of Ethereum transactions alone would only displace what can be searched.
+    if (this.#unwritten.length > entriesBefore)
+      this.#unwritten.push([keyOf.receipt(batch), receipt])
   }
 
   #putJson(key: string, value: unknown): void {

@@ -45,7 +45,10 @@ export function transactionsIn(body: Uint8Array): Uint8Array[] {
   return all
 }
 
-/** Reads a transaction, without checking its signature; null for bytes that are malformed. */
+/**
+ * Reads a transaction, without checking its signature. The result is null for malformed bytes, and
+ * for the envelope of an Ethereum transaction, which its chain's history has.
+ */
 export function transactionFieldsOf(
   networkId: string,
   bytes: Uint8Array,
@@ -53,7 +56,7 @@ export function transactionFieldsOf(
   const arena = arenaOf(bytes)
   const kind = KINDS.get(bytes[offsetOf.kind] ?? 0)
   const count = bytes[offsetOf.payeeCount] ?? 0
-  if (kind === undefined || count > PAYEES_MAX) return null
+  if (kind === undefined || kind === 'evm' || count > PAYEES_MAX) return null
   if (transactionLengthAt(arena, 0) !== bytes.length) return null
   const partyAt = (offset: number): Party => ({
     address: hexOf(bytes.subarray(offset, offset + ADDRESS_BYTES)),

@@ -17,7 +17,15 @@ export interface HttpParts {
   readonly renderMetrics: () => Promise<string>
 }
 
-type RpcRouteParts = Pick<HttpParts, 'answer' | 'limits' | 'corsOrigins'>
+/** A reply whose body may be encoded already, and which may have a status of its own. */
+interface HttpReply extends Omit<RpcReply, 'body'> {
+  readonly body: string | Uint8Array | null
+  readonly status?: number
+}
+
+interface RpcRouteParts extends Pick<HttpParts, 'limits' | 'corsOrigins'> {
+  readonly answer: (body: Uint8Array) => Promise<HttpReply>
+}
 
 type Body =
   | { readonly kind: 'body'; readonly bytes: Uint8Array }
@@ -156,7 +164,7 @@ async function serveRpc(
     response.writeHead(204).end()
     return
   }
-  const status = reply.retryAfterMs === null ? 200 : 429
+  const status = reply.status ?? (reply.retryAfterMs === null ? 200 : 429)
   sendText(response, status, reply.body, 'application/json')
 }
 

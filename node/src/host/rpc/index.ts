@@ -1,6 +1,7 @@
 /** The parts of a validator's RPC port that the RPC node serves its own port with. */
 export { FairSlots } from '../../runtime/fair-slots.ts'
 export { CachedValue } from '../common/cached-value.ts'
+export { FairQueue } from '../common/fair-queue.ts'
 export { FairScheduler } from '../common/fair-scheduler.ts'
 export { configurationPageOf, inheritedChainOf } from './configuration-lookups.ts'
 export { Connections, type HttpClient } from './connections.ts'

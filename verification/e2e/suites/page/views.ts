@@ -14,6 +14,7 @@ export const NO_DATA: Overview = {
   network: null,
   figures: { committedPerSecond: null, insideMs: null, acrossMs: null, inFlight: null },
   shards: [],
+  chains: [],
   series: { timesMs: [], committed: [], insideMs: [], acrossMs: [] },
   periods: [],
 }

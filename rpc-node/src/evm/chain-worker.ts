@@ -1,0 +1,85 @@
+/** The entry of a worker thread that serves some of the Ethereum chains. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { must } from '@shardnet/protocol/primitives'
+import { ChainService } from './chain-service.ts'
+import type { EthSession } from './eth/index.ts'
+import { answerRequest } from './json-rpc.ts'
+import type { FromWorker, ToWorker, WorkerSetup } from './messages.ts'
+import { Turns } from './turns.ts'
+
+interface Connection {
+  readonly owner: string
+  /** Its session with each chain that it has called. */
+  readonly sessions: Map<ChainService, EthSession>
+  isOpen: boolean
+}
+
+const TICK_MS = 250
+const port = must(parentPort, 'this is a worker thread')
+const setup = workerData as WorkerSetup
+const encoder = new TextEncoder()
+const turns = new Turns()
+const services = new Map<number, ChainService>()
+const connections = new Map<number, Connection>()
+
+function post(message: FromWorker): void {
+  const body = 'body' in message ? message.body : null
+  port.postMessage(message, body === null ? [] : [body.buffer as ArrayBuffer])
+}
+
+function areBlocksWaiting(): boolean {
+  return services.values().some((service) => service.isBehind)
+}
+
+function tick(): void {
+  post({ kind: 'reports', reports: [...services.values()].map((service) => service.tick()) })
+  turns.tick(areBlocksWaiting())
+}
+
+async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<void> {
+  const { id, owner, isWebSocket } = request.connection
+  const service = must(services.get(request.chain), 'this worker has the chain')
+  const connection: Connection = connections.get(id) ?? { owner, sessions: new Map(), isOpen: true }
+  connections.set(id, connection)
+  const push = (notification: object) =>
+    post({ kind: 'push', connection: id, body: encoder.encode(JSON.stringify(notification)) })
+  const inTurn = (work: () => void) => turns.run(connection, work)
+  const known = connection.sessions.get(service)
+  const session = known ?? { client: owner, push: isWebSocket ? push : null, inTurn }
+  connection.sessions.set(service, session)
+  const text = await answerRequest(request.body, {
+    inTurn,
+    charged: (work) => turns.charged(connection, work),
+    call: (method, params) => service.call(method, params, session),
+  })
+  const body = text !== null && connection.isOpen ? encoder.encode(text) : null
+  post({ kind: 'answer', id: request.id, body })
+}
+
+function close(id: number): void {
+  const connection = connections.get(id)
+  if (connection === undefined) return
+  connections.delete(id)
+  connection.isOpen = false
+  for (const [service, session] of connection.sessions) service.endSession(session)
+}
+
+function onMessage(message: ToWorker): void {
+  if (message.kind === 'request') void serve(message)
+  else if (message.kind === 'closed') close(message.connection)
+  else if (message.kind === 'shards')
+    must(services.get(message.chain), 'this worker has the chain').shards = message.shards
+  else for (const service of services.values()) service.onEvent(message.networkId, message.event)
+}
+
+const host = {
+  log: (line: string) => post({ kind: 'log', line }),
+  onBlock: () => {
+    if (!areBlocksWaiting()) turns.resume()
+  },
+}
+for (const chain of setup.chains) services.set(chain, await ChainService.open(setup, chain, host))
+// Messages wait in the port until it has a listener.
+port.on('message', onMessage)
+tick()
+setInterval(tick, TICK_MS)

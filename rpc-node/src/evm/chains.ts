@@ -1,0 +1,193 @@
+import { availableParallelism } from 'node:os'
+import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import type { Genesis } from '@shardnet/client/genesis'
+import { RpcCallError } from '@shardnet/client/rpc'
+import { chainsOfShard, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
+import { must } from '@shardnet/protocol/primitives'
+import type { CommitEvent } from '@shardnet/protocol/wire'
+import type { Archive } from '../archive.ts'
+import { HISTORIES_BYTES_MAX } from '../description.ts'
+import { FOLLOWED_VALIDATORS_MAX, type Network } from '../follow/network.ts'
+import type { ChainRow } from '../views.ts'
+import { ChainThread, type EvmConnection, type ThreadAnswer } from './chain-thread.ts'
+import type { ChainShard } from './ports.ts'
+
+/** Why a chain's URL has no chain behind it, with the HTTP status. */
+export interface Absence {
+  readonly status: 404 | 503
+  readonly reason: string
+}
+
+interface Chain {
+  readonly index: number
+  readonly thread: ChainThread
+  shards: readonly ChainShard[]
+  requestedAtMs: number
+}
+
+/** How long a request waits for the genesis, which the RPC node has to fetch from a validator. */
+const GENESIS_WAIT = { totalMs: 10_000, everyMs: 100 }
+/** How long a shard is kept awake after a request to one of its chains. */
+const AWAKE_MS = 60_000
+/** Minimum time between two calls that wake a shard: after its block, and without one. */
+const WAKE_EVERY_MS = { afterBlock: 250, withoutBlock: 1_000 }
+
+/** The testnet's Ethereum chains, spread over worker threads. Without chains it starts none. */
+export class Chains {
+  readonly #folder: string
+  readonly #archive: Archive
+  readonly #log: (line: string) => void
+  /** By shard of the serving network, when it was last woken. */
+  readonly #wokenAtMs: number[] = []
+  #serving: Network | undefined
+  /** The genesis of the generation that served last; undefined before the first is known. */
+  #genesis: Genesis | undefined
+  #threads: readonly ChainThread[] = []
+  #chains: readonly Chain[] = []
+
+  constructor(folder: string, archive: Archive, log: (line: string) => void) {
+    this.#folder = folder
+    this.#archive = archive
+    this.#log = log
+  }
+
+  /** Starts the threads once the genesis is known, and tells them where their shards are. */
+  tick(networks: readonly Network[], serving: Network | undefined): void {
+    this.#serving = serving
+    const genesis = (serving && this.#archive.genesisOf(serving.id)) ?? this.#genesis
+    if (genesis !== this.#genesis && !isDeepStrictEqual(genesis?.evm, this.#genesis?.evm))
+      this.#replaceThreads(genesis?.evm)
+    this.#genesis = genesis
+    const sorted = networks.toSorted((a, b) => a.description.generation - b.description.generation)
+    for (const chain of this.#chains) {
+      const shards = sorted.flatMap((network) => this.#shardIn(network, chain.index) ?? [])
+      if (!isDeepStrictEqual(shards, chain.shards))
+        chain.thread.tell({ kind: 'shards', chain: chain.index, shards })
+      chain.shards = shards
+      this.#wakeIfWanted(chain, WAKE_EVERY_MS.withoutBlock)
+    }
+  }
+
+  /** Passes a confirmed event on to the chains of its shard. */
+  onBlock(network: Network, event: CommitEvent): void {
+    const own = chainsOfShard(event.shard, network.description.shards, this.#chains.length)
+    const chains = own.flatMap((index) => this.#chains[index] ?? [])
+    for (const thread of new Set(chains.map((chain) => chain.thread)))
+      thread.tell({ kind: 'event', networkId: network.id, event })
+    for (const chain of chains) this.#wakeIfWanted(chain, WAKE_EVERY_MS.afterBlock)
+  }
+
+  /** Null if the chain with this index exists. It waits briefly for a genesis that is unknown. */
+  async absenceOf(index: number): Promise<Absence | null> {
+    const { totalMs, everyMs } = GENESIS_WAIT
+    for (let ms = 0; this.#genesis === undefined && ms < totalMs; ms += everyMs)
+      await delay(everyMs)
+    const last = this.#chains.length - 1
+    if (this.#genesis === undefined)
+      return { status: 503, reason: 'no validator has given the RPC node the genesis yet' }
+    if (last < 0) return { status: 404, reason: 'this testnet was created without contracts (evm)' }
+    if (index > last || index < 0)
+      return { status: 404, reason: `no such chain; this testnet has /evm/0 to /evm/${last}` }
+    const reason = this.#unfollowedReason()
+    return reason === null ? null : { status: 503, reason }
+  }
+
+  /** Has a chain answer the JSON of a call or a batch. */
+  request(index: number, connection: EvmConnection, body: Uint8Array): Promise<ThreadAnswer> {
+    const chain = this.#chains[index]
+    if (chain === undefined)
+      return Promise.resolve({ kind: 'unavailable', reason: 'no such chain' })
+    chain.requestedAtMs = performance.now()
+    this.#wakeIfWanted(chain, WAKE_EVERY_MS.withoutBlock)
+    return chain.thread.request(index, connection, body)
+  }
+
+  /** Ends the subscriptions and the waiting calls of a connection. */
+  onClosed(connection: EvmConnection): void {
+    for (const thread of this.#threads) thread.onClosed(connection)
+  }
+
+  /** The state of each chain, at most a quarter of a second old unless its thread is busy. */
+  rows(): ChainRow[] {
+    const genesis = this.#genesis
+    return this.#chains.map((chain) => {
+      const { head = null, confirmed = 0, pool = 0, failure = null } = reportOf(chain) ?? {}
+      return {
+        index: chain.index,
+        chainId: chain.thread.setup.parameters.chainId + chain.index,
+        shard: shardOfChain(chain.index, must(genesis, 'chains have a genesis').shards),
+        ...{ head, confirmed, pool },
+        failure: chain.thread.failure ?? failure ?? this.#unfollowedReason(),
+      }
+    })
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#threads.map((thread) => thread.stop()))
+  }
+
+  #replaceThreads(parameters: EvmParameters | undefined): void {
+    // A new thread that finds a history still locked fails, and is restarted.
+    void this.stop()
+    ;[this.#threads, this.#chains] = [[], []]
+    if (parameters === undefined) return
+    const indexes = Array.from({ length: parameters.chains }, (_, index) => index)
+    const count = Math.min(parameters.chains, availableParallelism())
+    const common = {
+      parameters,
+      folder: this.#folder,
+      bytesMax: HISTORIES_BYTES_MAX / indexes.length,
+    }
+    this.#threads = indexes.slice(0, count).map((at) => {
+      const chains = indexes.filter((index) => index % count === at)
+      return new ChainThread({ ...common, chains }, this.#log)
+    })
+    this.#chains = indexes.map((index) => {
+      const thread = must(this.#threads[index % count], 'each chain has a thread')
+      return { index, thread, shards: [], requestedAtMs: -Infinity }
+    })
+  }
+
+  #shardIn(network: Network, chain: number): ChainShard | undefined {
+    const { generation, shards, validatorsPerShard } = network.description
+    // A successor's events can come before its genesis, and the follower must not miss them.
+    const genesis = this.#archive.genesisOf(network.id) ?? this.#genesis
+    if (genesis === undefined) return undefined
+    const { viewTimeoutMs, payloadBytesMax } = genesis.protocol
+    const shard = shardOfChain(chain, shards)
+    return {
+      ...{ generation, networkId: network.id, shard, validatorsPerShard },
+      ...{ viewTimeoutMs, payloadBytesMax, isServing: network === this.#serving },
+      addresses: network.membersOf(shard).flatMap((id) => network.addressOf(id) ?? []),
+    }
+  }
+
+  #unfollowedReason(): string | null {
+    if (this.#serving?.isFollowed !== false) return null
+    return `the RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators`
+  }
+
+  /**
+   * Keeps the shard of a chain in use from sleeping, so that it makes a block each second. A call
+   * to any member does that for one block, and each call picks anew, so no member is relied on.
+   */
+  #wakeIfWanted(chain: Chain, everyMs: number): void {
+    const [serving, nowMs] = [this.#serving, performance.now()]
+    const isWanted = nowMs - chain.requestedAtMs < AWAKE_MS || reportOf(chain)?.isWatched === true
+    const shard = chain.shards.find(({ isServing }) => isServing)?.shard
+    if (!isWanted || serving === undefined || shard === undefined) return
+    if (nowMs - (this.#wokenAtMs[shard] ?? -Infinity) < everyMs) return
+    this.#wokenAtMs[shard] = nowMs
+    void serving
+      .anyClientOf(shard)
+      ?.status()
+      .catch((error: unknown) => {
+        if (!(error instanceof RpcCallError)) throw error
+      })
+  }
+}
+
+function reportOf({ thread, index }: Chain) {
+  return thread.reports.find(({ chain }) => chain === index)
+}

@@ -1,0 +1,53 @@
+/** What the main thread and the worker threads of the Ethereum chains tell each other. */
+import type { EvmParameters } from '@shardnet/protocol/evm'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { CommitEvent } from '@shardnet/protocol/wire'
+import type { ChainRow } from '../views.ts'
+import type { ChainShard } from './ports.ts'
+
+/** The `workerData` of a worker thread. */
+export interface WorkerSetup {
+  readonly parameters: EvmParameters
+  readonly chains: readonly number[]
+  /** The folder in which each chain's history has its own. */
+  readonly folder: string
+  /** The byte budget of each chain's history. */
+  readonly bytesMax: number
+}
+
+/** A client's connection, by HTTP or WebSocket. */
+export interface ConnectionId {
+  readonly id: number
+  /** The client's IP address. */
+  readonly owner: string
+  readonly isWebSocket: boolean
+}
+
+/** The state of a chain, as its worker reports it four times a second. */
+export interface ChainReport extends Pick<ChainRow, 'head' | 'confirmed' | 'pool' | 'failure'> {
+  readonly chain: number
+  /** Whether a subscription or a call waits for its blocks. */
+  readonly isWatched: boolean
+}
+
+/** A message to a worker thread. */
+export type ToWorker =
+  | { readonly kind: 'shards'; readonly chain: number; readonly shards: readonly ChainShard[] }
+  | { readonly kind: 'event'; readonly networkId: Hash; readonly event: CommitEvent }
+  /** The JSON of a call or a batch. Each gets one `answer` with the same id. */
+  | {
+      readonly kind: 'request'
+      readonly id: number
+      readonly chain: number
+      readonly connection: ConnectionId
+      readonly body: Uint8Array
+    }
+  | { readonly kind: 'closed'; readonly connection: number }
+
+/** A message from a worker thread. */
+export type FromWorker =
+  /** The body is null if the request had only notifications, or its connection has closed. */
+  | { readonly kind: 'answer'; readonly id: number; readonly body: Uint8Array | null }
+  | { readonly kind: 'push'; readonly connection: number; readonly body: Uint8Array }
+  | { readonly kind: 'reports'; readonly reports: readonly ChainReport[] }
+  | { readonly kind: 'log'; readonly line: string }

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { answerRequest } from '../src/evm/json-rpc.ts'
+import { Turns } from '../src/evm/turns.ts'
+
+const connectionOf = (owner: string) => ({ owner, isOpen: true })
+const callOf = (id: unknown, params: unknown = []) => ({ jsonrpc: '2.0', id, method: 'm', params })
+const errorOf = (id: unknown, code: number, message: string) => ({
+  jsonrpc: '2.0',
+  id,
+  error: { code, message },
+})
+
+async function ask(request: unknown, resultOf = (params: unknown) => params): Promise<unknown> {
+  const [turns, connection] = [new Turns(), connectionOf('a')]
+  const body = Buffer.from(typeof request === 'string' ? request : JSON.stringify(request))
+  const text = await answerRequest(body, {
+    inTurn: (work) => turns.run(connection, work),
+    charged: (work) => turns.charged(connection, work),
+    call: (_, params) => Promise.resolve({ result: resultOf(params) }),
+  })
+  return text === null ? null : JSON.parse(text)
+}
+
+test('requests, notifications and malformed JSON get the answers of geth', async () => {
+  assert.deepEqual(await ask(callOf('x', [1])), { jsonrpc: '2.0', id: 'x', result: [1] })
+  assert.equal(await ask([callOf(undefined)]), null)
+  assert.deepEqual(await ask('{'), errorOf(null, -32_700, 'parse error'))
+  assert.deepEqual(await ask([]), errorOf(null, -32_600, 'empty batch'))
+  assert.deepEqual(await ask([null, callOf(undefined), callOf({}), { id: 4 }, callOf(5)]), [
+    ...[null, null, 4].map((id) => errorOf(id, -32_600, 'invalid request')),
+    { jsonrpc: '2.0', id: 5, result: [] },
+  ])
+})
+
+test('a batch is bounded in calls and in the size of its answers', async () => {
+  const calls = Array.from({ length: 1_001 }, (_, id) => callOf(id))
+  assert.deepEqual(await ask(calls), [errorOf(0, -32_600, 'batch too large')])
+  let count = 0
+  const answers = (await ask(calls.slice(1), () => (count++, 'x'.repeat(2 ** 20)))) as unknown[]
+  assert.deepEqual(answers[999], errorOf(1_000, -32_003, 'response too large'))
+  assert.ok(count >= 16 && count < 20, `${count} calls were carried out`)
+})
+
+test('a flood delays neither another address nor another connection, and blocks come first', async () => {
+  const turns = new Turns()
+  const order: string[] = []
+  const run = (name: string, connection: ReturnType<typeof connectionOf>) =>
+    turns.run(connection, () => {
+      order.push(name)
+      for (const untilMs = performance.now() + 0.2; performance.now() < untilMs;);
+    })
+  const [busy, gone] = [connectionOf('a'), connectionOf('a')]
+  turns.tick(true)
+  const flood = Array.from({ length: 50 }, () => [run('a', busy), run('b', connectionOf('b'))])
+  const honest = [run('same address', connectionOf('a')), run('other address', connectionOf('c'))]
+  const skipped = run('gone', gone)
+  gone.isOpen = false
+  turns.tick(true)
+  assert.deepEqual([...order], [])
+  turns.tick(true)
+  await Promise.all([...flood.flat(), ...honest, skipped])
+  assert.ok(!order.includes('gone'))
+  const beforeOther = order.slice(0, order.indexOf('other address'))
+  const beforeSame = order.slice(0, order.indexOf('same address')).filter((name) => name === 'a')
+  assert.deepEqual([beforeOther, beforeSame], [['a', 'b'], ['a']])
+})
