@@ -114,6 +114,7 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
       drain: () => undefined,
       executedHeight: () => 0,
       checkRegister: () => 0,
+      readCell: () => new Uint8Array(0),
       checkNonce: () => 'fresh',
       checked: () => undefined,
       fatal: (error) => round.reject(error),

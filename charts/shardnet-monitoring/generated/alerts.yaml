@@ -137,6 +137,15 @@ groups:
           summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget refuses transactions until it can prune.
           runbook_url: docs/how-to/runbooks/disk-filling.md
+      - alert: ShardnetChainNearlyFull
+        expr: (max by (namespace, testnet, generation, job, shard, chain) (shardnet_evm_cells / shardnet_evm_cells_limit) > 0.9) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Ethereum chain {{ $labels.chain }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }}) is nearly full
+          description: The chain has more than 90 % of its cells, and none is ever removed. A full chain refuses transactions that need a new account, storage slot or contract.
+          runbook_url: docs/how-to/runbooks/chain-nearly-full.md
       - alert: ShardnetOperatorNotReconciling
         expr: max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))
         for: 5m

@@ -23,6 +23,7 @@ export const refusalCode = {
   RESERVED_KEY: 18,
   RESHARDING: 19,
   DISK_LOW: 20,
+  UNPAYABLE: 21,
 } as const
 
 /** The name of a reason for refusing a transaction, as JSON-RPC, metrics and reports show it. */

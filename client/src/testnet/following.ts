@@ -1,3 +1,4 @@
+import { isWithoutTrace, RESULT_NAMES } from '@shardnet/protocol/wire'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { agreeing, type Context, poll } from './poll.ts'
@@ -8,7 +9,9 @@ import type { Validator } from './validator.ts'
 /** Results that a later block may change, because their validator packs the same bytes again. */
 const UNSETTLED: ReadonlySet<string> = new Set(['AHEAD', 'UNKNOWN'])
 /** Results that use no nonce, so that another copy may have had an effect. */
-export const INCONCLUSIVE: ReadonlySet<string> = new Set(['EXPIRED', 'STALE', 'STOPPED'])
+export const INCONCLUSIVE: ReadonlySet<string> = new Set(
+  RESULT_NAMES.filter((name, code) => isWithoutTrace(code) && !UNSETTLED.has(name)),
+)
 
 /** The status of a credit after a resharding, which is decided only when no money is under way. */
 const DELIVERED = { status: 'delivered', height: null } as const

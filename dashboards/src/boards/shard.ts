@@ -3,9 +3,15 @@ import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { meanPerValidator, perShard, perValidator, ratePerShard } from './lines.ts'
 import { NEUTRAL, plot, stat, table } from './panel.ts'
-import { from, raw } from './select.ts'
+import { from, rate, raw } from './select.ts'
 
 const { shard, instance } = recorded
+
+/** A line for each shard, and for each value of further labels, from its foremost validator. */
+function highestPerShard(expression: string, ...labels: readonly string[]) {
+  const by = ['generation', 'shard', ...labels].join(', ')
+  return perShard(`max by (${by}) (${expression})`, ...labels)
+}
 
 /** The board of one shard: its chain, its transactions and each of its validators. */
 export const shardBoard: Board = {
@@ -92,6 +98,43 @@ export const shardBoard: Board = {
             unit: 's',
           },
           meanPerValidator(validator.executeSeconds),
+        ),
+      ],
+    },
+    {
+      title: 'Contracts',
+      panels: [
+        plot(
+          { title: 'Gas used', description: validator.evmGasUsed.help, unit: 'cps' },
+          highestPerShard(rate(raw(validator.evmGasUsed))),
+        ),
+        plot(
+          { title: 'Metered work', description: validator.evmWork.help, unit: 'cps' },
+          highestPerShard(rate(raw(validator.evmWork))),
+        ),
+        plot(
+          {
+            title: 'Time in the EVM',
+            description: `${validator.evmPassSeconds.help} Mean.`,
+            unit: 's',
+          },
+          meanPerValidator(validator.evmPassSeconds),
+        ),
+        plot(
+          { title: 'Ethereum block number', description: validator.evmHeight.help, unit: 'none' },
+          highestPerShard(raw(validator.evmHeight), 'chain'),
+        ),
+        plot(
+          {
+            title: 'Cells used',
+            description: 'Cells of each Ethereum chain, as a share of those that fill it.',
+            unit: 'percentunit',
+          },
+          highestPerShard(`${raw(validator.evmCells)} / ${raw(validator.evmCellsLimit)}`, 'chain'),
+        ),
+        plot(
+          { title: 'Engine panics', description: validator.evmPanics.help, unit: 'cps' },
+          highestPerShard(rate(raw(validator.evmPanics))),
         ),
       ],
     },

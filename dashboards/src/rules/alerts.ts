@@ -26,6 +26,7 @@ export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
     reconfigurationAlert(pace),
     ...dealAlerts(pace),
     ...resourceAlerts(pace),
+    fullChainAlert(pace),
     ...measurementAlerts(pace),
     faultAlert(pace),
   ]
@@ -178,6 +179,21 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       page: 'disk-filling',
     },
   ]
+}
+
+function fullChainAlert({ short }: AlertPace): Alert {
+  const { evmCells, evmCellsLimit } = validator
+  const share = `max ${byLevel('by', 'shard', 'chain')} (${evmCells.name} / ${evmCellsLimit.name})`
+  return {
+    name: 'ShardnetChainNearlyFull',
+    severity: 'warning',
+    for: short,
+    expression: ofCurrent(`${share} > 0.9`),
+    summary: `Ethereum chain {{ $labels.chain }} in ${ofShard} is nearly full`,
+    description:
+      'The chain has more than 90 % of its cells, and none is ever removed. A full chain refuses transactions that need a new account, storage slot or contract.',
+    page: 'chain-nearly-full',
+  }
 }
 
 function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {

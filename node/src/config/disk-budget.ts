@@ -1,10 +1,10 @@
 import { authorAllowanceOf, proposerAllowanceOf } from '@shardnet/protocol/consensus'
 import { faultyMaxOf, OUTBOX_MESSAGE_BYTES } from '@shardnet/protocol/wire'
 import type { ProtocolParameters } from '@shardnet/client/genesis'
+import { type EvmFactors, evmSnapshotBytesOf } from './evm-budget.ts'
 
 /** The parameters of a genesis that the size of a data folder depends on. */
-export interface DiskFactors {
-  readonly shards: number
+export interface DiskFactors extends EvmFactors {
   readonly validatorsPerShard: number
   /**
    * The funded accounts: `perShard` in each of the first generation's `shards`, which defaults to
@@ -31,19 +31,23 @@ const MARGIN_BYTES = 128 * BLOCK_BYTES
 
 /**
  * The smallest disk budget, in bytes, with which a validator can run indefinitely
- * (docs/how-to/disks.md). It is 0 without epochs, where no budget is enough. Accounts, cells and
- * escrows that clients add come on top.
+ * (docs/how-to/disks.md). It is 0 without epochs, where no budget is enough. It has room for full
+ * Ethereum chains. Other accounts, cells and escrows that clients add come on top.
  */
 export function diskBytesNeeded({
   shards,
   validatorsPerShard,
   accounts,
   protocol,
+  evm,
 }: DiskFactors): number {
   const { epochBlocks, epochBytes, batchBytesMax, outboxWindow } = protocol
   if (epochBlocks === 0) return 0
   const held = Math.ceil((accounts.perShard * (accounts.shards ?? shards)) / shards)
-  const snapshot = ACCOUNT_BYTES * held + OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1)
+  const snapshot =
+    ACCOUNT_BYTES * held +
+    OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1) +
+    evmSnapshotBytesOf({ shards, evm })
   const unordered =
     validatorsPerShard * authorAllowanceOf(batchBytesMax) +
     faultyMaxOf(validatorsPerShard) * proposerAllowanceOf(batchBytesMax)

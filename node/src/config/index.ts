@@ -88,6 +88,7 @@ export {
   START_GATE_VARIABLE,
   ValidatorReport,
 } from './supervision.ts'
+export { evmMemoryBytesOf } from './evm-budget.ts'
 export { formRulesOf, loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'

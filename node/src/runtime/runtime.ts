@@ -166,6 +166,7 @@ export class Runtime {
         drain: () => ledger.roots.drain,
         checkRegister: (request) => ledger.registrations.check(request),
         checkNonce: (view, at, nonce) => ledger.checkNonce(view, at, nonce),
+        readCell: ledger.readCell,
         checked: (valid, invalid) => this.#listener.onTransactionsChecked?.(valid, invalid),
         fatal: (error) => this.#listener.onFatal(error),
       },

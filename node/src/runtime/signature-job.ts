@@ -1,3 +1,4 @@
+import type { EvmParameters } from '@shardnet/protocol/evm'
 import { mustHold } from '@shardnet/protocol/primitives'
 
 /**
@@ -22,6 +23,11 @@ export type SignatureJob = {
   readonly verdict?: 'each' | 'all'
   /** Whether latency matters, so that a pool may check a small job on the calling thread. */
   readonly isUrgent?: boolean
+  /**
+   * The testnet's Ethereum chains, if it has any. The message of a row may then be that of an
+   * envelope, which is valid if it is exactly the envelope of a valid Ethereum transaction.
+   */
+  readonly evm?: EvmParameters | undefined
 }
 
 /** How many signatures a job holds; a defect when the rows are not whole. */

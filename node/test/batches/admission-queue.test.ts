@@ -91,6 +91,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       drain: () => undefined,
       executedHeight: () => 0,
       checkRegister: () => 0,
+      readCell: () => new Uint8Array(0),
       checkNonce: () => 'fresh',
       checked: () => undefined,
       fatal: (error) => assert.fail(String(error)),

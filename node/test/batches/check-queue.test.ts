@@ -17,7 +17,7 @@ function client(): Client {
 function runOf(client: ClientConnection, count = 1, length = 200): Unchecked {
   const listener = { onRefused: () => undefined, onAcknowledged: () => undefined }
   const submission = { client, bytes: new Uint8Array(0), count, firstReference: 0, listener }
-  return { submission, reference: 0, start: 0, length, count }
+  return { submission, reference: 0, start: 0, length, places: Math.ceil(length / 1_024), count }
 }
 
 /**

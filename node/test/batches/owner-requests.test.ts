@@ -83,6 +83,7 @@ class Shard {
       drain: () => this.drain,
       executedHeight: () => 0,
       checkRegister: () => this.verdicts.shift() ?? assert.fail('a claim is checked'),
+      readCell: () => new Uint8Array(0),
       checkNonce: () => 'fresh',
       checked: () => this.#checked.resolve(),
       fatal: (error) => assert.fail(String(error)),

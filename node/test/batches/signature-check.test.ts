@@ -13,7 +13,7 @@ function runOf(count: number) {
     firstReference: 0,
     listener: { onRefused: () => undefined, onAcknowledged: () => undefined },
   }
-  return { submission, reference: 0, start: 0, length: 200, count }
+  return { submission, reference: 0, start: 0, length: 200, places: 1, count }
 }
 
 test('unauthenticated clients exceed the capacity for checked transactions by one job at most', async (context) => {

@@ -14,7 +14,7 @@ test('names are shardnet_<area>_<what>, unique, and end as their kind asks', () 
   for (const { name, kind, help } of definitions) {
     assert.match(
       name,
-      /^shardnet_(epoch|standby)$|^shardnet_(epoch|drain|membership|snapshot|consensus|batches|ledger|crossshard|log|signatures|network|rpc|process)_[a-z0-9_]+$/,
+      /^shardnet_(epoch|standby)$|^shardnet_(epoch|drain|membership|snapshot|consensus|batches|ledger|evm|crossshard|log|signatures|network|rpc|process)_[a-z0-9_]+$/,
     )
     assert.equal(name.endsWith('_total'), kind === 'counter', name)
     assert.match(help, /^[A-Z0-9].*\.$/, name)

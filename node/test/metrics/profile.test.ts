@@ -12,12 +12,12 @@ import { profileOf } from '../../src/host/metrics/profile.ts'
 const seriesIn = (text: string) =>
   text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
 
-test('the lean profile has at most 52 series, each also in the full one, and other handles keep nothing', async () => {
+test('the lean profile has at most 57 series, each also in the full one, and other handles keep nothing', async () => {
   const lean = createMetrics(catalogue, { profile: 'lean' })
   lean.handles.certificateSeconds.observe(0.1, { certificate: 'commit' })
   lean.handles.busy.inc()
   const series = seriesIn(await lean.render())
-  assert.ok(series.length <= 52, `${series.length} series`)
+  assert.ok(series.length <= 57, `${series.length} series`)
   const full = new Set(seriesIn(await createMetrics(catalogue).render()).map(nameOf))
   for (const line of series) assert.ok(full.has(nameOf(line)), line)
   assert.ok(series.includes('shardnet_rpc_busy_transactions_total 1'))

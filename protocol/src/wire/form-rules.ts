@@ -1,3 +1,5 @@
+import type { EvmParameters } from '../evm/chains.ts'
+
 /** The genesis parameters that `checkForm` needs. */
 export interface FormRules {
   /** First 4 bytes of the network id as a big-endian number. */
@@ -9,7 +11,7 @@ export interface FormRules {
   /** The ed25519 key that may ask for a resharding or register keys; null where nobody may. */
   readonly ownerKey: Uint8Array | null
   /** The Ethereum chains, if any. They allow envelopes, and rule out cell transactions. */
-  readonly evm?: { readonly chains: number; readonly gasLimit: number } | undefined
+  readonly evm?: EvmParameters | undefined
 }
 
 /** Why `checkForm` refuses a transaction. */

@@ -238,6 +238,21 @@ export const alertCases: readonly AlertCase[] = [
     ],
   },
   {
+    alert: 'ShardnetChainNearlyFull',
+    title: 'one of two chains passes nine tenths of its cells',
+    series: {
+      ...fourUp,
+      ...shardOf('shardnet_evm_cells', four('800x20 950x60'), 'chain="0"'),
+      ...shardOf('shardnet_evm_cells', four('800x80'), 'chain="1"'),
+      ...shardOf('shardnet_evm_cells_limit', four('1000x80'), 'chain="0"'),
+      ...shardOf('shardnet_evm_cells_limit', four('1000x80'), 'chain="1"'),
+    },
+    expected: [
+      ['4m', 0],
+      ['12m', 1],
+    ],
+  },
+  {
     alert: 'ShardnetEventLoopLag',
     title: 'a validator that stalls for five minutes, and one that stalls once',
     series: {

@@ -1,12 +1,16 @@
 import { committeesOf, hasConfigurations } from '@shardnet/client/genesis'
+import type { EvmEngine, EvmOutput } from '@shardnet/protocol/evm'
 import { ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { ledgerEvmOf } from '../../evm/ledger-evm.ts'
 import { createCryptoVerifier } from './crypto.ts'
 import { rowHashing } from './row-hashing.ts'
 
+const passSeconds = new WeakMap<EvmOutput, number>()
+
 /** The ledger's parameters for this validator's shard. */
 export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): LedgerParameters {
+  const evm = ledgerEvmOf(genesis.evm)
   return {
     networkId,
     shard: config.shard,
@@ -20,7 +24,25 @@ export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): L
           registry: { committees: committeesOf(genesis), verifier: createCryptoVerifier() },
         }
       : undefined,
-    evm: ledgerEvmOf(genesis.evm),
+    evm: evm && { ...evm, engine: timed(evm.engine) },
     hashRows: rowHashing.hashRows,
+  }
+}
+
+/** The seconds that the engine of a validator's ledger took for this output. */
+export function secondsOfPass(output: EvmOutput): number {
+  return passSeconds.get(output) ?? 0
+}
+
+/** Times the engine from outside, since the ledger has no clock. */
+function timed(engine: EvmEngine): EvmEngine {
+  return {
+    genesis: (parameters, chain) => engine.genesis(parameters, chain),
+    execute(parameters, input, read) {
+      const startMs = performance.now()
+      const output = engine.execute(parameters, input, read)
+      passSeconds.set(output, (performance.now() - startMs) / 1_000)
+      return output
+    },
   }
 }

@@ -5,6 +5,7 @@ import { KERNEL_INPUT_BYTES_MAX, liveKernel, SignatureKernel } from './kernel.ts
 import { type LanesDefect, processLanes } from './lanes-switch.ts'
 import { ROW_WORDS, rowCount } from '../../runtime/signature-job.ts'
 import type { SignatureJob } from '../../runtime/signature-job.ts'
+import { verifyJobs } from './verify-jobs.ts'
 
 /**
  * Why the pool takes no jobs any more: `closed` is an orderly end, `crashed` that of the whole
@@ -107,10 +108,13 @@ export class SignaturePool {
     return new SignaturePool(options)
   }
 
-  /** Starts the workers now, so that the first job need not wait for it. */
-  warmUp(): void {
+  /**
+   * Starts the workers now, so that the first job need not wait for it.
+   * @param hasEvm whether they load the engine that checks envelopes.
+   */
+  warmUp(hasEvm = false): void {
     if (this.#threads.length > 0 || this.#ended !== undefined) return
-    this.#threads = Array.from({ length: this.#workers }, () => this.#startThread())
+    this.#threads = Array.from({ length: this.#workers }, () => this.#startThread(hasEvm))
   }
 
   /** Accepted jobs that have no answer yet: the gauge for back-pressure. */
@@ -141,7 +145,7 @@ export class SignaturePool {
     if (verdicts !== null) return Promise.resolve(verdicts)
     if (this.#jobs[kind] >= this.#jobsMax) return Promise.resolve('full')
     this.#jobs[kind] += 1
-    this.warmUp()
+    this.warmUp(job.evm !== undefined)
     const ours = copyOf(job)
     return new Promise((resolve, reject) => {
       this.#waiting.push({ job: ours, acceptedAtMs: performance.now(), resolve, reject })
@@ -158,8 +162,7 @@ export class SignaturePool {
     if (rowCount(job) > SMALL_JOB.rows || job.bytes.length > SMALL_JOB.bytes) return null
     if (this.#paidAtMs - startMs > HERE_BURST_MS / HERE_SHARE) return null
     const kernel = (ownKernel ??= SignatureKernel.load())
-    const [verdicts] =
-      job.verdict === 'all' ? kernel.verifyTogether([job]) : [kernel.verifyRows(job)]
+    const [verdicts] = verifyJobs(kernel, [job])
     const tookMs = performance.now() - startMs
     this.#paidAtMs = Math.max(this.#paidAtMs, startMs) + tookMs / HERE_SHARE
     this.#report(tookMs)
@@ -189,11 +192,11 @@ export class SignaturePool {
     return this.close()
   }
 
-  #startThread(): Thread {
+  #startThread(hasEvm: boolean): Thread {
     const cpuSeconds = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT))
     const worker = new Worker(new URL('signature-worker.ts', import.meta.url), {
       name: 'signatures',
-      workerData: { kernelName: liveKernel().name, cpuSeconds },
+      workerData: { kernelName: liveKernel().name, cpuSeconds, hasEvm },
     })
     const thread: Thread = { worker, cpuSeconds, asked: [] }
     this.#exits.push(new Promise((resolve) => worker.once('exit', resolve)))
@@ -267,5 +270,7 @@ export class SignaturePool {
 function copyOf(job: SignatureJob) {
   // Not `slice`: that of a Buffer is a view of the same memory.
   const [prefix, bytes] = [new Uint8Array(job.prefix), new Uint8Array(job.bytes)]
-  return { ...job, prefix, bytes, rows: new Uint32Array(job.rows) }
+  // No check reads the accounts of the genesis, which may be large.
+  const evm = job.evm && { ...job.evm, alloc: {} }
+  return { ...job, evm, prefix, bytes, rows: new Uint32Array(job.rows) }
 }

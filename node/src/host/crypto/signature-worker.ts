@@ -1,17 +1,21 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
 import { must } from '@shardnet/protocol/primitives'
+import { loadEvmEngine } from '../../evm/engine.ts'
 import { releaseBytes } from '../../runtime/release-bytes.ts'
 import type { KernelName } from './kernel-instance.ts'
 import { KERNEL_INPUT_BYTES_MAX, SignatureKernel } from './kernel.ts'
 import { rowCount, type SignatureJob } from '../../runtime/signature-job.ts'
+import { verifyJobs } from './verify-jobs.ts'
 
-// Both come from the pool, which is the only one to start this file.
-const { kernelName, cpuSeconds } = workerData as {
+// They come from the pool, which is the only one to start this file.
+const { kernelName, cpuSeconds, hasEvm } = workerData as {
   readonly kernelName: KernelName
   readonly cpuSeconds: Float64Array
+  readonly hasEvm: boolean
 }
 const pool = must(parentPort, 'the signature worker runs in a worker thread')
 const kernel = SignatureKernel.load(kernelName)
+if (hasEvm) loadEvmEngine()
 
 /**
  * Rows checked before anybody is answered: beyond it larger batches are hardly cheaper, and answers
@@ -35,18 +39,8 @@ pool.on('message', (first: SignatureJob) => {
     rows += rowCount(job)
     bytes += job.bytes.length
   }
-  for (const verdicts of verifyJobs(jobs)) pool.postMessage(verdicts, [verdicts.buffer])
+  for (const verdicts of verifyJobs(kernel, jobs)) pool.postMessage(verdicts, [verdicts.buffer])
   for (const job of jobs) for (const part of [job.bytes, job.rows]) releaseBytes(part)
   const { user, system } = process.threadCpuUsage()
   cpuSeconds[0] = (user + system) / 1e6
 })
-
-/**
- * Verdicts in the order of the jobs. Jobs that need a verdict for each row are never combined with
- * others.
- */
-function verifyJobs(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
-  const together = jobs.filter(({ verdict }) => verdict === 'all')
-  const found = new Map(kernel.verifyTogether(together).map((each, at) => [together[at], each]))
-  return jobs.map((job) => found.get(job) ?? kernel.verifyRows(job))
-}

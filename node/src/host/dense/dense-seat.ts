@@ -147,7 +147,7 @@ export class DenseSeat {
       },
       openSignatures: ({ onAnswered }) => ({
         verify: (job) => checks.verify(job, onAnswered),
-        warmUp: () => pool.warmUp(),
+        warmUp: (hasEvm) => pool.warmUp(hasEvm),
         get cpuSeconds() {
           return share.signatureSeconds()
         },

@@ -256,12 +256,55 @@ const processMetrics = {
   },
 } as const satisfies MetricCatalogue
 
+const contracts = {
+  evmGasUsed: {
+    kind: 'counter',
+    name: 'shardnet_evm_gas_used_total',
+    help: "Gas that the transactions in the shard's Ethereum blocks used.",
+  },
+  evmWork: {
+    kind: 'counter',
+    name: 'shardnet_evm_work_total',
+    help: 'Metered work of the EVM in units of gas: gas before refunds, surcharges, and the gas limits of aborted transactions.',
+  },
+  evmHeight: {
+    kind: 'gauge',
+    name: 'shardnet_evm_height',
+    help: "Number of the newest block of each of the shard's Ethereum chains.",
+    openLabels: ['chain'],
+  },
+  evmCells: {
+    kind: 'gauge',
+    name: 'shardnet_evm_cells',
+    help: "Cells of each of the shard's Ethereum chains. None is ever removed.",
+    openLabels: ['chain'],
+  },
+  evmCellsLimit: {
+    kind: 'gauge',
+    name: 'shardnet_evm_cells_limit',
+    help: 'Number of cells at which an Ethereum chain is full.',
+    openLabels: ['chain'],
+  },
+  evmPanics: {
+    kind: 'counter',
+    name: 'shardnet_evm_panics_total',
+    help: 'Blocks in which the engine of the EVM panicked. Each aborts one transaction.',
+  },
+  evmPassSeconds: {
+    kind: 'histogram',
+    name: 'shardnet_evm_pass_seconds',
+    help: 'Time that the engine takes for the Ethereum transactions of a block that has some.',
+    buckets: shortSeconds,
+  },
+} as const satisfies MetricCatalogue
+
 /**
  * The definitions of all Prometheus metrics of a validator. Dashboards, rules and tests read them,
  * so renaming one here stops those from compiling.
  */
 export const catalogue = {
   ...chainCatalogue,
+  ...contracts,
   ...log,
   ...signatures,
   ...network,

@@ -7,7 +7,7 @@ interface Common {
   readonly labels?: LabelSets
   /**
    * Marks a metric that is also exported under the lean profile, which large networks use: at most
-   * 52 series per validator.
+   * 57 series per validator.
    */
   readonly isLean?: true
 }

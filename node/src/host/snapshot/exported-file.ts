@@ -15,6 +15,7 @@ import type { GenesisTrust } from '@shardnet/client/proofs'
 import { nativeTrustOf } from '../../client/bls.ts'
 import { genesisProblems } from '../../config/genesis-checks.ts'
 import { type Genesis, GenesisDocument, networkIdOf } from '@shardnet/client/genesis'
+import { ledgerEvmOf } from '../../evm/ledger-evm.ts'
 import { tableHash } from '../crypto/table-hash.ts'
 
 const MAGIC = asciiBytes('shardexp')
@@ -125,6 +126,7 @@ export function checkSnapshot(
     shards: genesis.shards,
     outboxWindow: genesis.protocol.outboxWindow,
     accountsMax: ACCOUNTS_MAX,
+    evm: ledgerEvmOf(genesis.evm),
   }
   const { start } = readSnapshot(snapshot, { parameters, trust, checksum: crc32 }, tableHash)
   const { height, timeMs, executed } = start.link.header

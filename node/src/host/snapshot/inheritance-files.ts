@@ -73,7 +73,7 @@ interface Loaded {
   readonly inherited: Inherited
 }
 
-/** Checks that a predecessor has epochs, and the same seed and funded accounts as this genesis. */
+/** Checks that a predecessor has epochs, and the seed, accounts and chains of this genesis. */
 export function checkPredecessor(predecessor: Genesis, { config, genesis }: NodeSetup): void {
   const problems: Problem[] = (['seed', 'accounts'] as const)
     .filter((field) => !isDeepStrictEqual(genesis[field], predecessor[field]))
@@ -82,6 +82,10 @@ export function checkPredecessor(predecessor: Genesis, { config, genesis }: Node
       expected: `${JSON.stringify(predecessor[field])}, as in the predecessor's genesis`,
       got: JSON.stringify(genesis[field]),
     }))
+  if (!isDeepStrictEqual(genesis.evm, predecessor.evm)) {
+    const expected = "the Ethereum chains of the predecessor's genesis, if it has any"
+    problems.push({ path: 'evm', expected, got: describeValue(genesis.evm) })
+  }
   if (predecessor.protocol.epochBlocks === 0) {
     const expected = 'a network with epochs, because a successor begins with its snapshots'
     problems.push({ path: 'predecessor', expected, got: describeValue(genesis.predecessor) })

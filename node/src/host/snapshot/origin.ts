@@ -11,6 +11,7 @@ import {
 } from '@shardnet/protocol/snapshot'
 import { nativeTrustOf } from '../../client/bls.ts'
 import { supplyOf } from '../../config/genesis.ts'
+import { ledgerEvmOf } from '../../evm/ledger-evm.ts'
 import { rowHashing } from '../crypto/row-hashing.ts'
 import { parseExport, provedTrustOf } from './exported-file.ts'
 import { tableHash } from '../crypto/table-hash.ts'
@@ -72,6 +73,7 @@ function originContextOf(genesis: Genesis, shard: number, shards: number): Inher
   const parameters = {
     ...{ networkId: predecessor.networkId, shard, shards, hashRows: rowHashing.hashRows },
     ...{ outboxWindow: genesis.protocol.outboxWindow, accountsMax: ACCOUNTS_MAX },
+    evm: ledgerEvmOf(genesis.evm),
   }
   return { parameters, predecessor, checksum: crc32 }
 }

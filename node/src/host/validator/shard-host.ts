@@ -261,9 +261,12 @@ export class ShardHost {
   }
 
   #onCommitted(effect: CommitEffect): void {
-    const { metrics, signatures } = this.#services
-    metrics.onCommitted(effect)
-    signatures.warmUp()
+    this.#services.metrics.onCommitted(effect)
+    this.#warmUpSignatures()
+  }
+
+  #warmUpSignatures(): void {
+    this.#services.signatures.warmUp(this.#chain.ledger.parameters.evm !== undefined)
   }
 
   /** Clients get the commit event of an executed block, and other shards its messages. */
@@ -303,6 +306,6 @@ export class ShardHost {
     this.#snapshots.join((to, frame) => this.#transport.send([to], 'sync', frame))
     this.#services.membership?.mover.advance()
     // Now, and not when the successor's first transactions wait for it.
-    if (this.isStandby) this.#services.signatures.warmUp()
+    if (this.isStandby) this.#warmUpSignatures()
   }
 }

@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { profileOf } from '../metrics/profile.ts'
 import type { Effect, Note } from '@shardnet/protocol/consensus'
+import { chainsOfShard, type EvmOutput, readEvmHead } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
@@ -27,6 +28,7 @@ import { type ProcessUse, watchProcess } from '../metrics/process-metrics.ts'
 import { watchNetwork } from '../network/network-metrics.ts'
 import type { Transport } from '../network/transport.ts'
 import type { RuleLinkShaper } from '../network/rule-link-shaper.ts'
+import { secondsOfPass } from '../crypto/ledger-parameters.ts'
 import { liveKernel } from '../crypto/kernel.ts'
 import { processLanes } from '../crypto/lanes-switch.ts'
 import type { SignatureChecks } from '../crypto/signature-pool.ts'
@@ -142,6 +144,7 @@ export class ValidatorMetrics {
       handles.drainAttempt.set(ledger.roots.drain?.attempt ?? 0)
       handles.standby.set(watched.isStandby() ? 1 : 0)
       this.#readDisk(watched)
+      this.#readChains(chain)
       const { shard, shards } = ledger.parameters
       let inFlight = 0
       let oldest = 0
@@ -154,6 +157,22 @@ export class ValidatorMetrics {
       handles.outboxInFlight.set(inFlight)
       handles.outboxLagHeights.set(oldest)
     })
+  }
+
+  #readChains({ ledger }: OpenedChain): void {
+    const { evm, shard, shards } = ledger.parameters
+    if (evm === undefined) return
+    const { evmHeight, evmCells, evmCellsLimit } = this.metrics.handles
+    // A validator that has moved holds other chains.
+    for (const gauge of [evmHeight, evmCells, evmCellsLimit]) gauge.reset()
+    for (const chain of chainsOfShard(shard, shards, evm.parameters.chains)) {
+      const head = readEvmHead(chain, ledger.readCell)
+      if (head === null) continue
+      const labels = { chain: String(chain) }
+      evmHeight.set(head.number, labels)
+      evmCells.set(head.cellCount, labels)
+      evmCellsLimit.set(evm.parameters.cellsMax, labels)
+    }
   }
 
   #readDisk({ chain: { log, index, snapshots }, disk }: WatchedShard): void {
@@ -261,6 +280,7 @@ export class ValidatorMetrics {
     this.#afterBlock(executed)
     EXECUTED.publish(null)
     handles.executeSeconds.observe(seconds)
+    if (executed.evm !== undefined) this.#onEvmPass(executed.evm)
     for (const [code, count] of executed.resultCounts.entries()) {
       if (count > 0) handles.results.add(count, { result: resultNameOf(code) })
     }
@@ -271,6 +291,15 @@ export class ValidatorMetrics {
     }
     handles.imports.add(imports.length)
     for (const { count } of executed.event.credits) handles.importedMessages.add(count)
+  }
+
+  #onEvmPass(output: EvmOutput): void {
+    if (output.results.length === 0) return
+    const { handles } = this.metrics
+    handles.evmPassSeconds.observe(secondsOfPass(output))
+    handles.evmWork.add(output.work)
+    for (const { gasUsed } of output.blocks) handles.evmGasUsed.add(gasUsed)
+    if (output.panickedAt !== null) handles.evmPanics.inc()
   }
 
   #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): void {

@@ -1,3 +1,4 @@
+import type { ReadCell } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Drain, RegisterRequest, ResultCode, FormRules } from '@shardnet/protocol/wire'
 import type { ClockPort, ProcessorPort, SignaturePort } from '../ports.ts'
@@ -31,6 +32,8 @@ export interface AdmissionPorts {
    * for an unknown account.
    */
   checkNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
+  /** Reads a cell of the executed ledger. */
+  readonly readCell: ReadCell
   /** Counts checked signatures, for metrics. */
   checked(valid: number, invalid: number): void
   /** The signatures cannot be checked any more. */

@@ -20,6 +20,7 @@ import type { ClockPort, Timer } from '../ports.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { AdmissionOptions, AdmissionPorts } from './admission-ports.ts'
 import type { CheckCapacity } from './check-queue.ts'
+import { envelopeRefusalOf, isEnvelope } from './envelope-admission.ts'
 import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
 import { type Awaited, BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
@@ -83,6 +84,7 @@ export class AdmissionQueue {
     this.#check = new SignatureCheck(bytesOfHash(options.networkId), {
       clock: ports.clock,
       signatures: ports.signatures,
+      evm: options.rules.evm,
       capacity: () => this.#placesFree(),
       neededInMs: () => this.#leavesInMs(),
       // The signature holds: only now the nonce is the payer's own.
@@ -136,9 +138,10 @@ export class AdmissionQueue {
       if (isRequest) mayRequest = false
       if (refusal !== null) listener.onRefused(reference, refusal)
       else if (!isRequest) {
-        if (run !== null && isNextOf(run, reference, length)) run.count++
-        else taken.push((run = { submission, reference, start, length, count: 1 }))
-        capacity -= queuePlacesOf(length)
+        const places = queuePlacesOf(arena, start, length)
+        if (run !== null && isNextOf(run, reference, length, places)) run.count++
+        else taken.push((run = { submission, reference, start, length, places, count: 1 }))
+        capacity -= places
       }
       start += length
     }
@@ -169,8 +172,8 @@ export class AdmissionQueue {
   }
 
   /**
-   * A block executed a batch: the nonces that we hold for it are settled, and what came too early
-   * for its nonce is packed again. Returns the age of what it has of ours; null if it has nothing.
+   * A block executed a batch: the nonces that we hold for it are settled, and a payment that came
+   * too early is packed again. Returns the age of what it has of ours; null if it has nothing.
    */
   onBatchExecuted(digest: Hash, results: Uint8Array): number | null {
     const placed = this.#underWay.takeExecuted(digest, this.#clock.nowMs())
@@ -274,6 +277,13 @@ export class AdmissionQueue {
     if (isStopped(this.#ports.drain())) return refusalCode.RESHARDING
     // The genesis makes every transfer fit a batch, but a lock may be 652 bytes longer.
     if (form > this.#options.batchBytesMax) return refusalCode.TOO_LARGE
+    const refusal = isEnvelope(arena, offset)
+      ? envelopeRefusalOf(arena, offset, this.#ports.readCell)
+      : this.#payerRefusalOf(arena, offset, index)
+    return refusal ?? (this.#nonces.isTaken(arena.view, offset) ? refusalCode.NONCE_TAKEN : null)
+  }
+
+  #payerRefusalOf(arena: Arena, offset: number, index: number): RefusalCode | null {
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
     const height = this.#ports.executedHeight()
     if (validUntil <= height) return refusalCode.EXPIRED
@@ -282,8 +292,7 @@ export class AdmissionQueue {
     const state = this.#ports.checkNonce(this.#payers.view, index * ADDRESS_BYTES, nonce)
     if (state === null) return refusalCode.UNKNOWN_PAYER
     if (state === 'used') return refusalCode.NONCE_USED
-    if (state === 'ahead') return refusalCode.NONCE_AHEAD
-    return this.#nonces.isTaken(arena.view, offset) ? refusalCode.NONCE_TAKEN : null
+    return state === 'ahead' ? refusalCode.NONCE_AHEAD : null
   }
 
   /** A request gets a batch of its own, which is the next to leave. */
@@ -331,7 +340,7 @@ export class AdmissionQueue {
     for (let from = 0; from < run.count;) {
       this.#makeSpace(length, nowMs)
       const count = Math.min(run.count - from, Math.floor(this.#packer.freeBytes / length))
-      const [reference, places] = [run.reference + from, count * queuePlacesOf(length)]
+      const [reference, places] = [run.reference + from, count * run.places]
       const awaited = { listener: submission.listener, reference, count, places }
       this.#packer.add(bytes.subarray(from * length, (from + count) * length), awaited, nowMs)
       this.#enter(awaited)
@@ -371,7 +380,9 @@ export class AdmissionQueue {
 
   #repack(arena: Arena, offset: number): void {
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
-    if (validUntil <= this.#ports.executedHeight()) return this.#nonces.release(arena.view, offset)
+    // An envelope never expires, so it could go round for ever. Its client sends it again.
+    if (validUntil <= this.#ports.executedHeight() || isEnvelope(arena, offset))
+      return this.#nonces.release(arena.view, offset)
     const [length, nowMs] = [transactionLengthAt(arena, offset), this.#clock.nowMs()]
     this.#makeSpace(length, nowMs)
     this.#packer.add(arena.bytes.subarray(offset, offset + length), null, nowMs)

@@ -112,7 +112,8 @@ export class BatchChecker {
   }
 
   #verify(bytes: Uint8Array, rows: Uint32Array, completion: Completion<BatchCheck>): void {
-    const job = { prefix: this.#prefix, bytes, rows, verdict: 'all', isUrgent: true } as const
+    const [prefix, evm] = [this.#prefix, this.#rules.evm]
+    const job = { prefix, bytes, rows, evm, verdict: 'all', isUrgent: true } as const
     this.#signatures.verify(job, {
       done: (verdicts) => {
         if (verdicts === 'full') return completion.done({ verdict: 'unchecked', signatures: 0 })

@@ -1,7 +1,7 @@
 import type { ClientConnection } from './submission.ts'
-import { countOf, queuePlacesOf, sliceOf, type Unchecked } from './unchecked.ts'
+import { countOf, sliceOf, type Unchecked } from './unchecked.ts'
 
-/** The capacity of the queue in places. A transaction takes a place for each KiB that it begins. */
+/** The capacity of the queue in places. `queuePlacesOf` says how many a transaction takes. */
 export interface CheckCapacity {
   /** Places until only those get in who have less than their part. */
   readonly places: number
@@ -88,7 +88,7 @@ export class CheckQueue {
     const { client } = run.submission
     const part = this.#parts.get(client) ?? { waiting: [], places: 0 }
     part.waiting.push(run)
-    part.places += run.count * queuePlacesOf(run.length)
+    part.places += run.count * run.places
     this.#parts.set(client, part)
     this.#waiting += run.count
   }
@@ -117,13 +117,13 @@ export class CheckQueue {
   }
 
   /** Transactions were checked; good are those that go into a batch. */
-  settle({ submission: { client }, length, count }: Unchecked, isGood: boolean): void {
+  settle({ submission: { client }, places, count }: Unchecked, isGood: boolean): void {
     const trust = this.#trust.get(client) ?? 0
     this.#trust.set(client, isGood ? Math.min(1, trust + count) : trust - count)
     this.#checking -= count
     const part = this.#parts.get(client)
     if (part === undefined) return
-    part.places -= count * queuePlacesOf(length)
+    part.places -= count * places
     if (part.places === 0) this.#parts.delete(client)
   }
 

@@ -31,6 +31,8 @@ const CHECK_MS = 20
 export interface SignatureCheckPorts {
   readonly clock: ClockPort
   readonly signatures: SignaturePort
+  /** The testnet's Ethereum chains, if it has any. */
+  readonly evm?: SignatureJob['evm']
   /** Transactions that may come out of the check now. */
   capacity(): number
   /** Milliseconds until transactions leave for the next block. */
@@ -98,10 +100,11 @@ export class SignatureCheck {
     // At least as many, or new connections would take each place before it is free for the others.
     const countMax = Math.max(Math.min(ROWS_PER_JOB_MAX, capacity), countOf(unauthenticated))
     const known = this.queue.takeKnown(countMax)
-    if (known.length > 0) this.#check(known, { ...jobOf(this.#prefix, known), isUrgent })
+    const { evm } = this.#ports
+    if (known.length > 0) this.#check(known, { ...jobOf(this.#prefix, known), evm, isUrgent })
     if (unauthenticated.length === 0) return
     this.#isCheckingUnauthenticated = true
-    this.#check(unauthenticated, jobOf(this.#prefix, unauthenticated), () => {
+    this.#check(unauthenticated, { ...jobOf(this.#prefix, unauthenticated), evm }, () => {
       this.#isCheckingUnauthenticated = false
     })
   }

@@ -1,6 +1,10 @@
+import { type Arena, offsetOf } from '@shardnet/protocol/wire'
+import { isEnvelope } from './envelope-admission.ts'
 import type { Submission } from './submission.ts'
 
 const PLACE_BYTES = 1_024
+/** The gas that weighs as much as a payment. The smallest queue holds three default blocks. */
+const PLACE_GAS = 32_768
 
 /**
  * Transactions whose signatures nobody checked yet: `count` neighbours of one submission, each of
@@ -13,22 +17,30 @@ export interface Unchecked {
   /** Where the first lies in the bytes of the submission. */
   readonly start: number
   readonly length: number
+  /** The places that each takes in the queue. */
+  readonly places: number
   readonly count: number
 }
 
-/** The places that a transaction of this length takes in the queue: one for each KiB begun. */
-export function queuePlacesOf(bytes: number): number {
-  return Math.ceil(bytes / PLACE_BYTES)
+/**
+ * The places that the transaction at `offset` takes in the queue: one for each KiB begun, and for
+ * an envelope at least as many as its gas limit is worth.
+ */
+export function queuePlacesOf(arena: Arena, offset: number, length: number): number {
+  const places = Math.ceil(length / PLACE_BYTES)
+  if (!isEnvelope(arena, offset)) return places
+  return Math.max(places, Math.ceil(arena.view.getUint32(offset + offsetOf.fee) / PLACE_GAS))
 }
 
 /** The transactions of a run from index `from` up to `to`. */
 export function sliceOf(run: Unchecked, from: number, to: number): Unchecked {
-  const { submission, reference, start, length } = run
+  const { submission, reference, start, length, places } = run
   return {
     submission,
     reference: reference + from,
     start: start + from * length,
     length,
+    places,
     count: to - from,
   }
 }
@@ -50,8 +62,13 @@ export function copyRuns(runs: readonly Unchecked[], to: Uint8Array): void {
   }
 }
 
-export function isNextOf(run: Unchecked, reference: number, length: number): boolean {
-  return run.length === length && run.reference + run.count === reference
+export function isNextOf(
+  run: Unchecked,
+  reference: number,
+  length: number,
+  places: number,
+): boolean {
+  return run.length === length && run.places === places && run.reference + run.count === reference
 }
 
 /** Copies the accepted transactions out of a submission, so that refused ones leave memory. */
@@ -64,9 +81,9 @@ export function withoutRefused(
   const kept = { ...submission, bytes: new Uint8Array(byteLength) }
   copyRuns(taken, kept.bytes)
   let end = 0
-  return taken.map(({ reference, length, count }) => {
+  return taken.map(({ reference, length, places, count }) => {
     const start = end
     end += count * length
-    return { submission: kept, reference, start, length, count }
+    return { submission: kept, reference, start, length, places, count }
   })
 }

@@ -119,8 +119,11 @@ export class BlockExecutor {
     }
     this.#ports.log.lookUp(gatherBlock(next, this.#sources), {
       done: (block) => {
-        this.#execute(next, block)
-        this.#executeNext()
+        const { evm } = this.#execute(next, block)
+        // Contracts can take half a second, and votes must not wait for several such blocks.
+        if (evm !== undefined && evm.work > 0)
+          this.#ports.clock.setTimer(0, () => this.#executeNext())
+        else this.#executeNext()
       },
       failed: (error) => {
         this.#isStopped = true
@@ -130,12 +133,13 @@ export class BlockExecutor {
     })
   }
 
-  #execute({ hash, proposal, certificate }: CommitEffect, block: CommittedBlock): void {
+  #execute({ hash, proposal, certificate }: CommitEffect, block: CommittedBlock): ExecutedBlock {
     const { clock } = this.#ports
     const startMs = clock.nowMs()
     const result = executeFinal(this.#ledger, block)
     const seconds = (clock.nowMs() - startMs) / 1000
     const { imports } = block
     this.#listener.executed({ hash, proposal, certificate, block, imports, ...result, seconds })
+    return result.executed
   }
 }

@@ -105,8 +105,9 @@ export function executeFinal(
 
 /**
  * Builds the input that tells the replica of an executed block, with each batch's count of
- * transactions without effect. That count leaves out STOPPED, which an author could not foresee,
- * and all that a stopped shard orders, since each member has its own copy of the owner's request.
+ * transactions without effect. That count leaves out what an author could not foresee: STOPPED, the
+ * results that only envelopes have, and AHEAD where they run, since it follows a DEFERRED. It also
+ * leaves out all that a stopped shard orders: each member has its own copy of the owner's request.
  */
 export function executedInputOf({
   height,
@@ -114,8 +115,12 @@ export function executedInputOf({
   event,
   escrowCount,
   drawProgress,
+  evm,
 }: ExecutedBlock): Extract<Input, { kind: 'executed' }> {
-  const isIdle = (code: number) => code !== resultCode.stopped && isWithoutTrace(code)
+  const isIdle = (code: number) =>
+    code === resultCode.ahead
+      ? evm === undefined
+      : code < resultCode.stopped && isWithoutTrace(code)
   const batches = event.batches.map(({ author, results }) => ({
     author,
     count: results.length,

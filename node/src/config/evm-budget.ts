@@ -1,0 +1,34 @@
+import { type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
+
+/** The parameters of a genesis that the size of a shard's Ethereum chains depends on. */
+export interface EvmFactors {
+  readonly shards: number
+  readonly evm?: Pick<EvmParameters, 'chains' | 'cellsMax'> | undefined
+}
+
+/** A cell in a snapshot, with its share of the hashes there. */
+const CELL_SNAPSHOT_BYTES = 168
+/** A cell in the ledger, and the copy of its value from which a snapshot is written. */
+const CELL_MEMORY_BYTES = 286 + 129
+/** The engine that executes blocks, at its largest, and the one in the signature worker. */
+const ENGINES_BYTES = 128 * 2 ** 20
+
+/** The bytes that full Ethereum chains add to a snapshot of the shard that has the most chains. */
+export function evmSnapshotBytesOf(factors: EvmFactors): number {
+  return CELL_SNAPSHOT_BYTES * fullCellsOf(factors)
+}
+
+/**
+ * The bytes of memory that full Ethereum chains add to a validator of the shard that has the most
+ * chains. It is 0 without chains.
+ */
+export function evmMemoryBytesOf(factors: EvmFactors): number {
+  return factors.evm === undefined ? 0 : ENGINES_BYTES + CELL_MEMORY_BYTES * fullCellsOf(factors)
+}
+
+function fullCellsOf({ shards, evm }: EvmFactors): number {
+  if (evm === undefined) return 0
+  const places = Array.from({ length: evm.chains }, (_, chain) => shardOfChain(chain, shards))
+  const counts = places.map((shard) => places.filter((other) => other === shard).length)
+  return Math.max(...counts) * evm.cellsMax
+}

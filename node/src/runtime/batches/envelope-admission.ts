@@ -1,0 +1,38 @@
+import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
+import { EVM_BASE_FEE, openEnvelope, type ReadCell } from '@shardnet/protocol/evm'
+import {
+  amountAt,
+  type Arena,
+  offsetOf,
+  transactionKind,
+  transactionLengthAt,
+} from '@shardnet/protocol/wire'
+import { readAccount } from '../../evm/cells.ts'
+
+/** The number of nonces, from the account's next one on, that a validator admits. */
+const NONCES_ADMITTED = 64
+
+/** Whether the transaction at `offset` is an envelope. */
+export function isEnvelope({ bytes }: Arena, offset: number): boolean {
+  return bytes[offset + offsetOf.kind] === transactionKind.evm
+}
+
+/**
+ * Checks a well-formed envelope against the executed state of its claimed sender. It decodes
+ * nothing, so it knows only the least that the sender must own: the gas limit at the base fee.
+ */
+export function envelopeRefusalOf(
+  arena: Arena,
+  offset: number,
+  read: ReadCell,
+): RefusalCode | null {
+  const end = offset + transactionLengthAt(arena, offset)
+  const { chain, sender } = openEnvelope(arena.bytes.subarray(offset, end))
+  const account = readAccount(chain, sender, read)
+  const nonce = amountAt(arena, offset + offsetOf.nonce)
+  if (nonce < account.nonce) return refusalCode.NONCE_USED
+  if (nonce >= account.nonce + NONCES_ADMITTED) return refusalCode.NONCE_AHEAD
+  const gas = arena.view.getUint32(offset + offsetOf.fee)
+  const isPayable = account.balance > 0n && account.balance >= BigInt(gas) * BigInt(EVM_BASE_FEE)
+  return isPayable ? null : refusalCode.UNPAYABLE
+}
