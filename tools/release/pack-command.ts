@@ -19,6 +19,7 @@ const READ_AT_RUN_TIME = [
   'charts/shardnet-monitoring/generated/{alerts,recording-rules}.yaml',
   'load-generator/src/report/*.{css,js}',
   'native/addon/linux-x64.node',
+  'native/evm.wasm',
   'native/kernel.wasm',
   // lit-html depends on it, and npm fetches no dependency of a bundled package.
   'node_modules/@types/trusted-types/{LICENSE,package.json}',

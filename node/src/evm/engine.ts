@@ -1,6 +1,260 @@
-import type { HostEvmEngine } from './types.ts'
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import {
+  type CellWrite,
+  EVM_ADDRESS_BYTES,
+  EVM_BASE_FEE,
+  type EvmGenesisAccount,
+  type EvmInput,
+  type EvmOutput,
+  type EvmParameters,
+  evmCellKind,
+  type ExecutedEvmBlock,
+  type ReadCell,
+  type SentTransaction,
+} from '@shardnet/protocol/evm'
+import { ByteReader, ByteWriter, Defect, type Hash } from '@shardnet/protocol/primitives'
+import { CELL_KEY_BYTES, type ResultCode, resultCode } from '@shardnet/protocol/wire'
+import { accountCellOf, codeCellsOf, evmKeyOf, keccak } from './cells.ts'
+import { EngineInstance, type NameListener, type Panic } from './instance.ts'
+import { BENEFICIARY, PREDEPLOYS } from './predeploys.ts'
+import type { EvmCall, EvmCallResult, EvmRefusal, EvmTransaction, HostEvmEngine } from './types.ts'
+
+const ARTEFACT = new URL('../../../native/evm.wasm', import.meta.url)
+const WORD_BYTES = 32
+const WORD_MAX = 2n ** 256n - 1n
+
+/** The first byte of a request. native/evm/src/lib.rs names the code that reads the rest. */
+const operation = { genesis: 0, execute: 1, call: 2, parse: 3, recover: 4, trieRoot: 5 } as const
+const FORKS = ['osaka', 'cancun'] as const
+const CALL_KINDS = ['returned', 'reverted', 'halted', 'invalid', 'aborted', 'chainFull'] as const
+
+/** The part of libsecp256k1's binding that is used. It throws if the signature is invalid. */
+interface Curve {
+  ecdsaRecover(
+    signature: Uint8Array,
+    parity: number,
+    hash: Uint8Array,
+    isCompressed: false,
+  ): Uint8Array
+}
+
+/** What only tests vary: Ethereum's state tests have another fork and other blocks. */
+export interface EngineSettings {
+  readonly fork: (typeof FORKS)[number]
+  /** In wei for one gas. */
+  readonly baseFee: number
+  readonly beneficiary: Uint8Array
+  /** With null, the engine recovers senders itself, several times slower. */
+  readonly curve: Curve | null
+  readonly onName?: NameListener
+}
+
+let compiled: WebAssembly.Module | undefined
+let engineOfThread: HostEvmEngine | undefined
 
 /** The engine of this thread. The first call compiles its WebAssembly. */
 export function loadEvmEngine(): HostEvmEngine {
-  throw new Error('native/evm.wasm is missing')
+  return (engineOfThread ??= createEvmEngine({}))
+}
+
+/** A new engine with the settings of version 1, except for those that are given. */
+export function createEvmEngine(changes: Partial<EngineSettings>): HostEvmEngine {
+  compiled ??= new WebAssembly.Module(readFileSync(ARTEFACT))
+  const fees = { baseFee: EVM_BASE_FEE, beneficiary: bytesOf(BENEFICIARY) }
+  return new WebAssemblyEngine(compiled, { fork: 'osaka', ...fees, curve: loadCurve(), ...changes })
+}
+
+class WebAssemblyEngine implements HostEvmEngine {
+  readonly #module: WebAssembly.Module
+  readonly #settings: EngineSettings
+  #idle: EngineInstance | null = null
+
+  constructor(module: WebAssembly.Module, settings: EngineSettings) {
+    this.#module = module
+    this.#settings = settings
+  }
+
+  genesis(parameters: EvmParameters, chain: number): ExecutedEvmBlock {
+    const accounts = Object.entries({ ...PREDEPLOYS, ...parameters.alloc })
+    const cells = accounts.flatMap(([address, account]) => cellsOf(chain, address, account))
+    const request = this.#request(operation.genesis, parameters).u8(chain).u32(cells.length)
+    for (const { key, value } of cells) request.raw(key).sized(value)
+    return readBlock(answerOf(this.#run(request)), () => [])
+  }
+
+  execute(parameters: EvmParameters, input: EvmInput, read: ReadCell): EvmOutput {
+    const { timestamp, chains, candidates } = input
+    const request = this.#request(operation.execute, parameters).u64(timestamp).u32(chains.length)
+    for (const { chain, random } of chains) request.u8(chain).raw(random)
+    request.u32(candidates.length)
+    for (const { chain, sender, raw } of candidates) request.u8(chain).raw(sender).sized(raw)
+    const outcome = this.#run(request, read)
+    if (!(outcome instanceof ByteReader) && outcome.candidate !== null) {
+      const panickedAt = outcome.candidate
+      const earlier = { ...input, candidates: candidates.slice(0, panickedAt) }
+      const output = this.execute(parameters, earlier, read)
+      const later = candidates.slice(panickedAt + 1).map(() => resultCode.deferred)
+      return { ...output, results: [...output.results, resultCode.aborted, ...later], panickedAt }
+    }
+    const answer = answerOf(outcome)
+    const results = candidates.map(() => answer.u8() as ResultCode)
+    const included = candidates.filter(
+      (_, index) => results[index] === resultCode.ok || results[index] === resultCode.reverted,
+    )
+    const transactionsOf = (chain: number) =>
+      included.filter((each) => each.chain === chain).map(({ sender, raw }) => ({ sender, raw }))
+    const work = answer.u64()
+    const blocks = readList(answer, () => readBlock(answer, transactionsOf))
+    return { results, blocks, work, panickedAt: null }
+  }
+
+  call(parameters: EvmParameters, call: EvmCall, read: ReadCell): EvmCallResult {
+    const { block, accessList } = call
+    const request = this.#request(operation.call, parameters).u8(call.chain)
+    request.u64(block.number).u64(block.timestamp).raw(block.random).raw(call.from)
+    request.optional(call.to, (writer, to) => writer.raw(to)).u64(call.gasLimit)
+    for (const amount of [call.feeCap, call.tipCap, call.value]) request.raw(wordOf(amount))
+    request.sized(call.data).u32(accessList.length)
+    for (const { address, storageKeys } of accessList) {
+      request.raw(address).u32(storageKeys.length)
+      for (const key of storageKeys) request.raw(key)
+    }
+    request.optional(call.authorizations, (writer, list) => writer.sized(list))
+    const answer = this.#run(request, read)
+    if (!(answer instanceof ByteReader)) return { kind: 'aborted' }
+    const kind = CALL_KINDS[answer.u8()] ?? 'aborted'
+    const output = readSized(answer)
+    if (kind === 'aborted' || kind === 'chainFull') return { kind }
+    if (kind === 'halted' || kind === 'invalid') return { kind, reason: textOf(output) }
+    return { kind, output, gasUsed: answer.u64(), gasSpent: answer.u64() }
+  }
+
+  parseTransaction(
+    parameters: EvmParameters,
+    chain: number,
+    raw: Uint8Array,
+  ): EvmTransaction | EvmRefusal {
+    const answer = this.#run(this.#request(operation.parse, parameters).u8(chain).sized(raw))
+    if (!(answer instanceof ByteReader)) return { refusal: `rlp: ${answer.message}` }
+    const refusal = readSized(answer)
+    if (refusal.length > 0) return { refusal: textOf(refusal) }
+    const sender = this.#recover(answer.raw(WORD_BYTES), answer.raw(2 * WORD_BYTES), answer.u8())
+    if (sender === null) return { refusal: 'invalid sender: invalid transaction v, r, s values' }
+    const [hash, nonce, gasLimit] = [answer.hash(), answer.u64(), answer.u64()]
+    const [feeCap, tipCap, value] = [readWord(answer), readWord(answer), readWord(answer)]
+    const cost = BigInt(gasLimit) * feeCap + value
+    return { sender, raw, hash, nonce, gasLimit, feeCap, tipCap, cost }
+  }
+
+  transactionsRootOf(transactions: readonly Uint8Array[]): Hash {
+    const request = new ByteWriter().u8(operation.trieRoot).u32(transactions.length)
+    for (const raw of transactions) request.sized(raw)
+    return answerOf(this.#run(request)).hash()
+  }
+
+  /** The address that signed a hash; null if the signature is invalid. */
+  #recover(hash: Uint8Array, signature: Uint8Array, parity: number): Uint8Array | null {
+    const { curve } = this.#settings
+    if (curve === null) {
+      const request = new ByteWriter().u8(operation.recover).raw(hash).raw(signature).u8(parity)
+      const answer = answerOf(this.#run(request))
+      return answer.left === 0 ? null : answer.raw(EVM_ADDRESS_BYTES)
+    }
+    let publicKey: Uint8Array
+    try {
+      publicKey = curve.ecdsaRecover(signature, parity, hash, false)
+    } catch {
+      return null
+    }
+    return new Uint8Array(keccak(publicKey.subarray(1)).subarray(-EVM_ADDRESS_BYTES))
+  }
+
+  /** Begins a request with its operation and the `Rules` of native/evm/src/machine.rs. */
+  #request(code: number, { chainId, gasLimit, cellsMax }: EvmParameters): ByteWriter {
+    const { fork, baseFee, beneficiary } = this.#settings
+    const request = new ByteWriter().u8(code).u8(FORKS.indexOf(fork)).u64(baseFee).raw(beneficiary)
+    return request.u64(chainId).u64(gasLimit).u32(cellsMax)
+  }
+
+  /** An instance becomes idle again only after an orderly answer, so no failure leaves a trace. */
+  #run(request: ByteWriter, read?: ReadCell): ByteReader | Panic {
+    const instance = this.#idle ?? new EngineInstance(this.#module, this.#settings.onName)
+    this.#idle = null
+    const outcome = instance.run(request.finish(), read)
+    if (instance.isReusable) this.#idle = instance
+    return outcome
+  }
+}
+
+/** Returns null on platforms without a build of the add-on. */
+function loadCurve(): Curve | null {
+  try {
+    return createRequire(import.meta.url)('secp256k1/bindings.js')
+  } catch {
+    return null
+  }
+}
+
+/** @throws {Defect} for a panic, since no transaction can be blamed for it. */
+function answerOf(outcome: ByteReader | Panic): ByteReader {
+  if (outcome instanceof ByteReader) return outcome
+  throw new Defect(`the EVM engine ${outcome.message}`)
+}
+
+function cellsOf(chain: number, addressText: string, account: EvmGenesisAccount): CellWrite[] {
+  const [address, code] = [bytesOf(addressText), bytesOf(account.code ?? '0x')]
+  const fields = { balance: BigInt(account.balance), nonce: account.nonce ?? 0 }
+  const slots = Object.entries(account.storage ?? {}).map(([slot, value]) => ({
+    key: evmKeyOf(chain, evmCellKind.storage, address, bytesOf(slot)),
+    value: bytesOf(value),
+  }))
+  const accountCell = accountCellOf(chain, address, { ...fields, codeHash: keccak(code) })
+  return [accountCell, ...codeCellsOf(chain, code), ...slots]
+}
+
+function readBlock(
+  answer: ByteReader,
+  transactionsOf: (chain: number) => SentTransaction[],
+): ExecutedEvmBlock {
+  const chain = answer.u8()
+  return {
+    chain,
+    number: answer.u64(),
+    hash: answer.hash(),
+    // Headers are kept for long, and a view would keep the whole answer.
+    header: readSized(answer).slice(),
+    transactions: transactionsOf(chain),
+    timestamp: answer.u64(),
+    gasUsed: answer.u64(),
+    cellCount: answer.u32(),
+    receipts: readList(answer, () => readSized(answer)),
+    writes: readList(answer, () => ({ key: answer.raw(CELL_KEY_BYTES), value: readSized(answer) })),
+  }
+}
+
+function readList<T>(answer: ByteReader, readItem: () => T): T[] {
+  return Array.from({ length: answer.u32() }, readItem)
+}
+
+function readSized(answer: ByteReader): Uint8Array {
+  return answer.raw(answer.u32())
+}
+
+function readWord(answer: ByteReader): bigint {
+  return BigInt(`0x${answer.hash()}`)
+}
+
+/** An amount beyond 256 bits becomes the highest word, which nobody can pay. */
+function wordOf(amount: bigint): Uint8Array {
+  const digits = (amount > WORD_MAX ? WORD_MAX : amount).toString(16)
+  return Buffer.from(digits.padStart(2 * WORD_BYTES, '0'), 'hex')
+}
+
+function bytesOf(hex: string): Uint8Array {
+  return Buffer.from(hex.slice(2), 'hex')
+}
+
+function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString()
 }

@@ -14,6 +14,8 @@ import type { EvmBlockId, ReadCell } from './engine.ts'
  *     code       code hash, index (u32)     128 bytes of: length (u32), code
  *     blockHash  number modulo 256 (u8)     hash (32)
  *     head                                  see `EvmHead`
+ *
+ * A block writes its own hash. No cell is created for an empty account or for a slot of zero.
  */
 export const evmCellKind = { account: 1, storage: 2, code: 3, blockHash: 4, head: 5 } as const
 
@@ -21,7 +23,11 @@ export const evmCellKind = { account: 1, storage: 2, code: 3, blockHash: 4, head
 export interface EvmHead extends EvmBlockId {
   /** The block's time in Unix seconds (u64). */
   readonly timestamp: number
-  /** The `stateRoot` of the block's header: a running hash of all changes to the state. */
+  /**
+   * The `stateRoot` of the block's header. It is the Keccak-256 of the parent's digest (zeros for
+   * block 0) and of the account, storage and code cells whose value the block changed, ascending,
+   * each as key, length (u8) and value.
+   */
   readonly digest: Hash
   /** The number of the chain's cells, of all kinds (u32). */
   readonly cellCount: number

@@ -1,6 +1,6 @@
 /**
- * The part of the WebAssembly API that the kernel uses: neither the es2025 library nor @types/node
- * declares it.
+ * The part of the WebAssembly API that the kernel and the EVM use: neither the es2025 library nor
+ * @types/node declares it.
  */
 declare namespace WebAssembly {
   interface Module {
@@ -10,7 +10,7 @@ declare namespace WebAssembly {
   interface Instance {
     readonly exports: Readonly<Record<string, unknown>>
   }
-  const Instance: new (module: Module) => Instance
+  const Instance: new (module: Module, imports?: object) => Instance
   interface Memory {
     readonly buffer: ArrayBuffer
   }

@@ -1,0 +1,119 @@
+//! Runs one transaction in revm, under the meter and the limit of cells.
+use crate::cells::Cells;
+use crate::meter::{Meter, MeteredPrecompiles};
+use crate::wire::Reader;
+use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction};
+use revm::context::{BlockEnv, CfgEnv, Evm, TxEnv};
+use revm::handler::{instructions::EthInstructions, EthFrame, EthPrecompiles, MainnetContext};
+use revm::interpreter::interpreter::EthInterpreter;
+use revm::primitives::{hardfork::SpecId, Address, B256, U256};
+use revm::ExecuteEvm;
+use std::mem;
+
+pub type Context = MainnetContext<Cells>;
+type Instructions = EthInstructions<EthInterpreter, Context>;
+
+/// What is the same for all blocks of a testnet's chains.
+#[derive(Clone, Copy)]
+pub struct Rules {
+    pub fork: SpecId,
+    pub base_fee: u64,
+    pub beneficiary: Address,
+    first_chain_id: u64,
+    pub gas_limit: u64,
+    cells_max: usize,
+}
+
+impl Rules {
+    pub fn read(request: &mut Reader) -> Self {
+        Self {
+            // Ethereum's state tests are for Cancun.
+            fork: [SpecId::OSAKA, SpecId::CANCUN][usize::from(request.u8())],
+            base_fee: request.u64(),
+            beneficiary: request.address(),
+            first_chain_id: request.u64(),
+            gas_limit: request.u64(),
+            cells_max: request.u32() as usize,
+        }
+    }
+
+    pub fn chain_id_of(&self, chain: u8) -> u64 {
+        self.first_chain_id + u64::from(chain)
+    }
+}
+
+/// The block in which a transaction runs.
+pub struct Environment {
+    pub chain: u8,
+    pub number: u64,
+    pub timestamp: u64,
+    pub random: B256,
+}
+
+/// What became of a transaction. Only `Ran` has changed the cells.
+pub enum Outcome {
+    Ran(ExecutionResult),
+    Invalid(InvalidTransaction),
+    Aborted,
+    ChainFull,
+}
+
+pub struct Machine {
+    rules: Rules,
+    evm: Evm<Context, (), Instructions, MeteredPrecompiles, EthFrame<EthInterpreter>>,
+}
+
+impl Machine {
+    pub fn new(rules: Rules) -> Self {
+        let context = Context::new(Cells::default(), rules.fork).with_cfg(CfgEnv::new_with_spec(rules.fork));
+        let precompiles = MeteredPrecompiles(EthPrecompiles::new(rules.fork));
+        Self { rules, evm: Evm::new(context, Instructions::new_mainnet_with_spec(rules.fork), precompiles) }
+    }
+
+    /// A machine for simulated calls, which need no nonce and may come from a contract.
+    pub fn for_calls(rules: Rules) -> Self {
+        let mut this = Self::new(rules);
+        this.evm.ctx.cfg.disable_nonce_check = true;
+        this.evm.ctx.cfg.disable_eip3607 = true;
+        this
+    }
+
+    /// Returns the outcome and the work: the gas before refunds, plus the surcharge.
+    pub fn transact(&mut self, cells: &mut Cells, block: &Environment, transaction: TxEnv) -> (Outcome, u64) {
+        let gas_limit = transaction.gas_limit;
+        self.evm.ctx.cfg.chain_id = self.rules.chain_id_of(block.chain);
+        self.evm.ctx.block = BlockEnv {
+            number: U256::from(block.number),
+            timestamp: U256::from(block.timestamp),
+            prevrandao: Some(block.random),
+            gas_limit: self.rules.gas_limit,
+            basefee: self.rules.base_fee,
+            beneficiary: self.rules.beneficiary,
+            ..BlockEnv::default()
+        };
+        mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
+        let ran = self.evm.transact(transaction);
+        mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
+        let Meter { surcharge, is_exceeded } = mem::take(&mut cells.meter);
+        let (outcome, gas) = match ran {
+            _ if is_exceeded => {
+                // revm stopped in the middle of a frame. Nothing of that may reach the next one.
+                *self = Self::new(self.rules);
+                (Outcome::Aborted, gas_limit)
+            }
+            Ok(ran) => {
+                let gas = gas_spent_of(&ran.result);
+                let is_kept = cells.commit(ran.state, self.rules.cells_max);
+                (if is_kept { Outcome::Ran(ran.result) } else { Outcome::ChainFull }, gas)
+            }
+            Err(EVMError::Transaction(invalid)) => (Outcome::Invalid(invalid), 0),
+            Err(error) => panic!("{error}"),
+        };
+        (outcome, gas + surcharge)
+    }
+}
+
+/// The gas before refunds, and at least the floor of EIP-7623.
+pub fn gas_spent_of(result: &ExecutionResult) -> u64 {
+    result.gas().total_gas_spent().max(result.tx_gas_used())
+}

@@ -1,0 +1,96 @@
+//! The meter charges a surcharge for work that gas underprices. It changes no gas: a transaction
+//! either has exactly Ethereum's result, or is aborted. The weights are part of version 1.
+use crate::machine::Context;
+use revm::context_interface::ContextTr;
+use revm::handler::{precompile_output_to_interpreter_result, EthPrecompiles, PrecompileProvider};
+use revm::interpreter::{CallInputs, InterpreterResult};
+use revm::primitives::{hardfork::SpecId, Address, AddressSet};
+
+/// The highest surcharge of one transaction.
+const SURCHARGE_MAX: u64 = 4_000_000;
+
+/// The surcharge for each gas of the precompile at an address.
+fn weight_of(precompile: &Address) -> u64 {
+    match u16::from_be_bytes([precompile[18], precompile[19]]) {
+        // ecrecover, KZG point evaluation and P-256
+        0x01 | 0x0a | 0x100 => 12,
+        // bn254 and BLS12-381
+        0x06..=0x08 | 0x0b..=0x11 => 4,
+        _ => 1,
+    }
+}
+
+/// The surcharge of one transaction.
+#[derive(Default)]
+pub struct Meter {
+    pub surcharge: u64,
+    pub is_exceeded: bool,
+}
+
+impl Meter {
+    fn charge(&mut self, units: u64) -> Result<(), Aborted> {
+        if units > SURCHARGE_MAX - self.surcharge {
+            return Err(self.abort());
+        }
+        self.surcharge += units;
+        Ok(())
+    }
+
+    fn abort(&mut self) -> Aborted {
+        self.is_exceeded = true;
+        Aborted
+    }
+
+    /// Charges for loading an account's code, which revm does once in a transaction.
+    pub fn charge_code(&mut self, bytes: usize) -> Result<(), Aborted> {
+        self.charge(bytes as u64)
+    }
+}
+
+/// The error with which the meter makes revm give up a transaction.
+#[derive(Debug)]
+pub struct Aborted;
+
+impl core::fmt::Display for Aborted {
+    fn fmt(&self, formatter: &mut core::fmt::Formatter) -> core::fmt::Result {
+        formatter.write_str("aborted by the meter")
+    }
+}
+impl core::error::Error for Aborted {}
+impl revm::database_interface::DBErrorMarker for Aborted {}
+
+/// Ethereum's precompiles under the meter.
+pub struct MeteredPrecompiles(pub EthPrecompiles);
+
+impl PrecompileProvider<Context> for MeteredPrecompiles {
+    type Output = InterpreterResult;
+
+    fn set_spec(&mut self, spec: SpecId) -> bool {
+        PrecompileProvider::<Context>::set_spec(&mut self.0, spec)
+    }
+
+    /// A precompile compares its price with its gas before it works. So it gets no more gas than
+    /// the remaining surcharge covers, and a call that is too dear costs no time.
+    fn run(&mut self, context: &mut Context, inputs: &CallInputs) -> Result<Option<InterpreterResult>, String> {
+        let Some(precompile) = self.0.precompiles.get(&inputs.bytecode_address) else {
+            return Ok(None);
+        };
+        let weight = weight_of(&inputs.bytecode_address);
+        let gas = inputs.gas_limit.min((SURCHARGE_MAX - context.db().meter.surcharge) / weight);
+        let output = precompile.execute(&inputs.input.as_bytes(context), gas, inputs.reservoir);
+        let output = output.map_err(|error| error.to_string())?;
+        let meter = &mut context.db_mut().meter;
+        let charged = match output.halt_reason() {
+            Some(reason) if reason.is_oog() && gas < inputs.gas_limit => Err(meter.abort()),
+            // A precompile that fails does not tell its price.
+            Some(_) => meter.charge(gas * weight),
+            None => meter.charge(output.gas_used * weight),
+        };
+        charged.map_err(|error| error.to_string())?;
+        Ok(Some(precompile_output_to_interpreter_result(output, inputs.gas_limit)))
+    }
+
+    fn warm_addresses(&self) -> &AddressSet {
+        self.0.warm_addresses()
+    }
+}

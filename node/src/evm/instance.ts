@@ -1,0 +1,86 @@
+import { randomBytes } from 'node:crypto'
+import type { ReadCell } from '@shardnet/protocol/evm'
+import { ByteReader, mustHold } from '@shardnet/protocol/primitives'
+import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '@shardnet/protocol/wire'
+
+/** WebAssembly's memory never shrinks, so an instance that has grown beyond this is dropped. */
+const MEMORY_BYTES_KEPT = 128 * 2 ** 20
+
+const readNothing: ReadCell = () => new Uint8Array(0)
+
+/** What native/evm/src/host.rs exports. Addresses are below 2^31. */
+type Exports = {
+  readonly memory: WebAssembly.Memory
+  readonly start: (firstSeed: bigint, secondSeed: bigint) => void
+  readonly resize_buffer: (length: number) => number
+  readonly run: () => number
+}
+
+/** A panic of the engine, which the same request and cells cause again on every host. */
+export interface Panic {
+  readonly message: string
+  /** The index of the candidate that was running; null if none was. */
+  readonly candidate: number | null
+}
+
+/** Sees the key of each cell that the engine reads, and the name of which it is a hash. */
+export type NameListener = (key: Uint8Array, name: Uint8Array) => void
+
+/** One instance of native/evm.wasm. */
+export class EngineInstance {
+  readonly #exports: Exports
+  #memory = new Uint8Array(0)
+  #read = readNothing
+  #panic: Panic | null = null
+
+  constructor(module: WebAssembly.Module, onName?: NameListener) {
+    const host = {
+      read_cell: (keyAt: number, valueAt: number, ...[nameAt, nameLength]: [number, number]) => {
+        const key = this.#bytesAt(keyAt, CELL_KEY_BYTES)
+        onName?.(key, this.#bytesAt(nameAt, nameLength))
+        const value = this.#read(key)
+        mustHold(value.length <= CELL_VALUE_BYTES_MAX, 'a cell is too long')
+        this.#memory.set(value, valueAt)
+        return value.length
+      },
+      report_panic: (candidate: number, messageAt: number, messageLength: number) => {
+        const message = Buffer.from(this.#bytesAt(messageAt, messageLength)).toString()
+        this.#panic = { message, candidate: candidate < 0 ? null : candidate }
+      },
+    }
+    this.#exports = new WebAssembly.Instance(module, { host }).exports as unknown as Exports
+    const seeds = randomBytes(16)
+    this.#exports.start(seeds.readBigInt64BE(0), seeds.readBigInt64BE(8))
+  }
+
+  /** False after a panic, and once its memory is large. */
+  get isReusable(): boolean {
+    return this.#panic === null && this.#memory.length <= MEMORY_BYTES_KEPT
+  }
+
+  /**
+   * Runs one operation, and returns a copy of its answer.
+   * @throws what `read` throws, and any trap that is no panic, such as lack of memory or stack.
+   *   The instance must not be used again.
+   */
+  run(request: Uint8Array, read = readNothing): ByteReader | Panic {
+    const { resize_buffer: resizeBuffer, run } = this.#exports
+    this.#bytesAt(resizeBuffer(request.length), request.length).set(request)
+    this.#read = read
+    try {
+      const length = run()
+      return new ByteReader(this.#bytesAt(resizeBuffer(length), length).slice())
+    } catch (error) {
+      if (this.#panic === null) throw error
+      return this.#panic
+    } finally {
+      this.#read = readNothing
+    }
+  }
+
+  #bytesAt(address: number, length: number): Uint8Array {
+    // Growth of the memory detaches the view.
+    if (this.#memory.length === 0) this.#memory = new Uint8Array(this.#exports.memory.buffer)
+    return this.#memory.subarray(address, address + length)
+  }
+}
