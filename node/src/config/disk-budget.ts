@@ -28,6 +28,13 @@ const ACCOUNT_BYTES = 64
 const KEPT = 3
 /** The blocks that close an epoch, or a range of blocks from a peer. */
 const MARGIN_BYTES = 128 * BLOCK_BYTES
+/** The part of the budget for Ethereum blocks, which is at least one epoch's bytes. */
+const EVM_BLOCK_SHARE = 1 / 4
+
+/** The bytes of a disk budget that are set aside for Ethereum blocks; 0 without chains. */
+export function evmBlockBytesOf({ evm }: Pick<DiskFactors, 'evm'>, diskBytesMax: number): number {
+  return evm === undefined ? 0 : Math.floor(EVM_BLOCK_SHARE * diskBytesMax)
+}
 
 /**
  * The smallest disk budget, in bytes, with which a validator can run indefinitely
@@ -52,13 +59,16 @@ export function diskBytesNeeded({
     validatorsPerShard * authorAllowanceOf(batchBytesMax) +
     faultyMaxOf(validatorsPerShard) * proposerAllowanceOf(batchBytesMax)
   // Should the third part need as much too, the oldest is pruned early.
-  return KEPT * (epochBytes + snapshot) + (KEPT - 1) * (BLOCK_BYTES * epochBlocks + unordered)
+  const bytes =
+    KEPT * (epochBytes + snapshot) + (KEPT - 1) * (BLOCK_BYTES * epochBlocks + unordered)
+  return evm === undefined ? bytes : Math.ceil(bytes / (1 - EVM_BLOCK_SHARE))
 }
 
 /** The largest `epochBytes` that a disk budget allows; negative if the budget is too small. */
 export function epochBytesFitting(factors: DiskFactors, diskBytesMax: number): number {
   const rest = diskBytesNeeded({ ...factors, protocol: { ...factors.protocol, epochBytes: 0 } })
-  return Math.floor((diskBytesMax - rest) / KEPT)
+  const share = factors.evm === undefined ? 1 : 1 - EVM_BLOCK_SHARE
+  return Math.floor(((diskBytesMax - rest) * share) / KEPT)
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Configurations } from '@shardnet/protocol/membership'
 import { type CryptoPort, must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { committeesOf, firstSeatOf, GENESIS_EPOCH } from '@shardnet/client/genesis'
-import { type DiskReserve, diskReserveOf } from '../../config/disk-budget.ts'
+import { type DiskReserve, diskReserveOf, evmBlockBytesOf } from '../../config/disk-budget.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
@@ -71,7 +71,7 @@ export async function openChain(
 ): Promise<OpenedChain> {
   const { config, networkId } = byId
   const setup = { ...byId, config: { ...config, ...firstSeatOf(byId.genesis, config) } }
-  const { diskBytesMax } = config
+  const diskBytesMax = config.diskBytesMax - evmBlockBytesOf(byId.genesis, config.diskBytesMax)
   const folders = dataFoldersOf(config.dataDirectory)
   const folder = new SnapshotFolder(folders.snapshot)
   const isSuccessor = setup.genesis.predecessor !== undefined

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { type LogRecord, encodeLogRecord, type Moved } from '@shardnet/protocol/wire'
+import { evmBlockBytesOf } from '../../config/disk-budget.ts'
 import { type NodeSetup, formRulesOf } from '../../config/node-setup.ts'
 import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { CommitEffect } from '../../runtime/chain/final-block.ts'
@@ -276,6 +277,7 @@ export class ShardHost {
     if (certificate !== null) this.#headers.add({ header: proposal.header, certificate })
     this.#receipts.add(execution)
     this.#decisions.add(executed.event)
+    this.#keepEvmBlocks(executed)
     this.#ring.push(notice)
     this.#chain.roots.add({ height: executed.height, roots: executed.roots })
     this.#chain.events.add(notice)
@@ -285,6 +287,14 @@ export class ShardHost {
     if (!this.#isRunning) return
     this.api.onExecuted()
     this.#relay.onExecuted(execution)
+  }
+
+  /** The Ethereum blocks stay as long as the log has the block that made them, if they fit. */
+  #keepEvmBlocks({ height, evm }: Execution['executed']): void {
+    if (evm === undefined) return
+    const { evmBlocks, index, seated } = this.#chain
+    evmBlocks.add(height, evm.blocks)
+    evmBlocks.prune(index.lowestHeight, evmBlockBytesOf(seated.genesis, seated.config.diskBytesMax))
   }
 
   #createPeerAnswers(reader: ChainReader): PeerAnswers {
