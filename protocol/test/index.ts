@@ -13,7 +13,9 @@ export {
   resultsOf,
   seeded,
   supplyOf,
+  TABLE_HASH,
   testAccount,
 } from './ledger/support/world.ts'
 export * from './crossshard/support.ts'
+export { snapshotServerOf } from './snapshot/support.ts'
 export { ledgerAfter } from './ledger/support/successor.ts'

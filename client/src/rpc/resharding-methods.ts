@@ -26,12 +26,12 @@ export function drainFields() {
 export const reshardingMethods = {
   shardnet_fetchState: {
     text:
-      "How a successor's validators fetch the ledger: the payload of a [`fetchState`]" +
-      '(snapshot-format.md) is answered with that of a `state`. It offers only snapshots that ' +
-      "show the last round of the shard's present attempt, for this successor.",
+      "How a successor's validators and the RPC node fetch a snapshot: the payload of a " +
+      '[`fetchState`](snapshot-format.md) is answered with that of a `state`. With `successor` it ' +
+      "offers only snapshots that show the last round of the shard's present attempt for that one.",
     example: '{"successor":"…64 digits…","request":"000000000000000100"}',
     params: z.strictObject({
-      successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
+      successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }).optional(),
       request: bytesUpTo(STATE_REQUEST_BYTES_MAX),
       waitMs: z
         .int()

@@ -14,7 +14,10 @@ export interface SnapshotContext {
   readonly pieceBytes?: number
 }
 
-export function pieceBytesOf(context: SnapshotContext): number {
+/** What checking a manifest and its pieces depends on. */
+export type PieceContext = Pick<SnapshotContext, 'parameters' | 'pieceBytes'>
+
+export function pieceBytesOf(context: PieceContext): number {
   return context.pieceBytes ?? 131_072
 }
 

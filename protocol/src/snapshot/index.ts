@@ -10,5 +10,8 @@ export {
 } from './inherit-ledger.ts'
 export { Inheritance } from './inheritance.ts'
 export { Join } from './join.ts'
+export { parseManifest } from './manifest.ts'
+export { isPiece, type Piece, ROW_BYTES } from './piece.ts'
 export { readSnapshot } from './read-snapshot.ts'
+export { encodeStateRequest, readStateAnswer } from './state-message.ts'
 export { StateServer } from './state-server.ts'

@@ -14,7 +14,7 @@ import {
 import { bytesOfHash, hashOfBytes, sha256, ZERO_HASH } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
 import { pairLeafOf, readPairState } from '../wire/import-bundle.ts'
-import type { SnapshotContext } from './context.ts'
+import type { PieceContext } from './context.ts'
 import {
   foldNodes,
   lengthOf,
@@ -52,7 +52,7 @@ export interface Manifest {
 
 interface Reading {
   readonly reader: ByteReader
-  readonly context: SnapshotContext
+  readonly context: PieceContext
   readonly pieces: Piece[]
 }
 
@@ -60,7 +60,7 @@ interface Reading {
 export function parseManifest(
   bytes: Uint8Array,
   roots: Roots,
-  context: SnapshotContext,
+  context: PieceContext,
 ): Decoded<Manifest> {
   return decodeWith(bytes, (reader) => {
     const pairs = readPairs(reader, context)
@@ -86,7 +86,7 @@ export function treeShapeOf(kind: TreeKind, depth: number, count: number): Piece
   return { kind, count, level: Math.min(depth, SLOT_DEPTH), skipped: 0, frontier: [] }
 }
 
-function readPairs(reader: ByteReader, { parameters }: SnapshotContext): Manifest['pairs'] {
+function readPairs(reader: ByteReader, { parameters }: PieceContext): Manifest['pairs'] {
   return Array.from({ length: parameters.shards }, (_, other) => {
     if (other === parameters.shard) return null
     const state = readPairState(reader)

@@ -9,12 +9,13 @@ import { ByteWriter } from '../primitives/byte-writer.ts'
 import { bytesOfHash, HASH_BYTES, hashOfBytes, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { PairState } from '../wire/import-bundle.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
-import { pieceBytesOf, type SnapshotContext } from './context.ts'
+import { pieceBytesOf, type PieceContext } from './context.ts'
 import { subtreeHashOf, type Work } from './subtree-hash.ts'
 
 const KINDS = ['accounts', 'cells', 'messages', 'escrows'] as const
 type PieceKind = (typeof KINDS)[number]
 
+/** The size of one row of each kind of piece, in bytes. */
 export const ROW_BYTES = {
   accounts: ACCOUNT_ROW_BYTES,
   cells: CELL_ROW_BYTES,
@@ -56,14 +57,14 @@ export function lengthOf({ kind, count }: PieceShape): number {
   return count * ROW_BYTES[kind]
 }
 
-export function rowsMaxOf(kind: PieceKind, context: SnapshotContext): number {
+export function rowsMaxOf(kind: PieceKind, context: PieceContext): number {
   return Math.max(1, Math.floor(pieceBytesOf(context) / ROW_BYTES[kind]))
 }
 
 /** The pieces of an outbox's unacknowledged messages, in order. */
 export function* messageShapesOf(
   { state, frontier }: PairSummary,
-  context: SnapshotContext,
+  context: PieceContext,
 ): Iterable<PieceShape> {
   const level = 31 - Math.clz32(rowsMaxOf('messages', context))
   for (let first = state.acknowledged; first < state.outSequence;) {
@@ -105,7 +106,7 @@ export function foldNodes(
 export function* pieceHashOf(
   shape: PieceShape,
   rows: Uint8Array,
-  { parameters }: SnapshotContext,
+  { parameters }: PieceContext,
 ): Work<Hash | null> {
   if (rows.length !== lengthOf(shape)) return null
   if (shape.kind === 'escrows') {
@@ -121,7 +122,7 @@ export function* pieceHashOf(
 }
 
 /** Whether the rows hash to the piece's hash, which only one string of bytes does. */
-export function isPiece(piece: Piece, rows: Uint8Array, context: SnapshotContext): boolean {
+export function isPiece(piece: Piece, rows: Uint8Array, context: PieceContext): boolean {
   const work = pieceHashOf(piece, rows, context)
   let step = work.next()
   while (step.done !== true) step = work.next()

@@ -22,6 +22,7 @@ export type StateAnswer =
 
 const TAGS = { none: 0, offer: 1, piece: 2 } as const
 
+/** Encodes the payload of a `fetchState`. */
 export function encodeStateRequest({ epoch, index }: StateRequest): Uint8Array {
   return new ByteWriter()
     .u64(epoch)
@@ -42,6 +43,7 @@ export function encodeStateAnswer(answer: StateAnswer): Uint8Array {
   return writer.raw(answer.manifest).finish()
 }
 
+/** Reads the payload of a `state`. It verifies no hash. */
 export function readStateAnswer(reader: ByteReader): StateAnswer {
   const tag = reader.u8()
   if (tag === TAGS.none) return { kind: 'none', request: readStateRequest(reader) }

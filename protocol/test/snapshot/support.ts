@@ -92,6 +92,12 @@ export function serverOf(context: SnapshotContext, ...files: readonly Uint8Array
   }
 }
 
+/** Answers each `fetchState` from the snapshot of the ledger's present state. */
+export function snapshotServerOf(ledger: Ledger): Serve {
+  const context = snapshotContextOf(ledger)
+  return serverOf(context, fileOf(ledger, context))
+}
+
 type Shape = Partial<Record<'count' | 'spread' | 'cells' | 'sent' | 'taken' | 'escrows', number>>
 
 /** The middle shard of three, with a gap in a nonce window and traffic to and from shard 2. */

@@ -78,13 +78,14 @@ export class ChainService {
     const history = this.#history
     if (history.problem !== null) throw history.problem
     for (const part of [this.#follower, this.#pool, this.#api]) part.tick()
-    const { confirmed, failure } = this.#follower
+    const { confirmed, failure, generation } = this.#follower
     this.#confirmedAtTicks = [this.#confirmedAtTicks[1], confirmed]
     const { chain, number } = history.head
     const state = history.stateAt(number)
     const timeMs = 1_000 * ((state && readEvmHead(chain, state))?.timestamp ?? 0)
     const { isWatched } = this.#api
-    return { chain, head: { number, timeMs }, confirmed, pool: this.#pool.size, failure, isWatched }
+    const [head, pool] = [{ number, timeMs }, this.#pool.size]
+    return { chain, head, confirmed, generation, pool, failure, isWatched }
   }
 
   /** Carries out a JSON-RPC call. It never rejects. */

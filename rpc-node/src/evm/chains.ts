@@ -123,6 +123,12 @@ export class Chains {
     })
   }
 
+  /** The generation before which no chain lacks a block; 0 while that is unknown. */
+  get generation(): number {
+    const generations = this.#chains.map((chain) => reportOf(chain)?.generation ?? 0)
+    return generations.length === 0 ? 0 : Math.min(...generations)
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.#threads.map((thread) => thread.stop()))
   }
@@ -157,7 +163,7 @@ export class Chains {
     const { viewTimeoutMs, payloadBytesMax } = genesis.protocol
     const shard = shardOfChain(chain, shards)
     return {
-      ...{ generation, networkId: network.id, shard, validatorsPerShard },
+      ...{ generation, networkId: network.id, shard, shards, validatorsPerShard },
       ...{ viewTimeoutMs, payloadBytesMax, isServing: network === this.#serving },
       addresses: network.membersOf(shard).flatMap((id) => network.addressOf(id) ?? []),
     }

@@ -97,7 +97,7 @@ export class Sources {
     } catch (error) {
       if (signal.aborted) return null
       if (!(error instanceof RpcCallError) && !this.#avoided.has(address))
-        this.#context.log(`the answer of ${address} is refused: ${String(error)}`)
+        this.#context.log(`The answer of ${address} is refused: ${String(error)}.`)
       this.#avoid(address)
       return null
     }

@@ -2,10 +2,11 @@ import { setImmediate } from 'node:timers/promises'
 import { EVM_BLOCKS_PER_PAGE_MAX } from '@shardnet/client/rpc'
 import type { EvmBlockId } from '@shardnet/protocol/evm'
 import { type Hash, must } from '@shardnet/protocol/primitives'
-import type { CommitEvent } from '@shardnet/protocol/wire'
+import { type CommitEvent, faultyMaxOf } from '@shardnet/protocol/wire'
 import { checkBody, type CheckedBlock, checkHeader } from './follower-blocks.ts'
+import { type ChainCells, fetchSnapshot } from './follower-snapshot.ts'
 import { Sources } from './follower-sources.ts'
-import type { ChainContext, ChainFollower, ChainListener } from './ports.ts'
+import type { ChainContext, ChainFollower, ChainListener, ChainShard } from './ports.ts'
 
 /** Hashes of events are kept for this many blocks ahead. Later ones are found by `parentHash`. */
 const AHEAD_MAX = 4 * EVM_BLOCKS_PER_PAGE_MAX
@@ -15,6 +16,12 @@ const QUIET_MS = 10_000
 const RETRY_MS = 1_000
 
 type Listener = Pick<ChainListener, 'onBlock'>
+
+/** A validator's statement that it lacks a block, which is either too old for it or too new. */
+interface Lack {
+  readonly networkId: Hash
+  readonly isPruned: boolean
+}
 
 /** Creates the follower of a chain (docs/reference/rpc-node.md). It begins at its first tick. */
 export function createFollower(context: ChainContext, listener: Listener): ChainFollower {
@@ -29,8 +36,14 @@ class Follower implements ChainFollower {
   readonly #sources: Sources
   /** Trusted hashes of blocks that are not fetched yet, by number. */
   readonly #hashes = new Map<number, Hash>()
-  /** The newest confirmed block, and the generation that confirmed it. */
-  #newest: EvmBlockId & { readonly networkId: Hash | null }
+  /** The newest confirmed block. */
+  #newest: EvmBlockId
+  /** The newest generation that has confirmed a block, with the number of the first such block. */
+  #latest: { readonly shard: ChainShard; readonly number: number } | null = null
+  /** The last snapshot that was fetched, so that none is fetched twice. */
+  #snapshot: { readonly networkId: Hash; readonly epoch: number } | null = null
+  /** After a gap, the cells before the next block, which the history does not have. */
+  #cellsAfterGap: ChainCells | null = null
   /** The number of the next block to fetch. Those below it are executed, or wait for that. */
   #next: number
   #isFetching = false
@@ -43,7 +56,7 @@ class Follower implements ChainFollower {
     this.#context = context
     this.#listener = listener
     this.#sources = new Sources(context, this.#stopping.signal)
-    this.#newest = { ...head, networkId: null }
+    this.#newest = head
     this.#next = head.number + 1
   }
 
@@ -51,11 +64,18 @@ class Follower implements ChainFollower {
     return this.#newest.number
   }
 
+  get generation(): number {
+    const { history } = this.#context
+    const latest = this.#latest
+    return latest !== null && history.head.number >= latest.number ? latest.shard.generation : 0
+  }
+
   onEvent(networkId: Hash, event: CommitEvent): void {
     const block = event.evmBlocks?.find(({ chain }) => chain === this.#context.chain)
-    if (block === undefined) return
+    const shard = this.#context.shards().find((each) => each.networkId === networkId)
+    if (block === undefined || shard === undefined) return
     this.#poll.dueMs = performance.now() + QUIET_MS
-    this.#confirm(networkId, block)
+    this.#confirm(shard, block)
   }
 
   tick(): void {
@@ -82,7 +102,7 @@ class Follower implements ChainFollower {
         ({ newest, newestHash }) => `${newest} ${newestHash}`,
       )
       if (head !== null)
-        this.#confirm(shard.networkId, {
+        this.#confirm(shard, {
           chain,
           number: head.newest,
           hash: head.newestHash as Hash,
@@ -94,10 +114,12 @@ class Follower implements ChainFollower {
     this.#poll = { generations, dueMs, isUnderWay: false }
   }
 
-  #confirm(networkId: Hash, block: EvmBlockId): void {
+  #confirm(shard: ChainShard, block: EvmBlockId): void {
     const ahead = block.number - this.#next
     if (ahead >= 0 && ahead < AHEAD_MAX) this.#hashes.set(block.number, block.hash)
-    if (block.number > this.#newest.number) this.#newest = { ...block, networkId }
+    if (block.number > this.#newest.number) this.#newest = block
+    if (shard.generation > (this.#latest?.shard.generation ?? -1))
+      this.#latest = { shard, number: block.number }
     void this.#fetch()
   }
 
@@ -155,37 +177,84 @@ class Follower implements ChainFollower {
     if (blocks === null) return false
     this.#next += blocks.length
     for (const { number } of blocks) this.#hashes.delete(number)
+    const cells = this.#cellsAfterGap
+    this.#cellsAfterGap = null
     await this.#executing
-    this.#executing = this.#execute(blocks).catch((error: unknown) => this.#fail(error))
+    this.#executing = this.#execute(blocks, cells).catch((error: unknown) => this.#fail(error))
     return true
   }
 
   /** The first page of any validator that passes `check`; null if there is none. */
-  #fetchPage<T>(
+  async #fetchPage<T>(
     page: { readonly first: number; readonly count: number; readonly headers: boolean },
     check: (records: readonly string[]) => T,
   ): Promise<T | null> {
     const params = { chain: this.#context.chain, ...page }
-    return this.#sources.first(this.#newest.networkId, async ({ client, options }) => {
+    const preferred = this.#latest?.shard.networkId ?? null
+    const lacks: Lack[] = []
+    const found = await this.#sources.first(preferred, async ({ shard, client, options }) => {
       const answer = await client.call('shardnet_getEvmBlocks', params, options)
       options.signal?.throwIfAborted()
-      const records = answer?.blocks.slice(0, page.count) ?? []
-      return records.length === 0 ? null : check(records)
+      if (answer === null) return null
+      if (answer.blocks.length > 0) return check(answer.blocks.slice(0, page.count))
+      lacks.push({ networkId: shard.networkId, isPruned: answer.oldest > page.first })
+      return null
     })
+    if (found === null && this.#isPruned(lacks)) await this.#skipGap()
+    return found
   }
 
-  async #execute(blocks: readonly CheckedBlock[]): Promise<void> {
+  /**
+   * Whether a block is gone for good: n − f validators of each generation that could have it say
+   * that they do not, and f + 1 of one generation say that it is too old.
+   */
+  #isPruned(lacks: readonly Lack[]): boolean {
+    const latest = this.#latest?.shard.generation ?? 0
+    const shards = this.#context.shards().filter(({ generation }) => generation <= latest)
+    let isTooOld = false
+    for (const { networkId, validatorsPerShard: size } of shards) {
+      const own = lacks.filter((lack) => lack.networkId === networkId)
+      if (own.length < size - faultyMaxOf(size)) return false
+      isTooOld ||= own.filter(({ isPruned }) => isPruned).length > faultyMaxOf(size)
+    }
+    return isTooOld
+  }
+
+  /** Moves on to the block after the newest snapshot, if there is one above the history. */
+  async #skipGap(): Promise<void> {
+    const { shards, log } = this.#context
+    const shard = shards().find(({ networkId }) => networkId === this.#latest?.shard.networkId)
+    if (shard === undefined) return
+    const { networkId } = shard
+    const epochMin = this.#snapshot?.networkId === networkId ? this.#snapshot.epoch + 1 : 0
+    const snapshot = await fetchSnapshot(this.#context, this.#sources, { shard, epochMin })
+    if (snapshot === null) return
+    this.#snapshot = { networkId, epoch: snapshot.epoch }
+    if (snapshot.number < this.#next) return
+    log(`Block ${this.#next} is pruned. A snapshot gives the state of block ${snapshot.number}.`)
+    this.#next = snapshot.number + 1
+    this.#cellsAfterGap = snapshot.cells
+    for (const number of this.#hashes.keys()) if (number < this.#next) this.#hashes.delete(number)
+  }
+
+  /**
+   * Executes blocks and adds them to the history. A snapshot has no receipts, so after a gap the
+   * history continues with the first block that is executed on the snapshot's cells.
+   */
+  async #execute(blocks: readonly CheckedBlock[], afterGap: ChainCells | null): Promise<void> {
     const { chain, parameters, engine, history } = this.#context
     for (const [at, { number, hash, timestamp, random, transactions }] of blocks.entries()) {
       if (at > 0) await setImmediate()
       if (this.#stopping.signal.aborted) return
+      const cells = at === 0 ? afterGap : null
+      const read = cells?.read ?? must(history.stateAt(number - 1), 'the head has a state')
       const candidates = transactions.map((transaction) => ({ ...transaction, chain }))
       const input = { timestamp, chains: [{ chain, random }], candidates }
-      const read = must(history.stateAt(number - 1), 'the head has a state')
       const [block] = engine.execute(parameters, input, read).blocks
       if (block?.hash !== hash)
         throw new Error(`block ${number} has another result here than at the validators`)
-      await history.append(block)
+      if (cells !== null) for (const write of block.writes) cells.add(write)
+      await (cells === null ? history.append(block) : history.restart(block, cells.all()))
       this.#listener.onBlock(block)
     }
   }
@@ -193,7 +262,7 @@ class Follower implements ChainFollower {
   #fail(error: unknown): void {
     if (this.#stopping.signal.aborted) return
     this.failure = error instanceof Error ? error.message : String(error)
-    this.#context.log(`it is no longer followed: ${this.failure}`)
+    this.#context.log(`Following has stopped: ${this.failure}.`)
     this.stop()
   }
 }

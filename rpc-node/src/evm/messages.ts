@@ -26,6 +26,8 @@ export interface ConnectionId {
 /** The state of a chain, as its worker reports it four times a second. */
 export interface ChainReport extends Pick<ChainRow, 'head' | 'confirmed' | 'pool' | 'failure'> {
   readonly chain: number
+  /** See `ChainFollower`. */
+  readonly generation: number
   /** Whether a subscription or a call waits for its blocks. */
   readonly isWatched: boolean
 }

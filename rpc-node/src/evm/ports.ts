@@ -15,6 +15,8 @@ export interface ChainShard {
   readonly generation: number
   readonly networkId: Hash
   readonly shard: number
+  /** The number of shards of this generation. */
+  readonly shards: number
   /** Whether this generation accepts transactions, as far as the supervisor or operator knows. */
   readonly isServing: boolean
   /** The `host:port` of each present member of the shard that has an address. */
@@ -73,6 +75,8 @@ export interface ChainTask {
 export interface ChainFollower extends ChainTask {
   /** The highest block number that the validators have confirmed. */
   readonly confirmed: number
+  /** The generation before which no block is missing in the history; 0 while that is unknown. */
+  readonly generation: number
   /** Why the chain is no longer served: a block had another result here. Null while it is. */
   readonly failure: string | null
 }

@@ -44,7 +44,7 @@ export interface LookupSources {
   readonly decisions: DecisionCache
   readonly headers: CertifiedHeaders
   readonly snapshots: {
-    answerSuccessor(successor: string, request: Uint8Array): Promise<Uint8Array | null>
+    answerCall(request: Uint8Array, successor?: string): Promise<Uint8Array | null>
   }
 }
 
@@ -71,7 +71,7 @@ export function lookupsOf(sources: LookupSources): Lookups {
     ...blockLookups(reader),
     ...evmLookups(ledger, genesis.evm === undefined ? null : sources.chain.evmBlocks),
     shardnet_fetchState: async ({ successor, request }) => {
-      const bytes = await sources.snapshots.answerSuccessor(successor, request)
+      const bytes = await sources.snapshots.answerCall(request, successor)
       const { shard, validator } = identity
       return () => ({ networkId, shard, validator, state: bytes && encodeBytes(bytes, 'base64') })
     },

@@ -52,7 +52,7 @@ export function createDispatch(context: MethodContext, client: ClientConnection)
     if (name === 'shardnet_fetchState')
       return withParams(rpcMethods[name].params, params, async ({ successor, waitMs }) => {
         // Before its turn: a request that waits must not take the place of one that reads.
-        await context.api.awaitOffer(successor, waitMs)
+        if (successor !== undefined) await context.api.awaitOffer(successor, waitMs)
         return lookup(name, context.api.lookups[name], params, mine)
       })
     if (name === 'shardnet_getEndpoints')

@@ -150,13 +150,14 @@ export class SnapshotHost {
     return this.#offers.wait(successor, waitMs)
   }
 
-  /** The payload of the `state` for a successor; null when there is none to give. */
-  async answerSuccessor(successor: string, request: Uint8Array): Promise<Uint8Array | null> {
+  /** The payload of the `state` for a client or a successor; null when there is none to give. */
+  async answerCall(request: Uint8Array, successor?: string): Promise<Uint8Array | null> {
+    const offered = successor === undefined ? undefined : this.#offers.filesFor(successor)
     try {
-      return (await this.#manager.answer(request, this.#offers.filesFor(successor)))?.bytes ?? null
+      return (await this.#manager.answer(request, offered))?.bytes ?? null
     } catch (error) {
       if (!(error instanceof LogError)) throw error
-      this.#reports.logger.error({ err: error }, 'a successor asked for a snapshot that is damaged')
+      this.#reports.logger.error({ err: error }, 'a client asked for a snapshot that is damaged')
       return null
     }
   }

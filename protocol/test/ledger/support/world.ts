@@ -33,6 +33,7 @@ export function flipped(bytes: Uint8Array, at: number): Uint8Array {
 }
 
 /** Any secret will do: no result depends on it. */
+/** The hash of the tables of every test ledger. */
 export const TABLE_HASH = new KeyedHash(1, 2)
 
 export const NETWORK: Hash = hashOfBytes(seeded('network'))
