@@ -6,6 +6,9 @@ export const HISTORIES_BYTES_MAX = 2 ** 30
 
 const whole = z.int().min(0)
 
+/** Maximum time for which a predecessor stays so that the RPC node gets its last Ethereum blocks. */
+export const LAST_BLOCKS_MS = 30_000
+
 const NetworkDescription = z.object({
   generation: whole,
   networkId: z.string().regex(/^[0-9a-f]{64}$/),

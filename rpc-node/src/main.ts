@@ -7,8 +7,11 @@ const USAGE = 'usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT'
 const EXIT_CODE = { defect: 1, badInput: 2, inUse: 3 }
 /** Maximum wait for the last write of the index, or for a report to reach the supervisor. */
 const EXIT_WITHIN_MS = 3_000
-/** The interval of heartbeats to the supervisor, which restarts an RPC node that sends none. */
-const REPORT_EVERY_MS = 2_000
+/**
+ * The interval of heartbeats to the supervisor. It restarts an RPC node that sends none, and learns
+ * from them when a predecessor is no longer needed.
+ */
+const REPORT_EVERY_MS = 500
 
 function fail(message: string, code: number): void {
   process.stderr.write(`${message}\n`)
@@ -50,7 +53,9 @@ else {
   const log = (line: string) => console.log(`${new Date().toISOString()} ${line}`)
   const node = await RpcNode.start({ ...options, log })
   log(`The RPC node listens on port ${node.port} of ${options.host}.`)
-  const report = () => process.connected && process.send?.({ kind: 'ready' }, () => undefined)
+  const report = () =>
+    process.connected &&
+    process.send?.({ kind: 'ready', generation: node.generation }, () => undefined)
   report()
   setInterval(report, REPORT_EVERY_MS)
   await stopped

@@ -76,6 +76,11 @@ export class RpcNode {
     return this.#server.port
   }
 
+  /** The generation before which its Ethereum chains lack no block; 0 while that is unknown. */
+  get generation(): number {
+    return this.#chains.generation
+  }
+
   /** Closes all connections, and writes what the index still holds in memory. */
   async stop(): Promise<void> {
     clearInterval(this.#timer)

@@ -1,5 +1,5 @@
 import { programFile } from '@shardnet/node/config'
-import type { TestnetDescription } from '@shardnet/rpc-node/description'
+import { LAST_BLOCKS_MS, type TestnetDescription } from '@shardnet/rpc-node/description'
 import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { errorMessage } from '../error-message.ts'
@@ -14,7 +14,7 @@ import type { TestnetStatus } from './testnet-status.ts'
 import { END_GRACE_MS, exitText, type StartedNode, startNode } from './validator-process.ts'
 
 const Report = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('ready') }),
+  z.object({ kind: z.literal('ready'), generation: z.int() }),
   z.object({ kind: z.literal('failed'), message: z.string() }),
 ])
 
@@ -50,6 +50,10 @@ export class RpcNodeProcess {
   #backOff = NO_DEATHS
   #restartTimer: NodeJS.Timeout | undefined
   #lastEnd: string | null = null
+  /** The generation before which its Ethereum chains lack no block, as it last reported. */
+  #generation = 0
+  /** The predecessor that it was last given time for, and the end of that time. */
+  #grace = { generation: 0, untilMs: 0 }
 
   constructor(folder: TestnetFolder, state: TestnetState) {
     this.#folder = folder
@@ -71,6 +75,14 @@ export class RpcNodeProcess {
     if (this.#hasOtherLedger()) this.#run?.child.kill('SIGKILL')
     logFailure(() => this.#writeDescription(JSON.stringify(description)))
     this.#startIfDue()
+  }
+
+  /** Whether a predecessor must stay for its last Ethereum blocks. The first call starts the wait. */
+  needsBlocksOf(generation: number): boolean {
+    const nowMs = performance.now()
+    if (this.#grace.generation !== generation)
+      this.#grace = { generation, untilMs: nowMs + LAST_BLOCKS_MS }
+    return this.#generation <= generation && nowMs < this.#grace.untilMs
   }
 
   /** Ends the process for good, and removes its data if the ledger is gone. */
@@ -141,7 +153,7 @@ export class RpcNodeProcess {
     run.child.on('message', (message) => {
       silentSeconds = 0
       const report = Report.safeParse(message).data
-      if (report?.kind === 'ready') run.isReady = true
+      if (report?.kind === 'ready') [run.isReady, this.#generation] = [true, report.generation]
       if (report?.kind === 'failed') lastWords = report.message
     })
     run.child.once('exit', (code, signalName) => {

@@ -62,6 +62,16 @@ test('a successor that has served keeps its clients when it loses a quorum, and 
   assert.equal(stepsOf({ idleAfter: '1m' }, idle), 'removeShard 1, removeShard 2')
 })
 
+test('with Ethereum chains the check begins 30 s after the successor has first served', () => {
+  const { evm } = planTestnet(testnetWith({ genesis: { evm: {} } }), NOTHING_OBSERVED).network
+  const to = { ...NEW, network: { ...NEW.network, evm } }
+  const cut = nextCutRecord({ from: OLD, to }, '', 1_000) ?? undefined
+  assert.deepEqual([cutCheckDueInMs(cut, 11_000), cutCheckDueInMs(cut, 31_000)], [20_000, 0])
+  const running = nextCutRecord({ from: OLD, to: { ...to, cut } }, '', 31_000) ?? undefined
+  assert.equal(cutCheckDueInMs(running, 31_000), 0)
+  assert.equal(cutCheckDueInMs(nextCutRecord({ from: OLD, to: NEW }, '', 0) ?? undefined, 0), 0)
+})
+
 test('a check without an answer is repeated after a growing rest, and one with an answer is not', () => {
   const rests = [1, 2, 50].map((tries) => cutCheckDueInMs(recordOf('NotChecked', { tries }), 0))
   assert.deepEqual(rests, [60_000, 120_000, 3_600_000])
