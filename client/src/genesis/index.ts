@@ -1,7 +1,7 @@
 /** The genesis as validators and clients read it: its form, its hash and its accounts. */
 export { SHARDS_MAX } from '@shardnet/protocol/wire'
 export { accountSeed, accountSeedsOf, accountSlot } from './accounts.ts'
-export { EvmGenesis } from './evm-parameters.ts'
+export { EVM_ALLOC_BYTES_MAX, EvmGenesis } from './evm-parameters.ts'
 export {
   CeremonyProof,
   type Genesis,

@@ -17,6 +17,7 @@ import {
   shardOfKey,
   systemKeyOf,
 } from '@shardnet/protocol/wire'
+import { EVM_ALLOC_BYTES_MAX } from '../genesis/evm-parameters.ts'
 import { networkIdOf } from '../genesis/network-id.ts'
 import type { Genesis } from '../genesis/genesis-document.ts'
 import { pause, within } from '../waiting.ts'
@@ -41,7 +42,10 @@ const SEATS_MAX = 65_536
 /** Maximum size of an answer. The largest is a receipt, which holds a whole batch. */
 const ANSWER_BYTES_MAX = 8 * 1_048_576
 const PAGE_BYTES_MAX = 131_072
-const PAGED: ReadonlySet<RpcMethod> = new Set(['shardnet_getGenesis', 'shardnet_getConfigurations'])
+const PAGED_BYTES_MAX: Partial<Record<RpcMethod, number>> = {
+  shardnet_getGenesis: PAGE_BYTES_MAX + EVM_ALLOC_BYTES_MAX,
+  shardnet_getConfigurations: PAGE_BYTES_MAX,
+}
 
 /** The untrusted validator that proofs are fetched from, with the limits for its answers. */
 export interface ProofSource {
@@ -343,7 +347,7 @@ async function withDeadline<T>(
         client.call(method, params, {
           signal,
           timeoutMs,
-          answerBytesMax: PAGED.has(method) ? PAGE_BYTES_MAX : ANSWER_BYTES_MAX,
+          answerBytesMax: PAGED_BYTES_MAX[method] ?? ANSWER_BYTES_MAX,
         }),
       ),
     )

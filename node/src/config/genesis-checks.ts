@@ -1,14 +1,18 @@
 import { z } from 'zod'
 import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
 import { CEREMONY_VALIDATORS_MAX } from '@shardnet/protocol/ceremony'
-import { type Genesis, GenesisCommittee, GenesisDocument } from '@shardnet/client/genesis'
+import {
+  EVM_ALLOC_BYTES_MAX,
+  type Genesis,
+  GenesisCommittee,
+  GenesisDocument,
+} from '@shardnet/client/genesis'
 import { areAllPossessionsProven, isPossessionProven } from './possession.ts'
 import { describeValue, type Problem } from './problems.ts'
 import { contradictionsOf } from './protocol-checks.ts'
 
 const Committees = z.array(GenesisCommittee)
 type Committees = z.infer<typeof Committees>
-const ALLOC_BYTES_MAX = 256 * 1_024
 const KEY_FIELDS = ['blsKey', 'peerKey'] as const
 
 /**
@@ -62,8 +66,8 @@ export function ceremonyProblems({ shards, validatorsPerShard }: Genesis): Probl
 function allocProblems(alloc: NonNullable<Genesis['evm']>['alloc']): Problem[] {
   const problems: Problem[] = []
   const bytes = JSON.stringify(alloc).length
-  if (bytes > ALLOC_BYTES_MAX) {
-    const expected = `at most ${ALLOC_BYTES_MAX} bytes as JSON without spaces`
+  if (bytes > EVM_ALLOC_BYTES_MAX) {
+    const expected = `at most ${EVM_ALLOC_BYTES_MAX} bytes as JSON without spaces`
     problems.push({ path: 'evm.alloc', expected, got: `${bytes}` })
   }
   for (const [address, { nonce = 0, code, storage = {} }] of Object.entries(alloc)) {
