@@ -263,3 +263,36 @@ test('invalid options of a new genesis are all reported before any key is genera
     },
   )
 })
+
+test('the network id covers all settings of the Ethereum chains, but not their order in the file', () => {
+  const [one, two] = [`0x${'01'.repeat(32)}`, `0x${'02'.repeat(32)}`]
+  const [plain, other] = [`0x${'0a'.repeat(20)}`, `0x${'0b'.repeat(20)}`]
+  const contract = { balance: '0x1', nonce: 1, code: '0x00', storage: { [one]: two, [two]: one } }
+  const evm = { version: 1, chains: 2, chainId: 9, gasLimit: 6e6, cellsMax: 2_000 } as const
+  const idOf = (changes: object, account: object = {}) => {
+    const alloc = { [plain]: { balance: '0x5' }, [other]: { ...contract, ...account } }
+    return networkIdOf({ ...genesis, evm: { ...evm, alloc, ...changes } })
+  }
+  const ids = [
+    networkIdOf(genesis),
+    ...[{}, { chains: 4 }, { chainId: 8 }, { gasLimit: 7e6 }, { cellsMax: 2_001 }].map((it) =>
+      idOf(it),
+    ),
+    ...[
+      { balance: '0x10' },
+      { nonce: 2 },
+      { code: '0x01' },
+      { storage: { [one]: one, [two]: one } },
+    ].map((it) => idOf({}, it)),
+  ]
+  assert.equal(new Set(ids).size, ids.length)
+  const turned = { ...contract, storage: { [two]: one, [one]: two } }
+  assert.equal(idOf({ alloc: { [other]: turned, [plain]: { balance: '0x5' } } }), idOf({}))
+
+  const pathsOf = (account: object) =>
+    rawProblemsOf({ ...genesis, evm: { ...evm, alloc: { [other]: account } } }).map(
+      ({ path }) => path,
+    )
+  assert.deepEqual(pathsOf({ balance: '0x0', storage: contract.storage }), [`evm.alloc.${other}`])
+  assert.deepEqual(pathsOf({ ...contract, code: `0x${'00'.repeat(2 ** 17)}` }), ['evm.alloc'])
+})

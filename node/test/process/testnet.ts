@@ -23,6 +23,7 @@ export interface TestnetOptions {
   readonly validatorsPerShard: number
   readonly accountsPerShard?: number
   readonly protocol?: Partial<ProtocolParameters>
+  readonly evm?: Genesis['evm']
   /** Makes it a successor, with the accounts of that network. */
   readonly predecessor?: ProcessTestnet
 }
@@ -72,6 +73,7 @@ export class ProcessTestnet {
       shards,
       validatorsPerShard,
       protocol,
+      evm: options.evm,
       accounts: table.accounts,
       rootSecret,
       ...(predecessor && { predecessor: networkIdOf(predecessor.genesis) }),

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { networkIdOf } from '@shardnet/client/genesis'
+import { verifyCell } from '@shardnet/client/proofs'
+import { RpcClient } from '@shardnet/client/rpc'
+import { trustOf } from '@shardnet/client/trust'
+import { evmCellKind } from '@shardnet/protocol/evm'
+import { must } from '@shardnet/protocol/primitives'
+import { evmKeyOf, readAccount } from '../../src/evm/cells.ts'
+import { signEnvelope } from '../evm/envelopes.ts'
+import { bytesOf, TEST_PARAMETERS, testAccountOf } from '../evm/fixtures.ts'
+import { until } from '../until.ts'
+import { ProcessTestnet } from './testnet.ts'
+
+test('four validators commit Ethereum transfers across an epoch end and a restart', async (t) => {
+  const parent = await mkdtemp(join(tmpdir(), 'shardnet-contracts-'))
+  const size = { shards: 1, validatorsPerShard: 4, accountsPerShard: 4 }
+  const protocol = { epochBlocks: 20, idleBlockIntervalMs: 100 }
+  const testnet = await ProcessTestnet.create(parent, { ...size, protocol, evm: TEST_PARAMETERS })
+  t.after(async () => {
+    await testnet.end()
+    await rm(parent, { recursive: true, force: true })
+  })
+  await testnet.startAll()
+  const clientOf = (validator: number) => new RpcClient(testnet.seat(0, validator).http)
+  const payee = testAccountOf(9).address
+  const key = evmKeyOf(1, evmCellKind.account, bytesOf(payee))
+
+  /** Sends 5 wei through validator 0, and waits until validator 3 proves the payee's balance. */
+  async function pay(nonce: bigint, balance: bigint): Promise<void> {
+    const fields = { chain: 1, to: payee, value: 5n, nonce }
+    await clientOf(0).sendTransaction(signEnvelope(networkIdOf(testnet.genesis), fields))
+    await until(`the payee has ${balance} wei`, async () => {
+      const proved = await verifyCell(key, trustOf(testnet.genesis), { client: clientOf(3) })
+      if (proved.kind !== 'proved') return false
+      return readAccount(1, bytesOf(payee), () => proved.value).balance === balance
+    })
+  }
+
+  await pay(0n, 5n)
+  await until('an epoch has ended', async () => (await clientOf(3).status()).epoch > 0)
+  await testnet.kill(testnet.seat(0, 3))
+  await testnet.start(testnet.seat(0, 3))
+  await pay(1n, 10n)
+  const metrics = await (await fetch(`http://${testnet.seat(0, 1).http}/metrics`)).text()
+  assert.ok(
+    Number(must(/^shardnet_evm_gas_used_total\S* (\d+)$/m.exec(metrics), 'gas')[1]) >= 21_000,
+  )
+  assert.match(metrics, /^shardnet_evm_cells_limit\{chain="1".* 262144$/m)
+})
