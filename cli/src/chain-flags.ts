@@ -63,10 +63,14 @@ export function withChainFlags(command: Command): Command {
     )
 }
 
-/** The names of the chain flags that the user passed, such as `--key-file`. */
+/** The flags that, without `--chain`, belong to a testnet's profiles `call` and `signed`. */
+const OF_WORKLOAD = new Set(['contract', 'data', 'gas', 'file'])
+
+/** The names of the flags for another chain that the user passed, such as `--key-file`. */
 export function typedChainFlags(flags: ChainFlags): readonly string[] {
   return Object.keys(flags)
     .filter((name) => Object.hasOwn(OPTIONS, name))
+    .filter((name) => flags.chain !== undefined || !OF_WORKLOAD.has(name))
     .map(flagOf)
 }
 

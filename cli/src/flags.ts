@@ -41,6 +41,10 @@ export interface DocumentFlags {
   readonly profile?: string
   readonly replay?: readonly string[]
   readonly rows?: string
+  readonly contract?: string
+  readonly data?: string
+  readonly gas?: string
+  readonly file?: string
   readonly slo?: string
   readonly failedMax?: string
   /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
@@ -70,6 +74,9 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.files': '--replay',
   'spec.workload.file': '--profile',
   'spec.workload.rows': '--rows',
+  'spec.workload.contract': '--contract',
+  'spec.workload.data': '--data',
+  'spec.workload.gas': '--gas',
 }
 
 /** The options of `readRun`, which only a sweep sets. */
@@ -284,7 +291,7 @@ export function isProfileFile(profile: string | undefined): boolean {
 /** Applies the flags to a workload. A change of profile drops the fields of the former one. */
 function workloadWith(
   workload: WorkloadSpec,
-  { profile, replay, rows, crossShard, deals, seed }: DocumentFlags,
+  { profile, replay, rows, crossShard, deals, seed, contract, data, gas, file }: DocumentFlags,
 ): { readonly profile: string; readonly [field: string]: unknown } {
   const { fee, validityHeights } = workload
   const isFile = isProfileFile(profile)
@@ -298,6 +305,10 @@ function workloadWith(
     ...(isFile ? { file: profile } : {}),
     ...(replay === undefined ? {} : { files: replay }),
     ...(rows === undefined ? {} : { rows: numberOr(rows, 0) }),
+    ...(contract === undefined ? {} : { contract }),
+    ...(data === undefined ? {} : { data }),
+    ...(gas === undefined ? {} : { gas: numberOr(gas, 0) }),
+    ...(file === undefined ? {} : { file }),
     seed: numberOr(seed, workload.seed),
   }
 }
@@ -321,7 +332,9 @@ function checkedWith(value: unknown, problems: string[]) {
   const found = checkDocument(value)
   if (!hasProblems(found)) return found
   for (const { path, expected, got } of found) {
-    problems.push(flagProblem(flagOfPath[path.replace(/\[\d+\]$/, '')] ?? path, expected, got))
+    const isSignedFile = path === 'spec.workload.file' && expected.includes('signed')
+    const flag = isSignedFile ? '--file' : flagOfPath[path.replace(/\[\d+\]$/, '')]
+    problems.push(flagProblem(flag ?? path, expected, got))
   }
   return null
 }

@@ -2,7 +2,7 @@ import {
   packLoad,
   type PlannedLoad,
   plannedLoadOf,
-  problemsOfFiles,
+  problemsOfWorkload,
   problemsOfLoad,
   WorkloadError,
 } from '@shardnet/load-generator/schema'
@@ -19,6 +19,7 @@ export interface LoadPlace {
   readonly payloadBytesMax: number
   readonly blockIntervalMs: number
   readonly balance?: number
+  readonly hasEvm: boolean
 }
 
 /** Caches the latest result of `loadInputOf`, since a file may be long, or a pipe. */
@@ -30,7 +31,8 @@ let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
  */
 export function loadInputOf({ spec }: LoadTest): PlannedLoad {
   const key = JSON.stringify([spec.workload, spec.arrivals])
-  const flag = spec.workload.profile === 'module' ? '--profile' : '--replay'
+  const { profile } = spec.workload
+  const flag = profile === 'module' ? '--profile' : profile === 'signed' ? '--file' : '--replay'
   if (lastRead?.key !== key)
     lastRead = { key, load: asInput(() => plannedLoadOf(spec, (file) => typedChunks(file, flag))) }
   return lastRead.load
@@ -86,7 +88,7 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
  */
 export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
   const { workload } = loadInputOf(loadTest)
-  const problems = problemsOfFiles(workload, place)
+  const problems = problemsOfWorkload(workload, place)
   refuse(problems.map(({ path, expected, got }) => flagProblem(path, expected, got)))
   return workload
 }
@@ -120,7 +122,14 @@ export function faultProblems(
 /** The limits for workloads that a Testnet document implies. */
 export function loadPlaceOfDocument({ spec }: Testnet): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = spec.protocol
-  const { accountsPerShard } = spec.genesis
+  const { accountsPerShard, evm } = spec.genesis
   const balance = Number(spec.genesis.balance)
-  return { shards: spec.shards, accountsPerShard, payloadBytesMax, blockIntervalMs, balance }
+  return {
+    shards: spec.shards,
+    accountsPerShard,
+    payloadBytesMax,
+    blockIntervalMs,
+    balance,
+    hasEvm: evm !== undefined,
+  }
 }

@@ -23,6 +23,7 @@ import {
 import { must } from '@shardnet/protocol/primitives'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { localPlace } from '../src/place.ts'
+import { waitForChains } from '../src/run/evm-chains.ts'
 
 const MAIN = programFile('cli/src/main.ts')
 /** Attempts to reach a supervisor. Each takes up to 15 s. */
@@ -160,13 +161,15 @@ export class LocalTestnet {
   }
 
   /**
-   * Launches a testnet without the command, and waits until its validators are ready.
+   * Launches a testnet without the command, and waits until its validators are ready, and its
+   * Ethereum chains answer if it has any.
    * @throws LocalError when it does not come up.
    */
   async launch(document: Testnet, signal: AbortSignal): Promise<LaunchedTestnet> {
     assert.equal(document.metadata.name, this.name)
     this.#launched = launchTestnet(this.place, { document, isEphemeral: true })
-    await this.#launched.waitUntilReady(signal)
+    const { network } = await this.#launched.waitUntilReady(signal)
+    if (network?.evm) await waitForChains(await this.#launched.waitForRpcNode(signal), signal)
     return this.#launched
   }
 

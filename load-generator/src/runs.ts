@@ -1,4 +1,7 @@
-/** The kinds of run, each with shardnet's own driver. */
+/** The kinds of run on a testnet. */
+import { must } from '@shardnet/protocol/primitives'
+import { ALONE, type Team } from './chain/team.ts'
+import type { EvmAccess } from './chain/testnet-load.ts'
 import type { OpenDriver } from './driver.ts'
 import { shardnetDriver, type ShardnetOptions } from './drivers/shardnet/driver.ts'
 import { measure, type Measurement } from './engine/measure.ts'
@@ -7,21 +10,30 @@ import {
   type EngineOptions,
   type OpenLoopOptions,
   openPlan,
+  requestOf,
   runClosedLoop,
   runOpenLoop,
 } from './engine/run.ts'
 import type { LoadResult } from './result/result.ts'
 import { findKnee, type KneeSearchOptions } from './search/run-search.ts'
+import { isEvmProfile } from './workload/profiles/evm.ts'
 import type { Share } from './workload/share.ts'
+
+/** What a workload for Ethereum chains needs; absent for a testnet without them. */
+interface EvmOptions {
+  readonly evm?: EvmAccess | undefined
+}
+
+const loadEvm = () => import('./chain/testnet-load.ts')
 
 /** What every run needs: the testnet and its addresses, a workload, criteria and a signal. */
 export type RunOptions = EngineOptions & ShardnetOptions
 /** The options of {@link runLoad}. */
-export type LoadOptions = OpenLoopOptions & ShardnetOptions
+export type LoadOptions = OpenLoopOptions & ShardnetOptions & EvmOptions
 /** The options of {@link runSaturation}. */
 export type SaturationOptions = ClosedLoopOptions & ShardnetOptions
 /** The options of {@link runSearch}. */
-export type RunSearchOptions = KneeSearchOptions & ShardnetOptions
+export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
 
 /**
  * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
@@ -41,7 +53,8 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions
  * await writeFile('report.html', renderReport(result))
  */
 export async function runLoad(options: LoadOptions): Promise<LoadResult> {
-  return runOpenLoop(shardnetDriver(options), options)
+  if (!isEvmProfile(options.workload.profile)) return runOpenLoop(shardnetDriver(options), options)
+  return must(await runInTeam(options, ALONE), 'the first generator has the result')
 }
 
 /**
@@ -55,9 +68,16 @@ export async function runSaturation(options: SaturationOptions): Promise<LoadRes
   return runClosedLoop(oneNetworkDriver(options), options)
 }
 
-/** Sends one generator's part of a schedule. `resultOfParts` makes one result of all parts. */
+/** Sends one generator's part of a schedule of payments. `resultOfParts` merges all parts. */
 export async function runPart(options: LoadOptions, share: Share): Promise<Measurement> {
   return measure(shardnetDriver(options), options, openPlan(options, share))
+}
+
+/** Sends one generator's part of any schedule. The first gets the result of all, others null. */
+export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadResult | null> {
+  if (isEvmProfile(options.workload.profile)) return (await loadEvm()).runEvmPart(options, team)
+  const measured = await runPart(options, team.share)
+  return team.rendezvous.finish(requestOf(options, openPlan(options)), measured)
 }
 
 /**
@@ -70,6 +90,7 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
  * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
  */
 export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
+  if (isEvmProfile(options.workload.profile)) return (await loadEvm()).runEvmSearch(options)
   return findKnee(oneNetworkDriver(options), options)
 }
 

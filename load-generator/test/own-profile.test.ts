@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { ArrivalsSpec } from '../src/workload/arrivals.ts'
-import { plannedLoadOf, problemsOfFiles } from '../src/workload/planned-load.ts'
+import { plannedLoadOf, problemsOfWorkload } from '../src/workload/planned-load.ts'
 import { draftKind } from '../src/workload/profiles/profile.ts'
 import { sourceOf, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
 
@@ -22,7 +22,7 @@ function drawn(workload: Workload, count: number) {
 }
 
 const problemsOf = (text: string): string =>
-  problemsOfFiles(workloadWith(text), SPACE)
+  problemsOfWorkload(workloadWith(text), SPACE)
     .map(({ path, expected, got }) => `${path}: expected ${expected}, got ${got}`)
     .join('\n')
 
@@ -55,7 +55,7 @@ test('an option that the file does not use is refused, so a misspelt one changes
     const text = `export default ({ options }) => (at) =>
       ({ kind: 'transfer', from: [0, 0], to: [0, 1], amount: Number(${amount}) })`
     const workload = workloadWith(text, { options: { size: '2' } })
-    return problemsOfFiles(workload, SPACE).map(({ got }) => got)
+    return problemsOfWorkload(workload, SPACE).map(({ got }) => got)
   }
   assert.deepEqual(unusedIn('options.sizes ?? 1'), ['size'])
   assert.deepEqual(unusedIn('at > 1e9 ? options.size : 1'), [])

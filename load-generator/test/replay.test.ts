@@ -4,7 +4,7 @@ import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { workloadRows } from '../src/result/workload-text.ts'
 import { AccountLayout } from '../src/workload/account-layout.ts'
 import { ArrivalsSpec } from '../src/workload/arrivals.ts'
-import { plannedLoadOf, problemsOfFiles } from '../src/workload/planned-load.ts'
+import { plannedLoadOf, problemsOfWorkload } from '../src/workload/planned-load.ts'
 import { sourceOf, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
 import { exampleResult } from './example-result.ts'
 
@@ -117,7 +117,9 @@ test('the placement of a file is kept, and must fit the shards and accounts of t
   const { workload } = planned(['from,to,fromShard,toShard\na,b,1,0\nc,a,1,1\na,b,2,0\n'])
   assert.deepEqual(drawn(workload, 3, 3), ['1/0 0/0', '1/1 1/0', '2/0 0/0'])
   const problemsIn = (shards: number, accountsPerShard: number) =>
-    problemsOfFiles(workload, { shards, accountsPerShard }).map((p) => `${p.path}: ${p.expected}`)
+    problemsOfWorkload(workload, { shards, accountsPerShard }).map(
+      (p) => `${p.path}: ${p.expected}`,
+    )
   assert.deepEqual(problemsIn(3, 2), [])
   assert.match(problemsIn(2, 2).join(), /^0.csv:4: column 3 \(fromShard\): .* from 0 to 1$/)
   assert.match(problemsIn(3, 1).join(), /^spec.genesis.accountsPerShard: at least 2 /)

@@ -13,6 +13,7 @@ import {
 } from '../src/drivers/shardnet/plan-row.ts'
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
+import { isEvmProfile } from '../src/workload/profiles/evm.ts'
 import { payloadBytesMaxOf, profileNames, type Workload } from '../src/workload/workload.ts'
 import { EXAMPLE_MODULE, exampleReplay } from './example-files.ts'
 import { FakeTestnet } from './fake-testnet.ts'
@@ -22,7 +23,7 @@ const SHARDS = 2
 const SPKI_PREFIX = bytesOfHex('302a300506032b6570032100')
 const REPLAY = exampleReplay()
 
-for (const profile of profileNames) {
+for (const profile of profileNames.filter((name) => !isEvmProfile(name))) {
   test(`${profile}: what is signed has the planned length, the form of its kind and a signature that holds`, () => {
     const { network } = new FakeTestnet({
       shards: SHARDS,

@@ -6,6 +6,7 @@ import { draftBytes } from '../src/drivers/shardnet/plan-row.ts'
 import { draftKind, type Draft, type Field } from '../src/workload/profiles/profile.ts'
 import { simpleProfileNames, simpleProfiles } from '../src/workload/profiles/table.ts'
 import { transactionBytesMaxOf } from '../src/drivers/shardnet/transaction-bytes.ts'
+import { isEvmProfile } from '../src/workload/profiles/evm.ts'
 import {
   payloadBytesMaxOf,
   profileNames,
@@ -31,7 +32,7 @@ function draw(of: Workload, space = { shards: 4, accountsPerShard: 100 }, count 
   return Array.from({ length: count }, (_, i) => source.next(i * 10))
 }
 
-const profileArbitrary = fc.constantFrom(...profileNames)
+const profileArbitrary = fc.constantFrom(...profileNames.filter((name) => !isEvmProfile(name)))
 
 test('the same seed draws the same transactions, another seed draws others, whatever the profile', () => {
   fc.assert(
@@ -249,7 +250,7 @@ test('a workload document has the fields of its profile with their fallbacks, an
     seed: 1,
   })
   const given: Readonly<Partial<Record<ProfileName, object>>> = { replay: { files: ['a.csv'] } }
-  for (const profile of profileNames) {
+  for (const profile of profileNames.filter((name) => !isEvmProfile(name))) {
     const once = WorkloadSpec.parse({ profile, ...given[profile] })
     assert.deepEqual(WorkloadSpec.parse(once), once)
     assert.deepEqual(Object.keys(settingsOf(workloadOf(once))).toSorted(), ownFields(once))

@@ -120,6 +120,9 @@ spec:
                 - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
                   message: "1 generator with a scenario: its next steps depend on outcomes that one generator has seen"
                   fieldPath: .generators
+                - rule: self.workload.profile != 'signed' || self.generators == 1
+                  message: "1 generator with the profile signed: each would send the whole file"
+                  fieldPath: .generators
                 - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
                   message: "no search with a scenario: a search measures rates and checks no invariant"
                   fieldPath: .search
@@ -363,8 +366,10 @@ spec:
                         data is sold by a deal, granted in a cell, and revoked; collectibles: a scenario: buyers race
                         for a collectible by compareAndSet, and the winner pays by a deal; jackpot: a scenario: every
                         transaction is a compareAndSet on one cell, and each round has one winner; map: a scenario:
-                        places of a grid send data to their neighbours, and only borders cross shards. A field of
-                        another profile is refused."
+                        places of a grid send data to their neighbours, and only borders cross shards; ether: transfers
+                        of ether on the Ethereum chains; erc20: transfers of a token on the Ethereum chains; call: one
+                        call of a contract of your own; signed: a file of signed Ethereum transactions, to chain 0. A
+                        field of another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -379,6 +384,10 @@ spec:
                         - collectibles
                         - jackpot
                         - map
+                        - ether
+                        - erc20
+                        - call
+                        - signed
                     crossShard:
                       type: string
                       description: Share of transfers whose payee lives in another shard. 30% if left out.
@@ -526,8 +535,8 @@ spec:
                           message: a percentage from 0% to 100%, such as 30%
                     file:
                       type: string
-                      description: JavaScript file of the profile; relative to where the command is typed, or a key of `workloadConfigMap` if
-                        that is set.
+                      description: JavaScript file of the profile module, or the transactions of signed as JSON lines with raw and sender;
+                        relative to where the command is typed, or a key of `workloadConfigMap` if that is set.
                       maxLength: 1024
                     options:
                       type: object
@@ -553,6 +562,26 @@ spec:
                       description: Places along each side of the grid. 64 if left out.
                       minimum: 2
                       maximum: 256
+                      format: int32
+                    contract:
+                      type: string
+                      description: Address of the contract to call, on each chain that has code there.
+                      maxLength: 42
+                      x-kubernetes-validations:
+                        - rule: self.matches("^0x[0-9a-fA-F]{40}$")
+                          message: "an address: 0x and 40 hexadecimal digits"
+                    data:
+                      type: string
+                      description: ABI-encoded input of the call. 0x if left out.
+                      maxLength: 65536
+                      x-kubernetes-validations:
+                        - rule: self.matches("^0x([0-9a-fA-F]{2})*$")
+                          message: 0x and pairs of hexadecimal digits
+                    gas:
+                      type: integer
+                      description: Gas limit of each call, or 0 for an estimate. 0 if left out.
+                      minimum: 0
+                      maximum: 16777216
                       format: int32
                     fee:
                       type: integer

@@ -1587,6 +1587,37 @@ spec:
                       description: "URL template of one validator: replace {shard} and {validator} by those of its id. Absent if no validator
                         runs in this cluster."
                       maxLength: 256
+                chains:
+                  type: array
+                  description: The Ethereum chains; absent without spec.genesis.evm.
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - index
+                  items:
+                    type: object
+                    required:
+                      - index
+                      - chainId
+                      - shard
+                    properties:
+                      index:
+                        type: integer
+                        description: Its URL is endpoints.rpc plus /evm/INDEX.
+                        minimum: 0
+                        maximum: 31
+                        format: int32
+                      chainId:
+                        type: integer
+                        description: Its id, as eth_chainId returns it.
+                        minimum: 0
+                        format: int64
+                      shard:
+                        type: integer
+                        description: The shard of the serving network that holds it.
+                        minimum: 0
+                        maximum: 1000000
+                        format: int32
                 image:
                   type: string
                   description: Image of the validators.

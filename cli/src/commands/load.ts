@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
-import type { SearchRequest } from '@shardnet/load-generator/schema'
+import { isEvmProfile, type SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags.ts'
@@ -127,7 +127,8 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const { openRunView } = await import('../view/run-view.ts')
   const { summaryText } = await import('../view/summary.ts')
   const stream = textStream(flags.json)
-  const view = await openRunView(stream)
+  const isEvm = isEvmProfile(loadTest.spec.workload.profile)
+  const view = await openRunView(stream, { hasShards: !isEvm })
   const interrupt = watchInterrupts(() =>
     view.say('Shutting down; press Ctrl-C again to exit at once.'),
   )
@@ -144,16 +145,17 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
       command: commandText(withoutTokens(process.argv.slice(2), flags)),
       signal: interrupt.signal,
       onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
+      say: (text: string) => view.say(text),
     }
     const measured = await loadAlone(status, () =>
       showingVerdict(status, () =>
         search === null ? loadTestnet(request) : searched(request, search, view),
       ),
     )
-    const result = {
-      ...measured,
-      safety: { ...measured.safety, advice: await safetyAdvice(status) },
-    }
+    const result =
+      isEvm && status !== null && !measured.interrupted
+        ? await withCheck(measured, status, view)
+        : { ...measured, safety: { ...measured.safety, advice: await safetyAdvice(status) } }
     view.close()
     // First of all: a disk may be full.
     stream.write(`\n${summaryText(result, stream)}\n\n`)
@@ -171,7 +173,25 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   }
 }
 
-/** The advice on how to run the safety check, which `shardnet load` does not run itself. */
+/**
+ * Adds the safety check of the running testnet. A load on Ethereum chains needs it, since it has
+ * only the RPC node's word for its results.
+ */
+async function withCheck(result: LoadResult, { name }: TestnetStatus, view: RunView) {
+  const { withSafety } = await import('@shardnet/load-generator')
+  const { LocalError, statusOf } = await import('@shardnet/operator/local')
+  const { localPlace } = await import('../place.ts')
+  const { checkRunning } = await import('../run/safety.ts')
+  view.phase('Checking copies of the files of all validators')
+  try {
+    return withSafety(result, await checkRunning(localPlace(), await statusOf(localPlace(), name)))
+  } catch (error) {
+    if (!(error instanceof LocalError)) throw error
+    return { ...result, safety: { ...result.safety, advice: error.message } }
+  }
+}
+
+/** The advice on how to run the safety check, which a load of payments does not run itself. */
 async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
   const { commandsFor } = await import('@shardnet/operator/local')
   return status === null

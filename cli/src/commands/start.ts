@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { isEvmProfile } from '@shardnet/load-generator/schema'
 import {
   withListenFlag,
   withLoadFlags,
@@ -73,7 +74,9 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../run/results.ts')
   const { commandsFor, removeOwn } = await import('@shardnet/operator/local')
   const files = await reportFilesFor(flags.out)
-  const view = await openRunView(stream)
+  const view = await openRunView(stream, {
+    hasShards: !isEvmProfile(loadTest.spec.workload.profile),
+  })
   const finished = await startRun({
     documents: { testnet, loadTest },
     prices,

@@ -156,6 +156,8 @@ async function keep(
     const seen = await (isDone
       ? launched.waitUntilCommitting(interrupt.signal)
       : observeStatus(status))
+    if (seen.network?.evm)
+      await (await import('../run/evm-chains.ts')).waitForChains(seen, interrupt.signal)
     if (prometheus !== null) {
       const { startMonitor } = await import('../run/monitor.ts')
       monitor = await startMonitor(prometheus, seen, interrupt.signal)

@@ -19,6 +19,7 @@ import { describeError } from '../error-report.ts'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { mustFitInMemory } from '../run/change-testnet.ts'
+import { evmFactsOf, waitForChains } from '../run/evm-chains.ts'
 import { followChange } from '../run/follow-change.ts'
 import { parseMode } from '../typed-mode.ts'
 import { idOfName } from '../typed-validator.ts'
@@ -35,7 +36,9 @@ let launched: LaunchedTestnet | undefined
 
 const methods = {
   async launch(options: unknown) {
-    const { mode: typedMode, ...spec } = fieldsOf(options)
+    const { mode: typedMode, evm = false, ...given } = fieldsOf(options)
+    const genesis = { ...Object(given['genesis']), evm: evm === true ? {} : evm }
+    const spec = evm === false ? given : { ...given, genesis }
     const problems: string[] = []
     const mode = parseMode(typedMode as string | undefined, problems)
     const document = documentOf(
@@ -46,10 +49,16 @@ const methods = {
     mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
     launched = launchTestnet(place, { document, isEphemeral: true, mode, listen: FIRST_LISTEN })
     await launched.waitUntilCommitting(signal)
-    const { url, rpcNode } = await launched.waitForRpcNode(signal)
-    if (rpcNode?.state === 'running') return { url }
-    const reason = rpcNode?.lastEnd ?? 'it did not answer in time'
-    throw new LocalError('launchFailed', `The RPC node did not start: ${reason}`)
+    const status = await launched.waitForRpcNode(signal)
+    if (status.rpcNode?.state !== 'running') {
+      const reason = status.rpcNode?.lastEnd ?? 'it did not answer in time'
+      throw new LocalError('launchFailed', `The RPC node did not start: ${reason}`)
+    }
+    await waitForChains(status, signal)
+    const facts = evmFactsOf(status)
+    // A chain's shard is left out, since `scale` changes it.
+    const chains = facts?.chains.map(({ url, chainId }) => ({ url, chainId }))
+    return { url: status.url, evm: facts && { ...facts, chains } }
   },
 
   async fault(options: unknown) {

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { HostReply, HostRequest } from './messages.ts'
 
-/** The options of {@link launch}: `mode`, and fields of the `spec` of a Testnet manifest. */
+/** The options of {@link launch}: `mode`, `evm`, and fields of the `spec` of a Testnet manifest. */
 export interface LaunchOptions {
   /** The number of shards; 2 by default. */
   readonly shards?: number
@@ -15,6 +15,11 @@ export interface LaunchOptions {
   readonly validatorsPerShard?: number
   /** One process for each validator, or a `dense` one for all. By default the size decides. */
   readonly mode?: 'processes' | 'dense'
+  /**
+   * Ethereum chains for contracts: `true` for four, or fields of `genesis.evm` such as
+   * `{ chains: 1 }`. None by default.
+   */
+  readonly evm?: boolean | Readonly<Record<string, unknown>>
   /** The origins of web pages that may call the JSON-RPC, or `*` for all; none by default. */
   readonly corsOrigins?: readonly string[]
   /** The state at height 0, such as `{ accountsPerShard: 100 }`. */
@@ -61,10 +66,24 @@ export interface InjectedFault {
   clear(): Promise<void>
 }
 
+/** The Ethereum chains of a testnet. Their URLs and ids stay the same through faults and `scale`. */
+export interface EvmChains {
+  /** Chain i is at place i. Its URL takes Ethereum's JSON-RPC, by HTTP and WebSocket. */
+  readonly chains: readonly { readonly url: string; readonly chainId: number }[]
+  /** An account with ether on every chain, whose key is public; null if `alloc` leaves it out. */
+  readonly account: {
+    readonly address: `0x${string}`
+    readonly privateKey: `0x${string}`
+    readonly mnemonic: string
+  } | null
+}
+
 /** A testnet that runs until `stop` is called or this process ends, in whatever way. */
 export interface RunningTestnet extends AsyncDisposable {
   /** The URL of its page and JSON-RPC. It stays the same through faults and `scale`. */
   readonly url: string
+  /** Its Ethereum chains; null unless it was launched with `evm`. */
+  readonly evm: EvmChains | null
   /** Injects a fault. It rejects if the fault is invalid or selects no validator of the testnet. */
   fault(options: FaultOptions): Promise<InjectedFault>
   /**
@@ -78,7 +97,7 @@ export interface RunningTestnet extends AsyncDisposable {
 
 /**
  * Starts a testnet in a temporary folder and on free ports, and resolves when every shard commits
- * and its URL answers. It rejects with every problem of the options, or with the reason why the
+ * and its URLs answer. It rejects with every problem of the options, or with the reason why the
  * testnet did not start. A running testnet does not keep this process alive.
  * @example
  * await using testnet = await launch({ shards: 2 })
@@ -88,13 +107,13 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningTestne
   const host = new Host()
   const stop = () => host.stop()
   try {
-    const { url } = await host.call<{ url: string }>('launch', options)
+    const { url, evm } = await host.call<Pick<RunningTestnet, 'url' | 'evm'>>('launch', options)
     const fault = async (plan: FaultOptions): Promise<InjectedFault> => {
       const { id, targets } = await host.call<Omit<InjectedFault, 'clear'>>('fault', plan)
       return { id, targets, clear: () => host.call('clear', id) }
     }
     const scale = (shards: number) => host.call<undefined>('scale', shards)
-    return { url, fault, scale, stop, [Symbol.asyncDispose]: stop }
+    return { url, evm, fault, scale, stop, [Symbol.asyncDispose]: stop }
   } catch (error) {
     await stop()
     throw error

@@ -59,7 +59,8 @@ export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode>
 
 function loadOf(base: LoadTest, flags: Flags) {
   const [typed, prices] = [searchOf(flags), parsePrices(flags)]
-  const { profile: _, rate, ...others } = flags
+  // These flags describe the chain's transactions, and not a testnet's workload.
+  const { profile: _, contract: _to, data: _data, gas: _gas, file: _file, rate, ...others } = flags
   const rated = typed === null && rate !== undefined ? { ...others, rate } : others
   const { spec } = readLoad(base, rated, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(spec.search, flags)

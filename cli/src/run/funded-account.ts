@@ -3,6 +3,7 @@ import { accountSeed } from '@shardnet/node/config'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
+import { evmFactsOf } from './evm-chains.ts'
 
 /** A row of the account table has the public key, and then the address. */
 const KEY_BYTES = 32
@@ -26,5 +27,5 @@ export async function fundedAccount(status: ObservedStatus): Promise<FundedAccou
 
 /** What `--json` of `up`, `status` and `scale` writes. */
 export async function statusJson(status: ObservedStatus): Promise<object> {
-  return { ...status, fundedAccount: await fundedAccount(status) }
+  return { ...status, fundedAccount: await fundedAccount(status), evm: evmFactsOf(status) }
 }

@@ -10,7 +10,7 @@ import { impossibleIn, loadInputOf } from '../load-input.ts'
 import { successorFinder } from './load-network.ts'
 import { prepareRegions } from './load-regions.ts'
 import { changesSince } from './testnet-changes.ts'
-import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
+import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { announceLoad, isMonitored } from './monitor-files.ts'
 
 /** One load on one testnet that is up. */
@@ -26,6 +26,8 @@ export interface LoadRequest {
   readonly prices?: RunPrices | undefined
   readonly signal: AbortSignal
   readonly onProgress: (progress: LoadProgress, totalMs: number) => void
+  /** Gets a sentence for each step before a load on Ethereum chains, and for its warnings. */
+  readonly say: (text: string) => void
 }
 
 /** Maximum wait for Prometheus, which scrapes every five seconds, to collect the final metrics. */
@@ -44,6 +46,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
   const input = loadInputOf(loadTest)
   refuse(impossibleIn(input, loadPlaceOf(access)))
   const { workload, arrivals } = input
+  const evm = evmOptionsOf(access, workload, request.say)
   const totalMs = scheduleMs(arrivals)
   const regions = await prepareRegions(status, loadTest)
   const faults = status === null ? null : new FaultRun(status, loadTest.spec.faults)
@@ -57,6 +60,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
       targets: access.targets,
       unplaced: access.unplaced,
       ...regions.options,
+      ...evm,
       workload,
       arrivals,
       criteria: criteriaOf(loadTest.spec.criteria),

@@ -5,7 +5,7 @@ import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { searchWorkloadOf } from '../load-input.ts'
 import { prepareRegions } from './load-regions.ts'
-import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
+import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { changesSince } from './testnet-changes.ts'
 
 /** One search on one testnet that is up. */
@@ -21,6 +21,7 @@ export interface SearchOnTestnet {
   readonly prices?: RunPrices | undefined
   readonly signal: AbortSignal
   readonly onProgress: (progress: LoadProgress, totalMs: number) => void
+  readonly say: (text: string) => void
   readonly onTrial: (trial: Trial) => void
   readonly onPhase: (text: string) => void
 }
@@ -43,6 +44,7 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     unplaced: access.unplaced,
     ...regions.options,
     workload: searchWorkloadOf(loadTest, loadPlaceOf(access)),
+    ...evmOptionsOf(access, loadTest.spec.workload, request.say),
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',
     facts,

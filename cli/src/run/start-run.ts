@@ -1,6 +1,6 @@
 import type { LoadProgress, LoadResult, Trial } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
-import type { SearchRequest } from '@shardnet/load-generator/schema'
+import { isEvmProfile, type SearchRequest } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
@@ -13,6 +13,7 @@ import { localPlace } from '../place.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
 import { startedText } from '../view/launch-text.ts'
 import type { RunView } from '../view/run-view.ts'
+import { waitForChains } from './evm-chains.ts'
 import { factsOf } from './facts.ts'
 import { launchForRun } from './launch-for-run.ts'
 import { loadAlone } from './load-alone.ts'
@@ -85,9 +86,11 @@ async function loadAndCheck(
   )
   if (status.rpcNode?.note) view.say(status.rpcNode.note)
   view.say(startedText(status))
-  await launched.waitUntilCommitting(signal)
+  const seen = await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)
+  if (isEvmProfile(request.documents.loadTest.spec.workload.profile))
+    await waitForChains(seen, signal)
   const measured = await loadFresh(request, status, signal)
   view.phase('Stopping the validators')
   await launched.stop()
@@ -104,10 +107,11 @@ async function loadFresh(
 ): Promise<LoadResult> {
   view.phase('Signing the first transactions')
   const onProgress = (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs)
+  const say = (text: string) => view.say(text)
   const { loadTest } = documents
   const access = await accessOfStatus(status)
   const facts = factsOf({ keys: access.keys, ...access.protocol })
-  const given = { access, status, loadTest, facts, command, prices, signal, onProgress }
+  const given = { access, status, loadTest, facts, command, prices, signal, onProgress, say }
   if (!search) return loadAlone(status, () => loadTestnet({ ...given, isFresh: true }))
   const { request, onTrial } = search
   const onPhase = (text: string) => view.phase(text)

@@ -1,9 +1,10 @@
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
-import type { LoadNetwork, Target } from '@shardnet/load-generator'
+import type { LoadNetwork, LoadOptions, Target } from '@shardnet/load-generator'
+import { isEvmProfile } from '@shardnet/load-generator/schema'
 import { ensureAccountTable, type ProtocolParameters, SHARDS_MAX } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { InputError, refuse } from '../input-error.ts'
+import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { type LoadPlace } from '../load-input.ts'
 import { localPlace } from '../place.ts'
 import { normalisedAddress, parseTargets } from '../typed-url.ts'
@@ -18,26 +19,53 @@ export interface TestnetAccess {
   readonly protocol: ProtocolParameters
   /** As `spec.genesis.keys` of a Testnet. */
   readonly keys: 'Dealer' | 'Distributed' | 'unknown'
+  /** The number of its Ethereum chains; 0 if it has none. */
+  readonly chains: number
+  /** The URL of its RPC node; null if that is not known. */
+  readonly url: string | null
 }
 
 /** The access to a local testnet, from its status. */
 export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAccess> {
   const network = await loadNetworkOf(status)
-  const { protocol, keys = 'Dealer' } = must(
-    status.network,
-    'a testnet that takes load has a network',
-  )
-  return { network, targets: targetsOf(status), protocol, keys }
+  const {
+    protocol,
+    keys = 'Dealer',
+    evm,
+  } = must(status.network, 'a testnet that takes load has a network')
+  return {
+    network,
+    targets: targetsOf(status),
+    protocol,
+    keys,
+    chains: evm?.chains ?? 0,
+    url: status.url,
+  }
 }
 
 /** The properties of a testnet that limit a workload. */
-export function loadPlaceOf({ network, protocol }: TestnetAccess): LoadPlace {
+export function loadPlaceOf({ network, protocol, chains }: TestnetAccess): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = protocol
   const { shards, accounts } = network
   // A load works on a successor whose shards have fewer than two accounts each.
   const spread = Math.floor((accounts.shards * accounts.perShard) / shards)
   const accountsPerShard = Math.max(spread, Math.min(2, accounts.perShard))
-  return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
+  return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs, hasEvm: chains > 0 }
+}
+
+/**
+ * The options by which a load reaches the testnet's Ethereum chains; none for other workloads.
+ * @throws {InputError} when it needs the RPC node, and only validators were given.
+ */
+export function evmOptionsOf(
+  { chains, url }: TestnetAccess,
+  { profile }: { readonly profile: string },
+  say: (text: string) => void,
+): Pick<LoadOptions, 'evm'> {
+  if (!isEvmProfile(profile)) return {}
+  if (url !== null) return { evm: { rpcNodeUrl: url, chains, say } }
+  const expected = `the URL of the testnet's page, since its RPC node takes the profile ${profile}`
+  throw new InputError([flagProblem('--target', expected, 'only validators')])
 }
 
 /**
@@ -52,7 +80,9 @@ export async function accessOfUrls(
   const problems: string[] = []
   const typed = parseTargets(urls, problems)
   refuse(problems)
-  const given = (await Promise.all(typed.map((url) => validatorsBehind(url, signal)))).flat()
+  const behind = await Promise.all(typed.map((url) => validatorsBehind(url, signal)))
+  const given = behind.flat()
+  const rpcNode = typed.find((address, index) => !behind[index]?.includes(address))
   const addresses = [...new Set([...given, ...(await missingAddresses(given, signal))])]
   const { discoverNetwork } = await import('@shardnet/load-generator')
   const { SignatureKernel } = await import('@shardnet/node/signatures')
@@ -65,7 +95,11 @@ export async function accessOfUrls(
   if (found.kind === 'problems')
     throw new InputError(found.problems.map((problem) => `--target: ${problem}`))
   const { httpAddress } = must(found.targets[0], 'a validator has described the network')
-  return { ...found, keys: await keysAt(httpAddress, signal) }
+  return {
+    ...found,
+    ...(await genesisFactsAt(httpAddress, signal)),
+    url: rpcNode === undefined ? null : urlOf(rpcNode),
+  }
 }
 
 /** The validators that an RPC node names, since a load bypasses it. Any other address stays. */
@@ -86,13 +120,24 @@ async function validatorsBehind(address: string, signal: AbortSignal): Promise<s
   return found.length === 0 ? [address] : found
 }
 
-async function keysAt(address: string, signal: AbortSignal): Promise<TestnetAccess['keys']> {
+function urlOf(address: string): string {
+  return (address.includes('://') ? address : `http://${address}`).replace(/\/$/, '')
+}
+
+async function genesisFactsAt(
+  address: string,
+  signal: AbortSignal,
+): Promise<Pick<TestnetAccess, 'keys' | 'chains'>> {
   const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
   try {
-    const { ceremony } = await new RpcClient(address).call('shardnet_getGenesis', {}, { signal })
-    return ceremony === undefined ? 'Dealer' : 'Distributed'
+    const { ceremony, evm } = await new RpcClient(address).call(
+      'shardnet_getGenesis',
+      {},
+      { signal },
+    )
+    return { keys: ceremony === undefined ? 'Dealer' : 'Distributed', chains: evm?.chains ?? 0 }
   } catch (error) {
-    if (error instanceof RpcCallError) return 'unknown'
+    if (error instanceof RpcCallError) return { keys: 'unknown', chains: 0 }
     throw error
   }
 }

@@ -1,4 +1,6 @@
 import { commandsFor, type ObservedStatus, type TestnetStatus } from '@shardnet/operator/local'
+import { chainlessShardsText } from '@shardnet/operator/plan'
+import { type ChainsStatus, evmFactsOf } from '../run/evm-chains.ts'
 import { upNetworkOf } from '../run/load-network.ts'
 import { clusterLines, modeLines } from './mode-text.ts'
 import { toleranceLines } from './reconfiguration-text.ts'
@@ -8,6 +10,32 @@ import { sentencesText, titledRows, wrappedTable } from './wrap.ts'
 /** The row with the testnet's URL; none while it has no RPC node. */
 export function urlRows({ url }: Pick<TestnetStatus, 'url'>): string[][] {
   return url === null ? [] : [['Page and RPC', url]]
+}
+
+/** A row for each Ethereum chain, with its URL, id and shard. */
+export function chainRows(status: ChainsStatus): string[][] {
+  return (evmFactsOf(status)?.chains ?? []).map(({ index, url, chainId, shard }) => [
+    `Chain ${index}`,
+    [url ?? [], `id ${chainId}`, `on shard ${shard}`].flat().join(', '),
+  ])
+}
+
+/** The rows with a funded Ethereum account; none if the testnet has no such account. */
+export function etherRows(status: ChainsStatus): string[][] {
+  const account = evmFactsOf(status)?.account ?? null
+  if (account === null) return []
+  return [
+    ['Ether', `${account.address} is funded on every chain`],
+    ['Its key', account.privateKey],
+    ['Mnemonic', account.mnemonic],
+    ['Warning', 'This key and mnemonic are public: never send them anything of value.'],
+  ]
+}
+
+/** The sentence about shards without an Ethereum chain, if there are any. */
+export function chainlessLines({ network }: ChainsStatus): string[] {
+  const text = network && chainlessShardsText(network)
+  return text === null ? [] : [text]
 }
 
 /** Rows of a title and a text, indented and set apart from the lines before them. */
@@ -23,7 +51,12 @@ export function stateText({ name, summary, message }: ObservedStatus): string {
 /** What a user has to know about a testnet before trusting its figures; usually nothing. */
 function caveatLines(status: TestnetStatus): string[] {
   const { network } = upNetworkOf(status)
-  const all = [...modeLines(status), ...clusterLines(status.document), ...toleranceLines(network)]
+  const all = [
+    ...modeLines(status),
+    ...clusterLines(status.document),
+    ...toleranceLines(network),
+    ...chainlessLines(status),
+  ]
   return all.length === 0 ? [] : [sentencesText(...all)]
 }
 
@@ -45,18 +78,23 @@ export interface Launch {
 /** What `up` says of a launched testnet: how to reach it, what to try, and how to stop it. */
 export function launchText(status: TestnetStatus, seen: ObservedStatus, launch: Launch): string {
   const { name, network } = upNetworkOf(status)
-  const { send, balance, kill, down } = commandsFor(name)
+  const { send, balance, load, kill, down } = commandsFor(name)
   const { elapsedMs, isDetached, prometheus } = launch
   const verb = seen.commits === true ? 'is up' : 'runs, but does not commit'
   const second = network.accounts.shards > 1 ? '1/0' : '0/1'
   const rows = [
     ...urlRows(seen),
+    ...chainRows(seen),
     ...(prometheus === undefined
       ? []
       : [['Prometheus', `${prometheus}/query, alerts at ${prometheus}/alerts`]]),
+    ...etherRows(seen),
     ['Accounts', `0/0, ${second}, … are funded, and their test keys are public`],
     ['', ''],
-    ...titledRows('Try', [send, balance, kill]),
+    ...titledRows(
+      'Try',
+      network.evm ? [`${load} --profile erc20`, send, kill] : [send, balance, kill],
+    ),
     ['Stop', isDetached ? down : 'Ctrl-C; the data is kept'],
   ]
   return [

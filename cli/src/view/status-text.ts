@@ -2,7 +2,7 @@ import { commandsFor, type ObservedStatus, type ObservedValidator } from '@shard
 import { seatName } from '@shardnet/protocol/wire'
 import type { FundedAccount } from '../run/funded-account.ts'
 import { tableText } from './format.ts'
-import { blockText, urlRows } from './launch-text.ts'
+import { blockText, chainlessLines, chainRows, etherRows, urlRows } from './launch-text.ts'
 import { modeLines } from './mode-text.ts'
 import { reconfigurationLines } from './reconfiguration-text.ts'
 import { generationLines, layoutText } from './resharding-text.ts'
@@ -37,10 +37,13 @@ export function statusText(seen: ObservedStatus, { isVerbose, account }: StatusD
       ...generationLines(seen),
       ...reconfigurationLines(seen),
       ...modeLines(seen),
+      ...chainlessLines(seen),
     ),
   ]
   const rows = [
     ...(isRunning ? urlRows(seen) : []),
+    ...chainRows(isRunning ? seen : { ...seen, url: null }),
+    ...(isVerbose ? etherRows(seen) : []),
     ['Network id', networkId ?? 'not created yet'],
     ...(isVerbose && account !== null
       ? titledRows('Account 0/0', [

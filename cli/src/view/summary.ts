@@ -51,7 +51,8 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...dealRows(counts),
     ...plannedRows(result),
     ...scenarioRows(result),
-    ...(result.chain === undefined ? [['Safety', safetyRowText(safety)]] : chainRows(result)),
+    ...chainRows(result),
+    ...(result.chain && !result.chain.testnet ? [] : [['Safety', safetyRowText(safety)]]),
     ...safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => ['', finding]),
     ...factsText(safety.facts).generations.map((line) => ['', line]),
     ...(isStaged ? [] : doubtRows(result)),
@@ -92,7 +93,7 @@ function doubtRows(result: LoadResult): readonly (readonly string[])[] {
     steadyState.kind !== 'steady' && steadyState.reasons.some((each) => !isTold(each, verdict))
   return [
     ...(isUnexplained ? [['Steady', steadyText(steadyState, verdict)]] : []),
-    ...(chain !== undefined || isFull(bottleneck) ? [['Bottleneck', bottleneck.text]] : []),
+    ...((chain && !chain.testnet) || isFull(bottleneck) ? [['Bottleneck', bottleneck.text]] : []),
   ]
 }
 

@@ -12,6 +12,8 @@ const TREND = { blocks: 5, factor: 1.02 }
 const LIMITS = { fullBlocks: 0.8, raisingBlocks: 0.5, turnedAway: 0.02 }
 /** A rate limit is the bottleneck if it paused requests for at least this share of a run. */
 const PAUSED_SHARE = 0.02
+/** A testnet's RPC node is the bottleneck if it lagged for at least this share of a run. */
+const BEHIND_SHARE = 0.3
 const SLOW_ANSWER_MS_MIN = 500
 
 /** Whether a block had no room for one more transaction like its own. */
@@ -92,12 +94,17 @@ export function limitText({ endpoint, words, sends, reads, waitedMs }: EndpointL
 
 type Load = Bottleneck['loads'][number]
 
-/** Finds the bottleneck of an EVM or CometBFT chain from what its RPC shows. */
+/**
+ * Finds the bottleneck of an EVM or CometBFT chain from what its RPC shows. For a testnet
+ * it also uses the validators' metrics, from which `result.bottleneck` was found.
+ */
 export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
+  const { testnet } = chain
   const loads = [
     ...limitLoadsOf(result, chain),
-    ...gasLoadsOf(chain),
-    ...nodeLoadsOf(result, chain),
+    ...(testnet
+      ? testnetLoadsOf(result, chain, testnet.behindShare)
+      : [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]),
   ]
   const { generator, steadyState, counts } = result
   // A late generator is not to blame if the chain would have taken no more from a punctual one.
@@ -119,7 +126,11 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     return { kind: 'unknown', text: 'The outcome of some transactions was not observed.', loads }
   if (counts.committed === 0) return { kind: 'unknown', text: 'Nothing committed.', loads }
   if (!steadyState.causes.includes('backlogGrows') && counts.lost === 0)
-    return { kind: 'none', text: 'No bottleneck is visible to a client.', loads }
+    return {
+      kind: 'none',
+      text: testnet ? 'No resource was saturated.' : 'No bottleneck is visible to a client.',
+      loads,
+    }
   const text = `The nodes accepted more transactions than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
   return { kind: 'unknown', text, loads }
 }
@@ -131,6 +142,34 @@ function limitLoadsOf({ window }: LoadResult, { limits }: ChainResult): Load[] {
     limit: PAUSED_SHARE,
     text: `A limit on requests: ${limitText(each)}`,
   }))
+}
+
+/**
+ * The loads of a testnet, in the order of blame. A full processor comes first, since it slows the
+ * RPC node too, and a full pool last, since it follows from any of the others.
+ */
+function testnetLoadsOf(
+  result: LoadResult,
+  chain: ChainResult,
+  behindShare: number | null,
+): Load[] {
+  const measured = result.bottleneck.loads
+    .filter(({ kind }) => kind !== 'generator')
+    .map((each) => {
+      const name = each.kind === 'cpu' ? 'The processor' : 'The validators'
+      return { ...each, text: `${name}: ${each.text}` }
+    })
+  const lag = `The RPC node, which executes every transaction again: it was more than a second behind the validators for ${percentText(behindShare ?? 0)} of the run`
+  const node = nodeLoadsOf(result, chain)
+  const slow = node.filter(({ kind }) => kind === 'rpc')
+  return [
+    ...measured.filter(({ kind }) => kind === 'cpu'),
+    { kind: 'rpc', load: behindShare, limit: BEHIND_SHARE, text: lag },
+    ...slow.map((each) => ({ ...each, text: each.text.replace('The RPC', 'The RPC node') })),
+    ...gasLoadsOf(chain).filter(({ kind }) => kind === 'gasLimit'),
+    ...measured.filter(({ kind }) => kind !== 'cpu'),
+    ...node.filter(({ kind }) => kind === 'pool'),
+  ]
 }
 
 function gasLoadsOf({ gas }: ChainResult): Load[] {

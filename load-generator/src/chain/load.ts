@@ -3,19 +3,17 @@ import { interruptibly, type Network, networkOf } from '../drivers/chain/network
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
-import { alone } from '../pod/rendezvous.ts'
 import { countText, timeText } from '../report/figures.ts'
 import type { Money } from '../result/chain-shape.ts'
 import { moneyText } from '../result/chain-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { withVerdict } from '../result/verdict.ts'
-import { WHOLE } from '../workload/share.ts'
 import { amountText } from './amount.ts'
 import { chainOf, type ChainTarget, timingText, withNetwork } from './connect.ts'
 import { type ChainLoadOptions, runSession } from './session.ts'
 import { mustCover, mustSpanBlocks, searchFor, trialArrivalsAt, volumeOf } from './sizing.ts'
 import { ChainInputError, problemsOfChain } from './spec.ts'
-import { sharePlan, type Team } from './team.ts'
+import { ALONE, sharePlans, type Team } from './team.ts'
 
 const KVSTORE_BYTES = 100
 
@@ -29,7 +27,7 @@ const loadEvm = () => import('../drivers/evm/index.ts')
  * answer or takes no payment.
  */
 export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
-  const result = await runChainPart(options, { share: WHOLE, rendezvous: alone })
+  const result = await runChainPart(options, ALONE)
   return must(result, 'the first generator has the result')
 }
 
@@ -90,7 +88,7 @@ async function runFunded(
   const evm = await loadEvm()
   const key = new evm.Key(secret, Number(found.chainId))
   if (team.share.index > 0) {
-    const plan = await sharePlan(team, null)
+    const plan = must((await sharePlans(team, []))[0], 'the first generator has a plan')
     const network = networkOf({ ...found, ...plan.timing }, spec)
     const source = new evm.Senders(network, key, plan, team.share)
     return runSession(options, { network, source, senders: source.facts }, null, team)
@@ -123,7 +121,8 @@ async function runFunded(
   try {
     const { blockMs, isTimed, isIdle, lagBlocks } = network
     const timing = { blockMs, isTimed, isIdle, lagBlocks }
-    const plan = await sharePlan(team, { ...(await funder.fund(prices, budget, signal)), timing })
+    const plan = { ...(await funder.fund(prices, budget, signal)), timing }
+    await sharePlans(team, [plan])
     const source = new evm.Senders(network, key, plan, team.share)
     settle = () => source.settle()
     result = await runSession(options, { network, source, senders: source.facts }, search, team)

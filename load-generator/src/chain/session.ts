@@ -44,7 +44,8 @@ export interface Session {
   readonly senders: ChainSetting['senders']
 }
 
-type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> & Partial<Pick<ChainTarget, 'say'>>
+type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> &
+  Partial<Pick<ChainTarget, 'say'>> & { readonly shard?: number }
 
 /**
  * Describes a chain to the engine: as a network of one shard, with a workload that is only a seed.
@@ -66,7 +67,7 @@ export function engineOptionsOf(
 
 /** Creates the driver for a session. @param onObstacle throws {@link LoadError} by default. */
 export function driverOf(
-  { spec, say }: Described,
+  { spec, say, shard = 0 }: Described,
   session: Session,
   onObstacle = fail,
 ): OpenDriver {
@@ -81,7 +82,7 @@ export function driverOf(
     profile: chainProfileOf(spec),
     call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
   }
-  return (context) => new ChainDriver({ network, source, setting, onObstacle, say }, context)
+  return (context) => new ChainDriver({ network, source, setting, onObstacle, say, shard }, context)
 }
 
 function fail(reason: string): void {
@@ -93,40 +94,60 @@ export async function runSession(
   options: ChainLoadOptions,
   session: Session,
   search: SearchRequest | null,
-  { share, rendezvous }: Team,
+  team: Team,
 ): Promise<LoadResult | null> {
-  if (search !== null) return runTrials(options, session, search)
+  const described = engineOptionsOf(options, session)
+  if (search !== null) {
+    return findChainKnee((onObstacle) => driverOf(options, session, onObstacle), {
+      ...options,
+      ...described,
+      ...searchPlanOf(search),
+      // A base fee follows the count of a trial, which chance would move by some percent.
+      process: options.spec.kind === 'evm' ? 'constant' : 'poisson',
+      criteria: searchCriteria(options.criteria, search),
+    })
+  }
   const lagMs = session.network.lagBlocks * session.network.blockMs
   const wait = lagMs === 0 ? {} : { drainMsMax: DRAIN_MS_MAX + 2 * lagMs }
-  const engine = { ...wait, ...options, ...engineOptionsOf(options, session) }
-  const driver = driverOf(options, session)
+  const engine = { ...wait, ...options, ...described }
+  return runSchedule(driverOf(options, session), engine, team, session.source)
+}
+
+/**
+ * Sends this generator's turns of the schedule. Null for all generators but the first.
+ * @param source is settled before the result is reported, if a refund follows.
+ */
+export async function runSchedule(
+  driver: OpenDriver,
+  engine: OpenLoopOptions,
+  { share, rendezvous }: Team,
+  source?: Source,
+): Promise<LoadResult | null> {
   if (share.of === 1) return runOpenLoop(driver, engine)
-  const [{ arrivals, seed }, whole] = [options, openPlan(engine)]
+  const [{ arrivals, workload }, whole] = [engine, openPlan(engine)]
   const measured = await measure(driver, engine, {
     ...whole,
     demand: { mode: 'open', arrivals, share, signsBefore: false },
-    pace: turnPace(arrivals, seed, share),
+    pace: turnPace(arrivals, workload.seed, share),
   })
   // Before the first generator pays back, which also reports a chain that does not answer.
-  await session.source.settle?.().catch((error: unknown) => {
+  await source?.settle?.().catch((error: unknown) => {
     if (!(error instanceof LoadError)) throw error
   })
   return rendezvous.finish(requestOf(engine, whole), measured)
 }
 
 /** Runs a search. If a trial cannot begin, the search ends with the trials so far. */
-async function runTrials(options: ChainLoadOptions, session: Session, request: SearchRequest) {
+export async function findChainKnee(
+  openDriver: (onObstacle: (reason: string) => void) => OpenDriver,
+  options: KneeSearchOptions,
+): Promise<LoadResult> {
   const stop = new AbortController()
   const missed: { readonly rate: number; readonly limit: LoadResult['bottleneck'] }[] = []
   const result = await findKnee(
-    driverOf(options, session, (reason) => stop.abort(reason)),
+    openDriver((reason) => stop.abort(reason)),
     {
       ...options,
-      ...engineOptionsOf(options, session),
-      ...searchPlanOf(request),
-      // A base fee follows the count of a trial, which chance would move by some percent.
-      process: options.spec.kind === 'evm' ? 'constant' : 'poisson',
-      criteria: searchCriteria(options.criteria, request),
       signal: AbortSignal.any([options.signal, stop.signal]),
       onTrial(trial, run) {
         if (trial.outcome === 'missed') missed.push({ rate: trial.rate, limit: run.bottleneck })

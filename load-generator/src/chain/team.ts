@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import type { BlockTiming } from '../drivers/chain/network.ts'
 import type { SendingPlan } from '../drivers/evm/senders.ts'
-import type { Rendezvous } from '../pod/rendezvous.ts'
-import type { Share } from '../workload/share.ts'
+import { alone, type Rendezvous } from '../pod/rendezvous.ts'
+import { type Share, WHOLE } from '../workload/share.ts'
 
 /**
  * The generators of one load. Only the first signs with the funder's key, since it has one nonce.
@@ -11,6 +11,9 @@ export interface Team {
   readonly share: Share
   readonly rendezvous: Pick<Rendezvous, 'present' | 'finish'>
 }
+
+/** The team of a load that has one generator. */
+export const ALONE: Team = { share: WHOLE, rendezvous: alone }
 
 const Wei = z.string().regex(/^\d+$/).transform(BigInt)
 const Hex = z.templateLiteral(['0x', z.string()])
@@ -37,8 +40,8 @@ const Plan = z.object({
 /** A plan with the first generator's block timing, since only a funder can time a slow chain. */
 type TeamPlan = SendingPlan & { readonly timing: BlockTiming }
 
-/** Waits for all generators, and resolves with the plan that the first one has passed. */
-export async function sharePlan({ rendezvous }: Team, plan: TeamPlan | null): Promise<TeamPlan> {
-  const text = JSON.stringify(plan, (_, value) => (typeof value === 'bigint' ? `${value}` : value))
-  return Plan.parse(JSON.parse(await rendezvous.present(text)))
+/** Waits for all generators, and resolves with the first one's plan for each chain. */
+export async function sharePlans({ rendezvous }: Team, plans: TeamPlan[]): Promise<TeamPlan[]> {
+  const text = JSON.stringify(plans, (_, value) => (typeof value === 'bigint' ? `${value}` : value))
+  return z.array(Plan).parse(JSON.parse(await rendezvous.present(text)))
 }

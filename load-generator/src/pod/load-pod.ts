@@ -49,6 +49,7 @@ export const LoadPod = z
       .string()
       .max(253)
       .describe('Host and port of a validator, with {shard} and {validator} in it.'),
+    rpcNodeUrl: z.string().max(253).default('').describe('URL of the testnet’s RPC node.'),
     chain: ChainSpec.extend({ endpoints: z.array(z.string()) })
       .optional()
       .describe('Loaded in place of a testnet, so there is no genesis and no host.'),

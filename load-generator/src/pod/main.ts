@@ -19,14 +19,14 @@ import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Trial } from '../result/search-shape.ts'
-import { openPlan, requestOf } from '../engine/run.ts'
-import { type LoadOptions, runPart, runSearch, type RunSearchOptions } from '../runs.ts'
+import { type LoadOptions, runInTeam, runSearch, type RunSearchOptions } from '../runs.ts'
 import {
   searchCriteria,
   searchPlanOf,
   searchRequestOf,
   type SearchSpec,
 } from '../search/search-spec.ts'
+import { isEvmProfile } from '../workload/profiles/evm.ts'
 import type { Share } from '../workload/share.ts'
 import { runChainPod } from './chain-pod.ts'
 import { Coordinator } from './coordinator.ts'
@@ -108,11 +108,11 @@ async function runOnTestnet(
   rendezvous: Rendezvous,
   host: Host,
 ): Promise<LoadResult | null> {
-  await rendezvous.present()
+  // On Ethereum chains they meet later, when the first has funded the senders.
+  if (!isEvmProfile(pod.workload.profile)) await rendezvous.present()
   const options: LoadOptions = { ...(await loadOf(pod)), ...host }
   if (pod.search !== undefined) return runSearch(searchOf(options, pod.search))
-  const measured = await runPart(options, share)
-  return rendezvous.finish(requestOf(options, openPlan(options)), measured)
+  return runInTeam(options, { share, rendezvous })
 }
 
 /** The options of a search, which one generator runs with its own arrivals. */
@@ -124,6 +124,10 @@ function searchOf(options: LoadOptions, spec: SearchSpec): RunSearchOptions {
     criteria: searchCriteria(options.criteria, request),
     onTrial,
   }
+}
+
+function say(text: string): void {
+  process.stdout.write(`${text}\n`)
 }
 
 function onTrial({ number, rate, outcome, reason }: Trial): void {
@@ -141,7 +145,7 @@ function indexOf({ generators }: LoadPod): number {
 
 async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onProgress'>> {
   const genesis = parseGenesis(await mountedGenesis(GENESIS_FOLDER, pod.genesisParts))
-  const { seed, shards, validatorsPerShard, accounts } = genesis
+  const { seed, shards, validatorsPerShard, accounts, evm } = genesis
   const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
   const accountsPerShard = Math.floor((accounts.shards * accounts.perShard) / shards)
   const kernel = SignatureKernel.load()
@@ -159,7 +163,8 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
       accountTable: await readFile(table.file),
     },
     targets: await targetsOf(pod, genesis),
-    ...mountedLoad(pod, { shards, accountsPerShard }),
+    evm: evm && { rpcNodeUrl: pod.rpcNodeUrl, chains: evm.chains, say },
+    ...mountedLoad(pod, { shards, accountsPerShard, hasEvm: evm !== undefined }),
     criteria: criteriaOf(pod.criteria),
     accounts: 'used',
     command: 'LoadTest',

@@ -2,8 +2,12 @@ import { ConfigError } from '@shardnet/node/config'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { PACKED_LOAD_KEY, unpackLoad } from '../workload/packed-load.ts'
-import { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
-import type { AccountSpace } from '../workload/profiles/profile.ts'
+import {
+  type PlannedLoad,
+  plannedLoadOf,
+  problemsOfWorkload,
+  type WorkloadPlace,
+} from '../workload/planned-load.ts'
 import { WorkloadError } from '../workload/workload-error.ts'
 import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
 
@@ -14,14 +18,14 @@ import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
  */
 export function mountedLoad(
   pod: Pick<LoadPod, 'workload' | 'arrivals'>,
-  space: AccountSpace,
+  space: WorkloadPlace,
   folder = WORKLOAD_FOLDER,
 ): PlannedLoad {
   try {
     const load = existsSync(join(folder, PACKED_LOAD_KEY))
       ? unpackLoad(pod, readKey(folder, PACKED_LOAD_KEY))
       : plannedLoadOf(pod, (file) => [readKey(folder, file)])
-    const problems = problemsOfFiles(load.workload, space)
+    const problems = problemsOfWorkload(load.workload, space)
     if (problems.length > 0) throw new WorkloadError(problems)
     return load
   } catch (error) {

@@ -3,7 +3,8 @@ import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
-import { ChainObservation, type EndpointLimit } from '../result/chain-shape.ts'
+import { ChainObservation } from '../result/chain-shape.ts'
+import { mergeObservations } from '../result/chain.ts'
 import type { LoadResult } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
 import { Unseen } from '../result/unseen-shape.ts'
@@ -92,7 +93,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     second: readonly number[],
   ) => first.map((value, index) => pick(value, second[index] ?? value))
   return {
-    chain: one.chain && other.chain && chainOfBoth(one.chain, other.chain),
+    chain: one.chain && other.chain && mergeObservations(one.chain, other.chain),
     startedAt: one.startedAt,
     elapsedMs: Math.max(one.elapsedMs, other.elapsedMs),
     stoppedMs: Math.max(one.stoppedMs, other.stoppedMs),
@@ -106,40 +107,4 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     reconfigurations: one.reconfigurations,
     clockJumps: [...one.clockJumps, ...other.clockJumps],
   }
-}
-
-/** Merges two generators' observations of a chain: the same blocks, and separate transactions. */
-function chainOfBoth(one: ChainObservation, other: ChainObservation): ChainObservation {
-  const lostByCause = { ...one.lostByCause }
-  for (const [cause, lost] of Object.entries(other.lostByCause))
-    lostByCause[cause] = (lostByCause[cause] ?? 0) + lost
-  const answersMs = [one, other].flatMap(({ answerP90Ms }) => answerP90Ms ?? [])
-  return {
-    ...one,
-    lostByCause,
-    limits: limitsOfBoth(one.limits, other.limits),
-    dropped: one.dropped + other.dropped,
-    reorganisations: Math.max(one.reorganisations, other.reorganisations),
-    answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
-    findings: [...new Set([...one.findings, ...other.findings])],
-    openFork: one.openFork ?? other.openFork,
-  }
-}
-
-/**
- * Merges the limits that two generators met. Rejected calls add up, but the pauses overlap, so the
- * longer one counts.
- */
-function limitsOfBoth(one: EndpointLimit[], other: EndpointLimit[]): EndpointLimit[] {
-  const byEndpoint = new Map<string, EndpointLimit>()
-  for (const limit of [...one, ...other]) {
-    const { sends = 0, reads = 0, waitedMs = 0 } = byEndpoint.get(limit.endpoint) ?? {}
-    const sums = { sends: sends + limit.sends, reads: reads + limit.reads }
-    byEndpoint.set(limit.endpoint, {
-      ...limit,
-      ...sums,
-      waitedMs: Math.max(waitedMs, limit.waitedMs),
-    })
-  }
-  return [...byEndpoint.values()]
 }

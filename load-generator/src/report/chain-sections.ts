@@ -7,7 +7,7 @@ import { countText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { fold, pairTable, type Row } from './tables.ts'
 
-/** The sections that only the report on a chain other than shardnet's has. */
+/** The sections that only the report on EVM or CometBFT chains has. */
 export function chainSections(result: LoadResult, chain: ChainResult): readonly Markup[] {
   return [chainSection(result, chain), chainTransactionsSection(result, chain)]
 }

@@ -10,9 +10,12 @@ import { bar, figureTable, fold, pairTable, section, type Row } from './tables.t
 
 /** Rows that mean nothing on another chain. */
 const OF_SHARDNET = /^(?:Shards|.* per shard|Mode|Fee|Valid for|Network id|Payers substituted.*)$/
+/** Rows that mean nothing on the Ethereum chains of a testnet. */
+const OF_PAYMENTS = /^(?:Accounts per shard|Fee|Valid for|Payers substituted.*)$/
 
 function rowsFor(chain: LoadResult['chain'], rows: readonly Row[]): readonly Row[] {
-  return rows.filter(([name]) => chain === undefined || !OF_SHARDNET.test(name))
+  const hidden = chain?.testnet === undefined ? OF_SHARDNET : OF_PAYMENTS
+  return rows.filter(([name]) => chain === undefined || !hidden.test(name))
 }
 
 /** What became of the transactions, by final status and by code. */
@@ -196,6 +199,10 @@ const METHOD = `A transaction counts once, when f + 1 validators of every shard 
   transaction without an outcome a minute after the last send is lost if its shards could be seen,
   and not observed if they could not. Rate is counted inside the measured window by
   the moment of commit; latency over the transactions scheduled in it.`
+const EVM_METHOD = `The load is spread evenly over the testnet’s Ethereum chains, through its RPC node. A
+  transaction counts once, when the RPC node shows a block that holds it with a successful receipt.
+  The RPC node shows a block after f + 1 validators confirmed it and it has executed it again.
+  Latency runs on the generator’s clock, from the scheduled sending until that block was seen.`
 const CHAIN_METHOD = `A transaction counts once, when a quorum of the endpoints shows a block that holds its hash
   with a successful result. Latency runs on the generator’s clock, from the scheduled sending
   until that block was seen. A reorganisation reverts its transactions. A transaction that is in
@@ -204,7 +211,7 @@ const CHAIN_METHOD = `A transaction counts once, when a quorum of the endpoints 
 
 /** The report's section that explains how transactions were counted. */
 export function methodSection({ chain }: LoadResult): Markup {
-  const text = markup`<p class="prose">${chain ? CHAIN_METHOD : METHOD}</p>`
+  const text = markup`<p class="prose">${chain ? (chain.testnet ? EVM_METHOD : CHAIN_METHOD) : METHOD}</p>`
   return fold({ id: 'method', title: 'How this was counted' }, false, text)
 }
 

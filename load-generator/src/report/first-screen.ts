@@ -1,4 +1,5 @@
 import { copiesText, figureMarksOf, verdictMarksOf } from '../result/caveats.ts'
+import { isOtherChain } from '../result/terms.ts'
 import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
 import { modeSentences } from '../result/mode.ts'
 import { progressOf } from '../result/progress.ts'
@@ -17,13 +18,14 @@ const CATCHING_UP_RATIO = 1.05
 export function titleOf(result: LoadResult): string {
   const { configuration, resharding, chain, search, marks, regions } = result
   const { shards, validatorsPerShard, workload, arrivals } = configuration
-  const network = chain
-    ? `${chain.kind === 'evm' ? 'EVM' : 'CometBFT'} chain ${chain.chainId}`
-    : (resharding?.stages.map(layoutText).join(' → ') ??
-      `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`)
+  const network =
+    chain && !chain.testnet
+      ? `${chain.kind === 'evm' ? 'EVM' : 'CometBFT'} chain ${chain.chainId}`
+      : (resharding?.stages.map(layoutText).join(' → ') ??
+        `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`)
   const places = new Set(regions?.pairs.flatMap(({ a, b }) => [a, b])).size
   const place = places > 1 ? `${network} in ${places} regions` : network
-  const profile = chain?.profile ?? workload.profile
+  const profile = workload.profile
   if (search !== null) return `Highest rate of ${profile} on ${place}`
   const rates = arrivals.schedule.flatMap(({ rate, toRate = rate }) => [rate, toRate])
   const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))
@@ -38,7 +40,7 @@ export function headerOf(result: LoadResult): Markup {
   const { verdict, chain, simulated, configuration } = result
   const facts = [
     'shardnet load report',
-    chain?.endpoints[0]?.client ?? result.name,
+    (isOtherChain(result) ? chain?.endpoints[0]?.client : null) ?? result.name,
     momentText(result.startedAt),
     `${timeText(result.elapsedMs)}${result.interrupted ? ', interrupted' : ''}`,
   ]
@@ -59,7 +61,7 @@ function mainReasonOf(result: LoadResult): string {
 }
 
 function passedText(result: LoadResult): string {
-  const { search, resharding, chain } = result
+  const { search, resharding } = result
   const stages = resharding?.stages ?? [result]
   const rates = stages.map((stage) =>
     isMeasured(stage) ? rateText(stage.committedPerSecond) : '–',
@@ -69,7 +71,7 @@ function passedText(result: LoadResult): string {
     ? `${rateText(search.knee.value)} a second met the objective`
     : `${rates.join(', then ')} committed a second, ${[...marks].join(', ') || 'steady'}`
   const caveats = verdictMarksOf(result).join(', ')
-  return `${rate}, ${caveats || `${chain ? 'agreement' : 'safety'} checked`}`
+  return `${rate}, ${caveats || `${isOtherChain(result) ? 'agreement' : 'safety'} checked`}`
 }
 
 function isMeasured({ window }: Pick<Stage, 'window'>): boolean {

@@ -59,7 +59,7 @@ function sectionsOf(result: LoadResult): readonly Markup[] {
     criteriaSection(result),
     scenarioSection(result),
     ...(chain
-      ? chainSections(result, chain)
+      ? [...(chain.testnet ? [safetySection(result)] : []), ...chainSections(result, chain)]
       : [safetySection(result), transactionsSection(result)]),
     heightsSection(result),
     backlogSection(result),

@@ -1,5 +1,6 @@
 import { progressOf } from '../result/progress.ts'
 import type { LoadResult } from '../result/result.ts'
+import { isOtherChain, termsOf } from '../result/terms.ts'
 import { sampleText } from '../result/simulated-shape.ts'
 import { chartFigure, type Chart, type Color, type Line } from './chart.ts'
 import { rulesOf } from './events-section.ts'
@@ -87,11 +88,11 @@ export function backlogSection(result: LoadResult): Markup {
 
 /** The chart of confirmed block heights; open if a shard stalled or was not observed. */
 export function heightsSection(result: LoadResult): Markup {
-  const { series, chain, resharding } = result
+  const { series, resharding } = result
   if (series.heights.length < 2) return markup``
   const length = Math.max(...(resharding?.stages ?? [result]).map(({ shards }) => shards.length))
   const lines = Array.from({ length }, (_, shard): Line => ({
-    label: chain ? 'Height' : `Shard ${shard}`,
+    label: isOtherChain(result) ? 'Height' : termsOf(result).shard(shard),
     color: SHARD_COLORS[shard % SHARD_COLORS.length] ?? 'grey',
     values: series.heights.map((heights) => heights[shard] ?? null),
   }))

@@ -2,6 +2,7 @@ import { percentText } from '../report/figures.ts'
 import { progressOf } from './progress.ts'
 import type { Stage } from './resharding-shape.ts'
 import type { LoadResult } from './result.ts'
+import { isOtherChain } from './terms.ts'
 
 const STEADINESS = { steady: [], notSteady: ['not steady'], unknown: ['may not be steady'] }
 /** The share of copies from which summary and report show it beside the rate. */
@@ -30,8 +31,8 @@ export function figureMarksOf(
  * Returns the caveats of a verdict: checks that were skipped or partial, and unexplained stalls.
  */
 export function verdictMarksOf(result: LoadResult): readonly string[] {
-  const { verdict, safety, chain } = result
-  const check = chain ? 'agreement' : 'safety'
+  const { verdict, safety } = result
+  const check = isOtherChain(result) ? 'agreement' : 'safety'
   const outcome = verdict.criteria.find(({ name }) => name === check)?.outcome ?? 'unknown'
   const hasStalled = progressOf(result).some(({ stoodMs = 0 }) => stoodMs > 0)
   return [

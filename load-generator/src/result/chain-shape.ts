@@ -60,6 +60,20 @@ const EndpointLimit = z.strictObject({
 export type EndpointLimit = z.infer<typeof EndpointLimit>
 
 const counted = {
+  testnet: z
+    .strictObject({
+      shards: count.describe('Number of its shards when the load began.'),
+      chains: z
+        .array(count)
+        .describe('The chains that took load. Each is one entry of the result’s shards.'),
+      behindShare: amount
+        .nullable()
+        .describe('Share of the time in which the RPC node was a second behind the validators.'),
+    })
+    .optional()
+    .describe(
+      'Set for the Ethereum chains of a testnet. chainId, senders and gas are then those of the first chain.',
+    ),
   limits: z.array(EndpointLimit).describe('The endpoints that limited requests during the run.'),
   reorganisations: count,
   dropped: count.describe(
@@ -131,7 +145,7 @@ const Gas = z.strictObject({
 })
 export type Gas = z.infer<typeof Gas>
 
-/** The part of a result that only a chain other than shardnet's has. */
+/** The part of a result that only a load on EVM or CometBFT chains has. */
 export const ChainResult = z
   .strictObject({
     ...ChainSetting.shape,

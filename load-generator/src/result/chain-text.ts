@@ -13,13 +13,18 @@ export const NEVER_ACCEPTED = 'no node accepted them'
 /** A saturated or unsteady chain is overloaded if it commits less than this share of the offer. */
 const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 
-/** The verdict of a run on another chain, where agreement takes the place of the safety check. */
+/**
+ * The verdict of a run on EVM or CometBFT chains. Unless they are a testnet's, agreement takes the
+ * place of the safety check.
+ */
 export function chainVerdictOf(
   evidence: Evidence,
   chain: ChainResult,
   result: LoadResult,
 ): Verdict {
-  const seen = { ...withLimit(evidence, chain, result.bottleneck), safety: checkOf(chain) }
+  const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
+  const safety = isOwn ? evidence.safety : checkOf(chain)
+  const seen = { ...withLimit(evidence, chain, result.bottleneck), safety }
   const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, result)
   const { money, lostByCause, isIdle } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
@@ -28,7 +33,7 @@ export function chainVerdictOf(
     reasons,
     notes: [
       ...(money === null || money.problem === null ? [] : [moneyText(money)]),
-      ...notes.filter((note) => note !== SAFETY_NOTE),
+      ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
       ...lost,
       ...(isIdle && lost.length > 0
         ? [
@@ -37,7 +42,7 @@ export function chainVerdictOf(
         : []),
     ],
     criteria: criteria.map((each) =>
-      each.name === 'safety'
+      each.name === 'safety' && !isOwn
         ? { ...each, name: 'agreement', measured: agreementText(chain) }
         : each,
     ),
@@ -114,6 +119,7 @@ export function chainRows({
   steadyState,
 }: LoadResult): readonly (readonly [string, string])[] {
   if (chain === undefined) return []
+  if (chain.testnet !== undefined) return testnetRows(chain, chain.testnet.chains)
   const { kind, chainId, endpoints, quorum, finality, isFinal, gas, money } = chain
   const clients = [...new Set(endpoints.map(({ client }) => client))].join(', ')
   const word = isFinal ? 'final' : 'included, not final'
@@ -131,4 +137,19 @@ export function chainRows({
     Money: money && moneyText(money),
   }
   return Object.entries(rows).flatMap(([name, text]) => (text === null ? [] : [[name, text]]))
+}
+
+function testnetRows({ chainId, pollMs, gas }: ChainResult, chains: readonly number[]) {
+  const [first = 0] = chains
+  const ids = chains.map((index) => Number(chainId) - first + index)
+  const names =
+    chains.length === 1
+      ? `${first} (id ${chainId})`
+      : `${chains.join(', ')} (ids ${ids[0]} to ${ids.at(-1)})`
+  const rows: (readonly [string, string])[] = [
+    ['Chains', `${names}, polled at the RPC node every ${timeText(pollMs)}`],
+  ]
+  if (gas === null || gas.perTransaction === null) return rows
+  const text = `${countText(gas.perTransaction)} a transaction, ${countText(gas.perSecond)}/s on chain ${first}`
+  return [...rows, ['Gas', text] as const]
 }

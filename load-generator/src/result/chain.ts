@@ -1,11 +1,11 @@
 import { baseFeeText, chainLimitOf, gasOf } from '../analysis/chain-limit.ts'
-import type { ChainObservation, ChainResult } from './chain-shape.ts'
+import type { ChainObservation, ChainResult, EndpointLimit } from './chain-shape.ts'
 import type { LoadResult } from './result.ts'
 
 /** The fraction of a run after which the base fee's trend is tested, even during the warm-up. */
 const FEE_FROM_SHARE = 0.2
 
-/** Adds what a driver saw of a chain that is not shardnet's. The verdict has to follow. Pure. */
+/** Adds what a driver saw of an EVM or CometBFT chain. The verdict has to follow. Pure. */
 export function withChain(result: LoadResult, seen: ChainObservation | undefined): LoadResult {
   if (seen === undefined) return result
   const { setting, blocks, marks, findings, compared, openFork, ...counted } = seen
@@ -18,7 +18,7 @@ export function withChain(result: LoadResult, seen: ChainObservation | undefined
   )
   const agreement = { findings, compared, openFork }
   const chain: ChainResult = { ...setting, ...counted, agreement, gas, money: null }
-  const { profile, call, endpoints, finality } = setting
+  const { profile, call, endpoints, finality, testnet } = chain
   const clients = [...new Set(endpoints.map(({ client }) => client))].join(', ')
   const facts = [
     { name: 'Clients', value: clients },
@@ -32,14 +32,15 @@ export function withChain(result: LoadResult, seen: ChainObservation | undefined
     bottleneck: chainLimitOf(result, chain),
     configuration: {
       ...configuration,
+      shards: testnet?.shards ?? configuration.shards,
       workload: {
         ...configuration.workload,
-        profile,
+        profile: testnet ? configuration.workload.profile : profile,
         fee: 0,
         validityHeights: 0,
         settings: { ...call },
       },
-      facts: [...facts, ...configuration.facts],
+      facts: [...(testnet ? [] : facts), ...configuration.facts],
     },
   }
 }
@@ -54,4 +55,43 @@ function withFeeTrend(state: LoadResult['steadyState'], { gas }: ChainResult): t
     causes: ['baseFeeRises', ...causes],
     reasons: [baseFeeText(gas), ...reasons],
   }
+}
+
+/** Merges the observations of two generators or chains. It keeps the blocks of the first. */
+export function mergeObservations(
+  one: ChainObservation,
+  other: ChainObservation,
+): ChainObservation {
+  const lostByCause = { ...one.lostByCause }
+  for (const [cause, lost] of Object.entries(other.lostByCause))
+    lostByCause[cause] = (lostByCause[cause] ?? 0) + lost
+  const answersMs = [one, other].flatMap(({ answerP90Ms }) => answerP90Ms ?? [])
+  return {
+    ...one,
+    lostByCause,
+    limits: limitsOfBoth(one.limits, other.limits),
+    dropped: one.dropped + other.dropped,
+    reorganisations: Math.max(one.reorganisations, other.reorganisations),
+    answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
+    findings: [...new Set([...one.findings, ...other.findings])],
+    openFork: one.openFork ?? other.openFork,
+  }
+}
+
+/**
+ * Merges the limits that two generators met. Rejected calls add up, but the pauses overlap, so the
+ * longer one counts.
+ */
+function limitsOfBoth(one: EndpointLimit[], other: EndpointLimit[]): EndpointLimit[] {
+  const byEndpoint = new Map<string, EndpointLimit>()
+  for (const limit of [...one, ...other]) {
+    const { sends = 0, reads = 0, waitedMs = 0 } = byEndpoint.get(limit.endpoint) ?? {}
+    const sums = { sends: sends + limit.sends, reads: reads + limit.reads }
+    byEndpoint.set(limit.endpoint, {
+      ...limit,
+      ...sums,
+      waitedMs: Math.max(waitedMs, limit.waitedMs),
+    })
+  }
+  return [...byEndpoint.values()]
 }

@@ -157,12 +157,14 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
   const unseen = result.unseen.filter((each) => each.shard === shard)
   const pauses = result.marks.filter(({ kind }) => kind === 'pause')
   const faults = result.marks.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
-  // Where seats are drawn, all that a fault hit may have sat in this shard.
-  const isMixed = result.configuration.facts.some(
-    ({ name, value }) =>
-      (name === 'reconfigureEveryMs' && value !== '0') ||
-      (name === 'keys' && value === 'Distributed'),
-  )
+  // Where seats are drawn or chains move, all that a fault hit may have sat in this shard.
+  const isMixed =
+    result.chain !== undefined ||
+    result.configuration.facts.some(
+      ({ name, value }) =>
+        (name === 'reconfigureEveryMs' && value !== '0') ||
+        (name === 'keys' && value === 'Distributed'),
+    )
   const hitHere = (counts: readonly number[]) =>
     isMixed ? counts.reduce((sum, count) => sum + count, 0) : (counts[shard] ?? 0)
   return timeMs.flatMap((atMs, i): Row[] => {

@@ -1,3 +1,5 @@
+import type { LoadResult } from './result.ts'
+
 /** What the sentences of a verdict call the system under load and its parts. */
 export interface Terms {
   readonly network: string
@@ -8,6 +10,11 @@ export interface Terms {
   readonly notAllObserved: string
   /** The name of a shard, capitalised for the start of a sentence. */
   readonly shard: (index: number) => string
+}
+
+/** Whether a run loaded a chain that is not shardnet's, which has no safety check. */
+export function isOtherChain({ chain }: Pick<LoadResult, 'chain'>): boolean {
+  return chain !== undefined && chain.testnet === undefined
 }
 
 export const TESTNET_TERMS: Terms = {
@@ -30,7 +37,17 @@ const CHAIN_TERMS: Terms = {
   shard: () => 'The chain',
 }
 
-/** The words for a result's verdict: those for a testnet, or those for another chain. */
-export function termsOf({ chain }: { readonly chain?: object | undefined }): Terms {
-  return chain === undefined ? TESTNET_TERMS : CHAIN_TERMS
+/** The words for a result's verdict: for a testnet, its Ethereum chains, or another chain. */
+export function termsOf({ chain }: Pick<LoadResult, 'chain'>): Terms {
+  if (chain === undefined) return TESTNET_TERMS
+  const { testnet } = chain
+  if (testnet === undefined) return CHAIN_TERMS
+  return {
+    ...TESTNET_TERMS,
+    nodes: 'endpoints',
+    aShard: 'a chain',
+    everyShard: 'every chain',
+    notAllObserved: 'not every chain was observed',
+    shard: (index) => `Chain ${testnet.chains[index]}`,
+  }
 }

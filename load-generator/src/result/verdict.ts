@@ -52,7 +52,9 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
   )
   const hasFault = isMarked({ marks, window }, 'fault')
   const hasStood = hasFault && progressOf(result).some(({ outcome }) => outcome === 'missed')
-  const isDisturbed = hasRestarts || hasPause || hasFault
+  // A load on Ethereum chains has no stages, so a resharding lies within its window.
+  const isResharded = result.chain !== undefined && isMarked({ marks, window }, 'pause')
+  const isDisturbed = hasRestarts || hasPause || isResharded || hasFault
   return {
     ...figures,
     steadyState: { ...figures.steadyState, isDisturbed },

@@ -30,6 +30,7 @@ export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../network.ts'
+export { isEvmProfile } from '../workload/profiles/evm.ts'
 export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { workloadRows } from '../result/workload-text.ts'
 export { WorkloadError } from '../workload/workload-error.ts'
@@ -44,7 +45,7 @@ export {
 export { csvCells } from '../workload/replay/csv-rows.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
 export { PACKED_LOAD_KEY, packLoad } from '../workload/packed-load.ts'
-export { type PlannedLoad, plannedLoadOf, problemsOfFiles } from '../workload/planned-load.ts'
+export { type PlannedLoad, plannedLoadOf, problemsOfWorkload } from '../workload/planned-load.ts'
 export {
   profileNames,
   profileSummary,

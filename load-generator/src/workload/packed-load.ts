@@ -21,12 +21,12 @@ const PackedReplay = z.strictObject({
 })
 
 /**
- * Compresses a workload's files for generator pods: the source of a profile, or the transfers that
- * a replay took. Returns null if the workload has no files.
+ * Compresses a workload's files for generator pods: the source of a profile, signed transactions,
+ * or the transfers that a replay took. Returns null if the workload has no files.
  * @throws {WorkloadError} if that does not fit into a ConfigMap.
  */
-export function packLoad({ workload: { module, replay } }: PlannedLoad): Uint8Array | null {
-  const text = module?.text ?? (replay && JSON.stringify(packedReplayOf(replay)))
+export function packLoad({ workload: { module, signed, replay } }: PlannedLoad): Uint8Array | null {
+  const text = module?.text ?? signed ?? (replay && JSON.stringify(packedReplayOf(replay)))
   if (text === undefined) return null
   const packed = gzipSync(text)
   if (packed.length <= PACKED_BYTES_MAX) return packed
@@ -34,7 +34,11 @@ export function packLoad({ workload: { module, replay } }: PlannedLoad): Uint8Ar
   if (replay === undefined) {
     const expected = `a smaller file ${reason}`
     throw new WorkloadError([
-      { path: '--profile', expected, got: `${packed.length} bytes in gzip` },
+      {
+        path: signed === undefined ? '--profile' : '--file',
+        expected,
+        got: `${packed.length} bytes in gzip`,
+      },
     ])
   }
   const { transfers } = replay.facts

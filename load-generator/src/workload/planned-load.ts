@@ -1,12 +1,13 @@
 import { hash } from 'node:crypto'
 import type { LoadProblem } from '../network.ts'
 import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
+import { isEvmProfile } from './profiles/evm.ts'
 import { problemsOfModule } from './profiles/module.ts'
 import type { AccountSpace, Replay } from './profiles/profile.ts'
 import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { readReplay } from './replay/read-replay.ts'
 import type { OpenFile } from './replay/transfer-reader.ts'
-import { type Workload, workloadOf, type WorkloadSpec } from './workload.ts'
+import { usesCells, type Workload, workloadOf, type WorkloadSpec } from './workload.ts'
 
 /** A workload with its arrivals: which transactions are sent, and when. */
 export interface PlannedLoad {
@@ -34,6 +35,10 @@ export function plannedLoadOf(spec: LoadSpec, open: OpenFile): PlannedLoad {
     const module = { file, text: bytes.toString(), sha256: hash('sha256', bytes), arrivals }
     return { workload: { ...workload, module }, arrivals }
   }
+  if (workload.profile === 'signed') {
+    const signed = Buffer.concat([...open(workload.file ?? '')]).toString()
+    return { workload: { ...workload, signed }, arrivals }
+  }
   if (workload.profile !== 'replay') return { workload, arrivals }
   const { files = [], rows = 0, seed } = workload
   const transfersMax = rows > 0 ? rows : Math.min(REPLAY_ROWS_MAX, countMaxOf(arrivals))
@@ -51,9 +56,27 @@ export function replayedLoadOf(spec: LoadSpec, replay: Replay): PlannedLoad {
   }
 }
 
-/** Checks a workload's replay or profile file against the shards and accounts of a testnet. */
-export function problemsOfFiles(workload: Workload, space: AccountSpace): readonly LoadProblem[] {
-  const { replay, module, options = {} } = workload
+/** The facts of a testnet that decide which workloads it can take. */
+export interface WorkloadPlace extends AccountSpace {
+  /** Whether it has Ethereum chains; false if left out. */
+  readonly hasEvm?: boolean
+}
+
+/** Checks a workload's profile, and its replay or JavaScript file, against a testnet. */
+export function problemsOfWorkload(
+  workload: Workload,
+  space: WorkloadPlace,
+): readonly LoadProblem[] {
+  const { profile, replay, module, options = {} } = workload
+  const refusal = (expected: string) => [{ path: 'spec.workload.profile', expected, got: profile }]
+  if (isEvmProfile(profile) && space.hasEvm !== true)
+    return refusal(
+      'a profile of payments, since this testnet has no Ethereum chains (start one with --evm, or spec.genesis.evm)',
+    )
+  if (usesCells(workload) && space.hasEvm === true)
+    return refusal(
+      'a profile without put, compareAndSet and get, which a testnet with Ethereum chains refuses because they could overwrite the state of contracts',
+    )
   if (module !== undefined) return problemsOfModule(options, { ...workload, space })
   return replay === undefined ? [] : problemsOfReplay(replay, space)
 }

@@ -1,4 +1,6 @@
+import { mustHold } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
+import { evmProfiles, isEvmProfile } from './profiles/evm.ts'
 import { mix } from './profiles/mix.ts'
 import { moduleProfile } from './profiles/module.ts'
 import type {
@@ -21,8 +23,8 @@ import { jackpot } from './scenarios/jackpot.ts'
 import { map } from './scenarios/map.ts'
 import { market } from './scenarios/market.ts'
 
-/** Every profile by its name in a document. */
-const profiles = {
+/** The profiles that draw transactions for the validators, by their name in a document. */
+const draftProfiles = {
   ...simpleProfiles,
   mix,
   replay,
@@ -33,6 +35,7 @@ const profiles = {
   jackpot,
   map,
 } as const
+const profiles = { ...draftProfiles, ...evmProfiles } as const
 export type ProfileName = keyof typeof profiles
 
 /** The names of all workload profiles. */
@@ -40,7 +43,9 @@ export type ProfileName = keyof typeof profiles
 export const profileNames = Object.keys(profiles) as readonly ProfileName[]
 
 /** The names of the scenarios: profiles whose transactions depend on how earlier ones ended. */
-export const scenarioNames = profileNames.filter((name) => profiles[name].scenario !== undefined)
+export const scenarioNames = profileNames.filter(
+  (name) => !isEvmProfile(name) && draftProfiles[name].scenario !== undefined,
+)
 
 /** One line about a profile, for help and documents. */
 export function profileSummary(name: ProfileName): string {
@@ -54,7 +59,8 @@ type AllFields = (typeof mix)['fields'] &
   (typeof moduleProfile)['fields'] &
   (typeof market)['fields'] &
   (typeof collectibles)['fields'] &
-  (typeof map)['fields']
+  (typeof map)['fields'] &
+  (typeof evmProfiles)['call']['fields']
 const allFields: AllFields = {
   ...mix.fields,
   ...replay.fields,
@@ -63,6 +69,7 @@ const allFields: AllFields = {
   ...market.fields,
   ...collectibles.fields,
   ...map.fields,
+  ...evmProfiles.call.fields,
 }
 
 const commonFields = {
@@ -129,6 +136,9 @@ function checkFields(
     if (flat[field] !== undefined && !Object.hasOwn(own, field))
       problem(field, `expected no ${field} with profile ${name}`)
   }
+  const needed = name === 'call' ? 'contract' : name === 'signed' ? 'file' : null
+  if (needed !== null && flat[needed] === undefined)
+    problem(needed, `expected a ${needed} with profile ${name}`)
   const { blobBytesMin: least, blobBytesMax: most } = flat
   if (typeof least === 'number' && typeof most === 'number' && least > most)
     problem('blobBytesMin', `expected at most ${most}, the value of blobBytesMax`)
@@ -161,6 +171,8 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly replay?: Replay
   /** The content of the file; set only for the profile `module`. */
   readonly module?: ProfileModule
+  /** The text of the file; set only for the profile `signed`. */
+  readonly signed?: string
 }
 
 /** Converts validated `spec.workload` without reading its files, which `plannedLoadOf` does. */
@@ -176,20 +188,22 @@ export function workloadOf(spec: WorkloadSpec): Workload {
 
 /** The settings that the profile of a workload reads, by name. */
 export function settingsOf(workload: Workload): Readonly<Record<string, unknown>> {
-  const profile: Profile = profiles[workload.profile]
-  return settingsFor(profile.fields, workload)
+  const fields: Fields = profiles[workload.profile].fields
+  return settingsFor(fields, workload)
 }
 
 /** Creates the seeded sequence of a workload's unsigned transactions. */
 export function sourceOf(workload: Workload, space: AccountSpace): DraftSource {
-  const profile: Profile = profiles[workload.profile]
+  mustHold(!isEvmProfile(workload.profile), 'the driver of EVM chains has a source of its own')
+  const profile: Profile = draftProfiles[workload.profile]
   const context = { ...workload, space }
   return profile.source(settingsOf(workload), context)
 }
 
 /** Longest payload that a workload makes. */
 export function payloadBytesMaxOf(workload: Workload): number {
-  const profile: Profile = profiles[workload.profile]
+  if (isEvmProfile(workload.profile)) return 0
+  const profile: Profile = draftProfiles[workload.profile]
   return profile.payloadBytesMax(settingsOf(workload))
 }
 
@@ -197,7 +211,15 @@ export function payloadBytesMaxOf(workload: Workload): number {
 export function dealShareOf(workload: Workload): number {
   // Any draw of a user's profile may be a deal.
   if (workload.profile === 'module') return 1
-  return profiles[workload.profile].scenario?.dealShare ?? workload.deals ?? 0
+  if (isEvmProfile(workload.profile)) return 0
+  return draftProfiles[workload.profile].scenario?.dealShare ?? workload.deals ?? 0
+}
+
+/** Whether a built-in profile sends `put`, `compareAndSet` or `get`. */
+export function usesCells(workload: Workload): boolean {
+  const { profile, phases = [] } = workload
+  const isMixedIn = phases.some(({ weights }) => (weights.cells ?? 0) > 0)
+  return profile === 'cells' || isMixedIn || isScenario(workload)
 }
 
 export function isScenario({ profile }: Workload): boolean {

@@ -45,6 +45,18 @@ function chainWith(transactions: number): ChainResult {
   }
 }
 
+test('a testnet’s RPC node is the bottleneck while it lags, unless the processor is full', () => {
+  const limitOf = (cpu: number, behindShare: number) => {
+    const loads = [{ kind: 'cpu' as const, load: cpu, limit: 0.9, text: 'busy' }]
+    const result = exampleResult({ bottleneck: { kind: 'none', text: '', loads } })
+    const testnet = { shards: 1, chains: [0], behindShare }
+    return chainLimitOf(result, { ...chainWith(40), testnet })
+  }
+  assert.match(limitOf(0.5, 0.6).text, /^The RPC node.* behind the validators for 60/)
+  assert.equal(limitOf(0.95, 0.6).kind, 'cpu')
+  assert.notEqual(limitOf(0.5, 0.1).kind, 'rpc')
+})
+
 test('a late generator is the bottleneck only while blocks have room', () => {
   const late = exampleResult({ generator: { ...exampleResult().generator, wasLimit: true } })
   assert.equal(chainLimitOf(late, chainWith(40)).kind, 'generator')

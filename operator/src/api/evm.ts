@@ -35,7 +35,7 @@ const WORD = 'up to 64 hexadecimal digits, in quotes'
 // These fields have no patterns. Each would become a CEL rule inside a map, whose estimated cost
 // an API server refuses, so `readAlloc` checks them instead.
 const amount = (what: string) =>
-  z.union([z.string().max(78), z.int()], {
+  z.union([z.string().max(78), z.int({ abort: true })], {
     error: `${what} in quotes, as decimal digits or after 0x`,
   })
 

@@ -1,6 +1,6 @@
 export { Cluster } from './cluster.ts'
 export { checkDocument, type Document, hasProblems } from './document.ts'
-export { evmParametersOf } from './evm.ts'
+export { evmParametersOf, fundsTestAccount, TEST_ACCOUNT, TEST_MNEMONIC } from './evm.ts'
 export { API_VERSION } from './field.ts'
 export { Fault, FaultPlan } from './fault.ts'
 export { faultText } from './fault-text.ts'

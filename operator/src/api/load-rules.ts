@@ -66,6 +66,15 @@ const searchRules: readonly Rule[] = [
   },
   {
     at: ['spec'],
+    cel: "self.workload.profile != 'signed' || self.generators == 1",
+    message: '1 generator with the profile signed: each would send the whole file',
+    field: '.generators',
+    broken: {
+      spec: { testnet: 'demo', workload: { profile: 'signed', file: 'a' }, generators: 2 },
+    },
+  },
+  {
+    at: ['spec'],
     cel: `!has(self.search) || !(${IS_SCENARIO})`,
     message: 'no search with a scenario: a search measures rates and checks no invariant',
     field: '.search',

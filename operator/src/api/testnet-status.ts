@@ -1,4 +1,5 @@
 import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { EVM_CHAINS_MAX } from '@shardnet/protocol/evm'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
 import { oneOf, wholeNumber } from './field.ts'
@@ -24,6 +25,12 @@ const WorstShard = z.strictObject({
   shard: wholeNumber(0, COUNT_MAX).describe('Index of the shard.'),
   readyValidators: wholeNumber(0, COUNT_MAX).describe('Ready validators of the shard.'),
   message: z.string().max(512).describe('Message of the Shard’s Ready condition.'),
+})
+
+const Chain = z.strictObject({
+  index: wholeNumber(0, EVM_CHAINS_MAX - 1).describe('Its URL is endpoints.rpc plus /evm/INDEX.'),
+  chainId: wholeNumber(0, HEIGHT_MAX).describe('Its id, as eth_chainId returns it.'),
+  shard: wholeNumber(0, COUNT_MAX).describe('The shard of the serving network that holds it.'),
 })
 
 const Endpoints = z.strictObject({
@@ -75,6 +82,12 @@ export const TestnetStatus = z.strictObject({
   endpoints: Endpoints.optional().describe(
     'In-cluster RPC addresses. Absent if another Service has the testnet’s name.',
   ),
+  chains: z
+    .array(Chain)
+    .max(EVM_CHAINS_MAX)
+    .optional()
+    .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['index'] })
+    .describe('The Ethereum chains; absent without spec.genesis.evm.'),
   image: z.string().max(512).optional().describe('Image of the validators.'),
   shards: wholeNumber(0, COUNT_MAX).optional().describe('Number of shards of the serving network.'),
   validators: wholeNumber(0, COUNT_MAX)

@@ -36,8 +36,8 @@ export class CapacityTracker {
    * Reserves the capacity of a plan. For a blocked or ending testnet only existing Shards count.
    */
   take(key: string, { plan, blockers }: HubPlan, observed: ObservedTestnet): void {
-    const isBlocked = blockers.some(
-      ({ reason }) => reason === 'InsufficientCapacity' || reason === 'DisksTooSmall',
+    const isBlocked = blockers.some(({ reason }) =>
+      ['InsufficientCapacity', 'DisksTooSmall', 'MemoryTooSmall'].includes(reason),
     )
     if (isBlocked || plan.ending !== null) this.#taken.delete(key)
     else this.#taken.set(key, capacityTaken(plan, observed))

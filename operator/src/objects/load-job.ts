@@ -281,6 +281,8 @@ function loadPodConfig(
     testnet: network?.testnet ?? spec.testnet,
     genesisParts: network ? genesisParts(network) : 0,
     httpHost: network ? httpHostOf(network) : '',
+    // The testnet's Service has its name.
+    rpcNodeUrl: network ? `http://${network.testnet}:${PORTS.http}` : '',
     ...chainOf(spec),
     generators: spec.generators,
     coordinator: `${job}-0.${job}:${LOAD_PORT}`,

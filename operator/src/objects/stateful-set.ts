@@ -13,6 +13,7 @@ import type { PodConfig } from '@shardnet/node/pod'
 import { quantityBytes } from '../api/quantity.ts'
 import type { Wire } from '../api/wire.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
+import { validatorMebibytesOf } from '../plan/evm-chains.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { addressBookVolume, predecessorBooks } from './address-book-config-map.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
@@ -126,7 +127,7 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire
       { name: 'p2p', containerPort: PORTS.p2p, protocol: 'TCP' },
       { name: METRICS_PODS.validator.port, containerPort: PORTS.http, protocol: 'TCP' },
     ],
-    resources: podResources(shard),
+    resources: validatorResources(shard),
     securityContext: containerSecurity(),
     // The first start derives the table of accounts, which takes as long as there are accounts.
     startupProbe: {
@@ -190,6 +191,15 @@ function podConfigOf({ shard, network, storage, corsOrigins }: ShardPlan): PodCo
     diskBytesMax: diskBytesMaxOf(storage.size, 'pods'),
     ...(predecessor && { predecessor }),
   }
+}
+
+/** Unless the Testnet says how much memory a pod gets, it requests room for full chains. */
+function validatorResources(shard: ShardPlan): ReturnType<typeof podResources> {
+  const given = podResources(shard)
+  const isSet = (given.requests?.['memory'] ?? given.limits?.['memory']) !== undefined
+  if (isSet || shard.network.evm === undefined) return given
+  const memory = `${validatorMebibytesOf(shard.network)}Mi`
+  return { ...given, requests: { ...given.requests, memory } }
 }
 
 function nodeOptions({ resources }: ShardPlan): string {

@@ -9,6 +9,7 @@ import {
 } from './budget-lending.ts'
 import { gatewaysOf } from './budget.ts'
 import { diskProblem } from './disk-budget.ts'
+import { memoryProblem } from './evm-chains.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
 import { type ClusterCapacity, capacityBlockers } from './capacity.ts'
@@ -37,6 +38,7 @@ export interface Blocker {
     | 'ClusterUnknown'
     | 'ClusterUnreachable'
     | 'DisksTooSmall'
+    | 'MemoryTooSmall'
     | 'InsufficientCapacity'
     | 'RollingOut'
     | 'StepFailed'
@@ -58,7 +60,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const plan = planTestnet(desired, snapshot.observed)
   const noCapacity = plan.ending === null ? capacityBlockers(plan, snapshot) : []
   const blockers: Blocker[] = [...noCapacity]
-  const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : diskBlocker(desired, plan)
+  const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : sizeBlocker(desired, plan)
   const started = new Set<string>()
   const isChanged = plan.ending === null && !desired.spec.paused
   const { observed, progress } = snapshot
@@ -92,11 +94,13 @@ function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSn
   return { ...plan, actions: [...plan.actions, ...changed] }
 }
 
-/** The blocker for disks that are too small for a network that is about to be created. */
-function diskBlocker({ spec }: Testnet, { actions, disk }: Plan): Blocker | null {
+/** The blocker for disks or memory that are too small for a network about to be created. */
+function sizeBlocker({ spec }: Testnet, { actions, disk, network }: Plan): Blocker | null {
   if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
   const message = diskProblem(disk, spec.storage.size, 'pods')
-  return message === null ? null : { reason: 'DisksTooSmall', message }
+  if (message !== null) return { reason: 'DisksTooSmall', message }
+  const memory = memoryProblem(network, spec.resources.limits?.memory)
+  return memory === null ? null : { reason: 'MemoryTooSmall', message: memory }
 }
 
 interface Turn {

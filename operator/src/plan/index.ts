@@ -1,5 +1,6 @@
 export type { Action, PlannedCondition } from './action.ts'
 export { changesNetwork, discardsLedger, problemsOfChange } from './change.ts'
+export { chainlessShardsText, chainsOf, type PlacedChain } from './evm-chains.ts'
 export { accountOfFaults, type FaultCourse } from './fault-account.ts'
 export {
   type FaultStep,

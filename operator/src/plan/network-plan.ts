@@ -101,9 +101,9 @@ export function successorPlanOf(
 
 /** The inputs of a network's disk needs, with `accounts` spread evenly over its shards. */
 export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFactors {
-  const { shards, validatorsPerShard, protocol } = network
+  const { shards, validatorsPerShard, protocol, evm } = network
   const perShard = Math.ceil(accounts / shards)
-  return { shards, validatorsPerShard, protocol, accounts: { perShard } }
+  return { shards, validatorsPerShard, protocol, evm, accounts: { perShard } }
 }
 
 /**

@@ -1,3 +1,4 @@
+import { evmMemoryBytesOf } from '@shardnet/node/config'
 import type { LoadResult } from '@shardnet/load-generator'
 import { type Quantity, quantityBytes } from '../api/quantity.ts'
 import type { Cause } from './conditions.ts'
@@ -87,12 +88,17 @@ interface CheckedWork {
  */
 export function safetyBudgetOf(
   { counts, shards }: CheckedWork,
-  { validatorsPerShard, accounts, shards: count }: NetworkPlan,
+  { validatorsPerShard, accounts, shards: count, evm }: NetworkPlan,
 ): SafetyBudget {
   const heights = shards.reduce((sum, shard) => sum + shard.heightLast - shard.heightFirst, 0)
   const blocks = heights * validatorsPerShard
   const held = accounts.perShard * (accounts.shards ?? count)
-  const memory = 256 * MEBIBYTE + 512 * held + 4_096 * blocks + 64 * counts.sent
+  const memory =
+    256 * MEBIBYTE +
+    512 * held +
+    4_096 * blocks +
+    64 * counts.sent +
+    evmMemoryBytesOf({ shards: 1, evm })
   const disk =
     64 * MEBIBYTE + (256 * counts.sent + 192 * held) * validatorsPerShard + 2_048 * blocks
   return {

@@ -7,6 +7,7 @@ import {
   readyIfAvailable,
   shortened,
 } from './conditions.ts'
+import { chainlessShardsText } from './evm-chains.ts'
 import type { Blocker } from './hub-plan.ts'
 import type { PodProblem } from './pod-problem.ts'
 import { CPU_ADVICE } from './shard-health.ts'
@@ -20,6 +21,7 @@ const STEADY_AFTER_MS = 60_000
 const STALLED_REASONS: ReadonlySet<string> = new Set([
   'ClusterUnknown',
   'DisksTooSmall',
+  'MemoryTooSmall',
   'ImageCannotStart',
   'ImageMissing',
   'KeyRefused',
@@ -105,7 +107,11 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
   const isRepeated = available.status === 'True' && degraded.message.includes(CPU_ADVICE)
   const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
   const parts = [commits, ...(progressing.status === 'True' ? [progressing] : []), ...problems]
-  const sentences = [...new Set(parts.map(({ message }) => message.replace(/\.?$/, '.')))]
+  const messages = [
+    ...parts.map(({ message }) => message),
+    chainlessShardsText(snapshot.hub.plan.serving) ?? [],
+  ].flat()
+  const sentences = [...new Set(messages.map((each) => each.replace(/\.?$/, '.')))]
   const message = shortened(
     sentences
       .filter((one) => !sentences.some((other) => other !== one && other.includes(one)))

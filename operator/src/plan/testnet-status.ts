@@ -3,6 +3,7 @@ import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { RATE_MAX, STATUS_NAMES_MAX } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { lacksQuorum } from './conditions.ts'
+import { chainsOf } from './evm-chains.ts'
 import { reshardingFields } from './resharding-status.ts'
 import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
 import { isGone, testnetSummary } from './testnet-conditions.ts'
@@ -41,6 +42,7 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
     ...(observedTime === undefined ? {} : { observedTime }),
     ...(isGone(snapshot) ? {} : { generation, ready: `${ready}/${validators}` }),
     ...(networkId === null ? {} : { networkId }),
+    ...(networkId !== null && network.evm && { chains: chainsOf(network) }),
     image: snapshot.image,
     shards: new Set(shards.map(({ plan }) => plan.shard)).size,
     validators: isGone(snapshot) ? 0 : validators,

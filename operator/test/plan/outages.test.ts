@@ -228,6 +228,7 @@ const CAUSES: Record<
   ...{ PodsRefused: true, KeysMissing: true, ImageMissing: true, GatewaysUnknown: true },
   ...{ NodePortsExhausted: true, DisksCannotGrow: true, ClusterUnknown: true, StepFailed: true },
   ...{ ClusterUnreachable: true, DisksTooSmall: true, InsufficientCapacity: true },
+  MemoryTooSmall: true,
   ...{ VolumeLost: true, ValidatorJoining: true, ValidatorObserving: true },
   ...{ DrainTimedOut: true, TooManyAccounts: true, CannotReshard: true },
 }

@@ -40,6 +40,8 @@ export interface ChainDriverOptions {
   readonly network: Network
   readonly source: Source
   readonly setting: ChainSetting
+  /** The shard under which the tally counts this chain; 0 unless a run loads several. */
+  readonly shard: number
   /** Called with the reason when a run cannot begin. The run then sends nothing. */
   readonly onObstacle: (reason: string) => void
   /** Gets a sentence when an endpoint stops answering, and when it is back. */
@@ -127,7 +129,7 @@ export class ChainDriver implements Driver {
       this.#next = null
       // From here on it waits for the node, and not for the generator.
       tally.onScheduled(scheduledMs)
-      tally.onSent(0, scheduledMs, nowMs)
+      tally.onSent(this.#options.shard, scheduledMs, nowMs)
       this.#outbox.add(signed, scheduledMs, nowMs)
     }
     const gatherMs = Math.min(GATHER_MS.max, GATHER_MS.perTransaction * (tally.sent - sentBefore))
@@ -295,7 +297,7 @@ export class ChainDriver implements Driver {
     const nowMs = Math.max(atMs, scheduledMs)
     this.#context.tally.onFinalStatus({
       status,
-      payerShard: 0,
+      payerShard: this.#options.shard,
       crossShard: false,
       scheduledMs,
       nowMs,

@@ -2,7 +2,8 @@ import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
 import type { LoadProblem } from '../../network.ts'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
-import { problemsOfFiles } from '../../workload/planned-load.ts'
+import { problemsOfWorkload, type WorkloadPlace } from '../../workload/planned-load.ts'
+import { isEvmProfile } from '../../workload/profiles/evm.ts'
 import {
   SIGNATURES_PER_WORKER,
   SIGNED_BYTES_MAX,
@@ -19,9 +20,7 @@ import {
 } from '../../workload/workload.ts'
 
 /** The facts of the genesis and of the generator's machine that bound a load. */
-export interface LoadEnvironment {
-  readonly shards: number
-  readonly accountsPerShard: number
+export interface LoadEnvironment extends WorkloadPlace {
   readonly payloadBytesMax: number
   /** Least time from one block to the next. */
   readonly blockIntervalMs: number
@@ -39,6 +38,7 @@ export function problemsOfLoad(
   arrivals: Arrivals,
   environment: LoadEnvironment,
 ): readonly LoadProblem[] {
+  if (isEvmProfile(workload.profile)) return problemsOfWorkload(workload, environment)
   const problems: LoadProblem[] = []
   const payload = payloadBytesMaxOf(workload)
   if (payload > environment.payloadBytesMax) {
@@ -55,7 +55,7 @@ export function problemsOfLoad(
       got: String(environment.accountsPerShard),
     })
   }
-  problems.push(...problemsOfFiles(workload, environment))
+  problems.push(...problemsOfWorkload(workload, environment))
   const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
   return [...problems, ...more(workload, arrivals, environment)]
 }

@@ -26,7 +26,7 @@ const file: Field<string, string> = {
     .string()
     .max(1_024)
     .describe(
-      'JavaScript file of the profile; relative to where the command is typed, or a key of `workloadConfigMap` if that is set.',
+      'JavaScript file of the profile module, or the transactions of signed as JSON lines with raw and sender; relative to where the command is typed, or a key of `workloadConfigMap` if that is set.',
     ),
   fallback: '',
   resolve: (name) => name,

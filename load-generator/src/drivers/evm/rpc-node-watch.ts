@@ -1,0 +1,96 @@
+import { z } from 'zod'
+import type { Clock } from '../../driver.ts'
+import type { ResultMark } from '../../result/series-shape.ts'
+
+const POLL_EVERY_MS = 1_000
+const ANSWER_MS = 10_000
+
+/** What a load reads of the RPC node's `/api/overview`. */
+const Overview = z.object({
+  nowMs: z.number(),
+  chains: z.array(z.object({ head: z.object({ number: z.int() }).nullable(), confirmed: z.int() })),
+  periods: z.array(
+    z.object({
+      kind: z.string(),
+      label: z.string(),
+      fromMs: z.number(),
+      untilMs: z.number().nullable(),
+    }),
+  ),
+})
+type Overview = z.infer<typeof Overview>
+
+/**
+ * Asks a testnet's RPC node once a second for what Ethereum's methods do not tell: whether it keeps
+ * up with the validators, and when the testnet is resharded.
+ */
+export class RpcNodeWatch {
+  readonly #url: string
+  readonly #clock: Clock
+  readonly #abort = new AbortController()
+  /** The reshardings during the run, by their start on the RPC node's clock. */
+  readonly #reshardings = new Map<number, ResultMark>()
+  #previous: Overview | null = null
+  #compared = 0
+  #behind = 0
+  #nextPollMs = 0
+
+  constructor(rpcNodeUrl: string, clock: Clock) {
+    this.#url = `${rpcNodeUrl}/api/overview`
+    this.#clock = clock
+  }
+
+  /**
+   * The share of the polls at which the RPC node had not yet executed a block that the validators
+   * had confirmed at the poll before. It is null without two answers.
+   */
+  get behindShare(): number | null {
+    return this.#compared === 0 ? null : this.#behind / this.#compared
+  }
+
+  get marks(): ResultMark[] {
+    return [...this.#reshardings.values()]
+  }
+
+  /** Starts a poll if one is due and none is under way. */
+  sweep(): void {
+    if (this.#clock.nowMs() >= this.#nextPollMs) void this.#poll()
+  }
+
+  close(): void {
+    this.#abort.abort()
+  }
+
+  async #poll(): Promise<void> {
+    this.#nextPollMs = Number.POSITIVE_INFINITY
+    const signal = AbortSignal.any([this.#abort.signal, AbortSignal.timeout(ANSWER_MS)])
+    // The drivers of the chains report an RPC node that does not answer.
+    const body = await fetch(this.#url, { signal })
+      .then((response) => response.json())
+      .catch(() => null)
+    const { data } = Overview.safeParse(body)
+    if (data !== undefined) this.#observe(data)
+    this.#nextPollMs = this.#clock.nowMs() + POLL_EVERY_MS
+  }
+
+  #observe(seen: Overview): void {
+    const before = this.#previous?.chains
+    this.#previous = seen
+    if (before !== undefined) {
+      const isBehind = seen.chains.some(
+        ({ head }, index) => (head?.number ?? 0) < (before[index]?.confirmed ?? 0),
+      )
+      this.#compared += 1
+      this.#behind += Number(isBehind)
+    }
+    const startMs = seen.nowMs - this.#clock.nowMs()
+    for (const { kind, label, fromMs, untilMs } of seen.periods) {
+      const times = {
+        atMs: Math.max(0, fromMs - startMs),
+        untilMs: (untilMs ?? seen.nowMs) - startMs,
+      }
+      if (kind === 'resharding' && times.untilMs > 0)
+        this.#reshardings.set(fromMs, { kind: 'pause', ...times, text: `Resharding: ${label}` })
+    }
+  }
+}
