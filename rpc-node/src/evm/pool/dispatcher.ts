@@ -10,8 +10,6 @@ import type { Entry, Sender } from './waiting.ts'
 
 /** The longest run. A validator that is one run behind still has it within its 64 nonces. */
 const RUN_MAX = 32
-/** A run ends once it has this part of a block's gas, so that other clients get their turn. */
-const RUN_GAS_SHARE = 1 / 8
 /** No further run is added to a frame of this size, which keeps it below the stream's limit. */
 const FRAME_BYTES = 262_144
 /** How long a validator is avoided after it refused a run, and after a run got no results. */
@@ -175,12 +173,11 @@ export class Dispatcher {
   #startRun({ networkId }: ChainShard, link: Link, sender: Sender): Uint8Array[] {
     const sentAtMs = this.#ports.nowMs()
     const run: Run = { sender, link, sentAtMs, open: new Map(), hasCopy: false, isRefused: false }
-    const gasMax = this.#gasUnderWay + RUN_GAS_SHARE * this.#ports.gasLimit
     const envelopes: Uint8Array[] = []
     this.#runs.set(sender, run)
     for (let bytes = 0; run.open.size < RUN_MAX && bytes < FRAME_BYTES;) {
       const entry = sender.entries.get(sender.next + run.open.size)
-      if (entry === undefined || this.#gasUnderWay >= gasMax || !this.#fits(entry)) break
+      if (entry === undefined || !this.#fits(entry)) break
       const envelope = envelopeOf(networkId, this.#ports.chain, entry.transaction)
       const tag = transactionTagOf(envelope)
       run.open.set(this.#reference, { entry, tag })
