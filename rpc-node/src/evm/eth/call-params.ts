@@ -88,12 +88,6 @@ export function callOf(
   { chain, parameters }: ChainContext,
 ): Omit<EvmCall, 'block' | 'gasLimit'> {
   const { data, input, gasPrice, maxFeePerGas, maxPriorityFeePerGas, authorizationList } = request
-  if (data !== undefined && input !== undefined && !data.equals(input)) {
-    throw new EthError(
-      'both "data" and "input" are set and not equal. ' +
-        'Please use "input" to pass transaction call data',
-    )
-  }
   if (gasPrice !== undefined && (maxFeePerGas ?? maxPriorityFeePerGas) !== undefined) {
     throw new EthError('both gasPrice and (maxFeePerGas or maxPriorityFeePerGas) specified')
   }

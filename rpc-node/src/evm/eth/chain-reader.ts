@@ -45,7 +45,7 @@ export class ChainReader {
   }
 
   blockAt(number: number): BlockView {
-    const view = this.#views.get(number)
+    const view = number < this.history.oldest ? undefined : this.#views.get(number)
     if (view === undefined) return this.add(this.history.blockAt(number) ?? this.#pruned(number))
     this.#views.delete(number)
     this.#views.set(number, view)

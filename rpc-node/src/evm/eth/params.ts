@@ -151,7 +151,7 @@ export function parseBlockName(value: unknown): BlockName {
   if (typeof value !== 'object') return parseBlockNumber(value)
   const { blockNumber, blockHash } = parseBlockObject(value)
   if (blockHash === undefined)
-    return blockNumber ?? refuseParams('neither block nor hash specified')
+    return blockNumber ?? refuseParams('must specify either BlockHash or BlockNumber')
   if (blockNumber === undefined) return { hash: blockHash }
   return refuseParams('cannot specify both BlockHash and BlockNumber, choose one or the other')
 }
