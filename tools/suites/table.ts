@@ -80,6 +80,9 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     signatures: { files: ['node/test/signatures/differential.test.ts'] },
     'wrong-lanes': { files: ['node/test/signatures/wrong-lanes.test.ts'] },
   },
+  evm: {
+    schemas: { files: ['rpc-node/test/eth-schemas.test.ts'] },
+  },
   node: {
     processes: {
       files: [

@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import * as Authorization from 'ox/Authorization'
+import { loadEvmEngine } from '@shardnet/node/evm'
+import { EVM_BASE_FEE } from '@shardnet/protocol/evm'
+import {
+  ALICE,
+  at,
+  authorize,
+  code,
+  hashOf,
+  hex,
+  openChain,
+  sign,
+  START_TIME,
+  words,
+} from './eth-chain.ts'
+
+const NOBODY = `0x${'77'.repeat(20)}`
+
+test('a revert is error 3 with its data, and with its reason if that can be decoded', async (t) => {
+  const { answer } = await openChain(t)
+  const text = Buffer.from('no').toString('hex').padEnd(64, '0')
+  const reasons = {
+    [`0x08c379a0${words(32, 2).slice(2)}${text}`]: ': no',
+    [`0x08c379a0${words(32, 99).slice(2)}${text}`]: '',
+    [`0x4e487b71${words(0x12).slice(2)}`]: ': division or modulo by zero',
+    '0x': '',
+  }
+  for (const [data, reason] of Object.entries(reasons)) {
+    const expected = { error: { code: 3, message: `execution reverted${reason}`, data } }
+    assert.deepEqual(await answer('eth_call', [{ to: at.reverter, data }]), expected)
+    assert.deepEqual(await answer('eth_estimateGas', [{ to: at.reverter, input: data }]), expected)
+  }
+})
+
+test('a call sees its block, and an estimate the time of the next one', async (t) => {
+  const { ask, mine } = await openChain(t)
+  await mine()
+  await mine()
+  t.mock.timers.enable({ apis: ['Date'], now: 1_000 * (START_TIME + 600) })
+  const clock = { to: at.clock }
+  assert.equal(await ask('eth_call', clock, '0x1'), words(1, START_TIME))
+  assert.equal(await ask('eth_call', clock), words(2, START_TIME + 1))
+  assert.equal(await ask('eth_call', clock, 'pending'), words(3, START_TIME + 600))
+  assert.equal(await ask('eth_call', clock, 'latest', null, { time: '0x5' }), words(2, 5))
+  // This code jumps to an invalid place before that time.
+  const locked = { [NOBODY]: { code: `0x63${(START_TIME + 600).toString(16)}42105f57` } }
+  assert.ok(await ask('eth_estimateGas', { to: NOBODY }, 'latest', locked))
+})
+
+test('state overrides apply to one call', async (t) => {
+  const { ask, refusal, mine } = await openChain(t)
+  await mine(sign(0, { to: at.store, data: words(5) }))
+  const [slots, read] = [{ [words(0)]: words(9) }, { to: at.store }]
+  assert.equal(
+    await ask('eth_call', read, 'latest', { [at.store]: { stateDiff: slots } }),
+    words(9),
+  )
+  assert.equal(await ask('eth_call', read), words(5))
+  const deployed = { [NOBODY]: { code: code.store, state: slots } }
+  assert.equal(await ask('eth_call', { to: NOBODY }, 'latest', deployed), words(9))
+  assert.match(
+    await refusal('eth_call', read, 'latest', { [at.store]: { state: {} } }),
+    /stateDiff/,
+  )
+  const pay = { from: NOBODY, to: ALICE, value: '0x1' }
+  assert.match(await refusal('eth_call', pay), /insufficient funds/)
+  assert.equal(await ask('eth_call', pay, 'latest', { [NOBODY]: { balance: '0x1' } }), '0x')
+})
+
+test('an estimate suffices, and counts refunds, access lists and authorizations', async (t) => {
+  const { ask, mine } = await openChain(t)
+  const estimate = async (call: object) =>
+    Number(await ask('eth_estimateGas', { from: ALICE, to: NOBODY, ...call }))
+  const isNear = (gas: number, least: number) => gas >= least && gas <= least * 1.016
+  assert.equal(await estimate({ value: '0x1' }), 21_000)
+  const accessList = [{ address: NOBODY, storageKeys: [words(1)] }]
+  assert.ok(isNear(await estimate({ accessList }), 21_000 + 2_400 + 1_900))
+  const authorizationList = Authorization.toRpcList([authorize(1, at.store)])
+  assert.ok(isNear(await estimate({ authorizationList }), 21_000 + 25_000))
+  assert.ok(isNear(await estimate({ to: at.greedy, data: words(100_000) }), 121_171))
+  for (const [nonce, data] of [words(5), words(0)].entries()) {
+    const gas = BigInt(await estimate({ to: at.store, data }))
+    const raw = sign(nonce, { to: at.store, data, gas })
+    await mine(raw)
+    assert.equal((await ask('eth_getTransactionReceipt', hashOf(raw)))['status'], '0x1')
+  }
+})
+
+test('an estimate stays within the limits of gas, funds and work', async (t) => {
+  const { ask, refusal } = await openChain(t, { gasLimit: 5_000_000 })
+  const allowance = (gas: number) => `-32000 gas required exceeds allowance (${gas})`
+  const spin = { from: NOBODY, to: at.spinner }
+  assert.equal(await refusal('eth_estimateGas', spin), allowance(5_000_000))
+  assert.equal(await refusal('eth_estimateGas', { ...spin, gas: hex(30_000) }), allowance(30_000))
+  const funds = { [NOBODY]: { balance: hex(40_000 * EVM_BASE_FEE) } }
+  const priced = { ...spin, maxFeePerGas: hex(EVM_BASE_FEE) }
+  assert.equal(await refusal('eth_estimateGas', priced, 'latest', funds), allowance(40_000))
+  assert.match(await refusal('eth_estimateGas', priced), /insufficient funds/)
+  assert.equal(await refusal('eth_call', { ...spin, gas: hex(30_000) }), '-32000 out of gas')
+  const runs = t.mock.method(loadEvmEngine(), 'call')
+  const gas = Number(await ask('eth_estimateGas', { to: at.greedy, data: words(4_000_000) }))
+  assert.ok(gas > 4_021_000 && gas <= 5_000_000)
+  assert.ok(runs.mock.callCount() <= 14, `${runs.mock.callCount()} runs`)
+})
+
+test('the meter and a full chain are named, and a full chain can still be read', async (t) => {
+  const { ask, refusal } = await openChain(t, { cellsMax: 1 })
+  const write = { from: ALICE, to: at.store, data: words(1) }
+  for (const method of ['eth_call', 'eth_estimateGas']) {
+    assert.match(await refusal(method, { to: at.recoverer }), /^-32000 execution aborted/)
+    assert.match(await refusal(method, write), /^-32000 the chain is full/)
+  }
+  assert.equal(await ask('eth_call', { to: at.store }), words(0))
+})
+
+test('a waiting transaction is known by its hash and counted as pending', async (t) => {
+  const { ask, refusal, mine } = await openChain(t)
+  const [first, second] = [sign(0), sign(1)]
+  for (const raw of [second, first, first]) {
+    assert.equal(await ask('eth_sendRawTransaction', raw), hashOf(raw))
+  }
+  const { from, blockHash } = await ask('eth_getTransactionByHash', hashOf(second))
+  assert.deepEqual([from, blockHash], [ALICE, null])
+  assert.equal(await ask('eth_getTransactionReceipt', hashOf(second)), null)
+  assert.equal(await ask('eth_getTransactionCount', ALICE, 'pending'), '0x2')
+  assert.equal(await ask('eth_getTransactionCount', ALICE, 'latest'), '0x0')
+  await mine(first)
+  const stale = sign(0, { value: 1n })
+  assert.match(await refusal('eth_sendRawTransaction', stale), /^-32000 nonce too low/)
+})
+
+test('a synchronous send ends with the receipt, the reason of a drop, or a timeout', async (t) => {
+  const { api, ask, answer, refusal, mine, session } = await openChain(t)
+  t.mock.timers.enable({ apis: ['Date'] })
+  const method = 'eth_sendRawTransactionSync'
+  const [first, loser, early] = [sign(0), sign(1), sign(3)]
+  const waits = [answer(method, [first]), answer(method, [loser]), answer(method, [early, 500])]
+  assert.ok(api.isWatched)
+  await mine(first, sign(1, { value: 1n }))
+  t.mock.timers.tick(500)
+  api.tick()
+  const receipt = await ask('eth_getTransactionReceipt', hashOf(first))
+  const late = "The transaction was added to the transaction pool but wasn't processed in 0.5s"
+  assert.deepEqual(await Promise.all(waits), [
+    { result: receipt },
+    { error: { code: 5, message: 'nonce too low: next nonce 2, tx nonce 1', data: hashOf(loser) } },
+    { error: { code: 4, message: `${late}: it waits for nonce 2`, data: hashOf(early) } },
+  ])
+  assert.deepEqual(await ask(method, first), receipt)
+  const many = Array.from({ length: 1_024 }, () => answer(method, [early]))
+  assert.match(await refusal(method, sign(2)), /^-32005 too many calls/)
+  assert.equal(await ask('eth_getTransactionCount', ALICE, 'pending'), '0x2')
+  api.endSession(session)
+  await Promise.all(many)
+  assert.ok(!api.isWatched)
+  assert.deepEqual(await ask(method, first), receipt)
+})

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
+import { at, hashOf, type Json, openChain, openSession, sign, words } from './eth-chain.ts'
+
+const logged = (nonce: number, ...topics: number[]) =>
+  sign(nonce, { to: at.logger, data: words(...topics) })
+const chatter = (nonce: number, logs: number) =>
+  sign(nonce, { to: at.chatter, data: words(logs), gas: 3_000_000n })
+const blocksOf = (logs: Json[]) => logs.map((log) => Number(log['blockNumber']))
+
+test('logs are selected by range, address and topics', async (t) => {
+  const { ask, refusal, mine } = await openChain(t)
+  for (const raw of [logged(0, 1, 2), logged(1, 2, 1), chatter(2, 1), logged(3, 1, 3)]) {
+    await mine(raw)
+  }
+  const find = async (filter: object) =>
+    blocksOf(await ask('eth_getLogs', { fromBlock: 'earliest', ...filter }))
+  assert.deepEqual(await find({}), [1, 2, 3, 4])
+  assert.deepEqual(await find({ fromBlock: undefined }), [4])
+  assert.deepEqual(await find({ address: at.logger, toBlock: '0x3' }), [1, 2])
+  assert.deepEqual(await find({ address: [at.store, at.chatter], topics: [] }), [3])
+  assert.deepEqual(await find({ topics: [words(1)] }), [1, 4])
+  assert.deepEqual(await find({ topics: [null, [words(1), words(3)]] }), [2, 4])
+  assert.deepEqual(await find({ topics: [null, null, null] }), [])
+  const { hash: blockHash } = await ask('eth_getBlockByNumber', '0x2', false)
+  assert.deepEqual(await find({ fromBlock: null, blockHash }), [2])
+  assert.match(await refusal('eth_getLogs', { toBlock: '0x1' }), /invalid block range params/)
+  assert.match(await refusal('eth_getLogs', { toBlock: '0x5' }), /beyond current head block/)
+})
+
+test('too many logs are refused with a range that works, or come in further polls', async (t) => {
+  const { ask, refusal, mine } = await openChain(t)
+  const id = await ask('eth_newFilter', {})
+  await mine(chatter(0, 6_000))
+  await mine()
+  await mine(chatter(1, 4_001))
+  assert.equal(
+    await refusal('eth_getLogs', { fromBlock: '0x1' }),
+    '-32005 query returned more than 10000 results. Try with this block range [0x1, 0x2].',
+  )
+  for (const count of [6_000, 4_001, 0]) {
+    assert.equal((await ask<Json[]>('eth_getFilterChanges', id)).length, count)
+  }
+})
+
+test("a client's searches run one after the other, in its turns, until it leaves", async (t) => {
+  const { answer, mine } = await openChain(t)
+  for (let i = 0; i < 4; i++) await mine()
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => (nowMs += 10))
+  const [session, gone] = [openSession(), openSession()]
+  const ended: string[] = []
+  const search = (fromBlock: string, from = session) =>
+    answer('eth_getLogs', [{ fromBlock }], from).finally(() => ended.push(fromBlock))
+  const searches = [search('0x0'), search('0x1', gone), search('0x4')]
+  gone.isOpen = false
+  const [, skipped] = await Promise.all(searches)
+  assert.deepEqual(ended, ['0x0', '0x1', '0x4'])
+  assert.ok(session.turns >= 5 && gone.turns === 1 && skipped?.['error'])
+})
+
+test('filters report each change once, and expire when nobody polls them', async (t) => {
+  const { api, ask, refusal, mine } = await openChain(t)
+  t.mock.timers.enable({ apis: ['Date'] })
+  await mine(logged(0, 1, 1))
+  const logs = await ask('eth_newFilter', { fromBlock: '0x0', topics: [words(1)] })
+  const blocks = await ask('eth_newBlockFilter')
+  const pending = await ask('eth_newPendingTransactionFilter')
+  const raw = logged(1, 1, 1)
+  await ask('eth_sendRawTransaction', raw)
+  await mine(raw, logged(2, 2, 2))
+  const { hash } = await ask('eth_getBlockByNumber', 'latest', false)
+  assert.deepEqual(blocksOf(await ask('eth_getFilterChanges', logs)), [2])
+  assert.deepEqual(blocksOf(await ask('eth_getFilterLogs', logs)), [1, 2])
+  assert.deepEqual(await ask('eth_getFilterChanges', blocks), [hash])
+  assert.deepEqual(await ask('eth_getFilterChanges', pending), [hashOf(raw)])
+  t.mock.timers.tick(200_000)
+  assert.deepEqual(await ask('eth_getFilterChanges', logs), [])
+  t.mock.timers.tick(200_000)
+  api.tick()
+  assert.equal(await refusal('eth_getFilterChanges', blocks), '-32000 filter not found')
+  assert.equal(await ask('eth_uninstallFilter', logs), true)
+  assert.equal(await ask('eth_uninstallFilter', logs), false)
+})
+
+test('subscriptions get every block, log and transaction in order', async (t) => {
+  const { api, ask, answer, mine, session } = await openChain(t)
+  const heads = await ask('eth_subscribe', 'newHeads')
+  const logs = await ask('eth_subscribe', 'logs', { topics: [words(1)] })
+  const pending = await ask('eth_subscribe', 'newPendingTransactions', true)
+  const resultsOf = (id: unknown) =>
+    session.pushed.flatMap(({ params }) =>
+      params.subscription === id ? [params.result as Json] : [],
+    )
+  const raw = logged(0, 1, 1)
+  await ask('eth_sendRawTransaction', raw)
+  for (const each of [raw, logged(1, 2, 2), logged(2, 1, 2)]) await mine(each)
+  await until('six notifications', () => session.pushed.length === 6)
+  assert.equal(
+    resultsOf(heads)
+      .map((head) => head['number'])
+      .join(),
+    '0x1,0x2,0x3',
+  )
+  assert.deepEqual(blocksOf(resultsOf(logs)), [1, 3])
+  assert.equal(resultsOf(pending)[0]?.['hash'], hashOf(raw))
+  assert.ok((await answer('eth_unsubscribe', [heads], openSession()))['error'])
+  assert.equal(await ask('eth_unsubscribe', heads), true)
+  await mine(logged(3, 1, 1))
+  await until('another log', () => resultsOf(logs).length === 3)
+  assert.equal(resultsOf(heads).length, 3)
+  assert.ok(api.isWatched)
+  api.endSession(session)
+  assert.ok(!api.isWatched)
+  assert.deepEqual(await answer('eth_subscribe', ['newHeads'], { ...session, push: null }), {
+    error: { code: -32_601, message: 'notifications not supported' },
+  })
+})
+
+test('filters and subscriptions are limited for each client and in all', async (t) => {
+  const { api, answer } = await openChain(t)
+  const subscribe = async (session: ReturnType<typeof openSession>) =>
+    JSON.stringify(await answer('eth_subscribe', ['newHeads'], session))
+  const [first, late] = [openSession('first'), openSession('late')]
+  for (const session of [first, ...['a', 'b', 'c'].map((name) => openSession(name))]) {
+    for (let i = 0; i < 256; i++) assert.match(await subscribe(session), /result/)
+    assert.match(await subscribe(session), /-32005.*256 for one client/)
+  }
+  assert.match(await subscribe(late), /-32005.*1024 for all clients/)
+  api.endSession(first)
+  assert.match(await subscribe(late), /result/)
+})
