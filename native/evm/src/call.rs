@@ -1,5 +1,6 @@
 //! Simulates an unsigned transaction, as for `eth_call`. Reasons are in geth's words.
 use crate::cells::Cells;
+use crate::host::CANDIDATE;
 use crate::machine::{gas_spent_of, Environment, Machine, Outcome, Rules};
 use crate::transaction;
 use crate::wire::{Reader, Writer};
@@ -35,7 +36,10 @@ fn run(request: &mut Reader) -> Result<(Kind, Bytes, (u64, u64)), String> {
     }
     transaction::check(&rules, &call)?;
     let (from, block) = (call.caller, Environment { chain, number, timestamp, random });
-    let (outcome, _) = Machine::for_calls(rules).transact(&mut Cells::open(chain), &block, call);
+    let mut cells = Cells::open(chain);
+    CANDIDATE.set(Some(0));
+    let (outcome, _) = Machine::for_calls(rules).transact(&mut cells, &block, call);
+    CANDIDATE.set(None);
     let result = match outcome {
         Outcome::Ran(result) => result,
         Outcome::Invalid(invalid) => return Err(refusal_of(invalid, from)),

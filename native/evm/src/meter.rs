@@ -14,7 +14,9 @@ fn weight_of(precompile: &Address) -> u64 {
     match u16::from_be_bytes([precompile[18], precompile[19]]) {
         // ecrecover, KZG point evaluation and P-256
         0x01 | 0x0a | 0x100 => 12,
-        // bn254 and BLS12-381
+        // The multi-scalar multiplications of BLS12-381
+        0x0c | 0x0e => 6,
+        // bn254 and the rest of BLS12-381
         0x06..=0x08 | 0x0b..=0x11 => 4,
         _ => 1,
     }

@@ -93,7 +93,7 @@ pub fn check(rules: &Rules, transaction: &TxEnv) -> Result<(), String> {
     let needed = calculate_initial_tx_gas_for_tx(transaction, rules.fork, None);
     let (intrinsic, floor) = (needed.initial_total_gas(), needed.floor_gas());
     Err(if transaction.kind.is_create() && size > MAX_INITCODE_SIZE {
-        format!("max initcode size exceeded: code size {size}, limit {MAX_INITCODE_SIZE}")
+        format!("max initcode size exceeded: code size {size} limit {MAX_INITCODE_SIZE}")
     } else if gas > TX_GAS_LIMIT_CAP {
         format!("transaction gas limit too high (cap: {TX_GAS_LIMIT_CAP}, tx: {gas})")
     } else if gas > rules.gas_limit {

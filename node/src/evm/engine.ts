@@ -121,8 +121,9 @@ class WebAssemblyEngine implements HostEvmEngine {
       for (const key of storageKeys) request.raw(key)
     }
     request.optional(call.authorizations, (writer, list) => writer.sized(list))
-    const answer = this.#run(request, read)
-    if (!(answer instanceof ByteReader)) return { kind: 'aborted' }
+    const outcome = this.#run(request, read)
+    if (!(outcome instanceof ByteReader) && outcome.candidate !== null) return { kind: 'aborted' }
+    const answer = answerOf(outcome)
     const kind = CALL_KINDS[answer.u8()] ?? 'aborted'
     const output = readSized(answer)
     if (kind === 'aborted' || kind === 'chainFull') return { kind }

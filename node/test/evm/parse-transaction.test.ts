@@ -89,7 +89,7 @@ test("what needs no state is refused in geth's words", () => {
     ],
     [
       { to: undefined, data: hexOf(new Uint8Array(49_153)) },
-      'max initcode size exceeded: code size 49153, limit 49152',
+      'max initcode size exceeded: code size 49153 limit 49152',
     ],
     [{ type: 'eip7702', authorizationList: [] }, 'EIP-7702 transaction with empty auth list'],
     [{ nonce: 2n ** 53n - 64n }, 'nonce has max value'],
