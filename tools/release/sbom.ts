@@ -26,7 +26,7 @@ export interface Built {
 
 /** What the image of each platform and both npm packages contain, as CycloneDX 1.6. */
 export async function sbomOf({ version, images, command, client }: Built): Promise<string> {
-  const crates = cratesOfKernel()
+  const crates = nativeCrates()
   const parts: readonly Part[] = [
     ...images.map(({ platform, bill }): Part => {
       const components = [...componentsIn(bill), ...crates]
@@ -89,9 +89,9 @@ async function packagesIn(file: string): Promise<readonly Component[]> {
     .map(([place]) => packageComponent(place, lock))
 }
 
-/** The crates that the signature kernel is built with. */
-function cratesOfKernel(): readonly Component[] {
-  const lock = ['addon', 'webassembly']
+/** The crates that the signature kernel and the EVM are built with. */
+function nativeCrates(): readonly Component[] {
+  const lock = ['addon', 'evm', 'webassembly']
     .map((build) => readFileSync(join(projectRoot, 'native', build, 'Cargo.lock'), 'utf8'))
     .join('')
   const crate = /^name = "(.+)"\nversion = "(.+)"\nsource = .+\nchecksum = "(.+)"$/gm

@@ -82,6 +82,9 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
   },
   evm: {
     schemas: { files: ['rpc-node/test/eth-schemas.test.ts'] },
+    meter: { files: ['node/test/evm/slow/meter.test.ts'] },
+    'state-tests': { files: ['node/test/evm/slow/state-tests.test.ts'] },
+    'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
   },
   node: {
     processes: {

@@ -85,9 +85,11 @@ test('the launcher and both images take the Node of the lock', () => {
   assert.deepEqual([version, integrity], [locked?.version, locked?.integrity])
 })
 
-test('the notices name every crate of the signature kernel', () => {
+test('the notices name every crate of the signature kernel and the EVM', () => {
   const words = new Set(read('native/NOTICES.txt').match(/[\w-]+/g))
-  const locks = read('native/addon/Cargo.lock') + read('native/webassembly/Cargo.lock')
+  const locks = ['addon', 'evm', 'webassembly']
+    .map((build) => read(`native/${build}/Cargo.lock`))
+    .join('')
   const crates = locks.match(/(?<=^name = ")(?!shardnet)[^"]+/gm) ?? assert.fail()
   assert.deepEqual(
     crates.filter((crate) => !words.has(crate)),
