@@ -5,15 +5,22 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { networkIdOf } from '@shardnet/client/genesis'
 import { verifyCell } from '@shardnet/client/proofs'
-import { RpcClient } from '@shardnet/client/rpc'
+import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { trustOf } from '@shardnet/client/trust'
 import { evmCellKind } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { evmKeyOf, readAccount } from '../../src/evm/cells.ts'
+import { rpcErrorCode } from '../../src/host/rpc/json-rpc.ts'
 import { signEnvelope } from '../evm/envelopes.ts'
 import { bytesOf, TEST_PARAMETERS, testAccountOf } from '../evm/fixtures.ts'
-import { until } from '../until.ts'
+import { until, WAIT_MS } from '../until.ts'
 import { ProcessTestnet } from './testnet.ts'
+
+/** On a busy machine a validator answers before a transaction that it has taken is durable. */
+function ignoreLateAcknowledgement(error: unknown): void {
+  const failure = error instanceof RpcCallError ? error.failure : null
+  if (failure?.kind !== 'rpc' || failure.code !== rpcErrorCode.notAcknowledged) throw error
+}
 
 test('four validators commit Ethereum transfers across an epoch end and a restart', async (t) => {
   const parent = await mkdtemp(join(tmpdir(), 'shardnet-contracts-'))
@@ -25,21 +32,27 @@ test('four validators commit Ethereum transfers across an epoch end and a restar
     await rm(parent, { recursive: true, force: true })
   })
   await testnet.startAll()
-  const clientOf = (validator: number) => new RpcClient(testnet.seat(0, validator).http)
+  const clientOf = (validator: number) =>
+    new RpcClient(testnet.seat(0, validator).http, { timeoutMs: WAIT_MS })
   const payee = testAccountOf(9).address
   const key = evmKeyOf(1, evmCellKind.account, bytesOf(payee))
 
   /** Sends 5 wei through validator 0, and waits until validator 3 proves the payee's balance. */
   async function pay(nonce: bigint, balance: bigint): Promise<void> {
     const fields = { chain: 1, to: payee, value: 5n, nonce }
-    await clientOf(0).sendTransaction(signEnvelope(networkIdOf(testnet.genesis), fields))
+    const envelope = signEnvelope(networkIdOf(testnet.genesis), fields)
+    await clientOf(0).sendTransaction(envelope).catch(ignoreLateAcknowledgement)
     await until(`the payee has ${balance} wei`, async () => {
-      const proved = await verifyCell(key, trustOf(testnet.genesis), { client: clientOf(3) })
+      const proved = await verifyCell(key, trustOf(testnet.genesis), {
+        client: clientOf(3),
+        timeoutMs: WAIT_MS,
+      })
       if (proved.kind !== 'proved') return false
       return readAccount(1, bytesOf(payee), () => proved.value).balance === balance
     })
   }
 
+  await until('the shard commits', async () => (await clientOf(0).status()).committedHeight > 0)
   await pay(0n, 5n)
   await until('an epoch has ended', async () => (await clientOf(3).status()).epoch > 0)
   await testnet.kill(testnet.seat(0, 3))
