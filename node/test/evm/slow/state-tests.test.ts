@@ -19,7 +19,7 @@ import { bytesOf, hexOf, TEST_PARAMETERS, wordsOf } from '../fixtures.ts'
 const FOLDER = process.env['SHARDNET_STATE_TESTS']
 const TOO_SLOW = /TimeConsuming|Performance|Quadratic/
 /** It depends on GASLIMIT in a block of more than 2^53 gas. */
-const READS_HUGE_GAS_LIMIT = 'randomStatetest384.json'
+const READS_HUGE_GAS_LIMIT = 'stRandom/randomStatetest384.json'
 const HEAD_KEY = `0x0000${'05'.padEnd(60, '0')}`
 
 interface StateTest {
