@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { Hash, type Hex, Secp256k1, TxEnvelopeEip1559 } from 'ox'
 import { until } from '@shardnet/node/until'
@@ -9,18 +10,14 @@ import { findFreePorts } from '@shardnet/operator/local'
 import type { Overview } from '@shardnet/rpc-node/views'
 import { LocalTestnet } from './local-testnet.ts'
 
-/** The first account of the public test mnemonic. */
-const TEST_ACCOUNT = {
-  address: '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266',
-  privateKey: '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80',
-} as const
+/** The key of the first account of the public test mnemonic. */
+const KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80'
 const PAYEE = `0x${'ab'.repeat(20)}` as const
 const JSON_TYPE = { 'content-type': 'application/json' }
 
 interface Receipt {
   readonly status: string
   readonly blockNumber: string
-  readonly blockHash: string
 }
 
 /** A client of one chain, whose transfers each pay 1 wei to {@link PAYEE}. */
@@ -51,7 +48,7 @@ class Chain {
     return Array.from({ length: count }, () => {
       const envelope = TxEnvelopeEip1559.from({ ...fields, nonce: BigInt(this.sent.length) })
       const payload = TxEnvelopeEip1559.getSignPayload(envelope)
-      const signature = Secp256k1.sign({ payload, privateKey: TEST_ACCOUNT.privateKey })
+      const signature = Secp256k1.sign({ payload, privateKey: KEY })
       const raw = TxEnvelopeEip1559.serialize(envelope, { signature })
       this.sent.push(raw)
       return raw
@@ -62,6 +59,11 @@ class Chain {
     return this.batch(transactions.map((raw) => ['eth_sendRawTransaction', raw]))
   }
 
+  /** The number of transfers in the head's state. */
+  async paid(): Promise<number> {
+    return Number(await this.call('eth_getBalance', PAYEE, 'latest'))
+  }
+
   receipts(): Promise<(Receipt | null)[]> {
     return this.batch(this.sent.map((raw) => ['eth_getTransactionReceipt', Hash.keccak256(raw)]))
   }
@@ -70,7 +72,8 @@ class Chain {
 test('Ethereum chains keep their URLs and histories through kills and reshardings', async (t) => {
   const local = LocalTestnet.forTest(t)
   const listen = `127.0.0.1:${(await findFreePorts(1, local.home, new Set())).join()}`
-  await local.expect(`up --evm --shards 1 --mode dense --listen ${listen} --detach`, /^0 /)
+  local.writeTestnet('local', { shards: 1, genesis: { accountsPerShard: 10, evm: {} } })
+  await local.expect(`up local.json --mode dense --listen ${listen} --detach`, /^0 /)
   const url = `http://${listen}`
   const [first, second] = [new Chain(url, 0), new Chain(url, 1)]
   const overview = async () => (await (await fetch(`${url}/api/overview`)).json()) as Overview
@@ -142,30 +145,46 @@ test('Ethereum chains keep their URLs and histories through kills and resharding
     },
   )
 
-  await t.test('the RPC node is killed under traffic', async () => {
+  const restartRpcNode = async (justBefore: () => unknown) => {
     const pid = (await local.status()).rpcNode?.pid ?? assert.fail('no RPC node runs')
-    const before = first.sent.length
-    const transactions = await first.sign(400)
-    await first.send(transactions)
-    const count = async () =>
-      Number(await first.call('eth_getTransactionCount', TEST_ACCOUNT.address, 'latest'))
-    await local.until('the first of them', async () => (await count()) > before, { everyMs: 5 })
+    await justBefore()
     process.kill(pid, 'SIGKILL')
     await local.untilStatus(
       'its restart',
       ({ rpcNode }) => rpcNode?.state === 'running' && rpcNode.pid !== pid,
     )
-    assert.ok((await count()) > before, 'what it had served is still there')
+  }
+
+  await t.test('the RPC node is killed under traffic', async () => {
+    const before = first.sent.length
+    const transactions = await first.sign(400)
+    await restartRpcNode(async () => {
+      await first.send(transactions)
+      await until('the first of them', async () => (await first.paid()) > before, { everyMs: 5 })
+    })
+    assert.ok((await first.paid()) > before, 'what it had served is still there')
     // The pool is lost with the process.
     await first.send(transactions)
     await assertWhole(first)
   })
 
-  await t.test('a damaged history is fetched again', async () => {
-    await local.expect('down', /^0 /)
-    writeFileSync(`${local.place.home}/local/rpc-node/evm/1/CURRENT`, 'damaged')
-    await local.expect('up --detach', /^0 /)
-    await assertWhole(second)
-    await pay()
+  await t.test('a chain whose thread fails says why, and returns from a snapshot', async () => {
+    const folder = join(local.place.home, 'local/rpc-node/evm/1')
+    await restartRpcNode(() => {
+      renameSync(folder, join(local.home, 'lost'))
+      writeFileSync(folder, 'no folder')
+    })
+    await assert.rejects(second.paid(), /its thread failed.*EEXIST/)
+    const failed = await until('a new overview', overview, {
+      holds: (seen) => Boolean(seen.chains[1]?.failure),
+    })
+    assert.match(failed.sentence, /does not serve chain \d: its thread failed/)
+    assert.notEqual(failed.state, 'Available')
+    rmSync(folder)
+    const paid = () => second.paid().catch(() => null)
+    await until('its state', paid, { holds: (seen) => seen === second.sent.length })
+    const [raw] = await second.sign(1)
+    const receipt = await second.call<Receipt>('eth_sendRawTransactionSync', raw)
+    assert.equal(receipt.status, '0x1')
   })
 })
