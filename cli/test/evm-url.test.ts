@@ -4,70 +4,11 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { Hash, type Hex, Secp256k1, TxEnvelopeEip1559 } from 'ox'
 import { until } from '@shardnet/node/until'
 import { findFreePorts } from '@shardnet/operator/local'
 import type { Overview } from '@shardnet/rpc-node/views'
+import { Chain, JSON_TYPE, PAYEE, type Receipt } from './evm-chain.ts'
 import { LocalTestnet } from './local-testnet.ts'
-
-/** The key of the first account of the public test mnemonic. */
-const KEY = '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80'
-const PAYEE = `0x${'ab'.repeat(20)}` as const
-const JSON_TYPE = { 'content-type': 'application/json' }
-
-interface Receipt {
-  readonly status: string
-  readonly blockNumber: string
-}
-
-/** A client of one chain, whose transfers each pay 1 wei to {@link PAYEE}. */
-class Chain {
-  readonly url: string
-  readonly sent: Hex.Hex[] = []
-
-  constructor(testnetUrl: string, index: number) {
-    this.url = `${testnetUrl}/evm/${index}`
-  }
-
-  async batch<T>(calls: readonly (readonly [string, ...unknown[]])[]): Promise<T[]> {
-    const all = calls.map(([method, ...params], id) => ({ jsonrpc: '2.0', id, method, params }))
-    const body = JSON.stringify(all)
-    const response = await fetch(this.url, { method: 'POST', headers: JSON_TYPE, body })
-    const answers = (await response.json()) as { result: T; error?: unknown }[]
-    assert.equal(response.status, 200, JSON.stringify(answers))
-    return answers.map(({ result, error }) => (assert.equal(error, undefined), result))
-  }
-
-  async call<T = string>(...call: [string, ...unknown[]]): Promise<T> {
-    return (await this.batch<T>([call]))[0] as T
-  }
-
-  async sign(count: number): Promise<Hex.Hex[]> {
-    const chainId = Number(await this.call('eth_chainId'))
-    const fields = { chainId, to: PAYEE, value: 1n, gas: 21_000n, maxFeePerGas: 10n ** 9n }
-    return Array.from({ length: count }, () => {
-      const envelope = TxEnvelopeEip1559.from({ ...fields, nonce: BigInt(this.sent.length) })
-      const payload = TxEnvelopeEip1559.getSignPayload(envelope)
-      const signature = Secp256k1.sign({ payload, privateKey: KEY })
-      const raw = TxEnvelopeEip1559.serialize(envelope, { signature })
-      this.sent.push(raw)
-      return raw
-    })
-  }
-
-  send(transactions: readonly Hex.Hex[]): Promise<string[]> {
-    return this.batch(transactions.map((raw) => ['eth_sendRawTransaction', raw]))
-  }
-
-  /** The number of transfers in the head's state. */
-  async paid(): Promise<number> {
-    return Number(await this.call('eth_getBalance', PAYEE, 'latest'))
-  }
-
-  receipts(): Promise<(Receipt | null)[]> {
-    return this.batch(this.sent.map((raw) => ['eth_getTransactionReceipt', Hash.keccak256(raw)]))
-  }
-}
 
 test('Ethereum chains keep their URLs and histories through kills and reshardings', async (t) => {
   const local = LocalTestnet.forTest(t)
