@@ -6,7 +6,7 @@ export const HISTORIES_BYTES_MAX = 2 ** 30
 
 const whole = z.int().min(0)
 
-/** Maximum time for which a predecessor stays so that the RPC node gets its last Ethereum blocks. */
+/** The time that the RPC node gets to fetch the last Ethereum blocks of a predecessor. */
 export const LAST_BLOCKS_MS = 30_000
 
 const NetworkDescription = z.object({

@@ -77,7 +77,7 @@ export class RpcNodeProcess {
     this.#startIfDue()
   }
 
-  /** Whether a predecessor must stay for its last Ethereum blocks. The first call starts the wait. */
+  /** Whether a predecessor must stay for its Ethereum blocks. The first call starts the wait. */
   needsBlocksOf(generation: number): boolean {
     const nowMs = performance.now()
     if (this.#grace.generation !== generation)
