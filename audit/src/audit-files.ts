@@ -1,8 +1,10 @@
+import { hash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { accountsOfShard, loadAccountTable } from '@shardnet/node/accounts'
 import { balanceOf, committeesOf, hasConfigurations, networkIdOf } from '@shardnet/client/genesis'
+import { ledgerEvmOf } from '@shardnet/node/evm'
 import { parseGenesis } from '@shardnet/node/genesis'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { FaultyValidator, Generation } from './audit-generation.ts'
@@ -91,6 +93,16 @@ export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
   return await auditHistory(generations, input)
 }
 
+/** A short hash of settings that may be large. It does not depend on the order of their keys. */
+function digestOf(settings: object): string {
+  const text = JSON.stringify(settings, (_, value: unknown) =>
+    typeof value === 'object' && value !== null
+      ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  )
+  return hash('sha256', text).slice(0, 16)
+}
+
 async function loadFacts(
   genesisFile: string,
   { accountsFile, originDirectory }: Partial<AuditInput>,
@@ -109,6 +121,7 @@ async function loadFacts(
     funding: {
       seed: JSON.stringify(genesis.seed),
       accounts: JSON.stringify({ shards, perShard, balance, tableHash }),
+      evm: genesis.evm === undefined ? 'none' : digestOf(genesis.evm),
     },
     supply: BigInt(shards * perShard) * BigInt(balance),
     committees,
@@ -119,6 +132,7 @@ async function loadFacts(
       ? genesis.protocol.reconfigureEveryMs
       : undefined,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
+    evm: ledgerEvmOf(genesis.evm),
     balance: BigInt(balanceOf(genesis)),
     accounts: table === null ? [] : committees.map((_, at) => accountsOfShard(table, perShard, at)),
   }

@@ -1,4 +1,4 @@
-import { must, bytesOfHash } from '@shardnet/protocol/primitives'
+import { must } from '@shardnet/protocol/primitives'
 import { auditShard, checkKeptEpochs } from './audit-shard.ts'
 import { toCommonEnd } from './common-end.ts'
 import { checkCarriedProofs, provedSeatingOf } from './configuration-check.ts'
@@ -218,7 +218,7 @@ async function readFolders(generation: Generation, { findings, verifier }: Gener
   const isRunning = runningHeights !== undefined
   const shardRecords = rules.map((one) => new ShardRecords(one, seating, findings, isRunning))
   const folders: FolderFacts[][] = rules.map(() => [])
-  const queue = new SignatureQueue(verifier, bytesOfHash(facts.networkId), findings)
+  const queue = new SignatureQueue(verifier, facts, findings)
   const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
   for (const folder of given)
     for (const own of await readFolder(folder, sinks)) folders[own.shard]?.push(own)

@@ -43,6 +43,7 @@ export function executeEpochs(
   }
   for (const message of replay.deals.problems())
     tools.findings.add({ code: 'dealBroken', shard: replay.rules.shard, message })
+  for (const problem of replay.evm.problems) tools.findings.add(problem)
   return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
 }
 

@@ -1,5 +1,6 @@
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
+import type { LedgerParameters } from '@shardnet/protocol/ledger'
 import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   contextHashOf,
@@ -50,6 +51,8 @@ export interface NetworkFacts {
    */
   readonly reconfigureEveryMs?: number | undefined
   readonly payloadBytesMax: number
+  /** The settings of the Ethereum chains and the engine that replays them, if there are any. */
+  readonly evm?: LedgerParameters['evm']
   /** The initial balance of each funded account. */
   readonly balance: bigint
   /**
@@ -94,6 +97,7 @@ export interface ShardRules {
         }
       }
     | undefined
+  readonly evm?: NetworkFacts['evm']
   readonly accountsMax: number
   readonly escrowsMax: number
   readonly balance: bigint
@@ -136,6 +140,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
         everyMs === undefined
           ? undefined
           : { everyMs, committeeSize: committee.members.length, registry },
+      evm: facts.evm,
       accountsMax: ACCOUNTS_MAX,
       escrowsMax: ESCROWS_MAX,
       balance: facts.balance,

@@ -1,4 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
+import type { ShardRules } from './network.ts'
 import { sha256Of } from './own-hash.ts'
 import { treePositionOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
 import { isSystemKey } from './system-cells.ts'
@@ -9,7 +10,9 @@ import { kinds, transactionLayout } from './transaction-form.ts'
  * (docs/explanation/execution.md).
  */
 const CREATION_FEE = 100n
-export const CELLS_MAX = 65_536
+const CELLS_MAX = 65_536
+/** The cells that a shard keeps free for each Ethereum chain, beyond its `cellsMax`. */
+const CHAIN_RESERVE_CELLS = 65_536
 const VALUE_HASH_BYTES = 28
 const CELL_TAG = Buffer.from('cell', 'latin1')
 
@@ -98,6 +101,12 @@ export class ReplayCells {
     known.value = value
     this.#tree.touch(known)
   }
+}
+
+/** The maximum number of cells in a shard, without its system cells. */
+export function cellLimitOf({ evm }: Pick<ShardRules, 'evm'>): number {
+  if (evm === undefined) return CELLS_MAX
+  return evm.parameters.chains * (evm.parameters.cellsMax + CHAIN_RESERVE_CELLS)
 }
 
 function cellLeafHashOf({ key, value }: Cell): Uint8Array {

@@ -3,7 +3,7 @@ import type { Drain } from '@shardnet/protocol/wire'
 import { messageLeafOf } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
 import type { ReplayAccounts } from './replay-accounts.ts'
-import { CELLS_MAX, type ReplayCells } from './replay-cells.ts'
+import { cellLimitOf, type ReplayCells } from './replay-cells.ts'
 import type { Channel } from './replay-channel.ts'
 import { MESSAGE_BYTES, shardOf, shardOfSlot } from './replay-message.ts'
 import { feeKeyOf } from './replay-payments.ts'
@@ -20,7 +20,7 @@ import {
 } from './system-cells.ts'
 import { transactionLayout } from './transaction-form.ts'
 
-type DrainRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'accountsMax'>
+type DrainRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'accountsMax' | 'evm'>
 
 interface DrainedParts {
   readonly accounts: ReplayAccounts
@@ -160,7 +160,8 @@ export class ReplayDrain {
       }
     }
     const accountsMax = this.#rules.accountsMax - 1
-    const full = sums.findIndex((sum) => sum.accounts > accountsMax || sum.cells > CELLS_MAX)
+    const cellsMax = cellLimitOf(this.#rules)
+    const full = sums.findIndex((sum) => sum.accounts > accountsMax || sum.cells > cellsMax)
     return full < 0 ? null : full
   }
 

@@ -1,6 +1,29 @@
 import { bytesOfHash, hashOfBytes, type Hash } from '@shardnet/protocol/primitives'
 import { domainHashOf, rootOfLeaves, u32Of } from './own-hash.ts'
 
+/** Results in the order of their codes. */
+export const RESULTS = [
+  'OK',
+  'EXPIRED',
+  'STALE',
+  'AHEAD',
+  'UNKNOWN',
+  'INSUFFICIENT',
+  'CAS_MISMATCH',
+  'BUSY',
+  'FULL',
+  'LOCKED',
+  'DECLINED',
+  'STOPPED',
+  'REVERTED',
+  'DEFERRED',
+  'UNPAYABLE',
+  'ABORTED',
+  'CHAIN_FULL',
+] as const
+/** The name of a transaction's result. */
+export type Result = (typeof RESULTS)[number]
+
 /** What the replay of one block must remember until its roots are compared. */
 export interface BatchResult {
   readonly digest: Hash

@@ -5,32 +5,16 @@ import { addressOfKey, nodeOf, rootOfLeaves, ZERO_NODE } from './own-hash.ts'
 import { cut } from './lock-form.ts'
 import { ReplayAccounts, type ReplayAccount } from './replay-accounts.ts'
 import { channelOf, pairOf, type Channel, type ChannelState } from './replay-channel.ts'
-import { resultAfter, type BatchResult } from './replay-results.ts'
+import { resultAfter, RESULTS, type BatchResult, type Result } from './replay-results.ts'
 import { ReplayCells } from './replay-cells.ts'
 import { ReplayDeals, type DealRules, type ExecutedDecision } from './replay-deals.ts'
 import { ReplayDrain } from './replay-drain.ts'
 import { ReplayDraws, type DrawInput, type DrawRules } from './replay-draws.ts'
+import { ReplayEvm, type EvmRules, type ReplayedEvmBlock } from './replay-evm.ts'
 import { MESSAGE_BYTES, messageKinds, readMessage } from './replay-message.ts'
 import { ReplayPayments, type PaymentRules } from './replay-payments.ts'
 import type { Escrow } from './replay-escrows.ts'
-import { kinds, transactionLayout } from './transaction-form.ts'
-
-/** Results in the order of their codes. */
-const RESULTS = [
-  'OK',
-  'EXPIRED',
-  'STALE',
-  'AHEAD',
-  'UNKNOWN',
-  'INSUFFICIENT',
-  'CAS_MISMATCH',
-  'BUSY',
-  'FULL',
-  'LOCKED',
-  'DECLINED',
-  'STOPPED',
-] as const
-type Result = (typeof RESULTS)[number]
+import { kinds, transactionLayout, transactionsIn } from './transaction-form.ts'
 
 const WINDOW = 64n
 const NO_TAG = '\0'.repeat(8)
@@ -64,20 +48,23 @@ interface BlockEffects {
   readonly decisions: readonly ExecutedDecision[]
   /** 8 bytes for each message that was taken; zeros for one that is no credit. */
   readonly creditTags: Buffer
+  /** The new Ethereum blocks, ascending by chain. */
+  readonly evmBlocks: readonly ReplayedEvmBlock[]
 }
 
 /** The rules of a shard that execution depends on. */
 export type ReplayRules = PaymentRules &
   DealRules &
   DrawRules &
+  EvmRules &
   Pick<ShardRules, 'balance' | 'accounts'>
 
 /** A committed block to replay, with the bytes of its imports and batches. */
 export interface ReplayBlock extends DrawInput {
   readonly height: number
   /**
-   * Whether it is a closing block or an epoch end. No deadline passes in such a block, and neither
-   * a drain nor a draw advances.
+   * Whether it is a closing block or an epoch end. No deadline passes in such a block, the EVM has
+   * no pass, and neither a drain nor a draw advances.
    */
   readonly hasMark: boolean
   readonly imports: readonly {
@@ -125,11 +112,14 @@ export class Replay {
   readonly drain: ReplayDrain
   /** The message channel to each other shard, by shard. The one at this shard's index is unused. */
   readonly channels: readonly Channel[]
-  readonly results: Record<Result, number>
+  readonly evm: ReplayEvm
+  readonly results = Object.fromEntries(RESULTS.map((name) => [name, 0])) as Record<Result, number>
   height: number
   #lastBatches: readonly BatchResult[] = []
   #result: Hash
   #resultBefore: Hash = ZERO_HASH
+  /** The results of the running block's remaining envelopes; none if it has no pass. */
+  #envelopeResults: Iterator<Result, undefined> = [].values()
   readonly #draws: ReplayDraws
   readonly #payments: ReplayPayments
   readonly #hooks: ReplayHooks
@@ -143,25 +133,13 @@ export class Replay {
     this.channels = Array.from({ length: rules.shards }, (_, at) =>
       channelOf(state?.channels[at] ?? null),
     )
-    this.results = {
-      OK: 0,
-      EXPIRED: 0,
-      STALE: 0,
-      AHEAD: 0,
-      UNKNOWN: 0,
-      INSUFFICIENT: 0,
-      CAS_MISMATCH: 0,
-      BUSY: 0,
-      FULL: 0,
-      LOCKED: 0,
-      DECLINED: 0,
-      STOPPED: 0,
-    }
     this.#payments = new ReplayPayments(rules, this.accounts, this.channels)
     this.deals = new ReplayDeals(rules, this.#payments, state?.escrows ?? [])
     this.height = state?.height ?? 0
     this.#result = state?.result ?? ZERO_HASH
     if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
+    this.evm = new ReplayEvm(rules, this.cells)
+    if (state === undefined) this.evm.addGenesis()
     for (const row of state?.accounts ?? []) this.accounts.restore(row)
     for (const row of state?.cells ?? []) this.cells.restore(row)
     this.drain = new ReplayDrain(rules, this)
@@ -173,6 +151,9 @@ export class Replay {
     this.height = height
     this.deals.beginBlock(height)
     const tags = imports.map((item) => this.#takeImport(item))
+    const hasPass = this.rules.evm !== undefined && !hasMark && !this.drain.isStopped
+    const pass = hasPass ? this.evm.run(drawn.header, batches.flatMap(envelopesIn)) : null
+    this.#envelopeResults = (pass?.results ?? []).values()
     this.#lastBatches = batches.map(({ digest, body, rows }) => {
       const nothing = { results: new Uint8Array(0), reads: new Uint8Array(0) }
       const effects = rows === null ? nothing : this.#executeBatch(body, rows, height)
@@ -185,7 +166,8 @@ export class Replay {
     if (!hasMark) this.#draws.advance(drawn, this.drain.isStopped)
     for (const decision of decisions) this.#hooks.onDecided?.(decision)
     if (drawn.header !== undefined) this.#hooks.onBlock?.(drawn.header)
-    return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
+    const creditTags = Buffer.from(tags.join(''), 'latin1')
+    return { decisions, creditTags, evmBlocks: pass?.blocks ?? [] }
   }
 
   /** Computes the roots after the last executed block, and remembers the channels for `pairAt`. */
@@ -265,10 +247,7 @@ export class Replay {
   ): Pick<BatchResult, 'results' | 'reads'> {
     const results = new Uint8Array(rows.length / 2)
     const reads: Buffer[] = []
-    for (let index = 0; index < results.length; index++) {
-      const offset = must(rows[2 * index], 'a row has an offset')
-      const length = must(rows[2 * index + 1], 'a row has a length')
-      const transaction = body.subarray(offset, offset + length)
+    for (const [index, transaction] of transactionsIn(body, rows).entries()) {
       const { result, read } = this.#execute(transaction, height)
       this.results[result] += 1
       results[index] = RESULTS.indexOf(result)
@@ -284,6 +263,8 @@ export class Replay {
 
   #execute(transaction: Buffer, height: number): Effect {
     const kind = transaction.readUInt8(transactionLayout.kind)
+    if (kind === kinds.envelope)
+      return { result: this.#envelopeResults.next().value ?? 'STOPPED', read: null }
     if (kind === kinds.reshard)
       return { result: this.drain.request(transaction, this.#draws.isApplying), read: null }
     if (height > transaction.readUInt32BE(transactionLayout.validUntil))
@@ -321,6 +302,11 @@ export class Replay {
     this.#addressOfPayer.set(name, address)
     return address
   }
+}
+
+function envelopesIn({ body, rows }: ReplayBlock['batches'][number]): Buffer[] {
+  const all = rows === null ? [] : transactionsIn(body, rows)
+  return all.filter((one) => one[transactionLayout.kind] === kinds.envelope)
 }
 
 /** Null for a nonce that the payer may use. */

@@ -11,6 +11,7 @@ export type FindingCode =
   | EpochCode
   | OrderingCode
   | ExecutionCode
+  | EvmCode
   | CrossShardCode
   | ReshardingCode
   | ReconfigurationCode
@@ -124,6 +125,15 @@ type ExecutionCode =
   /** A deal was decided twice, or did not pay all or nobody. */
   | 'dealBroken'
 
+/** The Ethereum chains follow Ethereum's rules, even where all validators agree on a mistake. */
+type EvmCode =
+  /** A block is not the one that is due, or ethereumjs computes another one. */
+  | 'evmBlockWrong'
+  /** A chain's balances and burned ether exceed those of its genesis. */
+  | 'etherBroken'
+  /** The engine panicked. The validators went on, but it has a bug. */
+  | 'enginePanicked'
+
 /** I8: what a shard took is what its source committed and sent. */
 type CrossShardCode =
   | 'importMalformed'
@@ -134,7 +144,7 @@ type CrossShardCode =
 
 /** The generations are one history: each goes on with exactly what the one before it left. */
 type ReshardingCode =
-  /** A genesis names another predecessor than was given, or has another `seed` or `accounts`. */
+  /** A genesis names another predecessor than was given, or another `seed`, `accounts` or `evm`. */
   | 'predecessorWrong'
   /** A successor has a state, though its predecessor has not decided for it. */
   | 'successorUndecided'

@@ -1,23 +1,20 @@
-import { must } from '@shardnet/protocol/primitives'
+import { bytesOfHash, must } from '@shardnet/protocol/primitives'
 import type { FindingLog } from './finding-log.ts'
-import {
-  SIGNATURE_ROW_WORDS,
-  type TransactionSignatures,
-  type TransactionVerifier,
-} from './signature-check.ts'
+import { SIGNATURE_ROW_WORDS, type TransactionVerifier } from './signature-check.ts'
 import type { SignatureWork } from './epoch-records.ts'
-import { transactionLayout } from './transaction-form.ts'
+import type { NetworkFacts } from './network.ts'
+import { kinds, transactionLayout, transactionsIn } from './transaction-form.ts'
 
 /** Keeps a bounded number of batches under way at the verifier while the logs are read. */
 export class SignatureQueue {
   readonly #verifier: TransactionVerifier
-  readonly #networkId: Uint8Array
+  readonly #facts: NetworkFacts
   readonly #findings: FindingLog
   readonly #running = new Set<Promise<void>>()
 
-  constructor(verifier: TransactionVerifier, networkId: Uint8Array, findings: FindingLog) {
+  constructor(verifier: TransactionVerifier, facts: NetworkFacts, findings: FindingLog) {
     this.#verifier = verifier
-    this.#networkId = networkId
+    this.#facts = facts
     this.#findings = findings
   }
 
@@ -33,37 +30,46 @@ export class SignatureQueue {
     await Promise.all(this.#running)
   }
 
-  async #check(work: SignatureWork): Promise<void> {
-    const { shard, validator, id } = work
-    const count = Math.min(work.rows.length / 2, this.#verifier.perBatchMax)
-    const verdicts = await this.#verifier.verify(signaturesOf(work, count, this.#networkId))
-    this.#findings.checked.transactionSignatures += count
-    for (let index = 0; index < count; index++) {
-      if (verdicts[index] === 1) continue
-      const key = transactionLayout.payerKey + must(work.rows[2 * index], 'a row has an offset')
-      const payer = Buffer.from(work.body.subarray(key, key + transactionLayout.keyBytes)).toString(
-        'hex',
-      )
-      const message = `transaction ${index} of ${work.name}: the signature of payer ${payer} is invalid`
+  async #check({ name, shard, validator, id, body, rows }: SignatureWork): Promise<void> {
+    const report = (index: number, problem: string) => {
+      const message = `transaction ${index} of ${name}: ${problem}`
       this.#findings.add({ code: 'transactionForged', shard, validator, id, message })
+    }
+    const chosen = transactionsIn(body, rows.subarray(0, 2 * this.#verifier.perBatchMax))
+    const { envelopes = [], signed = [] } = Object.groupBy(chosen.entries(), ([, one]) =>
+      one[transactionLayout.kind] === kinds.envelope ? 'envelopes' : 'signed',
+    )
+    const verdicts = await this.#verifier.verify({
+      prefix: bytesOfHash(this.#facts.networkId),
+      bytes: body,
+      rows: signatureRowsOf(signed, body),
+    })
+    this.#findings.checked.transactionSignatures += chosen.length
+    for (const [at, [index, transaction]] of signed.entries()) {
+      if (verdicts[at] === 1) continue
+      const { payerKey, keyBytes } = transactionLayout
+      const payer = transaction.toString('hex', payerKey, payerKey + keyBytes)
+      report(index, `the signature of payer ${payer} is invalid`)
+    }
+    if (envelopes.length === 0) return
+    const { forgeryIn } = await import('./envelope-check.ts')
+    const { parameters } = must(this.#facts.evm, 'only a network with chains has envelopes')
+    for (const [index, envelope] of envelopes) {
+      const problem = forgeryIn(envelope, parameters)
+      if (problem !== null) report(index, `the envelope is forged: ${problem}`)
     }
   }
 }
 
-function signaturesOf(
-  { body, rows }: SignatureWork,
-  count: number,
-  networkId: Uint8Array,
-): TransactionSignatures {
-  const words = new Uint32Array(count * SIGNATURE_ROW_WORDS)
-  for (let index = 0; index < count; index++) {
-    const offset = must(rows[2 * index], 'a row has an offset')
-    const signedLength =
-      must(rows[2 * index + 1], 'a row has a length') - transactionLayout.signatureBytes
+function signatureRowsOf(signed: readonly [number, Buffer][], body: Uint8Array): Uint32Array {
+  const words = new Uint32Array(signed.length * SIGNATURE_ROW_WORDS)
+  for (const [at, [, transaction]] of signed.entries()) {
+    const offset = transaction.byteOffset - body.byteOffset
+    const signedLength = transaction.length - transactionLayout.signatureBytes
     words.set(
       [offset + transactionLayout.payerKey, offset + signedLength, offset, signedLength],
-      index * SIGNATURE_ROW_WORDS,
+      at * SIGNATURE_ROW_WORDS,
     )
   }
-  return { prefix: networkId, bytes: body, rows: words }
+  return words
 }

@@ -1,3 +1,6 @@
+import type { EvmParameters } from '@shardnet/protocol/evm'
+import { must } from '@shardnet/protocol/primitives'
+import { envelopeProblem } from './envelope-form.ts'
 import type { ShardRules } from './network.ts'
 import { lockProblem } from './lock-form.ts'
 import { isSystemKey, SHARDS_MAX } from './system-cells.ts'
@@ -7,8 +10,8 @@ import { isSystemKey, SHARDS_MAX } from './system-cells.ts'
  * `protocol/src/wire`, so that a mistake in the shared reader cannot hide itself: header of 64
  * bytes, payees of 40 (address 32, amount u64), data, signature 64. The data of a transfer is its
  * payload; that of a cell kind is key 32, expected value, new value, payload; that of a resharding
- * request is the successor's id and its number of shards, u16. `lock-form.ts` and
- * `replay-registrations.ts` have the other two kinds.
+ * request is the successor's id and its number of shards, u16. `lock-form.ts`,
+ * `replay-registrations.ts` and `envelope-form.ts` have the other kinds.
  */
 const HEADER_BYTES = 64
 const PAYEE_BYTES = 40
@@ -28,6 +31,7 @@ export const kinds = {
   lock: 5,
   reshard: 6,
   register: 7,
+  envelope: 8,
 } as const
 
 /** Where the parts of a transaction begin, counted from its own start. */
@@ -69,6 +73,8 @@ export interface FormFacts extends Pick<
 > {
   /** The only key that may request a resharding or register keys. Without it nobody may. */
   readonly ownerKey?: Uint8Array
+  /** The Ethereum chains, if any. They allow envelopes, and rule out cell transactions. */
+  readonly evm?: { readonly parameters: EvmParameters } | undefined
 }
 
 /**
@@ -101,6 +107,21 @@ export function checkBatchForm(
   return { kind: 'valid', rows }
 }
 
+/** The transactions of a batch as views of its body, by the rows of {@link checkBatchForm}. */
+export function transactionsIn(body: Uint8Array, rows: Uint32Array): Buffer[] {
+  return Array.from({ length: rows.length / 2 }, (_, index) => {
+    const offset = body.byteOffset + must(rows[2 * index], 'a row has an offset')
+    return Buffer.from(body.buffer, offset, must(rows[2 * index + 1], 'a row has a length'))
+  })
+}
+
+function isAllowed(kind: number, { evm }: FormFacts): boolean {
+  if (kind >= kinds.put && kind <= kinds.get) return evm === undefined
+  return kind === kinds.envelope
+    ? evm !== undefined
+    : kind >= kinds.transfer && kind <= kinds.register
+}
+
 function lengthAt(view: DataView, offset: number): number | null {
   if (offset + HEADER_BYTES > view.byteLength) return null
   const length =
@@ -119,7 +140,7 @@ function problemAt(
 ): string | null {
   if (view.getUint8(offset) !== 1) return `version ${view.getUint8(offset)}`
   const kind = view.getUint8(offset + 1)
-  if (kind < kinds.transfer || kind > kinds.register) return `kind ${kind}`
+  if (!isAllowed(kind, rules)) return `kind ${kind}`
   if (view.getUint32(offset + 4) !== rules.networkTag) return 'it has the tag of another network'
   const slot = view.getUint16(offset + 2)
   if (slot < rules.slotFirst || slot >= rules.slotEnd)
@@ -128,6 +149,8 @@ function problemAt(
   if (kind === kinds.transfer) return transferProblemAt(view, offset, rules)
   const bytes = Buffer.from(view.buffer, view.byteOffset + offset, length)
   if (kind === kinds.lock) return lockProblem(bytes, rules.payloadBytesMax)
+  if (kind === kinds.envelope && rules.evm !== undefined)
+    return envelopeProblem(bytes, rules.evm.parameters, rules.payloadBytesMax)
   if (kind >= kinds.reshard) return requestProblem(bytes, rules)
   const key = bytes.toString('latin1', HEADER_BYTES, HEADER_BYTES + CELL_KEY_BYTES)
   return cellProblemAt(view, offset, rules) ?? (isSystemKey(key) ? 'a reserved key' : null)

@@ -1,0 +1,37 @@
+import type { EvmParameters } from '@shardnet/protocol/evm'
+import { reverseBits } from './evm-cells.ts'
+
+const TRANSACTION_GAS_MAX = 2 ** 24
+
+/** What an envelope carries. The bytes are views of the envelope. */
+export interface OpenedEnvelope {
+  readonly chain: number
+  /** The address that the envelope claims as the sender. */
+  readonly sender: Buffer
+  /** The Ethereum transaction, in the encoding of EIP-2718. */
+  readonly raw: Buffer
+}
+
+/** Reads an envelope as docs/reference/wire-format.md describes it. */
+export function openOwnEnvelope(envelope: Buffer): OpenedEnvelope {
+  return {
+    chain: reverseBits(envelope.readUInt16BE(2)),
+    sender: envelope.subarray(10, 30),
+    raw: envelope.subarray(64, -64),
+  }
+}
+
+/** The static rule that an envelope breaks; null if there is none. Its data is not decoded. */
+export function envelopeProblem(
+  envelope: Buffer,
+  { chains, gasLimit }: EvmParameters,
+  payloadBytesMax: number,
+): string | null {
+  const { chain, raw } = openOwnEnvelope(envelope)
+  if (chain >= chains) return 'an envelope for a slot without a chain'
+  if (envelope.readUInt32BE(48) !== 2 ** 32 - 1) return 'an envelope that expires'
+  if (envelope.readUInt32BE(60) !== 0) return 'reserved bytes are not zero'
+  if (raw.length > payloadBytesMax) return 'payload too long'
+  const gas = envelope.readUInt32BE(52)
+  return gas > Math.min(gasLimit, TRANSACTION_GAS_MAX) ? `a gas limit of ${gas}` : null
+}

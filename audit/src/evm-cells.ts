@@ -1,0 +1,66 @@
+import { createHash } from 'node:crypto'
+
+/**
+ * The kinds of an Ethereum chain's cells. Their layout is restated here from
+ * docs/reference/wire-format.md, so that a mistake in the engine's layout cannot hide itself.
+ */
+export const cellKinds = { account: 1, storage: 2, code: 3, blockHash: 4, head: 5 } as const
+
+/** The base fee of every chain, in wei for one gas. It is burned. */
+export const BASE_FEE = 1_000_000_000n
+
+/** Reads a cell by its key as latin1 text. The result is empty if there is no such cell. */
+export type CellSource = (key: string) => Buffer
+
+/** What a chain's head cell says about its newest block. */
+export interface ChainHead {
+  readonly number: number
+  readonly hash: Buffer
+  /** In Unix seconds. */
+  readonly timestamp: number
+  readonly digest: Buffer
+  readonly cellCount: number
+}
+
+/** The Keccak-256 of the parts, one after the other. */
+export function keccakOf(...parts: readonly Uint8Array[]): Buffer {
+  const hash = createHash('keccak-256')
+  for (const part of parts) hash.update(part)
+  return hash.digest()
+}
+
+/** Reverses 16 bits, which turns a chain's index into its slot, and the slot into the index. */
+export function reverseBits(value: number): number {
+  return Number.parseInt(value.toString(2).padStart(16, '0').split('').toReversed().join(''), 2)
+}
+
+/** The two bytes with which the keys of a chain's cells begin. */
+export function slotBytesOf(chain: number): Buffer {
+  const slot = reverseBits(chain)
+  return Buffer.of(slot >> 8, slot & 0xff)
+}
+
+/** The key of a chain's cell, as latin1 text. Only the head cell has no name. */
+export function cellKeyOf(chain: number, kind: number, ...name: readonly Uint8Array[]): string {
+  const hash = kind === cellKinds.head ? [] : [keccakOf(...name)]
+  return Buffer.concat([slotBytesOf(chain), Buffer.of(kind), ...hash], 32).toString('latin1')
+}
+
+/** Reads a chain's head cell; null if it is missing or has another length. */
+export function headOf(chain: number, read: CellSource): ChainHead | null {
+  const value = read(cellKeyOf(chain, cellKinds.head))
+  if (value.length !== 84) return null
+  return {
+    number: Number(value.readBigUInt64BE(0)),
+    hash: value.subarray(8, 40),
+    timestamp: Number(value.readBigUInt64BE(40)),
+    digest: value.subarray(48, 80),
+    cellCount: value.readUInt32BE(80),
+  }
+}
+
+/** The wei in a cell: the balance of an account, and zero for any other or a missing cell. */
+export function weiIn(key: string, value: Buffer): bigint {
+  const isAccount = key.charCodeAt(2) === cellKinds.account && value.length > 0
+  return isAccount ? BigInt(`0x${value.toString('hex', 0, 32)}`) : 0n
+}
