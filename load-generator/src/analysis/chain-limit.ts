@@ -121,7 +121,11 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
   const full = loads.find(({ kind, load, limit }) =>
     kind === 'baseFee' ? chain.gas?.baseFee?.trend !== 'level' : (load ?? 0) >= limit,
   )
-  if (full !== undefined) return { kind: full.kind, text: `${full.text}.`, loads }
+  if (full !== undefined) {
+    // Then the RPC node needs a machine of its own, or a faster one.
+    const lag = full.kind === 'cpu' && loads.find((each) => each.kind === 'rpc' && isAtLimit(each))
+    return { kind: full.kind, text: `${full.text}.${lag ? ` ${lag.text}.` : ''}`, loads }
+  }
   if (counts.unobserved > 0)
     return { kind: 'unknown', text: 'The outcome of some transactions was not observed.', loads }
   if (counts.committed === 0) return { kind: 'unknown', text: 'Nothing committed.', loads }
@@ -133,6 +137,10 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     }
   const text = `The nodes accepted more transactions than they put into blocks, which came every ${timeText(steadyState.blockIntervalMs)}. A client cannot see why.`
   return { kind: 'unknown', text, loads }
+}
+
+function isAtLimit({ load, limit }: Load): boolean {
+  return (load ?? 0) >= limit
 }
 
 function limitLoadsOf({ window }: LoadResult, { limits }: ChainResult): Load[] {

@@ -139,7 +139,7 @@ function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {
 }
 
 async function connect(endpoint: Endpoint, spec: ChainSpec, chains: number): Promise<Network> {
-  const chain = { ...evmChain, acceptsRepeats: true }
+  const chain = { ...evmChain, keepsAccepted: true }
   const access = { chain, endpoints: [endpoint], tag: 'latest', confirmations: 0 } as const
   const identities = await identify(access, spec).catch((error: unknown) => {
     if (!(error instanceof ChainInputError)) throw error

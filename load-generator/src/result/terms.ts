@@ -1,4 +1,9 @@
-import type { LoadResult } from './result.ts'
+import type { ChainResult } from './chain-shape.ts'
+
+/** The part of a result that says what it loaded. */
+interface Loaded {
+  readonly chain?: Pick<ChainResult, 'testnet'> | undefined
+}
 
 /** What the sentences of a verdict call the system under load and its parts. */
 export interface Terms {
@@ -13,7 +18,7 @@ export interface Terms {
 }
 
 /** Whether a run loaded a chain that is not shardnet's, which has no safety check. */
-export function isOtherChain({ chain }: Pick<LoadResult, 'chain'>): boolean {
+export function isOtherChain({ chain }: Loaded): boolean {
   return chain !== undefined && chain.testnet === undefined
 }
 
@@ -38,7 +43,7 @@ const CHAIN_TERMS: Terms = {
 }
 
 /** The words for a result's verdict: for a testnet, its Ethereum chains, or another chain. */
-export function termsOf({ chain }: Pick<LoadResult, 'chain'>): Terms {
+export function termsOf({ chain }: Loaded): Terms {
   if (chain === undefined) return TESTNET_TERMS
   const { testnet } = chain
   if (testnet === undefined) return CHAIN_TERMS

@@ -45,7 +45,7 @@ function chainWith(transactions: number): ChainResult {
   }
 }
 
-test('a testnet’s RPC node is the bottleneck while it lags, unless the processor is full', () => {
+test('a testnet’s RPC node is the bottleneck while it lags, after a full processor', () => {
   const limitOf = (cpu: number, behindShare: number) => {
     const loads = [{ kind: 'cpu' as const, load: cpu, limit: 0.9, text: 'busy' }]
     const result = exampleResult({ bottleneck: { kind: 'none', text: '', loads } })
@@ -53,7 +53,7 @@ test('a testnet’s RPC node is the bottleneck while it lags, unless the process
     return chainLimitOf(result, { ...chainWith(40), testnet })
   }
   assert.match(limitOf(0.5, 0.6).text, /^The RPC node.* behind the validators for 60/)
-  assert.equal(limitOf(0.95, 0.6).kind, 'cpu')
+  assert.match(limitOf(0.95, 0.6).text, /^The processor: busy\. The RPC node/)
   assert.notEqual(limitOf(0.5, 0.1).kind, 'rpc')
 })
 

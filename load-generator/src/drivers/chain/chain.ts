@@ -9,8 +9,8 @@ export interface Chain {
   /** The maximum number of calls in one JSON-RPC batch that nodes accept by default. */
   readonly callsMax: number
   readonly firstHeight: number
-  /** Whether a node accepts a transaction that it holds as if it were new. */
-  readonly acceptsRepeats?: boolean
+  /** Whether a node keeps what it accepts until a block has it, and accepts a repeat as new. */
+  readonly keepsAccepted?: boolean
   identify(endpoint: Endpoint): Promise<Identity>
   /** The height of the newest block with that tag. */
   head(endpoint: Endpoint, tag: 'latest' | 'safe' | 'finalized'): Promise<number>

@@ -32,6 +32,8 @@ const SIGN_MS_MAX = 20
 const GATHER_MS = { perTransaction: 4, max: 25 }
 /** However quick blocks are, or however many are read at once, a retry waits for this long. */
 const WAIT_MS_MIN = 200
+/** The further rounds before a resend to a node that loses transactions only when it restarts. */
+const KEEPING_ROUNDS = 25
 /** How far reading blocks may lag at the end for a transaction to still count as lost. */
 const UNREAD = { blocks: 2, ms: 2_000 }
 
@@ -85,7 +87,8 @@ export class ChainDriver implements Driver {
     const { network } = options
     this.#options = options
     this.#context = context
-    this.#outbox = new Outbox(network.endpoints.length, network.lagBlocks)
+    const patience = network.lagBlocks + (network.chain.keepsAccepted ? KEEPING_ROUNDS : 0)
+    this.#outbox = new Outbox(network.endpoints.length, patience)
     this.#submitter = new Submitter(network, context, this.#outbox, (each) => this.#refuse(each))
     this.#timeLine = new TimeLine(network, options.say)
   }
@@ -182,7 +185,7 @@ export class ChainDriver implements Driver {
       setting: this.#options.setting,
       openFork: follower?.doubt() ?? null,
       limits: this.#options.network.endpoints.flatMap((each) => each.takeLimit() ?? []),
-      dropped: this.#outbox.dropped,
+      dropped: this.#options.network.chain.keepsAccepted ? 0 : this.#outbox.dropped,
       answerP90Ms: this.#submitter.answerTimes.percentileMs(90),
     }
     const none = { contradictions: 0, substitutions: 0, scenario: null }

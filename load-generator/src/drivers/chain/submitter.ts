@@ -98,10 +98,7 @@ export class Submitter {
     this.#underWay.delete(request)
     link.requests -= 1
     if (this.#isClosed) return
-    const answers =
-      reply instanceof RpcError
-        ? []
-        : reply.map((each, index) => this.#interpret(each, request.flights[index]))
+    const answers = reply instanceof RpcError ? [] : reply.map((each) => this.#allowingForLag(each))
     if (reply instanceof RpcError) tally.onRefusal(this.codeOf(`request failed: ${reply.message}`))
     const isHeldUp = answers.every(({ kind }) => ['full', 'fee', 'other'].includes(kind))
     link.requestsMax = isHeldUp ? 1 : Math.min(SENDS_MAX, link.requestsMax + 1)
@@ -109,13 +106,6 @@ export class Submitter {
     for (const [index, flight] of request.flights.entries()) this.#count(flight, answers[index])
     for (const flight of this.#outbox.onAnswers(request, answers)) this.#onRefused(flight)
     if (!isHeldUp) this.flush()
-  }
-
-  /** Corrects an answer by what is known of the chain, so that a repeat does not look dropped. */
-  #interpret(answer: Answer, flight: Flight | undefined): Answer {
-    const isRepeat = answer.kind === 'accepted' && flight?.state === 'probe'
-    if (isRepeat && this.#network.chain.acceptsRepeats) return { kind: 'known', text: '' }
-    return this.#allowingForLag(answer)
   }
 
   /**
