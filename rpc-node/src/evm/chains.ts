@@ -30,8 +30,12 @@ interface Chain {
 const GENESIS_WAIT = { totalMs: 10_000, everyMs: 100 }
 /** How long a shard is kept awake after a request to one of its chains. */
 const AWAKE_MS = 60_000
-/** Minimum time between two calls that wake a shard: after its block, and without one. */
-const WAKE_EVERY_MS = { afterBlock: 250, withoutBlock: 1_000 }
+/**
+ * Minimum time between two calls that wake a shard: after its block, and without one. The second
+ * exceeds the interval of idle blocks, or a call just before each block would suppress the one
+ * after it, and the shard would sleep for half of the time.
+ */
+const WAKE_EVERY_MS = { afterBlock: 250, withoutBlock: 1_500 }
 
 /** The testnet's Ethereum chains, spread over worker threads. Without chains it starts none. */
 export class Chains {
