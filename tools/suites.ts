@@ -11,7 +11,12 @@ and install Debian's packages.
 `
 
 /** The launcher's bundles, and a release to test instead of building one. */
-const KEPT_VARIABLES = new Set(['SHARDNET_PROGRAMS', 'SHARDNET_RELEASE'])
+const KEPT_VARIABLES = new Set([
+  'SHARDNET_EXECUTION_APIS',
+  'SHARDNET_PROGRAMS',
+  'SHARDNET_RELEASE',
+  'SHARDNET_STATE_TESTS',
+])
 
 /** The environment without what would make a step run other tests, or on another cluster. */
 function cleanEnvironment(): NodeJS.ProcessEnv {
