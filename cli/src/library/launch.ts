@@ -66,7 +66,7 @@ export interface InjectedFault {
   clear(): Promise<void>
 }
 
-/** The Ethereum chains of a testnet. Their URLs and ids stay the same through faults and `scale`. */
+/** The Ethereum chains of a testnet. Their URLs and ids last through faults and `scale`. */
 export interface EvmChains {
   /** Chain i is at place i. Its URL takes Ethereum's JSON-RPC, by HTTP and WebSocket. */
   readonly chains: readonly { readonly url: string; readonly chainId: number }[]
