@@ -10,7 +10,7 @@ CONTRIBUTING.md says which suite to run after which change. Some steps need root
 and install Debian's packages.
 `
 
-/** The launcher's bundles, and a release to test instead of building one. */
+/** The launcher's bundles, a release to test instead of building one, and Ethereum's test data. */
 const KEPT_VARIABLES = new Set([
   'SHARDNET_EXECUTION_APIS',
   'SHARDNET_PROGRAMS',
