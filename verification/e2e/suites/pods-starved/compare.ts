@@ -228,13 +228,8 @@ function wrongResult({ result, loadTest }: Recording, ledger: readonly Block[]):
   return Object.keys(checks).filter((text) => checks[text] !== true)
 }
 
-/**
- * A transaction that a full admission queue turned away has to be sent again, and no validator
- * holds it twice. How often that happens in the burst depends on the machine, so it does not count.
- */
-function tooManyCopies({ counts: { sent }, admission }: Recording['result']): string[] {
-  const copies = admission.resent - admission.busy
-  return copies < COPIES_SHARE_MAX * sent ? [] : [`${copies} copies of ${sent} transactions`]
+function tooManyCopies({ counts: { sent }, admission: { resent } }: Recording['result']): string[] {
+  return resent < COPIES_SHARE_MAX * sent ? [] : [`${resent} copies of ${sent} transactions`]
 }
 
 /** The time of day in UTC, such as 13:05:09. */
