@@ -1,9 +1,11 @@
 import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
+import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FinalStatusTracker } from './final-status-tracker.ts'
 import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { OrderingTimes } from './ordering-times.ts'
+import { SendWindow } from './send-window.ts'
 import type { Tally } from '../../counting/tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
 
@@ -41,8 +43,6 @@ const LASTING: ReadonlySet<RefusalName> = new Set([
   'BAD_SIGNATURE',
 ] satisfies RefusalName[])
 
-/** The jitter of a retry after BUSY, as a fraction of the pause. */
-const BUSY_SPREAD = 0.25
 /** A transaction that a validator holds is resent after this many ordering times of its shard. */
 const PATIENCE = 3
 /** The pause after a first refusal, as a fraction of the shard's ordering time. */
@@ -67,41 +67,51 @@ export interface DispatchParts {
  * Sends each transaction to its payer's home validator, and retries the same bytes at the next one
  * while it has no final status. A single refusal may come from a Byzantine validator, so only f + 1
  * permanent refusals end a transaction. Pauses grow with the time that the shard takes to order a
- * transaction, because copies would make a slow shard slower still.
+ * transaction, because copies would make a slow shard slower still. For the same reason, a
+ * transaction waits here while its validator's `SendWindow` is full.
  */
 export class Dispatcher {
   readonly #parts: DispatchParts
   readonly #lastingRefusals = new Map<number, Set<number>>()
   readonly #times: OrderingTimes
+  /** By shard and seat. */
+  readonly #windows: readonly SendWindow[]
+  /**
+   * The rows that wait for room in a window, in order, and since when. Each shard has two queues,
+   * and the one for resends comes first, because those transactions are older.
+   */
+  readonly #waiting: readonly Map<number, number>[]
 
   constructor(parts: DispatchParts) {
     this.#parts = parts
     this.#times = new OrderingTimes(parts.shards, parts.validatorsPerShard)
+    const length = parts.shards * parts.validatorsPerShard
+    this.#windows = Array.from({ length }, () => new SendWindow())
+    this.#waiting = Array.from({ length: 2 * parts.shards }, () => new Map())
   }
 
-  /** Queues a transaction for the validator whose turn it is; it leaves with the next flush. */
+  /**
+   * Queues a transaction for the validator whose turn it is. It leaves with the next flush, or
+   * waits for `resendDue` if that validator's window is full.
+   */
   dispatch(row: number): void {
-    const { flight, connections, tally, pauses, validatorsPerShard, homeOf, nowMs } = this.#parts
-    const turn = flight.turn[row] ?? 0
-    const preferred = (homeOf(flight.account[row] ?? 0) + turn) % validatorsPerShard
-    const link = connections.linkFor(flight.payerShard[row] ?? 0, preferred)
+    const { flight, connections, pauses, nowMs } = this.#parts
+    const waiting = this.#queueOf(row)
+    if (waiting.has(row)) return
+    const link = connections.linkFor(flight.payerShard[row] ?? 0, this.#preferredOf(row))
     if (link === null) return this.#retryAfter(row, pauses.lostMs)
-    const now = nowMs()
-    flight.validator[row] = link.seat.validator
-    flight.sends[row] = (flight.sends[row] ?? 0) + 1
-    flight.turn[row] = (turn + 1) % validatorsPerShard
-    flight.heldSinceMs[row] = now
-    flight.retryMs[row] = now + pauses.unansweredMs
-    const bytes = flight.bytesOf(row)
-    tally.clientBytes += bytes.length
-    link.enqueue(row, flight.generation[row] ?? 0, bytes)
+    if (this.#windowOf(link.seat).hasRoom) return this.#send(row, link)
+    flight.retryMs[row] = Infinity
+    waiting.set(row, nowMs())
   }
 
-  /** Sends again what is due. */
+  /** Sends what has waited for room, and sends again what is due. */
   resendDue(heights: readonly number[]): void {
-    const { flight, tally, nowMs } = this.#parts
+    const { flight, nowMs } = this.#parts
     const now = nowMs()
-    this.#updateTimes(now)
+    this.#surveyHeld(now)
+    for (const [at, waiting] of this.#waiting.entries())
+      if (waiting.size > 0) this.#sendWaiting(at >> 1, waiting, heights[at >> 1] ?? 0)
     for (let row = 0; row < flight.rowsUsed; row++) {
       if (flight.state[row] !== flightState.pending || (flight.retryMs[row] ?? 0) > now) continue
       const shard = flight.payerShard[row] ?? 0
@@ -112,7 +122,6 @@ export class Dispatcher {
         if (now - sinceMs < PATIENCE * this.#times.msOf(shard)) continue
         flight.isCopied[row] = 1
       }
-      if ((flight.sends[row] ?? 0) > 0) tally.resent += 1
       this.dispatch(row)
     }
   }
@@ -138,12 +147,15 @@ export class Dispatcher {
     const { flight, nowMs } = this.#parts
     const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD
     if (sinceMs === NOT_HELD || flight.isCopied[row] === 1) return
-    this.#times.onOrdered(flight.payerShard[row] ?? 0, flight.validator[row] ?? 0, sinceMs, nowMs())
+    const [shard, validator] = [flight.payerShard[row] ?? 0, flight.validator[row] ?? 0]
+    this.#times.onOrdered(shard, validator, sinceMs, nowMs())
+    this.#windowOf({ shard, validator }).onOrdered()
   }
 
   /** The row has its final status and will be reused. */
   forget(row: number): void {
     this.#lastingRefusals.delete(row)
+    this.#queueOf(row).delete(row)
   }
 
   /** A validator disconnected: its transactions that no block ordered are sent to another one. */
@@ -153,6 +165,7 @@ export class Dispatcher {
     for (let row = 0; row < flight.rowsUsed; row++) {
       const isThere =
         flight.state[row] === flightState.pending &&
+        flight.sends[row] !== 0 &&
         flight.payerShard[row] === link.seat.shard &&
         flight.validator[row] === link.seat.validator
       if (!isThere) continue
@@ -169,8 +182,7 @@ export class Dispatcher {
           this.#eachRow(link, range, (row) => this.#onAcknowledged(row))
         return
       case 'busy':
-        this.#parts.tally.busy += answer.count
-        return this.#eachRow(link, answer, (row) => this.#onBusy(row, answer.retryAfterMs))
+        return this.#onBusy(link, answer)
       case 'refused':
         for (const { reference, code } of answer.refusals) {
           const name = refusalNameOf(code) ?? 'MALFORMED'
@@ -182,6 +194,64 @@ export class Dispatcher {
     }
   }
 
+  /** The seat of the validator whose turn it is. */
+  #preferredOf(row: number): number {
+    const { flight, homeOf, validatorsPerShard } = this.#parts
+    return (homeOf(flight.account[row] ?? 0) + (flight.turn[row] ?? 0)) % validatorsPerShard
+  }
+
+  #queueOf(row: number): Map<number, number> {
+    const { payerShard, sends } = this.#parts.flight
+    return must(this.#waiting[2 * (payerShard[row] ?? 0) + Number(sends[row] === 0)], 'a shard')
+  }
+
+  #windowOf({ shard, validator }: ValidatorLink['seat']): SendWindow {
+    return must(this.#windows[shard * this.#parts.validatorsPerShard + validator], 'a seat')
+  }
+
+  #send(row: number, link: ValidatorLink): void {
+    const { flight, tally, pauses, validatorsPerShard, nowMs } = this.#parts
+    const now = nowMs()
+    if (flight.sends[row] !== 0) tally.resent += 1
+    flight.validator[row] = link.seat.validator
+    flight.sends[row] = (flight.sends[row] ?? 0) + 1
+    flight.turn[row] = ((flight.turn[row] ?? 0) + 1) % validatorsPerShard
+    flight.heldSinceMs[row] = now
+    flight.retryMs[row] = now + pauses.unansweredMs
+    const bytes = flight.bytesOf(row)
+    tally.clientBytes += bytes.length
+    this.#windowOf(link.seat).onSent()
+    link.enqueue(row, flight.generation[row] ?? 0, bytes)
+  }
+
+  /**
+   * Fills the windows of a shard, oldest transaction first. One that has waited as long as it would
+   * for a silent validator takes any window, so a Byzantine validator cannot hold it back.
+   */
+  #sendWaiting(shard: number, waiting: Map<number, number>, height: number): void {
+    const { flight, connections, pauses, validatorsPerShard: length, nowMs } = this.#parts
+    const overdueMs = nowMs() - Math.max(pauses.unansweredMs, PATIENCE * this.#times.msOf(shard))
+    const links = Array.from({ length }, (_, seat) => connections.linkFor(shard, seat))
+    const hasRoom = (link: ValidatorLink | null) =>
+      link !== null && this.#windowOf(link.seat).hasRoom
+    let spare = links.find(hasRoom) ?? null
+    for (const [row, sinceMs] of waiting) {
+      if (spare === null) return
+      if (flight.state[row] !== flightState.pending || height >= (flight.validUntil[row] ?? 0)) {
+        waiting.delete(row)
+        continue
+      }
+      const own = links[this.#preferredOf(row)] ?? null
+      const link = hasRoom(own) ? own : sinceMs <= overdueMs ? spare : null
+      if (link === null) continue
+      waiting.delete(row)
+      this.#send(row, link)
+      // Overdue transactions are spread over the validators that have room.
+      const from = links.indexOf(spare) + 1
+      spare = links.slice(from).find(hasRoom) ?? links.find(hasRoom) ?? null
+    }
+  }
+
   #onAcknowledged(row: number): void {
     const { flight, tally, pauses, nowMs } = this.#parts
     flight.retryMs[row] = nowMs() + pauses.acknowledgedMs
@@ -190,15 +260,14 @@ export class Dispatcher {
     if (flight.role[row] !== flightRole.secondLock) tally.acknowledged += 1
   }
 
-  /**
-   * The same validator again, after the pause that it asked for: its admission queue knows how many
-   * clients it turned away and when their turn is.
-   */
-  #onBusy(row: number, retryAfterMs: number): void {
-    const { flight, validatorsPerShard } = this.#parts
-    flight.turn[row] = ((flight.turn[row] ?? 0) + validatorsPerShard - 1) % validatorsPerShard
-    const spread = 1 + (BUSY_SPREAD * ((row * 2_654_435_761) % 4_096)) / 4_096
-    this.#retryAfter(row, retryAfterMs * spread)
+  /** Shrinks the validator's window, and offers what it refused to the next validator. */
+  #onBusy(link: ValidatorLink, answer: Extract<ValidatorAnswer, { kind: 'busy' }>): void {
+    const { tally, pauses, nowMs } = this.#parts
+    tally.busy += answer.count
+    // The pause allows for retries of all that was refused, but those go to other validators.
+    const pauseMs = Math.min(answer.retryAfterMs, pauses.unansweredMs)
+    this.#windowOf(link.seat).onBusy(answer.count, pauseMs, nowMs())
+    this.#eachRow(link, answer, (row) => this.#retryAfter(row, 0))
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
@@ -223,14 +292,20 @@ export class Dispatcher {
     flight.retryMs[row] = nowMs() + pauseMs
   }
 
-  #updateTimes(nowMs: number): void {
-    const { state, heldSinceMs, payerShard, validator, rowsUsed } = this.#parts.flight
+  /** Updates ordering times and windows from the transactions that validators hold. */
+  #surveyHeld(nowMs: number): void {
+    const { flight, validatorsPerShard } = this.#parts
+    const { state, heldSinceMs, payerShard, validator, rowsUsed } = flight
+    const held = new Uint32Array(this.#windows.length)
     for (let row = 0; row < rowsUsed; row++) {
       const sinceMs = heldSinceMs[row] ?? NOT_HELD
       if (state[row] !== flightState.pending || sinceMs === NOT_HELD) continue
       this.#times.onWaiting(payerShard[row] ?? 0, validator[row] ?? 0, sinceMs, nowMs)
+      const at = (payerShard[row] ?? 0) * validatorsPerShard + (validator[row] ?? 0)
+      held[at] = (held[at] ?? 0) + 1
     }
     this.#times.update(nowMs)
+    for (const [at, window] of this.#windows.entries()) window.update(held[at] ?? 0, nowMs)
   }
 
   /** Rows of references that still belong to the transaction they were given to. */

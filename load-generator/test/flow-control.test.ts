@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import { Tally } from '../src/counting/tally.ts'
+import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
+import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
+import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
+
+const TICK_MS = 100
+const LOAD_MS = 15_000
+const BLOCK_MS = 1_000
+/** A starved validator answers late, so more is sent before its first BUSY arrives. */
+const ANSWER_MS = 500
+/** The transactions that a validator holds at most, and that a block takes from it. */
+const [PLACES, PER_BLOCK] = [1_000, 250]
+
+interface Setting {
+  readonly rate: number
+  /** Validator 1 answers everything with BUSY and this pause. */
+  readonly liarAsksMs?: number
+  /** When the shard reaches the last height at which the transactions are valid. */
+  readonly validForMs?: number
+}
+
+/** Loads four validators that commit 1,000 transactions a second together, in simulated time. */
+function run({ rate, liarAsksMs, validForMs = Infinity }: Setting) {
+  const total = (rate * LOAD_MS) / 1_000
+  const flight = new FlightTable({ capacity: total, transactionBytesMax: 64, bytesMax: 1 << 24 })
+  const tally = new Tally(1, { fromMs: 0, toMs: LOAD_MS })
+  const answers: { readonly atMs: number; readonly arrive: () => void }[] = []
+  let [nowMs, sends, lastSendMs, longestMs] = [0, 0, 0, 0]
+  const validators = [0, 1, 2, 3].map((validator) => {
+    const queue: number[] = []
+    let turnMs = 0
+    const enqueue = (row: number): void => {
+      ;[sends, lastSendMs] = [sends + 1, nowMs]
+      const liesMs = validator === 1 ? liarAsksMs : undefined
+      if (liesMs === undefined && queue.length < PLACES) return void queue.push(row)
+      // As in a real admission queue, each refused transaction gets a turn after the earlier ones.
+      turnMs = Math.max(turnMs, nowMs + 250) + BLOCK_MS / PER_BLOCK
+      const retryAfterMs = liesMs ?? turnMs - nowMs
+      const busy = { kind: 'busy', firstReference: row, count: 1, retryAfterMs } as const
+      answers.push({ atMs: nowMs + ANSWER_MS, arrive: () => dispatcher.onAnswer(link, busy) })
+    }
+    const seat = { shard: 0, validator }
+    const link = { seat, enqueue, rowOf: (row: number) => row } as unknown as ValidatorLink
+    return { link, queue }
+  })
+  const dispatcher = new Dispatcher({
+    flight,
+    connections: { linkFor: (_, preferred) => must(validators[preferred], 'a validator').link },
+    statuses: { refuse: () => assert.fail('no refusal is permanent') },
+    tally,
+    shards: 1,
+    validatorsPerShard: validators.length,
+    homeOf: (account) => account % validators.length,
+    pauses: DEFAULT_PAUSES,
+    nowMs: () => nowMs,
+  })
+  for (let account = 0; (account < total || flight.count > 0) && nowMs < 90_000;) {
+    nowMs += TICK_MS
+    while ((answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
+    const block = nowMs % BLOCK_MS === 0 ? validators : []
+    for (const row of block.flatMap(({ queue }) => queue.splice(0, PER_BLOCK))) {
+      longestMs = Math.max(longestMs, nowMs - (flight.scheduledMs[row] ?? 0))
+      dispatcher.onOrdered(row)
+      dispatcher.forget(row)
+      flight.remove(row)
+    }
+    for (; account < Math.min(total, (rate * nowMs) / 1_000); account++) {
+      const bytes = new Uint8Array(new Uint32Array(16).fill(Math.imul(account, 0x9e3779b1)).buffer)
+      const outgoing = { bytes, offset: 0, length: 64, account, payerShard: 0, nonce: 0 }
+      dispatcher.dispatch(flight.add({ ...outgoing, validUntil: 9, creditsLeft: 0 }, nowMs))
+    }
+    dispatcher.resendDue([nowMs < validForMs ? 0 : 9])
+  }
+  const [copies, firstSends] = [tally.resent / total, sends - tally.resent]
+  return { copies, firstSends, left: flight.count, endMs: nowMs, lastSendMs, longestMs }
+}
+
+test('three times the capacity waits in the generator, and the shard never runs dry', (t) => {
+  const { copies, firstSends, endMs, longestMs } = run({ rate: 3_000 })
+  t.diagnostic(JSON.stringify({ copies, endMs, longestMs }))
+  assert.ok(copies < 0.1, `${copies}`)
+  assert.equal(firstSends, 45_000)
+  assert.ok(endMs <= 45_000 + BLOCK_MS, `${endMs}`)
+  // The last transaction is due after 15 s, so only serving the oldest first gives about 30 s.
+  assert.ok(longestMs < 35_000, `${longestMs}`)
+})
+
+for (const liarAsksMs of [0, 2 ** 32 - 1])
+  test(`a validator that always asks for a pause of ${liarAsksMs} ms is passed by`, () => {
+    const { copies, left, longestMs } = run({ rate: 400, liarAsksMs })
+    assert.equal(left, 0)
+    assert.ok(copies <= 0.25 && longestMs < 10_000, `${copies}, ${longestMs} ms`)
+  })
+
+test('a transaction that waits beyond its validity is not sent, and stays in flight', () => {
+  const { left, lastSendMs } = run({ rate: 3_000, validForMs: 20_000 })
+  assert.ok(left > 20_000 && lastSendMs < 20_000, `${left} left, last send at ${lastSendMs} ms`)
+})
