@@ -8,7 +8,14 @@ import {
 } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import { z } from 'zod'
-import { bytesOfHex, hexOf, joinBytes, ByteWriter, mustHold } from '@shardnet/protocol/primitives'
+import {
+  bytesOfHex,
+  hexOf,
+  joinBytes,
+  ByteWriter,
+  must,
+  mustHold,
+} from '@shardnet/protocol/primitives'
 import type { ValidatorId } from '@shardnet/protocol/wire'
 import { readText, writeFileDurably } from './files.ts'
 import { ConfigError, parseJson, parseWith } from './problems.ts'
@@ -92,7 +99,6 @@ function keysFrom(secrets: Secrets): ValidatorKeys {
 
 /** DER in front of a raw ed25519 seed (RFC 8410), which is how node:crypto takes one. */
 const SEED_PREFIX = bytesOfHex('302e020100300506032b657004220420')
-const PUBLIC_KEY_BYTES = 32
 
 /** The ed25519 private key of a seed (32 bytes), for `sign` of node:crypto. */
 export function privateKeyOfSeed(seed: Uint8Array): KeyObject {
@@ -101,8 +107,9 @@ export function privateKeyOfSeed(seed: Uint8Array): KeyObject {
 
 /** The ed25519 public key (32 bytes) of a seed. */
 export function peerKeyOfSeed(seed: Uint8Array): Uint8Array {
-  const spki = createPublicKey(privateKeyOfSeed(seed)).export({ format: 'der', type: 'spki' })
-  return new Uint8Array(spki.subarray(-PUBLIC_KEY_BYTES))
+  // Exporting a JWK takes a sixth of the time of DER.
+  const { x } = createPublicKey(privateKeyOfSeed(seed)).export({ format: 'jwk' })
+  return new Uint8Array(Buffer.from(must(x, 'an ed25519 key has a public part'), 'base64url'))
 }
 
 const WARNING =
