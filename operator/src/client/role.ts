@@ -41,8 +41,11 @@ export class Controlled implements Role {
     this.#keys = keys
   }
 
-  add(key: string | null): void {
-    if (this.#isBegun && key !== null) this.#queue.add(key)
+  /** Queues a key. All that add it with a delay before that delay ends share one reconcile. */
+  add(key: string | null, delayMs = 0): void {
+    if (!this.#isBegun || key === null) return
+    if (delayMs > 0) this.#queue.addAfter(key, delayMs)
+    else this.#queue.add(key)
   }
 
   addAll(): void {

@@ -1,3 +1,5 @@
+import { servedStatus } from '../api/cluster-object.ts'
+import { ShardStatus } from '../api/testnet-status.ts'
 import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
 import { COMPONENT, LABEL } from '../objects/labels.ts'
 import { shardNameOf } from '../plan/shard-plan.ts'
@@ -7,10 +9,13 @@ import { FaultController } from './fault-controller.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
+import { setStatus } from './set-report.ts'
 import { ShardController } from './shard-controller.ts'
 import { claimSummary } from './shard-disks.ts'
 import { podSummary } from './shard-pods.ts'
 import { noteUnclaimed } from './unclaimed-faults.ts'
+
+const START_DELAY_MS_PER_VALIDATOR = 2
 
 /**
  * The member role: Shards of this cluster, and faults of their validators.
@@ -56,10 +61,26 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
   const role: Controlled = new Controlled(queue, reconcile, () => shards.all().map(objectKey))
   shards.onChange((key) => role.add(key))
   for (const informer of [informers.statefulSets, informers.services, informers.budgets]) {
-    informer.onChange((_key, object) => role.add(ownerKey(object)))
+    informer.onChange((_key, object) => {
+      const key = ownerKey(object)
+      if (key !== null)
+        role.add(key, eventDelayMs(shards.get(key), informers.statefulSets.get(key)))
+    })
   }
   informers.claims.onChange((_key, claim) => role.add(shardOfDeleted(claim)))
   return role
+}
+
+/**
+ * How long a change of a Shard's objects may wait for its reconcile. During the first start, the
+ * statuses of the StatefulSet and its budget change with nearly every pod, so these changes are
+ * batched. The last ready pod, and every change after it, is handled at once.
+ */
+function eventDelayMs(shard?: KubernetesObject, set?: KubernetesObject): number {
+  if (shard === undefined || set === undefined) return 0
+  const { replicas = 0, readyReplicas = 0 } = setStatus(set)
+  const isStarting = readyReplicas < replicas && servedStatus(ShardStatus, shard).activated !== true
+  return isStarting ? replicas * START_DELAY_MS_PER_VALIDATOR : 0
 }
 
 /** `namespace/name` of the Shard of a claim that was deleted; null for any other. */

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { until } from '@shardnet/node/until'
+import { shardSpec } from '../../src/api/rules.ts'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
+import { WorkQueue } from '../../src/client/work-queue.ts'
 import { ShardChildren } from '../../src/member/shard-children.ts'
 import { ShardController } from '../../src/member/shard-controller.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
@@ -83,6 +85,30 @@ test('validators that become ready one by one cause two status writes, no furthe
     server.requests.filter((request) => request.startsWith('POST')),
     [],
   )
+})
+
+test('changes of a large starting set share a reconcile, but the last ready pod does not wait', async (context) => {
+  const count = 370
+  // No delay ends, so each reconcile below is caused by an event.
+  const delayed = context.mock.method(WorkQueue.prototype, 'addAfter', () => undefined).mock
+  const reconciles = context.mock.method(ShardController.prototype, 'reconcile').mock
+  const network = { ...shardSpec({}).network, validatorsPerShard: count }
+  const server = await startMember(context, { ordinals: { start: 0, count }, network })
+  await until('that it is on its way', () => isTrue(server, 'Progressing'))
+  const report = (readyReplicas: number): void => {
+    const status = { replicas: count, updatedReplicas: count, readyReplicas }
+    server.put(SET, { ...(server.get(SET) as KubernetesObject), status })
+  }
+  const batched = () => delayed.calls.filter((call) => call.arguments[1] === 2 * count).length
+  for (let ready = 0; ready < 50; ready++) {
+    report(ready)
+    await until(`the event of ${ready} ready pods`, () => batched() > ready, { everyMs: 1 })
+  }
+  assert.ok(reconciles.callCount() < 20, `${reconciles.callCount()} reconciles`)
+  report(count)
+  await until('Ready', () => isTrue(server, 'Ready'))
+  report(count - 1)
+  await until('the lost pod', () => !isTrue(server, 'Ready'))
 })
 
 test('activations are closed and the disruption budget exists before the status says activated', async (context) => {
