@@ -107,6 +107,9 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   return loadOwn(read, flags)
 }
 
+const PREPARING = 'Waiting for the validators’ answers and for the first signed transactions.'
+const PREPARING_SHOWN_MS = 3_000
+
 /** @param read the LoadTest of FILE, if one was given. */
 async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCode> {
   const typed = searchOf(flags)
@@ -132,6 +135,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const interrupt = watchInterrupts(() =>
     view.say('Shutting down; press Ctrl-C again to exit at once.'),
   )
+  const slowStart = setTimeout(() => view.phase(PREPARING), PREPARING_SHOWN_MS)
   try {
     const { access, status } = await resolveTestnetAccess(loadTest, flags, interrupt.signal, view)
     const files = await reportFilesFor(flags.out)
@@ -144,8 +148,11 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
       facts: factsOf({ keys: access.keys, ...access.protocol }),
       command: commandText(withoutTokens(process.argv.slice(2), flags)),
       signal: interrupt.signal,
-      onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
       say: (text: string) => view.say(text),
+      onProgress: (progress: LoadProgress, totalMs: number) => {
+        clearTimeout(slowStart)
+        view.progress(progress, totalMs)
+      },
     }
     const measured = await loadAlone(status, () =>
       showingVerdict(status, () =>
@@ -168,6 +175,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
     stream.write('Interrupted before the load began: nothing was measured.\n')
     return exitCode.interrupted
   } finally {
+    clearTimeout(slowStart)
     view.close()
     interrupt.release()
   }

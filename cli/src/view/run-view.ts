@@ -28,6 +28,8 @@ const DRAW_EVERY_MS = 200
 const LINE_EVERY_MS = 5_000
 /** Minimum time after the end of the schedule before the wait is mentioned. */
 const WAIT_SHOWN_MS = 1_000
+/** The shortest time without a block that is mentioned; a view change takes less. */
+const STALL_SHOWN_MS = 10_000
 const PAUSED = 'paused for a resharding'
 
 /** The view that fits a stream. The drawing library is loaded on terminals only. */
@@ -48,6 +50,7 @@ interface Drawing {
 
 function terminalView(stream: NodeJS.WriteStream, draw: Drawing, hasShards: boolean): RunView {
   let drawnAt = Number.NEGATIVE_INFINITY
+  const stallTextOf = watchStalls(hasShards)
   const phase = (text: string) => draw(coloured(stream, 'dim', text))
   return {
     say(text) {
@@ -57,10 +60,10 @@ function terminalView(stream: NodeJS.WriteStream, draw: Drawing, hasShards: bool
     phase,
     flash: phase,
     progress(progress, totalMs) {
-      const now = performance.now()
+      const [now, stall] = [performance.now(), stallTextOf(progress)]
       if (now - drawnAt < DRAW_EVERY_MS) return
       drawnAt = now
-      draw(pictureOf(stream, progress, totalMs, hasShards))
+      draw(pictureOf(stream, progress, totalMs, hasShards) + (stall ?? ''))
     },
     close() {
       draw.clear()
@@ -72,19 +75,44 @@ function terminalView(stream: NodeJS.WriteStream, draw: Drawing, hasShards: bool
 function lineView(stream: NodeJS.WriteStream, hasShards: boolean): RunView {
   let saidAt = performance.now()
   let wasPaused = false
+  const stallTextOf = watchStalls(hasShards)
   const say = (text: string) => void stream.write(`${text}\n`)
   return {
     say,
     phase: say,
     flash: () => undefined,
     progress(progress, totalMs) {
-      const now = performance.now()
+      const [now, stall] = [performance.now(), stallTextOf(progress)]
       if (now - saidAt < LINE_EVERY_MS && progress.isPaused === wasPaused) return
       wasPaused = progress.isPaused
       saidAt = now
       say(progressText(progress, totalMs, hasShards))
+      if (stall !== null) say(stall)
     },
     close: () => undefined,
+  }
+}
+
+/**
+ * Returns a function that takes each progress report and names the shards whose height has stood
+ * still for ten seconds while transactions waited. It returns null if there are none.
+ */
+export function watchStalls(hasShards: boolean) {
+  let risen: readonly { readonly height: number; readonly atMs: number }[] = []
+  type Seen = Pick<LoadProgress, 'elapsedMs' | 'heights' | 'inFlight' | 'isPaused'>
+  return ({ elapsedMs, heights, inFlight, isPaused }: Seen): string | null => {
+    risen = heights.map((height, shard) => {
+      const last = risen[shard]
+      // Each trial of a search starts its clock at zero.
+      const stands = last?.height === height && last.atMs <= elapsedMs && inFlight > 0 && !isPaused
+      return stands ? last : { height, atMs: elapsedMs }
+    })
+    const stoodMs = risen.map(({ atMs }) => elapsedMs - atMs)
+    const shards = [...stoodMs.keys()].filter((shard) => (stoodMs[shard] ?? 0) >= STALL_SHOWN_MS)
+    if (shards.length === 0) return null
+    const which = shards.length === 1 ? `shard ${shards[0]}` : `shards ${shards.join(', ')}`
+    const forMs = Math.min(...stoodMs.filter((ms) => ms >= STALL_SHOWN_MS))
+    return `No block ${hasShards ? `of ${which} ` : ''}has been seen for ${clockText(forMs)}.`
   }
 }
 
