@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { rmdirSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -12,16 +13,29 @@ export interface ReportFiles {
   readonly reportFile: string
 }
 
+const madeFolders: string[] = []
+
 /**
  * Where a run's report goes: `--out`, or a folder named by the time, made at once so that two runs
- * never share one.
+ * never share one. A folder that was made here and is still empty is removed at exit.
  * @throws {InputError} when the report would replace a file of the user's.
  */
 export async function reportFilesFor(out: string | undefined): Promise<ReportFiles> {
   const folder = out === undefined ? await newFolder() : resolveTyped(out, '--out')
   const files = reportFilesIn(folder)
-  await mkdir(folder, { recursive: true })
+  const isNew = (await mkdir(folder, { recursive: true })) !== undefined || out === undefined
+  if (isNew && madeFolders.push(folder) === 1) process.once('exit', removeEmptyFolders)
   return files
+}
+
+function removeEmptyFolders(): void {
+  for (const folder of madeFolders) {
+    try {
+      rmdirSync(folder)
+    } catch {
+      // It holds a report, or is gone already.
+    }
+  }
 }
 
 /** The files of a report in a folder. @throws {InputError} when one of them is the user's. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import {
   existsSync,
   mkdirSync,
@@ -128,3 +129,14 @@ for (const name of ['claim.json', 'root.secret', 'monitor/prometheus.yml', 'test
     assert.equal(readFileSync(join(home, 'local', name), 'utf8'), 'mine')
   })
 }
+
+test('a run that writes no report leaves no folder, and keeps one that the user made', (context) => {
+  const folder = folderWith(context, {})
+  mkdirSync(join(folder, 'mine'))
+  const script = `
+    const { reportFilesFor } = await import('${import.meta.resolve('../../src/run/results.ts')}')
+    for (const name of ['mine', 'refused', 'written']) await reportFilesFor(name)
+    ;(await import('node:fs')).writeFileSync('written/result.json', '')`
+  execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: folder, env: {} })
+  assert.deepEqual(readdirSync(folder), ['mine', 'written'])
+})
