@@ -78,7 +78,9 @@ function figureRows(result: LoadResult): readonly (readonly string[])[] {
   const marks = figureMarksOf(result)
   const words = marks.length === 0 && steadyState.kind === 'steady' ? ['steady'] : marks
   const rate = [`${committedPerSecond.toFixed(1)}/s${half}`, ...words]
-  const beside = [offered, copiesText(result) ?? []].flat().join('; ')
+  const isOutside = committedPerSecond === 0 && result.counts.committed > 0
+  const outside = isOutside ? 'all commits came before or after that time' : []
+  const beside = [offered, outside, copiesText(result) ?? []].flat().join('; ')
   const latencies = percentileTexts(latency.byKind).map((text) => [text, ...marks].join(', '))
   return [
     ['Committed', `${rate.join(', ')} (${beside})`],

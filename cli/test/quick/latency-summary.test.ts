@@ -49,3 +49,10 @@ test('a summary marks each figure in doubt, and says what PASSED does not cover'
   assert.match(unwrapped(text), /^Committed .*, not steady \(.*; 50 % more sent as copies\)$/m)
   assert.match(text, /^Latency .*, not steady$/m)
 })
+
+test('a rate of zero beside committed transactions is explained', () => {
+  const textOf = (committedPerSecond: number) =>
+    unwrapped(summaryText({ ...exampleResult(), committedPerSecond }, process.stdout))
+  assert.match(textOf(0), /offered for [^;]+; all commits came before or after that time/)
+  assert.doesNotMatch(textOf(1), /all commits/)
+})

@@ -175,9 +175,11 @@ function findingsOf(tested: Tested): readonly Finding[] {
   if (backlogTrend?.isSignificant === true) {
     const grows = backlogTrend.perSecond > 0
     const share = (100 * Math.abs(backlogTrend.perSecond)) / meanOf(settled.offered)
+    // Both are estimates, so their ratio can exceed what is possible.
+    const part = grows && share > 100 ? 'about all' : `${share.toFixed(0)} %`
     findings.push({
       cause: grows ? 'backlogGrows' : 'backlogShrinks',
-      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s, ${share.toFixed(0)} % of what is offered`,
+      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s, ${part} of what is offered`,
     })
   }
   if (rateTrend?.isSignificant === true) {
