@@ -1,6 +1,11 @@
 import { arrivalsOf, criteriaOf, scheduleMs } from '@shardnet/load-generator'
 import { refundSenders, runChainLoad } from '@shardnet/load-generator/chain'
-import { ChainInputError, moneyText, searchDefaultsOf } from '@shardnet/load-generator/schema'
+import {
+  ChainInputError,
+  hasRefundFailed,
+  moneyText,
+  searchDefaultsOf,
+} from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { ChainFlags } from '../chain-flags.ts'
 import { chainProblemText, readChain, withoutTokens } from '../chain-input.ts'
@@ -81,7 +86,7 @@ async function refund(target: Target, { json }: Flags): Promise<ExitCode> {
   const money = await refundSenders(target)
   if (money !== null) target.say(`${moneyText(money)}.`)
   if (json !== undefined) writeJson(json, money)
-  return money?.problem ? exitCode.platformFailed : exitCode.passed
+  return money !== null && hasRefundFailed(money) ? exitCode.platformFailed : exitCode.passed
 }
 
 async function measureChain(

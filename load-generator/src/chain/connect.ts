@@ -56,7 +56,7 @@ export async function withNetwork<Result>(
   try {
     const hasFunder = inputs.funder !== undefined
     const network = await interruptibly(access, signal, async () => {
-      const identities = await identify(access, spec)
+      const identities = await identify(access, spec, say)
       if (chain === cometbftChain) await mustKeepResults(endpoints)
       if (spec.kind === 'evm')
         await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)

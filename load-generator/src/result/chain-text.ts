@@ -100,6 +100,11 @@ function agreementText({
   return `not compared: ${endpoints.length === 1 ? 'one endpoint' : 'no two endpoints showed a block'}`
 }
 
+/** Whether a refund met a problem, or returned nothing although the senders have money. */
+export function hasRefundFailed({ wei, problem }: Money): boolean {
+  return problem !== null || (wei?.refunded === '0' && wei.left !== '0')
+}
+
 /** Says how much of a funder's money was spent and refunded, or how to recover what was not. */
 export function moneyText({ funder, wei, problem }: Money): string {
   const text = (amount: string): string => amountText(BigInt(amount))
@@ -124,8 +129,11 @@ export function chainRows({
   const clients = [...new Set(endpoints.map(({ client }) => client))].join(', ')
   const word = isFinal ? 'final' : 'included, not final'
   const full = gas?.fullBlocksPerSecond ?? null
+  const blocks = chain.isIdle
+    ? 'blocks on demand'
+    : `a block every ${timeText(steadyState.blockIntervalMs)}`
   const rows = {
-    Chain: `${kind} ${chainId} (${clients}), a block every ${timeText(steadyState.blockIntervalMs)}`,
+    Chain: `${kind} ${chainId} (${clients}), ${blocks}`,
     Counted: `${word} (${finality}) at ${quorum} of ${endpoints.length} endpoints, polled every ${timeText(chain.pollMs)}`,
     Gas: gas && `${countText(gas.perSecond)}/s; ${baseFeeText(gas)}`,
     'Full blocks':

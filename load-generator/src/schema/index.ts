@@ -10,7 +10,7 @@ export {
   endpointUrlOf,
   problemsOfChain,
 } from '../chain/spec.ts'
-export { chainRows, moneyText } from '../result/chain-text.ts'
+export { chainRows, hasRefundFailed, moneyText } from '../result/chain-text.ts'
 export { criteriaOf, CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'

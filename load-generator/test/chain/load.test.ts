@@ -1,12 +1,15 @@
 import { must } from '@shardnet/protocol/primitives'
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { test, type TestContext } from 'node:test'
 import { refundSenders, runChainLoad, runChainPart } from '../../src/chain/load.ts'
 import type { ChainSpec } from '../../src/chain/spec.ts'
 import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
 import { type Hex, Key, parseSecret } from '../../src/drivers/evm/signing.ts'
 import { alone } from '../../src/pod/rendezvous.ts'
-import { moneyText } from '../../src/result/chain-text.ts'
+import { hasRefundFailed, moneyText } from '../../src/result/chain-text.ts'
 import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
 import { FeeNode, GWEI } from './fee-node.ts'
 
@@ -122,4 +125,24 @@ test('a refund that no sender can pay for says how to get the money later', asyn
   node.baseFee = 10_000n * GWEI
   const money = must(await refundSenders(options), 'a refund has a result')
   assert.match(moneyText(money), /0.01ether left with the senders .*--refund when they are lower/)
+  assert.ok(hasRefundFailed(money))
+  node.baseFee = GWEI
+  assert.ok(!hasRefundFailed(must(await refundSenders(options), 'a refund has a result')))
+})
+
+test('a node that does not answer is named while the load waits for it', async (context) => {
+  const { options } = await setUp(context, /never/)
+  const server = createServer(() => undefined).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const said: string[] = []
+  const hangUp = () => server.close().closeAllConnections()
+  context.after(hangUp)
+  const say = (text: string) => {
+    said.push(text)
+    hangUp()
+  }
+  const inputs = { ...options.inputs, endpoints: [url] }
+  await assert.rejects(runChainLoad({ ...options, inputs, say }), /does not answer/)
+  assert.deepEqual(said, [`Waiting for an answer from ${url}.`])
 })

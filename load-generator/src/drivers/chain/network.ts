@@ -9,6 +9,8 @@ const ASK_MS = 15_000
 const ASK_AGAIN_MS = 250
 /** An error counts as lasting after this many attempts, or after one attempt of this length. */
 const INSIST = { tries: 5, ms: 5_000 }
+/** The time after which the wait for an endpoint's first answer is mentioned. */
+const WAIT_SHOWN_MS = 3_000
 const WATCH_EVERY_MS = 20
 /** The longest interval between blocks that is waited for on a chain that is not timed yet. */
 export const SLOW_BLOCK_MS = 60_000
@@ -168,11 +170,18 @@ export function submitAll(access: Access, transactions: readonly Encoded[]): Pro
  * Checks that all endpoints are of the chain that is meant.
  * @throws {ChainInputError} when they are not; {LoadError} when one cannot be reached.
  */
-export async function identify({ chain, endpoints }: Access, spec: ChainSpec): Promise<Identity[]> {
+export async function identify(
+  { chain, endpoints }: Access,
+  spec: ChainSpec,
+  say: (text: string) => void,
+): Promise<Identity[]> {
   const found = await Promise.all(
     endpoints.map(async (endpoint) => {
       const { name } = endpoint
-      const identity = await insist(() => chain.identify(endpoint))
+      const slow = setTimeout(() => say(`Waiting for an answer from ${name}.`), WAIT_SHOWN_MS)
+      const identity = await insist(() => chain.identify(endpoint)).finally(() =>
+        clearTimeout(slow),
+      )
       if (!(identity instanceof RpcError)) return { ...identity, name }
       if (['silent', 'limited'].includes(identity.code)) throw loadErrorOf(endpoint, identity)
       const expected =
