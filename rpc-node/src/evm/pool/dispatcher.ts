@@ -94,7 +94,7 @@ export class Dispatcher {
       }
   }
 
-  /** The sender's transactions below this nonce are in a block, whose event may have been missed. */
+  /** The sender's transactions below this nonce are in a block, even if no event said so. */
   onSettled(sender: Sender, nonce: number): void {
     for (const [reference, { entry }] of this.#runs.get(sender)?.open ?? [])
       if (entry.transaction.nonce < nonce) this.#onResult(reference, resultCode.stale)
