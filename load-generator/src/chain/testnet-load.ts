@@ -105,7 +105,9 @@ async function withChains<Result>(
   )
   try {
     const [indexes, sessions] = await interruptibly({ endpoints }, signal, async () => {
-      const all = await Promise.all(endpoints.map((each) => connect(each, spec, endpoints.length)))
+      const all = await Promise.all(
+        endpoints.map((each) => connect(each, spec, endpoints.length, say)),
+      )
       const loaded = await chainsToLoad(all, spec)
       const ready = await (spec.profile === 'signed'
         ? signedSessions(loaded, workload, size, team)
@@ -138,10 +140,15 @@ function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {
   return { kind: 'evm', profile: sends, ...call }
 }
 
-async function connect(endpoint: Endpoint, spec: ChainSpec, chains: number): Promise<Network> {
+async function connect(
+  endpoint: Endpoint,
+  spec: ChainSpec,
+  chains: number,
+  say: (text: string) => void,
+): Promise<Network> {
   const chain = { ...evmChain, keepsAccepted: true }
   const access = { chain, endpoints: [endpoint], tag: 'latest', confirmations: 0 } as const
-  const identities = await identify(access, spec).catch((error: unknown) => {
+  const identities = await identify(access, spec, say).catch((error: unknown) => {
     if (!(error instanceof ChainInputError)) throw error
     throw new LoadError('unreachable', `A chain is not served: ${error.problems[0]?.got}.`)
   })
