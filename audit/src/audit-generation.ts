@@ -5,6 +5,7 @@ import { checkCarriedProofs, provedSeatingOf } from './configuration-check.ts'
 import { checkImports, checkSupply } from './cross-shard.ts'
 import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
+import type { EvmSample } from './evm-sample.ts'
 import type { FindingLog } from './finding-log.ts'
 import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
 import { gapsOf } from './gaps.ts'
@@ -51,6 +52,7 @@ interface GenerationTools {
   readonly findings: FindingLog
   readonly verifier: TransactionVerifier
   readonly hooks: ReplayHooks
+  readonly evmSample: EvmSample
   /** What the predecessor left to this generation; ignored for a first generation. */
   readonly predecessor: DrainOutcome
   readonly isNewest: boolean
@@ -94,9 +96,11 @@ export async function auditGeneration(
   const histories = isRunning ? toCommonEnd(whole, runningHeights) : whole
   const reader = new RecordReader()
   try {
-    const shards = inputs.map((input, shard) =>
-      auditShard(input, must(histories[shard], 'a history'), { findings, reader, hooks }),
-    )
+    const shards: Awaited<ReturnType<typeof auditShard>>[] = []
+    for (const [shard, input] of inputs.entries()) {
+      const own = { findings, reader, hooks, evmSample: tools.evmSample.part(shard, inputs.length) }
+      shards.push(await auditShard(input, must(histories[shard], 'a history'), own))
+    }
     checkImports(shards)
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)

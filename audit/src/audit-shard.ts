@@ -2,6 +2,7 @@ import { blockHashOf, genesisBlockHashOf, type BlockBody } from '@shardnet/proto
 import { provedLinks } from './chain.ts'
 import type { ReplayedShard } from './cross-shard.ts'
 import type { ShardStart } from './cut-check.ts'
+import type { EvmSample } from './evm-sample.ts'
 import { executeEpochs, type Execution } from './execution.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
@@ -16,6 +17,7 @@ interface ShardTools {
   readonly findings: FindingLog
   readonly reader: RecordReader
   readonly hooks: ReplayHooks
+  readonly evmSample: EvmSample
 }
 
 /** What was read of one shard, and the state that its chain began with. */
@@ -37,11 +39,11 @@ export function checkKeptEpochs(
 }
 
 /** Replays the kept epochs of a shard from the oldest state that allows it. */
-export function auditShard(
+export async function auditShard(
   { records, folders, start }: ShardInput,
   kept: readonly KeptEpoch[],
   tools: ShardTools,
-): ReplayedShard & { readonly report: ShardReport } {
+): Promise<ReplayedShard & { readonly report: ShardReport }> {
   const { findings, hooks } = tools
   const { shard, isSuccessor } = records.rules
   if (!isSuccessor && kept.every(({ chain }) => chain.base.height + chain.blocks.length === 0))
@@ -65,7 +67,7 @@ export function auditShard(
     const message = `the kept blocks lead to epoch ${last?.epoch} neither from the genesis nor from a usable snapshot`
     findings.add({ code: 'historyIncomplete', shard, message })
   }
-  const execution = executeEpochs(replay, replayed, tools)
+  const execution = await executeEpochs(replay, replayed, tools)
   const isWhole = isUnbroken && last?.ordered.length === last?.chain.blocks.length
   const outcome = { records, kept, replayed, replay, isWhole, isStateless }
   const report = { ...reportOf(outcome, execution, folders), replayedFrom }

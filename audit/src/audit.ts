@@ -2,6 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'
 import { auditGeneration, type AuditedGeneration, type Generation } from './audit-generation.ts'
 import type { DrainOutcome } from './drain-outcome.ts'
+import { EvmSample } from './evm-sample.ts'
 import { FindingLog } from './finding-log.ts'
 import { originOutcomeOf } from './origin.ts'
 import type { ExecutedDecision } from './replay-deals.ts'
@@ -16,6 +17,11 @@ import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
 export interface AuditOptions {
   /** Verifies transaction signatures. By default the audit's own verifier checks all of them. */
   readonly verifier?: TransactionVerifier
+  /**
+   * The time for executing Ethereum blocks again with ethereumjs, by default 10 seconds. If it does
+   * not suffice, a sample of the whole run is executed. With Infinity all blocks are.
+   */
+  readonly evmBudgetMs?: number
   /** Is called for each transaction that the replay executes. */
   readonly onExecuted?: (executed: ExecutedTransaction, generation: number) => void
   /** Is called for each decision on a deal, after the transactions of its block. */
@@ -37,11 +43,13 @@ export async function auditHistory(
 ): Promise<AuditReport> {
   const verifier = options.verifier ?? ownVerifier()
   const history: Audited[] = []
-  for (const next of generations) {
+  const evmSample = new EvmSample(options.evmBudgetMs)
+  for (const [place, next] of generations.entries()) {
     const findings = new FindingLog(next.faulty)
     const audited = await auditGeneration(next, {
       findings,
       verifier,
+      evmSample: evmSample.part(place, generations.length),
       hooks: hooksOf(options, next.generation),
       predecessor: predecessorOf(next, history, findings),
       isNewest: next === generations.at(-1),

@@ -1,10 +1,11 @@
 import { createRequire } from 'node:module'
 import { type Common, createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common'
 import { createTxFromRLP, type TypedTransaction } from '@ethereumjs/tx'
-import { calculateSigRecovery, ecrecover, setLengthLeft } from '@ethereumjs/util'
+import { calculateSigRecovery, ecrecover, type KZG, setLengthLeft } from '@ethereumjs/util'
 import type { EvmParameters } from '@shardnet/protocol/evm'
 import { openOwnEnvelope } from './envelope-form.ts'
 import { BASE_FEE, keccakOf, slotBytesOf } from './evm-cells.ts'
+import { verifyKzgProof } from './evm-kzg.ts'
 
 const BLOB_TRANSACTION = 3
 
@@ -21,7 +22,12 @@ export function commonOf(chainId: number): Common {
     commons.get(chainId) ??
     createCustomCommon({ chainId }, Mainnet, {
       hardfork: Hardfork.Osaka,
-      customCrypto: { keccak256: (bytes) => keccakOf(bytes), ecrecover: loadRecovery() },
+      customCrypto: {
+        keccak256: (bytes) => new Uint8Array(keccakOf(bytes)),
+        ecrecover: loadRecovery(),
+        // Without blob transactions only the precompile uses KZG.
+        kzg: { verifyProof: verifyKzgProof } as KZG,
+      },
     })
   commons.set(chainId, common)
   return common

@@ -1,8 +1,10 @@
 import type { Roots } from '@shardnet/protocol/wire'
+import type { EvmSample } from './evm-sample.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
 import type { OrderedBlock } from './ordering.ts'
 import type { RecordReader } from './record-reader.ts'
+import type { ReplayedEvmBlock } from './replay-evm.ts'
 import { MESSAGE_BYTES } from './replay-message.ts'
 import type { Replay, ReplayBlock } from './replay.ts'
 import type { FindingCode } from './report.ts'
@@ -16,18 +18,22 @@ export interface Execution {
 }
 
 /** Executes epochs from the replay's state on, and compares the roots that headers name. */
-export function executeEpochs(
+export async function executeEpochs(
   replay: Replay,
   epochs: readonly KeptEpoch[],
   tools: ExecutionTools,
-): Execution {
+): Promise<Execution> {
   const named = namedRoots(epochs)
   const comparison = new RootComparison(replay, tools.findings)
   comparison.compare(named.get(replay.height), replay.roots())
+  const work = epochs.flatMap(({ ordered }) => ordered).reduce((sum, one) => sum + workOf(one), 0)
+  let done = 0
   for (const epoch of epochs) {
     checkStarts(epoch, replay, tools.findings)
     for (const block of epoch.ordered) {
-      replay.execute(loaded(block, tools.reader))
+      const { evmBlocks } = replay.execute(loaded(block, tools.reader))
+      done += workOf(block)
+      for (const made of evmBlocks) await checkEvmBlock(made, replay, done / work, tools)
       const namers = named.get(replay.height)
       // Roots that nobody names need not be computed.
       if (namers !== undefined) comparison.compare(namers, replay.roots())
@@ -45,6 +51,25 @@ export function executeEpochs(
     tools.findings.add({ code: 'dealBroken', shard: replay.rules.shard, message })
   for (const problem of replay.evm.problems) tools.findings.add(problem)
   return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
+}
+
+/** A rough measure of the time that a block takes: its transactions, and one for itself. */
+function workOf({ batches }: OrderedBlock): number {
+  return batches.reduce((sum, { rows }) => sum + (rows?.length ?? 0) / 2, 1)
+}
+
+async function checkEvmBlock(
+  block: ReplayedEvmBlock,
+  { rules: { shard }, height }: Replay,
+  progress: number,
+  { findings, evmSample }: ExecutionTools,
+): Promise<void> {
+  findings.checked.evmBlocks += 1
+  const opinion = await evmSample.offer(block, progress)
+  if (opinion === null || opinion.kind === 'outOfTime') return
+  findings.checked.evmBlocksExecutedAgain += 1
+  if (opinion.kind === 'different')
+    findings.add({ code: 'evmBlockWrong', shard, height, message: opinion.difference })
 }
 
 /**
@@ -93,6 +118,7 @@ function loaded({ block, imports, batches }: OrderedBlock, reader: RecordReader)
 interface ExecutionTools {
   readonly reader: RecordReader
   readonly findings: FindingLog
+  readonly evmSample: EvmSample
 }
 
 /** Which block says which roots of an executed height. */

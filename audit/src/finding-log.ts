@@ -34,6 +34,8 @@ export class FindingLog {
     messages: 0,
     rootsCompared: 0,
     configurations: 0,
+    evmBlocks: 0,
+    evmBlocksExecutedAgain: 0,
   }
   readonly #kinds = new Map<string, Map<string, Finding>>()
   readonly #faulty: readonly { readonly shard: number; readonly validator: number }[]

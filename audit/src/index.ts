@@ -29,6 +29,8 @@ export {
 export { messageLeafOf } from './message-tree.ts'
 export { checkBatchForm, type FormFacts } from './transaction-form.ts'
 export { Replay, type ReplayBlock, type ReplayState } from './replay.ts'
+export type { ReplayedEvmBlock } from './replay-evm.ts'
+export { executeAgain } from './evm-sample.ts'
 export { inheritedStateOf } from './inherited-state.ts'
 export {
   ownVerifier,

@@ -1,6 +1,6 @@
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
-import type { LedgerParameters } from '@shardnet/protocol/ledger'
+import type { EvmSetup } from '@shardnet/protocol/evm'
 import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   contextHashOf,
@@ -52,7 +52,7 @@ export interface NetworkFacts {
   readonly reconfigureEveryMs?: number | undefined
   readonly payloadBytesMax: number
   /** The settings of the Ethereum chains and the engine that replays them, if there are any. */
-  readonly evm?: LedgerParameters['evm']
+  readonly evm?: EvmSetup | undefined
   /** The initial balance of each funded account. */
   readonly balance: bigint
   /**

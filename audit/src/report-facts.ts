@@ -40,6 +40,12 @@ export function factsOf(report: AuditReport): AuditFact[] {
     ...(checked.configurations === 0
       ? []
       : [['configurations verified', checked.configurations] as const]),
+    ...(checked.evmBlocks === 0
+      ? []
+      : ([
+          ['Ethereum blocks replayed', checked.evmBlocks],
+          ['Ethereum blocks executed again by ethereumjs', checked.evmBlocksExecutedAgain],
+        ] as const)),
     ['supply', describeSupply(!isBroken && report.supply.holds)],
   ] as const
   const totals = facts.map(([name, value]) => ({ name, value: String(value) }))

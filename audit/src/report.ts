@@ -197,6 +197,10 @@ export interface CheckedCounts {
   messages: number
   rootsCompared: number
   configurations: number
+  /** The Ethereum blocks that the replay made with the validators' engine. */
+  evmBlocks: number
+  /** Those of them that ethereumjs executed too. */
+  evmBlocksExecutedAgain: number
 }
 
 /** What became of the transactions of one shard, by result. */

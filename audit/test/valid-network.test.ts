@@ -39,6 +39,8 @@ test('a valid network passes, and every check had something to check', async () 
     messages: 5,
     rootsCompared: 11,
     configurations: 0,
+    evmBlocks: 0,
+    evmBlocksExecutedAgain: 0,
   })
   const [zero, one] = report.perShard
   assert.deepEqual(

@@ -85,6 +85,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     meter: { files: ['node/test/evm/slow/meter.test.ts'] },
     'state-tests': { files: ['node/test/evm/slow/state-tests.test.ts'] },
     'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
+    'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
   },
   node: {
     processes: {

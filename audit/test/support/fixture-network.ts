@@ -19,6 +19,7 @@ import {
   privateKeyOfSeed,
   Secret,
 } from '@shardnet/node/config'
+import type { LedgerParameters } from '@shardnet/protocol/ledger'
 import { must, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   encodeLogRecord,
@@ -80,6 +81,8 @@ export interface FixtureOptions {
   /** Of the predecessor, by the hashes of their blocks. */
   readonly snapshots?: readonly string[]
   readonly outboxWindow?: number
+  /** The Ethereum chains, with the engine that the validators have. */
+  readonly evm?: LedgerParameters['evm']
   readonly reconfigureEveryMs?: number
   readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
@@ -130,6 +133,7 @@ export class FixtureNetwork {
       shards,
       ...(predecessor === undefined ? {} : { predecessor: networkIdOf(predecessor) }),
       ...(options.snapshots && { snapshots: options.snapshots }),
+      ...(options.evm && { evm: options.evm.parameters }),
       validatorsPerShard: 4,
       protocol: { outboxWindow, reconfigureEveryMs, ...options.epochLimits },
       accounts: {
@@ -156,6 +160,7 @@ export class FixtureNetwork {
         balance,
         outboxWindow: genesis.protocol.outboxWindow,
         reconfigureEveryMs,
+        evm: options.evm,
         blsKeys: must(keys[shard], 'keys').map((key) =>
           blst.SecretKey.fromBytes(key.blsSecret.reveal()),
         ),

@@ -44,6 +44,7 @@ export interface FixtureShardOptions {
   readonly balance: number
   readonly outboxWindow: number
   readonly reconfigureEveryMs: number
+  readonly evm?: Ledger['parameters']['evm']
   readonly blsKeys: readonly SecretKey[]
   readonly peerKeys: readonly KeyObject[]
 }
@@ -134,7 +135,7 @@ export class FixtureShard {
       everyMs > 0 ? { everyMs, committeeSize: this.size, registry } : undefined
     const limits = { outboxWindow, accountsMax: ACCOUNTS_MAX }
     this.ledger = Ledger.genesis(
-      { networkId, shard: committee.shard, shards, ...limits, reconfiguration },
+      { networkId, shard: committee.shard, shards, ...limits, reconfiguration, evm: options.evm },
       options.accounts,
       options.balance,
       tableHash,

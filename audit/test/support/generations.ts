@@ -10,7 +10,11 @@ import { FixtureNetwork, type FixtureOptions } from './fixture-network.ts'
 import type { FixtureShard } from './fixture-shard.ts'
 
 export function successorOf(predecessor: FixtureNetwork, options: FixtureOptions): FixtureNetwork {
-  return new FixtureNetwork({ predecessor: predecessor.created.genesis, ...options })
+  return new FixtureNetwork({
+    predecessor: predecessor.created.genesis,
+    evm: predecessor.shard(0).options.evm,
+    ...options,
+  })
 }
 
 /** The links of a shard's epochs, ascending. */

@@ -1,8 +1,7 @@
-import type { EvmParameters } from '@shardnet/protocol/evm'
-import type { LedgerParameters } from '@shardnet/protocol/ledger'
+import type { EvmParameters, EvmSetup } from '@shardnet/protocol/evm'
 import { loadEvmEngine } from './engine.ts'
 
 /** The field `evm` of `LedgerParameters`. The engine is loaded only if the genesis has chains. */
-export function ledgerEvmOf(parameters: EvmParameters | undefined): LedgerParameters['evm'] {
+export function ledgerEvmOf(parameters: EvmParameters | undefined): EvmSetup | undefined {
   return parameters && { parameters, engine: loadEvmEngine() }
 }

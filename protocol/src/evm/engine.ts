@@ -87,3 +87,9 @@ export interface EvmEngine {
    */
   execute(parameters: EvmParameters, input: EvmInput, read: ReadCell): EvmOutput
 }
+
+/** A testnet's Ethereum chains with the engine that executes them. */
+export interface EvmSetup {
+  readonly parameters: EvmParameters
+  readonly engine: EvmEngine
+}

@@ -1,5 +1,4 @@
-import type { EvmParameters } from '../evm/chains.ts'
-import type { EvmEngine } from '../evm/engine.ts'
+import type { EvmSetup } from '../evm/engine.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { type Committee, slotRangeOf } from '../wire/committee.ts'
@@ -37,7 +36,7 @@ export interface LedgerParameters {
   /** The rules for changing committees; absent if they never change. */
   readonly reconfiguration?: ReconfigurationRules | undefined
   /** The Ethereum chains and their engine; absent if the testnet has none. */
-  readonly evm?: { readonly parameters: EvmParameters; readonly engine: EvmEngine } | undefined
+  readonly evm?: EvmSetup | undefined
   /** The maximum number of escrows, `ESCROWS_MAX` by default. Only tests lower it. */
   readonly escrowsMax?: number
   /** An optional faster SHA-256. It affects only speed, so validators may differ in it. */
