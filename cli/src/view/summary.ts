@@ -54,6 +54,9 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...chainRows(result),
     ...(result.chain && !result.chain.testnet ? [] : [['Safety', safetyRowText(safety)]]),
     ...safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => ['', finding]),
+    ...safety.facts
+      .filter(({ name }) => name.startsWith('Ethereum blocks'))
+      .map(({ name, value }) => ['', `${name}: ${value}`]),
     ...factsText(safety.facts).generations.map((line) => ['', line]),
     ...(isStaged ? [] : doubtRows(result)),
     ...workloadRows(result),
