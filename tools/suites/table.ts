@@ -66,6 +66,12 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       ...simulation('--reconfigure --seeds', 2_000, 10_000),
       short: { command: 'npm run sim -- --reconfigure --seeds 32' },
     },
+    contracts: {
+      ...simulation('--contracts --seeds', 500, 10_000),
+      short: { command: 'npm run sim -- --contracts --seeds 16' },
+    },
+    'contracts-reshard': simulation('--contracts --reshard --seeds', 250, 5_000),
+    'contracts-reconfigure': simulation('--contracts --reconfigure --seeds', 250, 5_000),
     twins: simulation('--twins', 20_000, 250_000),
   },
   mutants: {

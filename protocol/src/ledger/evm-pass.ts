@@ -58,6 +58,7 @@ export class EvmPass {
     this.#results = null
     this.#taken = 0
     if (evm === undefined || this.#chains.length === 0) return undefined
+    // mutant: pass-in-closing, pass-when-stopped
     if (block.isClosing || isStopped) return undefined
     const blockHash = bytesOfHash(block.hash)
     const chains = this.#chains.map((chain) => {

@@ -42,6 +42,8 @@ test('a wrong or contradicting flag is refused in one line that names it', () =>
     [`--twins 2 --first ${2 ** 40}`, /--first: expected a range/],
     ['--reshard --seed 7', /--reshard.*cannot be used with/],
     ['--reshard --first 0', /--first: expected a range from 1/],
+    ['--contracts --reshard --first 0', /--first: expected a range from 1/],
+    ['--contracts --seed 7', /--contracts.*cannot be used with/],
     ['--trace', /^--trace: needs --seed or --twin$/],
     ['--quick', /^--quick: needs --mutants$/],
     ['--json --trace', /--json .*Expected a value/],

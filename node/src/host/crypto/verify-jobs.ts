@@ -12,7 +12,10 @@ type Verdicts = Uint8Array<ArrayBuffer>
  * Verifies signatures with the kernel, and envelopes with the engine of this thread. Returns the
  * verdicts in the order of the jobs. Jobs that need a verdict for each row are never combined.
  */
-export function verifyJobs(kernel: SignatureKernel, jobs: readonly SignatureJob[]): Verdicts[] {
+export function verifyJobs(
+  kernel: Pick<SignatureKernel, 'verifyRows' | 'verifyTogether'>,
+  jobs: readonly SignatureJob[],
+): Verdicts[] {
   const signed = jobs.map(withoutEnvelopes)
   const together = signed.filter((job) => job.verdict === 'all' && job.rows.length > 0)
   const found = new Map(kernel.verifyTogether(together).map((each, at) => [together[at], each]))
@@ -63,5 +66,6 @@ function isEnvelope(bytes: Uint8Array, networkId: Uint8Array, evm: EvmParameters
   const { chain, raw } = openEnvelope(bytes)
   const inner = loadEvmEngine().parseTransaction(evm, chain, raw)
   if ('refusal' in inner) return false
+  // mutant: forged-envelope
   return equalBytes(bytes, envelopeOf(hashOfBytes(networkId), chain, inner))
 }

@@ -102,6 +102,7 @@ function isBlockAwaited(replica: Replica): boolean {
     replica.chunks.unfinished().length > 0 ||
     votes.of(view, 'skip').size + votes.of(view, 'prepare').size > 0 ||
     // An empty block in which an escrow times out fills an outbox too.
+    // mutant: restless-chain
     roots?.outbox !== shown?.outbox ||
     roots?.next?.number !== shown?.next?.number ||
     nextProofOf(replica) !== null ||

@@ -30,6 +30,7 @@ import { Admission } from './admission.ts'
 import { Agreement } from './agreement.ts'
 import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
+import { Chains } from './chains.ts'
 import { ClientHistory } from './client-history.ts'
 import { CommitteeFacts } from './committee-facts.ts'
 import { DealOutcomes } from './deal-outcomes.ts'
@@ -58,6 +59,7 @@ export class Checkers implements MachineWatch {
   readonly agreement: Agreement
   readonly reExecution: ReExecution
   readonly clients: ClientHistory
+  readonly chains: Chains
   readonly deals: DealOutcomes
   readonly drains: Drains
   readonly moves: Moves
@@ -102,6 +104,7 @@ export class Checkers implements MachineWatch {
     this.agreement = new Agreement(verdict, shards)
     this.reExecution = new ReExecution(verdict, this.#facts, genesis, predecessor?.replays)
     this.drains = new Drains(verdict, world, this.reExecution.replays, predecessor)
+    this.chains = new Chains(verdict, world, this.reExecution.replays, predecessor?.chains)
     this.meters = new Meters(verdict, plan, isHonest)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)
@@ -298,6 +301,7 @@ export class Checkers implements MachineWatch {
     this.deals.take(shard, execution)
     this.drains.take(shard, execution, () => this.reExecution.take(shard, execution))
     this.moves.onExecuted(execution, must(this.reExecution.replays[shard], 'the shard exists'))
+    if (this.verdict.isClean) this.chains.take(shard, execution)
     this.clients.take(shard, execution)
   }
 

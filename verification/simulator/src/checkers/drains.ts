@@ -107,6 +107,9 @@ export class Drains {
   }
 
   #takeBatches(shard: number, { block, executed }: MachineExecution): void {
+    const own = must(this.#shards[shard], 'the shard exists')
+    // Envelopes run before the block's requests and cancels.
+    const isPassStopped = own.isStopped
     for (const [at, { body }] of block.batches.entries()) {
       const { results } = must(executed.event.batches[at], 'a batch has an outcome')
       for (const [position, bytes] of transactionsOf(body).entries()) {
@@ -114,7 +117,9 @@ export class Drains {
         if (bytes[offsetOf.kind] === transactionKind.reshard) this.#onRequest(bytes, code)
         else if (bytes[offsetOf.kind] === transactionKind.register)
           this.#world.counts.add(`reconfigure: register ${resultNameOf(code)}`)
-        else this.#onTransaction(shard, bytes, code)
+        else if (bytes[offsetOf.kind] === transactionKind.evm)
+          this.#onTransaction(shard, bytes, code, isPassStopped)
+        else this.#onTransaction(shard, bytes, code, own.isStopped)
       }
     }
   }
@@ -137,16 +142,16 @@ export class Drains {
     own.isStopped = successor !== null
   }
 
-  #onTransaction(shard: number, bytes: Uint8Array, code: number): void {
+  #onTransaction(shard: number, bytes: Uint8Array, code: number, isStopped: boolean): void {
     const own = must(this.#shards[shard], 'the shard exists')
     const result = resultNameOf(code)
     this.#verdict.check(!this.#oldTags.has(tagOf(bytes)), 'I23 inheritance', () => {
       return `shard ${shard} orders bytes that were signed for its predecessor`
     })
     if (result === 'EXPIRED') return
-    const state = own.isStopped ? 'stopped' : 'open'
-    this.#check(own.isStopped === (result === 'STOPPED'), shard, `is ${state}, and says ${result}`)
-    if (own.isStopped) this.#world.counts.add('reshard: transactions STOPPED')
+    const state = isStopped ? 'stopped' : 'open'
+    this.#check(isStopped === (result === 'STOPPED'), shard, `is ${state}, and says ${result}`)
+    if (isStopped) this.#world.counts.add('reshard: transactions STOPPED')
     else own.admitted++
     if (isWithoutTrace(code)) return
     const { slot, key } = payerOf(bytes)

@@ -1,12 +1,6 @@
 import { checkBatchForm, messageLeafOf, type Replay } from '@shardnet/audit'
-import { hexOf, type Hash } from '@shardnet/protocol/primitives'
-import {
-  decisionNameOf,
-  networkTagOf,
-  slotRangeOf,
-  type ImportBundle,
-  type Roots,
-} from '@shardnet/protocol/wire'
+import { hexOf, must, type Hash } from '@shardnet/protocol/primitives'
+import { decisionNameOf, type ImportBundle, type Roots } from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Machine } from '../world/machine.ts'
 import type { MachineExecution, Restored } from '../world/machine-watch.ts'
@@ -25,7 +19,6 @@ export interface Transit {
 type BlockEffects = ReturnType<Replay['execute']>
 
 const MESSAGE_BYTES = 96
-const PAYLOAD_BYTES_MAX = 256
 
 /**
  * I2, I6, I7, I8: executes every block once more with the audit's own executor, which shares no
@@ -130,6 +123,8 @@ export class ReExecution {
       return `${name}: an account used a nonce twice`
     })
     this.#checkEvent(name, execution, effects)
+    for (const { message } of own.replay.evm.problems)
+      this.#verdict.report('I34 contracts', `${name}: ${message}`)
     for (const fault of own.dealFaults(execution))
       this.#verdict.report('I21 deals', `${name}: ${fault}`)
     const total = moneyOf(this.replays)
@@ -195,15 +190,9 @@ class ShardReplay {
   readonly #named = new Set<Hash>()
 
   constructor(genesis: SimulatedGenesis, shard: number) {
-    const slots = slotRangeOf(shard, genesis.committees.length)
     this.replay = genesis.replayOf(shard)
-    this.#form = {
-      networkTag: networkTagOf(genesis.networkId),
-      slotFirst: slots.first,
-      slotEnd: slots.end,
-      payloadBytesMax: PAYLOAD_BYTES_MAX,
-      ownerKey: genesis.ownerKey,
-    }
+    const form = must(genesis.forms[shard], 'the shard exists')
+    this.#form = { ...form, ownerKey: genesis.ownerKey, evm: this.replay.rules.evm }
     this.roots = this.replay.roots()
     this.#roots = [this.roots]
   }

@@ -92,10 +92,10 @@ function censusOf(replica: Replica): Census & { readonly otherBytes: number } {
   return { ...census, otherBytes: bytes - walkHeap(bodies, [], () => {}) - batchBytes }
 }
 
-function joinReadingsOf({ join, replica }: ValidatorProcess, facts: ShardFacts): Reading[] {
+function joinReadingsOf({ join, replica, ledger }: ValidatorProcess, facts: ShardFacts): Reading[] {
   if (join === null) return []
   const { size } = replica.parameters
-  const bytes = walkHeap([join], sharedOf(replica), () => {})
+  const bytes = walkHeap([join], [...sharedOf(replica), ledger.parameters.evm ?? {}], () => {})
   const limit = size * JOIN_BYTES_PER_MEMBER + (JOIN_STATES + size) * facts.snapshotBytes
   return [['bytes for a join', bytes, limit]]
 }

@@ -1,4 +1,5 @@
 import { CONSENSUS_MUTANTS } from './consensus-mutants.ts'
+import { CONTRACT_MUTANTS } from './contract-mutants.ts'
 import { COST_MUTANTS } from './cost-mutants.ts'
 import { DEAL_MUTANTS } from './deal-mutants.ts'
 import { DRAW_MUTANTS } from './draw-mutants.ts'
@@ -15,6 +16,7 @@ import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 /** All seeded bugs. */
 export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
+  ...CONTRACT_MUTANTS,
   ...COST_MUTANTS,
   ...DEAL_MUTANTS,
   ...DRAW_MUTANTS,

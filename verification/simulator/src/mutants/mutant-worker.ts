@@ -15,6 +15,7 @@ const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
 const { reconfiguring } = await import('../reconfigure/reconfiguring-plans.ts')
+const { withContracts } = await import('../contracts/contract-plan.ts')
 const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
 const { runGenerations } = await import('../reshard/generations.ts')
 const { runScript } = await import('../reconfigure/director.ts')
@@ -40,6 +41,11 @@ function inTwins(seed: number): Violation | null {
 }
 
 function inTestnets(seed: number): Violation | null {
+  if (mutant.hasContracts) {
+    const { reshard, changes } = mutant
+    const plan = reshard ? drawDirectedWorld(seed, reshard) : drawWorldPlan(seed, changes)
+    return runGenerations(withContracts(plan)).violation
+  }
   if (mutant.reshard) return runGenerations(drawDirectedWorld(seed, mutant.reshard)).violation
   if (mutant.move) return runScript(seed, MOVE_SCENARIOS[mutant.move]).violation
   if (mutant.scenario) return createWorld(SCENARIOS[mutant.scenario](seed)).run().violation

@@ -36,6 +36,8 @@ export interface Mutant {
   readonly changes?: PlanChanges
   /** Or in such worlds that reconfigure every second. */
   readonly drawing?: PlanChanges
+  /** The worlds of `reshard` or `changes` have Ethereum chains. */
+  readonly hasContracts?: boolean
   /** Takes hundreds of seeds, so `--quick` leaves it out. */
   readonly isRare?: boolean
 }

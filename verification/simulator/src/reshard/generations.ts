@@ -56,6 +56,7 @@ function predecessorOf(world: World, servers: PredecessorServers): Predecessor {
     accounts: genesis.accounts.flat(),
     replays: checkers.reExecution.replays,
     clients: world.clientMemory(),
+    chains: checkers.chains.models,
     pool: world.pool,
     usedNonces: checkers.drains.usedNonces,
     answer: (to, asker, request) => servers.answer(to, asker, request),

@@ -8,7 +8,12 @@ import {
 import type { LargeScaleTask } from '../large-scale/task.ts'
 import { integerIn, parseText, SEED_MAX } from './option-values.ts'
 import type { ReplayOptions } from './run-one.ts'
-import { reconfigureSeedAt, reshardSeedAt } from './seed-rule.ts'
+import {
+  contractsReshardNumberOf,
+  contractsSeedOf,
+  reconfigureSeedAt,
+  reshardSeedAt,
+} from './seed-rule.ts'
 
 /** What the command line asks the simulator to do. */
 export type SimulatorTask =
@@ -38,6 +43,7 @@ interface Options extends LargeScaleOptions {
   readonly first?: number
   readonly reshard?: true
   readonly reconfigure?: true
+  readonly contracts?: true
   readonly trace?: true
   readonly without?: string
   readonly mutants?: true
@@ -109,6 +115,9 @@ function createCommand(): Command {
   command.addOption(
     new Option('--reconfigure', reconfigure).conflicts(['reshard', 'twins', ...notRanges]),
   )
+  const contracts =
+    'give the worlds of those seeds Ethereum chains, and clients that call contracts'
+  command.addOption(new Option('--contracts', contracts).conflicts(['twins', ...notRanges]))
   add('--seed <n>', 'run one seed; with --size, its seed (default 1)', integerIn(0), ['twin'])
   add('--twin <n>', 'run one Twins scenario', integerIn(0), ['size'])
   command.addOption(
@@ -130,9 +139,16 @@ function createCommand(): Command {
   return command
 }
 
+/** The first seed of a range, or with `--reshard` its number among the seeds that reshard. */
+function firstOf({ first = 1, reshard, reconfigure, contracts }: Options): number {
+  if (reshard) return contracts ? contractsReshardNumberOf(first) : first
+  const seed = reconfigure ? reconfigureSeedAt(first) : first
+  return contracts ? contractsSeedOf(seed) : seed
+}
+
 function taskOf(options: Options, words: readonly string[]): SimulatorTask {
   const { size, seed, twin, twins, seeds = SEEDS_DEFAULT } = options
-  const first = options.reconfigure ? reconfigureSeedAt(options.first ?? 1) : (options.first ?? 1)
+  const first = firstOf(options)
   if (size !== undefined)
     return {
       kind: options.calibrate ? 'calibration' : 'largeScale',
@@ -147,7 +163,7 @@ function taskOf(options: Options, words: readonly string[]): SimulatorTask {
   }
   const count = twins ?? seeds
   if (options.reshard) {
-    if (first < 1 || reshardSeedAt(first + count - 1) > SEED_MAX)
+    if (options.first === 0 || reshardSeedAt(first + count - 1) > SEED_MAX)
       throw new InputError([`--first: expected a range from 1 whose seeds end by ${SEED_MAX}`])
     return { kind: 'seeds', first, count, isReshardOnly: true }
   }

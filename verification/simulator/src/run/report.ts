@@ -5,6 +5,7 @@ const COLUMN = 52
 const SECTIONS = [
   { title: 'reshardings', prefix: 'reshard: ' },
   { title: 'reconfigurations', prefix: 'reconfigure: ' },
+  { title: 'contracts', prefix: 'contracts: ' },
 ]
 
 /** Totals for people. */
@@ -32,7 +33,7 @@ export function totalsText(totals: Totals, seconds: number): string {
   return lines.join('\n')
 }
 
-/** How often each fault really happened, and what reshardings and reconfigurations met. */
+/** How often each fault really happened, and what reshardings, moves and contracts met. */
 export function faultsText({ faults }: Totals): string {
   const all = Object.entries(faults)
   const others = all.filter(([name]) => !SECTIONS.some(({ prefix }) => name.startsWith(prefix)))

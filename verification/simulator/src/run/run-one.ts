@@ -33,7 +33,7 @@ export function runOne(seed: number, options: ReplayOptions, log: Log): RunResul
   const violation = result.violation ?? failure?.violation ?? null
   const clean = `seed ${seed} is clean${isRepeated ? ', and left the same trace when it was run again' : ''}`
   log(violation === null ? clean : failureText({ seed, violation }))
-  return { ...result, violation }
+  return { ...result, seed, violation }
 }
 
 /** One line that names the violated invariant. */

@@ -1,3 +1,4 @@
+import { withContracts } from '../contracts/contract-plan.ts'
 import { drawDyingWorld, drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
 import { withLastingLinks } from '../world/lasting-plan.ts'
@@ -12,8 +13,10 @@ const RESHARD_FIRST = 7
 /** In these f members of every shard die, and keys are replaced. */
 const DYING_ONE_IN = 30
 const DYING_FIRST = 26
-/** All seeds above this one reconfigure. */
+/** The seeds above this one reconfigure. */
 const RECONFIGURE_BASE = 4_000_000_000
+/** This plus a seed is the world of that seed with contracts. Each period above divides it. */
+const CONTRACTS_BASE = 600_000_000_000
 
 /** The seed stands for the world with too many Byzantine validators. */
 export function isForkSeed(seed: number): boolean {
@@ -40,8 +43,19 @@ export function reconfigureSeedAt(n: number): number {
   return RECONFIGURE_BASE + n
 }
 
+/** The seed whose world is that of `seed` with contracts. */
+export function contractsSeedOf(seed: number): number {
+  return CONTRACTS_BASE + seed
+}
+
+/** The same for the number of a seed among those that reshard. */
+export function contractsReshardNumberOf(n: number): number {
+  return CONTRACTS_BASE / RESHARD_ONE_IN + n
+}
+
 /** The world that a seed stands for, unless it forks. */
 export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
+  if (seed >= CONTRACTS_BASE) return withContracts(planOfSeed(seed - CONTRACTS_BASE, changes))
   if (seed > RECONFIGURE_BASE)
     return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })
   if (seed % DYING_ONE_IN === DYING_FIRST)

@@ -5,6 +5,8 @@ export interface ClientTransfer {
   readonly shard: number
   readonly validUntil: number
   readonly bytes: Uint8Array
+  /** No honest validator may put it into a batch, for whatever reason it refuses it. */
+  readonly isForged?: boolean
 }
 
 /** A client's account. */

@@ -24,6 +24,7 @@ import {
   type Committee,
   type FormRules,
 } from '@shardnet/protocol/wire'
+import { ledgerEvmOf } from '@shardnet/node/evm'
 import { createCrypto } from '@shardnet/node/parts'
 import {
   draftGenesis,
@@ -68,6 +69,8 @@ export interface SimulatedGenesis {
 }
 
 const PAYLOAD_BYTES_MAX = 256
+/** An envelope must hold the token's creation code. */
+const PAYLOAD_BYTES_MAX_WITH_EVM = 2_048
 const OWNER_KEY = new Uint8Array(32).fill(7)
 
 /** The public facts and the keys of a world. */
@@ -118,7 +121,7 @@ export function createGenesis(
     const parameters = states.ledgerParametersOf(seat.shard)
     return inheritanceContextOf(plan, parameters, must(predecessor, 'a successor'), cryptoOf(seat))
   }
-  const forms = committees.map((_, shard) => formRulesOf(networkId, shard, plan.shards))
+  const forms = committees.map((_, shard) => formRulesOf(networkId, shard, plan))
   const facts = { networkId, committees, ownerKey: OWNER_KEY, isSuccessor, crypto, forms }
   return { ...facts, ...states, replicaOptionsOf, inheritanceOf, keysOf, newKeys }
 }
@@ -181,7 +184,8 @@ function createStates(
   const { reconfigureEveryMs: everyMs, size: committeeSize } = plan
   const draws =
     everyMs === undefined ? {} : { reconfiguration: { everyMs, committeeSize, registry } }
-  const limits = { shards, outboxWindow, accountsMax, escrowsMax, ...draws }
+  const evm = ledgerEvmOf(plan.evm)
+  const limits = { shards, outboxWindow, accountsMax, escrowsMax, evm, ...draws }
   const ledgerParametersOf = (shard: number) => ({ networkId, shard, ...limits })
   const secrets = new Random(plan.seed, 'tables')
   const tableHash = () => new KeyedHash(secrets.uint32(), secrets.uint32())
@@ -203,14 +207,15 @@ function createStates(
   return { accounts, ledgerParametersOf, tableHash, ledgerOf, replayOf }
 }
 
-function formRulesOf(networkId: Hash, shard: number, shards: number): FormRules {
+function formRulesOf(networkId: Hash, shard: number, { shards, evm }: WorldPlan): FormRules {
   const slots = slotRangeOf(shard, shards)
   return {
     networkTag: networkTagOf(networkId),
     slotFirst: slots.first,
     slotEnd: slots.end,
     ownerKey: OWNER_KEY,
-    payloadBytesMax: PAYLOAD_BYTES_MAX,
+    payloadBytesMax: evm ? PAYLOAD_BYTES_MAX_WITH_EVM : PAYLOAD_BYTES_MAX,
+    evm,
   }
 }
 

@@ -146,6 +146,6 @@ export class MachineClients {
     if (!this.#isUp) return
     const name = refusalNameOf(code)
     this.#machine.world.counts.add(`admission: ${name}`)
-    if (ORDERED_ANYWAY.has(name)) this.packUnchecked([transfer])
+    if (ORDERED_ANYWAY.has(name) && transfer.isForged !== true) this.packUnchecked([transfer])
   }
 }

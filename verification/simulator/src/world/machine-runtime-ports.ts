@@ -10,9 +10,9 @@ import {
   type SignatureJob,
   type SignaturePort,
 } from '@shardnet/node/runtime'
-import type { DiskGuard } from '@shardnet/node/parts'
+import { type DiskGuard, verifyJobs } from '@shardnet/node/parts'
 import { type Effect, type Input, type Replica, step } from '@shardnet/protocol/consensus'
-import { hexOf, joinBytes, Random } from '@shardnet/protocol/primitives'
+import { hexOf, joinBytes, must, Random } from '@shardnet/protocol/primitives'
 import { Frame } from './frame.ts'
 import type { MachineClients } from './machine-clients.ts'
 import type { MachineHost } from './machine-watch.ts'
@@ -25,6 +25,11 @@ const JOBS_MAX = 2
 /** The range of what a block takes of a process's processor budget. No two processes agree. */
 const SPENT_MS = [50, 300] as const
 const NOTHING = new Uint8Array(0)
+/** Envelopes do not reach it: they have real signatures, and get the node's own check. */
+const STAND_IN_KERNEL = {
+  verifyRows,
+  verifyTogether: (jobs: readonly SignatureJob[]) => jobs.map(verifyRows),
+}
 
 /** What the ports read of their process. */
 interface PortedProcess {
@@ -43,7 +48,10 @@ export class MachineRuntimePorts implements RuntimePorts {
     setTimer: (delayMs, run) => {
       const { drift, busyMs } = this.#machine
       let isCancelled = false
-      this.#later(busyMs + Math.max(1, delayMs) / drift, () => isCancelled || run())
+      const fire = () => isCancelled || run()
+      // The executor pauses after contracts, and a real start waits until it has caught up.
+      if (this.#reads !== null && delayMs === 0) this.#reads.push(fire)
+      else this.#later(busyMs + Math.max(1, delayMs) / drift, fire)
       return { cancel: () => (isCancelled = true) }
     },
   }
@@ -130,7 +138,7 @@ export class MachineRuntimePorts implements RuntimePorts {
     this.#jobs[kind]++
     this.#later(machine.random.exponential(CHECK_MEAN_MS) * machine.slowness, () => {
       this.#jobs[kind]--
-      completion.done(verifyRows(job))
+      completion.done(must(verifyJobs(STAND_IN_KERNEL, [job])[0], 'a job has verdicts'))
     })
   }
 
@@ -176,7 +184,7 @@ function drawBudget({ world, name }: MachineHost): ProcessorBudget {
 }
 
 /** Verifies the stand-in signatures of simulated clients, as the kernel verifies real ones. */
-function verifyRows({ prefix, bytes, rows, verdict }: SignatureJob): Uint8Array {
+function verifyRows({ prefix, bytes, rows, verdict }: SignatureJob): Uint8Array<ArrayBuffer> {
   const verdicts = new Uint8Array(rows.length / ROW_WORDS)
   for (const row of verdicts.keys()) {
     const [key = 0, signature = 0, first = 0, length = 0] = rows.subarray(row * ROW_WORDS)

@@ -3,6 +3,7 @@ import type { Configurations } from '@shardnet/protocol/membership'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Committee, Seat } from '@shardnet/protocol/wire'
 import type { Pool } from '../composer/pool.ts'
+import type { ChainModel } from '../contracts/chain-model.ts'
 import type { ClientMemory, SimulatedAccount } from './client-transfer.ts'
 
 /** What a world that has decided leaves to the world of its successor. */
@@ -15,6 +16,8 @@ export interface Predecessor {
   /** By shard: the audit's execution of its blocks. Only checkers read them. */
   readonly replays: readonly Replay[]
   readonly clients: ClientMemory
+  /** By Ethereum chain. The successor's world continues them. */
+  readonly chains: readonly ChainModel[]
   /** What its composers had met. */
   readonly pool: Pool
   /** Payer and nonce of each transaction that took effect in any earlier generation. */

@@ -1,4 +1,5 @@
 import { CODED_SIZE_MIN, type Timing, type Uplink } from '@shardnet/protocol/consensus'
+import type { EvmParameters } from '@shardnet/protocol/evm'
 import type { Character } from '../composer/habits.ts'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
 import { drawDealPlan, type DealPlan } from './deal-plan.ts'
@@ -44,6 +45,8 @@ export interface WorldPlan {
   readonly checkpointMs: number | null
   readonly load: LoadPlan
   readonly deals: DealPlan
+  /** The Ethereum chains, on which clients call contracts beside their payments. */
+  readonly evm?: EvmParameters
   /** The world hands its ledger to a successor. */
   readonly reshard?: ReshardPlan
   /**

@@ -8,6 +8,7 @@ import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
 import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
 import { Verdict } from '../checkers/verdict.ts'
 import { Pool } from '../composer/pool.ts'
+import { ContractLoad } from '../contracts/contract-load.ts'
 import { FaultCounts } from '../faults/fault-counts.ts'
 import type { FaultTargets } from '../faults/fault-targets.ts'
 import { freezeMachines } from '../faults/freeze.ts'
@@ -69,6 +70,7 @@ export class World {
   readonly pool: Pool
   readonly #link: PredecessorLink | null
   readonly #intruder: Intruder | null
+  readonly #contracts: ContractLoad | null
   readonly #actors: (Actor | null)[]
   readonly #adversarySeats: ReadonlySet<string>
   #isLoadOver = false
@@ -117,6 +119,7 @@ export class World {
     this.resharding = plan.reshard ? new Resharding(parts, plan.reshard) : null
     this.#link = predecessor && new PredecessorLink(predecessor, parts)
     this.#intruder = plan.reshard || predecessor ? new Intruder(parts, byzantine, old) : null
+    this.#contracts = plan.evm ? new ContractLoad(parts, plan.evm, byzantine) : null
   }
 
   /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
@@ -139,6 +142,7 @@ export class World {
     if (plan.kind === 'liveness') {
       if (this.#verdict.isClean) this.#endFaults()
       if (this.#verdict.isClean) this.#recover()
+      if (this.#verdict.isClean) this.#contracts?.demandIdle()
       if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
     }
     return this.#result()
@@ -246,8 +250,10 @@ export class World {
       const { agreement, drains } = this.checkers
       // Admission refuses most of what comes to a stopped shard, but a slow validator takes some.
       const isTaken = !isStopped(drains.of(shard)) || this.#stopped++ % STOPPED_ONE_IN === 0
-      if (isTaken && this.queue.nowMs >= this.#idleUntilMs)
+      if (isTaken && this.queue.nowMs >= this.#idleUntilMs) {
         this.#load.arrive(shard, this.machines[shard] ?? [], agreement.heightOf(shard))
+        this.#contracts?.arrive(shard)
+      }
       this.#arriveLater(shard)
     })
   }
@@ -299,7 +305,7 @@ export class World {
       ),
       configuration: moves.targetAfter(1),
       sentOf: (shard, other) => moves.clientMessagesOf(shard, other),
-      transfers: () => clients.openOf((machine) => machine.isUp),
+      transfers: () => [...clients.openOf(({ isUp }) => isUp), ...(this.#contracts?.open() ?? [])],
       escrowsOf: (shard) => reExecution.openEscrowsOf(shard),
       // A network that has handed its ledger on seats no further key.
       isExcused: ({ process }) => drains.isDecided && process?.membership?.isWaiting === true,

@@ -1,0 +1,193 @@
+import { envelopeOf, type EvmTransaction } from '@shardnet/node/evm'
+import { bytesOf, type TestAccount } from '@shardnet/node/evm-fixtures'
+import { chainsOfShard, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
+import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
+import type { ResultName } from '@shardnet/protocol/wire'
+import type { Actor } from '../world/actor.ts'
+import type { ClientTransfer } from '../world/client-transfer.ts'
+import type { OwnerWorld } from '../world/owner.ts'
+import { tagOf } from '../world/transfer-signature.ts'
+import { type Call, cancellationOf, type Draft, drawDraft, signCall, type Turn } from './calls.ts'
+import type { ChainModel } from './chain-model.ts'
+import { SENDERS } from './contract-plan.ts'
+
+const TICK_MS = 300
+const RUN_MAX = 5
+/** While so many transactions wait for a chain, its clients sign no more. */
+const WAITING_MAX = 6
+/** The wait for a result doubles up to this many times its first length. */
+const TIMEOUTS_MAX = 8
+/** Link delays from a submission to its result. */
+const DELAYS_TO_RESULT = 10
+const SCATTERED_SHARE = 0.3
+const FORGERY_SHARE = 0.15
+/** A batch that nobody acknowledges is the last one of its author, so not at once. */
+const BYZANTINE_SHARE = 0.5
+/** An idle shard must pause within this many idle pauses. */
+const IDLE_PAUSES_MAX = 20
+/** Shorter epochs end before their shard has two quiet blocks. */
+const IDLE_EPOCH_BLOCKS_MIN = 5
+/** After these results a transaction is given up. */
+const HOPELESS: readonly ResultName[] = ['UNPAYABLE', 'ABORTED', 'CHAIN_FULL']
+
+interface ContractWorld extends OwnerWorld {
+  /** Runs to a time, or until something is found or reached; true if it is reached. */
+  runUntil(endMs: number, isReached: () => boolean): boolean
+}
+
+/**
+ * The clients of the Ethereum chains. Like an RPC node's pool, they send a transaction again until
+ * its nonce is used, in a successor too. One that can never run is replaced by a cancellation.
+ */
+export class ContractLoad {
+  readonly #world: ContractWorld
+  readonly #evm: EvmParameters
+  readonly #byzantine: readonly Actor[]
+  readonly #random: Random
+  /** When each transaction was last sent in this world, and how long a result may take. */
+  readonly #sent = new Map<Call, { readonly atMs: number; readonly timeouts: number }>()
+
+  constructor(world: ContractWorld, evm: EvmParameters, byzantine: readonly Actor[]) {
+    this.#world = world
+    this.#evm = evm
+    this.#byzantine = byzantine
+    this.#random = new Random(world.plan.seed, 'contract load')
+    const carried = world.checkers.chains.models.flatMap(({ waiting }) => waiting).length
+    if (carried > 0) world.counts.add('contracts: transactions carried to a successor', carried)
+    this.#tickLater()
+  }
+
+  /** Describes the transactions that this world still owes a place in a block. */
+  open(): string[] {
+    const { chains, drains } = this.#world.checkers
+    const waiting = drains.isDecided ? [] : chains.models.flatMap((model) => model.waiting)
+    return waiting.map(({ intent, chain, nonce }) => `${intent.kind} ${nonce} of chain ${chain}`)
+  }
+
+  /** A sender on one of the shard's chains signs a run of nonces, and sends it. */
+  arrive(shard: number): void {
+    const random = this.#random
+    const chains = chainsOfShard(shard, this.#world.plan.shards, this.#evm.chains)
+    if (chains.length === 0) return
+    const [chain, sender] = [random.pick(chains), random.pick(SENDERS)]
+    const model = this.#modelOf(chain)
+    const waiting = this.#waitingOf(model, sender)
+    if (model.waiting.length >= WAITING_MAX) return
+    const first = model.nonceOf(sender.address) + waiting.length
+    const run = Array.from({ length: 1 + random.below(RUN_MAX) }, (_, at) => {
+      const turn = { chain, sender, nonce: first + at }
+      const tokens = [...model.calls.values()].flatMap(({ intent }) =>
+        intent.kind === 'deployment' ? [intent.token] : [],
+      )
+      return this.#sign(turn, drawDraft(random, turn, { gasLimit: this.#evm.gasLimit, tokens }))
+    })
+    model.waiting.push(...run)
+    if (random.chance(FORGERY_SHARE)) this.#forge(random.pick(run))
+    // Nonces that go to different validators overtake each other.
+    if (random.chance(SCATTERED_SHARE)) for (const call of run.toReversed()) this.#send([call], 1)
+    else this.#send(run, 1)
+  }
+
+  /** I34: empty Ethereum blocks are no work. Call it when the clients have nothing left to send. */
+  demandIdle(): void {
+    const { plan, checkers, queue, counts } = this.#world
+    const { epochBlocks } = plan.epochs
+    const hasOtherWork =
+      plan.byzantine !== 'none' ||
+      (plan.lasting ?? plan.reshard ?? plan.reconfigureEveryMs) !== undefined ||
+      (epochBlocks > 0 && epochBlocks < IDLE_EPOCH_BLOCKS_MIN)
+    if (hasOtherWork) return
+    const { idleBlockIntervalMs, sleepMs = 0 } = plan.timing
+    const [sinceMs, boundMs] = [queue.nowMs, IDLE_PAUSES_MAX * (idleBlockIntervalMs + sleepMs)]
+    if (this.#world.runUntil(sinceMs + boundMs, () => checkers.chains.haveAllPaused(sinceMs)))
+      counts.add(`contracts: worlds that ${sleepMs > 0 ? 'fell asleep' : 'fell idle'}`)
+    else if (checkers.verdict.isClean)
+      checkers.verdict.report('I34 contracts', `a shard without clients is busy for ${boundMs} ms`)
+  }
+
+  #tickLater(): void {
+    const { queue, checkers } = this.#world
+    queue.at(TICK_MS, () => {
+      if (checkers.drains.isDecided) return
+      for (const model of checkers.chains.models) {
+        model.waiting = SENDERS.flatMap((sender) => this.#waitingOf(model, sender)).map((call) =>
+          HOPELESS.some((result) => call.results.has(result))
+            ? this.#sign(call, cancellationOf(call))
+            : call,
+        )
+        for (const sender of SENDERS) this.#resend(this.#waitingOf(model, sender))
+      }
+      this.#tickLater()
+    })
+  }
+
+  /** Sends all of a sender's transactions again when the first has a result or is overdue. */
+  #resend(waiting: readonly Call[]): void {
+    const [first] = waiting
+    if (first === undefined) return
+    const { queue, plan } = this.#world
+    const sent = this.#sent.get(first)
+    const linkDelayMs = plan.lasting?.network.linkDelayMs ?? 0
+    const timeoutMs = 2 * plan.timing.viewTimeoutMs + DELAYS_TO_RESULT * linkDelayMs
+    if (sent === undefined || (first.results.size > 0 && !first.results.has('STOPPED')))
+      this.#send(waiting, 1)
+    else if (queue.nowMs >= sent.atMs + sent.timeouts * timeoutMs)
+      this.#send(waiting, Math.min(2 * sent.timeouts, TIMEOUTS_MAX))
+  }
+
+  #send(calls: readonly Call[], timeouts: number): void {
+    const { queue, machines } = this.#world
+    for (const call of calls) {
+      call.results.clear()
+      this.#sent.set(call, { atMs: queue.nowMs, timeouts })
+    }
+    const envelopes = calls.map(({ chain, signed }) => this.#wrap(chain, signed))
+    const { shard } = must(envelopes[0], 'something is sent')
+    this.#random.pick(machines[shard] ?? []).submit(envelopes)
+  }
+
+  /** A stranger changes one claim of an envelope. A Byzantine member may put it into a batch. */
+  #forge({ chain, sender, signed }: Call): void {
+    const random = this.#random
+    const { machines, counts } = this.#world
+    const victim = random.pick(SENDERS.filter((other) => other !== sender)).address
+    const change = random.pick<Partial<EvmTransaction>>([
+      { sender: bytesOf(victim), nonce: this.#modelOf(chain).nonceOf(victim) },
+      { nonce: signed.nonce + 1 },
+      { gasLimit: signed.gasLimit - 1 },
+      { hash: hashOfBytes(random.bytes(32)) },
+      { raw: signed.raw.subarray(0, -1) },
+    ])
+    const forgery = { ...this.#wrap(chain, { ...signed, ...change }), isForged: true }
+    const stranger = { isOpen: true, owner: 'stranger' }
+    random.pick(machines[forgery.shard] ?? []).serve((own) => own.submit([forgery], stranger))
+    counts.add('contracts: forgeries of strangers')
+    const author = this.#byzantine.find(({ seat }) => seat.shard === forgery.shard)
+    if (author?.submit === undefined || !random.chance(BYZANTINE_SHARE)) return
+    counts.add('contracts: forgeries of Byzantine authors')
+    author.submit([forgery])
+  }
+
+  #sign(turn: Turn, draft: Draft): Call {
+    const call = signCall(this.#evm, turn, draft)
+    this.#modelOf(call.chain).calls.set(this.#wrap(call.chain, call.signed).tag, call)
+    this.#world.counts.add('contracts: transactions signed')
+    return call
+  }
+
+  #wrap(chain: number, signed: EvmTransaction): ClientTransfer {
+    const { genesis, plan } = this.#world
+    const bytes = envelopeOf(genesis.networkId, chain, signed)
+    const shard = shardOfChain(chain, plan.shards)
+    return { tag: tagOf(bytes), shard, validUntil: Infinity, bytes }
+  }
+
+  #waitingOf(model: ChainModel, sender: TestAccount): Call[] {
+    const next = model.nonceOf(sender.address)
+    return model.waiting.filter((call) => call.sender === sender && call.nonce >= next)
+  }
+
+  #modelOf(chain: number): ChainModel {
+    return must(this.#world.checkers.chains.models[chain], 'the chain exists')
+  }
+}
