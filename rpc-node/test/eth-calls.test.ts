@@ -149,7 +149,7 @@ test('a synchronous send ends with the receipt, the reason of a drop, or a timeo
     { error: { code: 4, message: `${late}: it waits for nonce 2`, data: hashOf(early) } },
   ])
   assert.deepEqual(await ask(method, first), receipt)
-  const many = Array.from({ length: 1_024 }, () => answer(method, [early]))
+  const many = Array.from({ length: 2_048 }, () => answer(method, [early]))
   assert.match(await refusal(method, sign(2)), /^-32005 too many calls/)
   assert.equal(await ask('eth_getTransactionCount', ALICE, 'pending'), '0x2')
   api.endSession(session)

@@ -118,16 +118,30 @@ test('subscriptions get every block, log and transaction in order', async (t) =>
   })
 })
 
-test('filters and subscriptions are limited for each client and in all', async (t) => {
+test('filters and subscriptions are limited by their size, and a client gets half of the room', async (t) => {
   const { api, answer } = await openChain(t)
-  const subscribe = async (session: ReturnType<typeof openSession>) =>
-    JSON.stringify(await answer('eth_subscribe', ['newHeads'], session))
-  const [first, late] = [openSession('first'), openSession('late')]
-  for (const session of [first, ...['a', 'b', 'c'].map((name) => openSession(name))]) {
-    for (let i = 0; i < 256; i++) assert.match(await subscribe(session), /result/)
-    assert.match(await subscribe(session), /-32005.*256 for one client/)
+  const fill = async (session: ReturnType<typeof openSession>, ...params: unknown[]) => {
+    for (let count = 0; ; count++) {
+      const { error } = await answer('eth_subscribe', params, session)
+      if (error !== undefined) return `${count} ${String((error as Json)['code'])}`
+    }
   }
-  assert.match(await subscribe(late), /-32005.*1024 for all clients/)
-  api.endSession(first)
-  assert.match(await subscribe(late), /result/)
+  const [first, second] = [openSession('first'), openSession('second')]
+  const topics = [Array.from({ length: 1_000 }, (_, value) => words(value))]
+  assert.equal(await fill(first, 'logs', { topics }), '47 -32005')
+  assert.equal(await fill(second, 'newHeads'), '254 -32005')
+  for (const session of [first, second]) api.endSession(session)
+  assert.equal(await fill(first, 'newHeads'), '512 -32005')
+})
+
+test("a client's subscriptions hold the logs of one block at a time", async (t) => {
+  const { answer, mine } = await openChain(t)
+  const session = openSession()
+  for (let i = 0; i < 3; i++) await answer('eth_subscribe', ['logs'], session)
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => (nowMs += 10))
+  await mine(chatter(0, 4))
+  await until('all logs', () => session.pushed.length === 12, { withinMs: Infinity })
+  const ids = session.pushed.map(({ params }) => params.subscription)
+  assert.equal(ids.filter((id, index) => id !== ids[index - 1]).length, 3)
 })

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
+import { Budget } from '../src/evm/budget.ts'
 import { answerRequest } from '../src/evm/json-rpc.ts'
 import { Turns } from '../src/evm/turns.ts'
 
@@ -11,15 +13,19 @@ const errorOf = (id: unknown, code: number, message: string) => ({
   error: { code, message },
 })
 
-async function ask(request: unknown, resultOf = (params: unknown) => params): Promise<unknown> {
-  const [turns, connection] = [new Turns(), connectionOf('a')]
+const answerMemory = new Budget(64 * 2 ** 20)
+
+async function ask(request: unknown, resultOf = (params: unknown) => params, client = 'a') {
+  const [turns, connection] = [new Turns(), connectionOf(client)]
   const body = Buffer.from(typeof request === 'string' ? request : JSON.stringify(request))
   const text = await answerRequest(body, {
+    client,
+    answerMemory,
     inTurn: (work) => turns.run(connection, work),
     charged: (work) => turns.charged(connection, work),
-    call: (_, params) => Promise.resolve({ result: resultOf(params) }),
+    call: async (_, params) => ({ result: await resultOf(params) }),
   })
-  return text === null ? null : JSON.parse(text)
+  return text === null ? null : (JSON.parse(text) as unknown)
 }
 
 test('requests, notifications and malformed JSON get the answers of geth', async () => {
@@ -40,6 +46,22 @@ test('a batch is bounded in calls and in the size of its answers', async () => {
   const answers = (await ask(calls.slice(1), () => (count++, 'x'.repeat(2 ** 20)))) as unknown[]
   assert.deepEqual(answers[999], errorOf(1_000, -32_003, 'response too large'))
   assert.ok(count >= 16 && count < 20, `${count} calls were carried out`)
+})
+
+test('unfinished batches hold a bounded amount of answers, and leave room for others', async () => {
+  const { promise: late, resolve } = Promise.withResolvers<null>()
+  const large = 'x'.repeat(12 * 2 ** 20)
+  const batch = [callOf(0, 'large'), callOf(1, 'late')]
+  const send = async (client: string) => {
+    const answers = await ask(batch, (params) => (params === 'late' ? late : large), client)
+    return (answers as object[]).map((each) => 'result' in each).join()
+  }
+  const batches = ['a', 'a', 'a', 'a', 'b'].map(send)
+  await setImmediate()
+  resolve(null)
+  const [whole, refused] = ['true,true', 'false,true']
+  assert.deepEqual(await Promise.all(batches), [whole, whole, whole, refused, whole])
+  assert.equal(await send('a'), whole)
 })
 
 test('a flood delays neither another address nor another connection, and blocks come first', async () => {

@@ -3,6 +3,7 @@ import { loadEvmEngine } from '@shardnet/node/evm'
 import { readEvmHead } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { CommitEvent } from '@shardnet/protocol/wire'
+import { errorCode } from './eth/answers.ts'
 import { createEthApi, type EthAnswer, type EthApi, type EthSession } from './eth/index.ts'
 import { createFollower } from './follower.ts'
 import { openHistory, type OpenHistory } from './history.ts'
@@ -16,8 +17,6 @@ export interface ServiceHost {
   /** Is called after each new block. */
   readonly onBlock: () => void
 }
-
-const CODE = { server: -32_000, internal: -32_603 }
 
 /** One Ethereum chain in a worker thread: its history, follower, pool and methods, connected. */
 export class ChainService {
@@ -92,12 +91,12 @@ export class ChainService {
   async call(method: string, params: unknown, session: EthSession): Promise<EthAnswer> {
     const { failure } = this.#follower
     if (failure !== null)
-      return { error: { code: CODE.server, message: `this chain is no longer served: ${failure}` } }
+      return { error: { code: errorCode.refused, message: `this chain is no longer served: ${failure}` } }
     try {
       return await this.#api.call(method, params, session)
     } catch (error) {
       this.#log(`A call failed: ${error instanceof Error ? error.stack : String(error)}`)
-      return { error: { code: CODE.internal, message: 'internal error' } }
+      return { error: { code: errorCode.internal, message: 'internal error' } }
     }
   }
 

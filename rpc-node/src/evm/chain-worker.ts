@@ -1,6 +1,7 @@
 /** The entry of a worker thread that serves some of the Ethereum chains. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { must } from '@shardnet/protocol/primitives'
+import { Budget } from './budget.ts'
 import { ChainService } from './chain-service.ts'
 import type { EthSession } from './eth/index.ts'
 import { answerRequest } from './json-rpc.ts'
@@ -19,6 +20,7 @@ const port = must(parentPort, 'this is a worker thread')
 const setup = workerData as WorkerSetup
 const encoder = new TextEncoder()
 const turns = new Turns()
+const answerMemory = new Budget(64 * 2 ** 20)
 const services = new Map<number, ChainService>()
 const connections = new Map<number, Connection>()
 
@@ -48,6 +50,8 @@ async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<v
   const session = known ?? { client: owner, push: isWebSocket ? push : null, inTurn }
   connection.sessions.set(service, session)
   const text = await answerRequest(request.body, {
+    client: owner,
+    answerMemory,
     inTurn,
     charged: (work) => turns.charged(connection, work),
     call: (method, params) => service.call(method, params, session),

@@ -1,13 +1,19 @@
 /** JSON-RPC 2.0 with the errors and the tolerance of geth, on which Ethereum's tools rely. */
+import type { Budget } from './budget.ts'
+import { errorCode } from './eth/answers.ts'
 import type { EthAnswer } from './eth/index.ts'
 
 /** Carries out the calls of one request. */
 export interface RequestHost {
+  /** The client's IP address. */
+  readonly client: string
+  /** The bytes of answers that the unfinished batches of all clients may hold. */
+  readonly answerMemory: Budget
   /** Runs work in the client's turn. It skips the work if the client has gone. */
   inTurn(work: () => void): Promise<void>
   /** Runs work at once, and charges its time to the client. */
   charged<T>(work: () => T): T
-  /** Never rejects. */
+  /** Carries out one call. It never rejects. */
   call(method: string, params: unknown): Promise<EthAnswer>
 }
 
@@ -16,7 +22,8 @@ type Id = string | number | null
 const BATCH_CALLS_MAX = 1_000
 /** The maximum length of the answer to one request, without the errors for what exceeds it. */
 const ANSWER_BYTES_MAX = 16 * 2 ** 20
-const CODE = { parse: -32_700, invalidRequest: -32_600, tooLarge: -32_003 }
+/** An answer of up to this length is about as small as the error that would replace it. */
+const SMALL_ANSWER_BYTES = 256
 const decoder = new TextDecoder()
 
 /**
@@ -25,16 +32,24 @@ const decoder = new TextDecoder()
  */
 export async function answerRequest(body: Uint8Array, host: RequestHost): Promise<string | null> {
   const answers: Promise<string | null>[] = []
-  let [calls, isBatch, bytes] = [[] as readonly unknown[], false, 0]
+  const { client, answerMemory } = host
+  let [calls, isBatch, bytes, heldBytes] = [[] as readonly unknown[], false, 0, 0]
   const answer = async (call: unknown): Promise<string | null> => {
     const { id, method, params, jsonrpc } = Object(call) as Record<string, unknown>
     if (jsonrpc !== '2.0' || typeof method !== 'string' || !(id === undefined || isId(id)))
-      return errorText(isId(id) ? id : null, CODE.invalidRequest, 'invalid request')
+      return errorText(isId(id) ? id : null, errorCode.invalidRequest, 'invalid request')
     const outcome = bytes > ANSWER_BYTES_MAX ? null : await host.call(method, params)
     if (id === undefined) return null
     const text = outcome && host.charged(() => JSON.stringify({ jsonrpc, id, ...outcome }))
     bytes += text?.length ?? 0
-    return bytes > ANSWER_BYTES_MAX ? errorText(id, CODE.tooLarge, 'response too large') : text
+    if (text === null || bytes > ANSWER_BYTES_MAX)
+      return errorText(id, errorCode.tooLarge, 'response too large')
+    if (!isBatch || text.length <= SMALL_ANSWER_BYTES) return text
+    if (!answerMemory.hasRoom(client, text.length))
+      return errorText(id, errorCode.limitExceeded, 'too many large batches are under way')
+    answerMemory.take(client, text.length)
+    heldBytes += text.length
+    return text
   }
   await host.inTurn(() => {
     const parsed = parseCalls(body)
@@ -44,6 +59,7 @@ export async function answerRequest(body: Uint8Array, host: RequestHost): Promis
   })
   for (const call of calls.slice(1)) await host.inTurn(() => void answers.push(answer(call)))
   const text = (await Promise.all(answers)).filter((each) => each !== null).join(',')
+  answerMemory.take(client, -heldBytes)
   if (text === '') return null
   return isBatch ? `[${text}]` : text
 }
@@ -59,13 +75,13 @@ function parseCalls(body: Uint8Array): { calls: readonly unknown[]; isBatch: boo
   try {
     value = JSON.parse(decoder.decode(body))
   } catch {
-    return errorText(null, CODE.parse, 'parse error')
+    return errorText(null, errorCode.parse, 'parse error')
   }
   if (!Array.isArray(value)) return { calls: [value], isBatch: false }
-  if (value.length === 0) return errorText(null, CODE.invalidRequest, 'empty batch')
+  if (value.length === 0) return errorText(null, errorCode.invalidRequest, 'empty batch')
   if (value.length <= BATCH_CALLS_MAX) return { calls: value, isBatch: true }
   const id: unknown = Reflect.get(Object(value[0]), 'id')
-  return `[${errorText(isId(id) ? id : null, CODE.invalidRequest, 'batch too large')}]`
+  return `[${errorText(isId(id) ? id : null, errorCode.invalidRequest, 'batch too large')}]`
 }
 
 function isId(id: unknown): id is Id {

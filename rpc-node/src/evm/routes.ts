@@ -8,27 +8,21 @@ import {
   sendText,
   serveRpcRoute,
 } from '@shardnet/node/rpc'
-import type { EvmConnection, ThreadAnswer } from './chain-thread.ts'
+import { Budget } from './budget.ts'
+import type { EvmConnection } from './chain-thread.ts'
 import type { Chains } from './chains.ts'
+import { errorCode } from './eth/answers.ts'
 import { errorText } from './json-rpc.ts'
-
-interface Load {
-  requests: number
-  bytes: number
-}
 
 const LIMITS = limitsOf({ bodyBytesMax: 2 * 2 ** 20 })
 const WEB_SOCKETS_MAX = 512
 /** A WebSocket is closed when more than this waits for it to read. */
 const UNSENT_BYTES_MAX = 24 * 2 ** 20
-/** Requests under way. A WebSocket at its bound is not read; beyond the others they are refused. */
-const UNDER_WAY_MAX = {
-  webSocket: { requests: 1_024, bytes: 2 * 2 ** 20 },
-  address: { requests: 8_192, bytes: 16 * 2 ** 20 },
-  all: { requests: 32_768, bytes: 64 * 2 ** 20 },
-}
-const BUSY = { code: -32_005, message: 'too many requests are under way', retryAfterMs: 1_000 }
-const SERVER_ERROR = -32_000
+/** The bytes of requests under way: above which a WebSocket is not read, and for all clients. */
+const UNDER_WAY_BYTES_MAX = { webSocket: 2 * 2 ** 20, all: 32 * 2 ** 20 }
+/** The memory that a request under way takes besides its body. */
+const REQUEST_BYTES = 2_048
+const BUSY = 'too many requests are under way'
 const CLOSE_CODE = { serverError: 1_011, tryAgainLater: 1_013 }
 
 /** The index in a path `/evm/i`: -1 if it is no number, and null for a path outside `/evm`. */
@@ -51,8 +45,7 @@ export class EvmRoutes {
     clientTracking: false,
     maxPayload: LIMITS.bodyBytesMax,
   })
-  readonly #all: Load = { requests: 0, bytes: 0 }
-  readonly #byAddress = new Map<string, Load>()
+  readonly #underWay = new Budget(UNDER_WAY_BYTES_MAX.all)
   #nextId = 0
 
   constructor(chains: Chains) {
@@ -68,7 +61,7 @@ export class EvmRoutes {
     const absence = request.method === 'OPTIONS' ? null : await this.#chains.absenceOf(chain)
     if (absence !== null) {
       response.setHeader('access-control-allow-origin', '*')
-      const body = errorText(null, SERVER_ERROR, absence.reason)
+      const body = errorText(null, errorCode.refused, absence.reason)
       return sendText(response, absence.status, body, 'application/json')
     }
     if (request.method === 'GET' || request.method === 'HEAD')
@@ -76,9 +69,9 @@ export class EvmRoutes {
     const answer = async (body: Uint8Array) => {
       if (!client.isOpen) return { body: null, retryAfterMs: null }
       const reply = await this.#request(chain, this.#connectionOf(client), body)
-      if (reply === null) return { ...BUSY, body: errorText(null, BUSY.code, BUSY.message) }
+      if (reply === null) return { body: errorText(null, errorCode.limitExceeded, BUSY), retryAfterMs: 1_000 }
       if (reply.kind === 'answer') return { body: reply.body, retryAfterMs: null }
-      return { body: errorText(null, SERVER_ERROR, reply.reason), retryAfterMs: null, status: 503 }
+      return { body: errorText(null, errorCode.refused, reply.reason), retryAfterMs: null, status: 503 }
     }
     return serveRpcRoute({ answer, limits: LIMITS, corsOrigins: ['*'] }, request, response)
   }
@@ -121,17 +114,19 @@ export class EvmRoutes {
     }
     const onLost = () => socket.close(CLOSE_CODE.serverError, 'the chain is not served at present')
     const connection = { id: this.#nextId++, owner: client.owner, isWebSocket: true, push, onLost }
-    const load = { requests: 0, bytes: 0 }
+    let bytesUnderWay = 0
     let hasAnswered = true
     const answer = async (body: Buffer): Promise<void> => {
       if (socket.readyState !== socket.OPEN) return
       this.#places.touch(socket)
       client.onDone()
-      if (!count(load, body.length, UNDER_WAY_MAX.webSocket)) socket.pause()
+      bytesUnderWay += REQUEST_BYTES + body.length
+      if (bytesUnderWay > UNDER_WAY_BYTES_MAX.webSocket) socket.pause()
       const reply = await this.#request(chain, connection, body)
-      if (count(load, -body.length, UNDER_WAY_MAX.webSocket, -1)) socket.resume()
+      bytesUnderWay -= REQUEST_BYTES + body.length
+      if (bytesUnderWay <= UNDER_WAY_BYTES_MAX.webSocket) socket.resume()
       // An error needs the call's id, which only the worker reads.
-      if (reply === null) socket.close(CLOSE_CODE.tryAgainLater, BUSY.message)
+      if (reply === null) socket.close(CLOSE_CODE.tryAgainLater, BUSY)
       else if (reply.kind === 'unavailable') onLost()
       else if (reply.body !== null) push(reply.body)
     }
@@ -151,22 +146,13 @@ export class EvmRoutes {
     })
   }
 
-  /** Null if too many requests are under way. A request counts until its worker has let it go. */
+  /** Null if too many requests are under way. A request counts until its worker has answered. */
   async #request(chain: number, from: EvmConnection, body: Uint8Array) {
-    const own = this.#byAddress.get(from.owner) ?? { requests: 0, bytes: 0 }
-    this.#byAddress.set(from.owner, own)
-    const fitsOwn = count(own, body.length, UNDER_WAY_MAX.address)
-    const fits = count(this.#all, body.length, UNDER_WAY_MAX.all) && fitsOwn
-    const reply: ThreadAnswer | null = fits ? await this.#chains.request(chain, from, body) : null
-    for (const load of [own, this.#all]) count(load, -body.length, UNDER_WAY_MAX.all, -1)
-    if (own.requests === 0) this.#byAddress.delete(from.owner)
+    const bytes = REQUEST_BYTES + body.length
+    if (!this.#underWay.hasRoom(from.owner, bytes)) return null
+    this.#underWay.take(from.owner, bytes)
+    const reply = await this.#chains.request(chain, from, body)
+    this.#underWay.take(from.owner, -bytes)
     return reply
   }
-}
-
-/** Adds to a load, and returns whether it is within its bound then. */
-function count(load: Load, bytes: number, bound: Load, requests = 1): boolean {
-  load.requests += requests
-  load.bytes += bytes
-  return load.requests <= bound.requests && load.bytes <= bound.bytes
 }

@@ -5,9 +5,13 @@ export const errorCode = {
   dropped: 5,
   pruned: 4444,
   refused: -32_000,
+  tooLarge: -32_003,
   limitExceeded: -32_005,
+  invalidRequest: -32_600,
   unknownMethod: -32_601,
   invalidParams: -32_602,
+  internal: -32_603,
+  parse: -32_700,
 } as const
 
 /** Ends a call with a JSON-RPC error. Tools match the message, so it has geth's words. */

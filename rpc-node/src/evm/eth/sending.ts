@@ -1,12 +1,13 @@
 import type { EvmTransaction } from '@shardnet/node/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
+import { Budget } from '../budget.ts'
 import type { TransactionPool } from '../ports.ts'
 import { errorCode, EthError } from './answers.ts'
 import type { BlockView } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
-import { type EthSession, Quota } from './session.ts'
+import { type EthSession, takeOrRefuse } from './session.ts'
 
-const WAITS_MAX = { each: 1_024, all: 4_096 }
+const WAITS_MAX = 4_096
 const TIMEOUT_MS = { usual: 20_000, most: 60_000 }
 
 /** A call of `eth_sendRawTransactionSync` that waits for its receipt. */
@@ -22,7 +23,7 @@ interface Wait {
 export class Sender {
   readonly #reader: ChainReader
   readonly #pool: TransactionPool
-  readonly #quota = new Quota('calls that wait for a receipt', WAITS_MAX)
+  readonly #budget = new Budget(WAITS_MAX)
   /** The waiting calls by their transaction's hash. */
   readonly #waits = new Map<string, Set<Wait>>()
 
@@ -45,7 +46,7 @@ export class Sender {
   /** Sends a transaction and resolves with its receipt. A timeout of 0 means the usual one. */
   async sendAndWait(raw: Uint8Array, askedMs: number, session: EthSession): Promise<object> {
     // The limit comes first, so that a call which it refuses has sent nothing.
-    this.#quota.take(session.client)
+    takeOrRefuse(this.#budget, session.client, 1, 'calls that wait for a receipt')
     try {
       const transaction = this.send(raw, session)
       const timeoutMs = Math.min(askedMs || TIMEOUT_MS.usual, TIMEOUT_MS.most)
@@ -59,7 +60,7 @@ export class Sender {
       if (outcome instanceof EthError) throw outcome
       return outcome
     } finally {
-      this.#quota.release(session.client)
+      this.#budget.take(session.client, -1)
     }
   }
 

@@ -1,3 +1,4 @@
+import type { Budget } from '../budget.ts'
 import { errorCode, EthError } from './answers.ts'
 
 /** The origin of calls: one connection. It is compared by identity. */
@@ -54,34 +55,9 @@ export async function resultInTurn<T>(session: EthSession, work: () => T | Promi
   return results[0] ?? Promise.reject(new EthError('the connection has closed'))
 }
 
-/** Limits how many things of one kind each client holds, and all clients together. */
-export class Quota {
-  readonly #what: string
-  readonly #limits: { readonly each: number; readonly all: number }
-  readonly #held = new Map<string, number>()
-  #total = 0
-
-  constructor(what: string, limits: { readonly each: number; readonly all: number }) {
-    this.#what = what
-    this.#limits = limits
-  }
-
-  /** Counts one more for the client, or throws an {@link EthError} that names the limit. */
-  take(client: string): void {
-    const { each, all } = this.#limits
-    const held = this.#held.get(client) ?? 0
-    if (held >= each || this.#total >= all) {
-      const limit = held >= each ? `${each} for one client` : `${all} for all clients`
-      throw new EthError(`too many ${this.#what}: the limit is ${limit}`, errorCode.limitExceeded)
-    }
-    this.#held.set(client, held + 1)
-    this.#total++
-  }
-
-  release(client: string): void {
-    const held = (this.#held.get(client) ?? 0) - 1
-    if (held > 0) this.#held.set(client, held)
-    else this.#held.delete(client)
-    this.#total--
-  }
+/** Takes an amount of a budget, or throws an {@link EthError} that says `what` it is for. */
+export function takeOrRefuse(budget: Budget, client: string, amount: number, what: string): void {
+  if (!budget.hasRoom(client, amount))
+    throw new EthError(`too many ${what}`, errorCode.limitExceeded)
+  budget.take(client, amount)
 }

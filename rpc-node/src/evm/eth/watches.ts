@@ -1,13 +1,16 @@
 import { randomBytes } from 'node:crypto'
 import { keccak } from '@shardnet/node/evm'
 import { type Hash, must } from '@shardnet/protocol/primitives'
+import { Budget } from '../budget.ts'
 import { dataOf, errorCode, EthError } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { getLogs, type LogFilter, searchLogs } from './logs.ts'
 import { refuseParams } from './params.ts'
-import { type EthSession, Quota, resultInTurn, runInSlices, type Steps } from './session.ts'
+import { type EthSession, resultInTurn, Searches, type Steps, takeOrRefuse } from './session.ts'
 
-const WATCHES_MAX = { each: 256, all: 1_024 }
+const WATCHES_MAX = 1_024
+/** A filter of logs counts once more for each such number of addresses and topics. */
+const VALUES_PER_WATCH = 100
 const FILTER_IDLE_MS_MAX = 300_000
 /** The number of the newest accepted transactions whose hashes are kept for watches. */
 const ACCEPTED_KEPT = 16_384
@@ -38,7 +41,8 @@ interface Watch {
 export class Watches {
   readonly #reader: ChainReader
   readonly #log: (line: string) => void
-  readonly #quota = new Quota('filters and subscriptions', WATCHES_MAX)
+  readonly #budget = new Budget(WATCHES_MAX)
+  readonly #deliveries = new Searches()
   readonly #filters = new Map<string, Watch>()
   readonly #subscriptions = new Map<string, Watch>()
   /** A ring of the hashes of accepted transactions. */
@@ -122,7 +126,7 @@ export class Watches {
     watch.isNotifying = true
     try {
       while (this.#subscriptions.has(subscription) && this.#isBehind(watch)) {
-        await resultInTurn(session, () => runInSlices(steps(), session))
+        await resultInTurn(session, () => this.#deliveries.run(steps(), session))
       }
     } finally {
       watch.isNotifying = false
@@ -188,7 +192,7 @@ export class Watches {
       const { fromBlock, toBlock } = interest.filter
       if (Number(fromBlock) > Number(toBlock)) refuseParams('invalid block range params')
     }
-    this.#quota.take(session.client)
+    takeOrRefuse(this.#budget, session.client, weightOf(interest), 'filters and subscriptions')
     // An id is a QUANTITY, so it must not begin with a zero.
     const id = `0x1${randomBytes(16).toString('hex').slice(1)}`
     const next = this.#spanOf(interest).end
@@ -198,7 +202,7 @@ export class Watches {
 
   #remove(watches: Map<string, Watch>, id: string): boolean {
     const watch = watches.get(id)
-    if (watch !== undefined) this.#quota.release(watch.session.client)
+    if (watch !== undefined) this.#budget.take(watch.session.client, -weightOf(watch.interest))
     return watches.delete(id)
   }
 
@@ -208,4 +212,11 @@ export class Watches {
     watch.polledMs = Date.now()
     return watch
   }
+}
+
+function weightOf(interest: Interest): number {
+  if (interest.kind !== 'logs') return 1
+  const { address, topics } = interest.filter
+  const values = [address, ...topics].reduce((sum, { bits }) => sum + bits.length, 0)
+  return 1 + Math.floor(values / VALUES_PER_WATCH)
 }

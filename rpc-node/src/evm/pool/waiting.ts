@@ -1,5 +1,6 @@
 import type { EvmAccount, EvmRefusal, EvmTransaction } from '@shardnet/node/evm'
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
+import { Budget } from '../budget.ts'
 
 /** The memory that a waiting transaction takes besides its own bytes. */
 const OVERHEAD_BYTES = 768
@@ -33,31 +34,6 @@ export interface Sender {
   activeAtMs: number
   /** When its account was last read. */
   settledAtMs: number
-}
-
-/**
- * Bytes that clients share. A client gets more only while it holds less than is free, so one client
- * takes at most half, and nothing that was accepted has to be evicted.
- */
-class Budget {
-  readonly #held = new Map<string, number>()
-  #free: number
-
-  constructor(bytes: number) {
-    this.#free = bytes
-  }
-
-  hasRoom(client: string, bytes: number): boolean {
-    return (this.#held.get(client) ?? 0) + bytes <= this.#free
-  }
-
-  /** Takes bytes for a client, or returns them if they are negative. */
-  take(client: string, bytes: number): void {
-    const held = (this.#held.get(client) ?? 0) + bytes
-    this.#free -= bytes
-    if (held === 0) this.#held.delete(client)
-    else this.#held.set(client, held)
-  }
 }
 
 /** The transactions of one chain's pool by sender and nonce, with the rules for accepting one. */

@@ -1,0 +1,24 @@
+/**
+ * An amount that clients share, such as bytes of memory. A client gets more only while it holds
+ * less than is free, so one client takes at most half, and nothing has to be taken back from one.
+ */
+export class Budget {
+  readonly #held = new Map<string, number>()
+  #free: number
+
+  constructor(amount: number) {
+    this.#free = amount
+  }
+
+  hasRoom(client: string, amount: number): boolean {
+    return (this.#held.get(client) ?? 0) + amount <= this.#free
+  }
+
+  /** Takes an amount for a client, or returns it if it is negative. */
+  take(client: string, amount: number): void {
+    const held = (this.#held.get(client) ?? 0) + amount
+    this.#free -= amount
+    if (held === 0) this.#held.delete(client)
+    else this.#held.set(client, held)
+  }
+}
