@@ -1,3 +1,4 @@
+import { EVM_ALLOC_BYTES_MAX } from '@shardnet/client/genesis'
 import { EVM_CHAINS_MAX, type EvmGenesisAccount, type EvmParameters } from '@shardnet/protocol/evm'
 import { z } from 'zod'
 import { wholeNumber } from './field.ts'
@@ -26,9 +27,7 @@ const TEST_ADDRESSES = [
 /** A billion ether, in wei. */
 const TEST_BALANCE = (10n ** 27n).toString()
 
-/** Maximum length of a normalised `alloc` as JSON text. */
-export const ALLOC_BYTES_MAX = 256 * 1_024
-/** A bound on accounts, and on the slots of one, for the API server. No more fit that length. */
+/** The API server's bound on accounts, and on the slots of one. An `alloc` cannot hold more. */
 const ENTRIES_MAX = 4_200
 const WORD = 'up to 64 hexadecimal digits, in quotes'
 
@@ -44,7 +43,7 @@ const AllocAccount = z.strictObject({
   nonce: amount('a number').optional().describe('Nonce: decimal, or hexadecimal after 0x.'),
   code: z
     .string({ error: 'hexadecimal bytes in quotes' })
-    .max(ALLOC_BYTES_MAX, { error: 'at most 128 KiB of code' })
+    .max(EVM_ALLOC_BYTES_MAX, { error: 'at most 128 KiB of code' })
     .optional()
     .describe('Deployed code, in hexadecimal digits.'),
   storage: z
@@ -135,7 +134,7 @@ function readAlloc(alloc: Alloc, refuse: Refuse): EvmParameters['alloc'] {
     accounts.set(`0x${address}`, read)
   }
   const whole = sortedRecord(accounts)
-  if (JSON.stringify(whole).length > ALLOC_BYTES_MAX) refuse([], 'at most 256 KiB of accounts')
+  if (JSON.stringify(whole).length > EVM_ALLOC_BYTES_MAX) refuse([], 'at most 256 KiB of accounts')
   return whole
 }
 

@@ -1,7 +1,7 @@
 import type { V1ConfigMap } from '@kubernetes/client-node'
+import { EVM_ALLOC_BYTES_MAX } from '@shardnet/client/genesis'
 import { type Genesis, networkIdOf } from '@shardnet/node/config'
 import { gzipSync } from 'node:zlib'
-import { ALLOC_BYTES_MAX } from '../api/evm.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
@@ -43,7 +43,7 @@ export const ENDING_ANNOTATION = 'shardnet.dev/ending'
 export function genesisParts(
   network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'evm'>,
 ): number {
-  const rest = REST_BYTES_MAX + (network.evm === undefined ? 0 : ALLOC_BYTES_MAX)
+  const rest = REST_BYTES_MAX + (network.evm === undefined ? 0 : EVM_ALLOC_BYTES_MAX)
   const bytes = rest + network.shards * network.validatorsPerShard * VALIDATOR_BYTES_MAX
   return Math.ceil(bytes / PART_BYTES_MAX)
 }

@@ -1,12 +1,10 @@
-import * as Rlp from 'ox/Rlp'
 import { keccak } from '@shardnet/node/evm'
 import { type EvmBlock, readEvmBlock } from '@shardnet/protocol/evm'
 import { decodeWith, equalBytes, type Hash, hashOfBytes } from '@shardnet/protocol/primitives'
+import { decodeHeader } from './eth/decoding.ts'
+import { parseBytes, parseHash } from './eth/params.ts'
 import { MismatchError } from './follower-sources.ts'
 import type { ChainContext } from './ports.ts'
-
-/** The places of the fields that following needs in Ethereum's header. */
-const FIELD = { parentHash: 0, transactionsRoot: 4, timestamp: 11, extraData: 12, mixHash: 13 }
 
 /** A block whose header has a trusted hash, with the fields of that header. */
 export interface CheckedBlock extends EvmBlock {
@@ -27,17 +25,16 @@ export function checkHeader(text: string, number: number, hash: Hash): CheckedBl
   const { header } = record.value
   if (hashOfBytes(keccak(header)) !== hash)
     throw new MismatchError(`the header of block ${number} has another hash`)
-  const fields = Rlp.toBytes(header) as readonly Uint8Array[]
-  const field = (name: keyof typeof FIELD) => fields[FIELD[name]] ?? new Uint8Array(0)
+  const fields = decodeHeader(header)
   return {
     ...record.value,
     number,
     hash,
-    parentHash: hashOfBytes(field('parentHash')),
-    transactionsRoot: hashOfBytes(field('transactionsRoot')),
-    sendersHash: field('extraData'),
-    timestamp: field('timestamp').reduce((sum, byte) => sum * 256 + byte, 0),
-    random: field('mixHash'),
+    parentHash: parseHash(fields.parentHash),
+    transactionsRoot: parseHash(fields.transactionsRoot),
+    sendersHash: parseBytes(fields.extraData),
+    timestamp: Number(fields.timestamp),
+    random: parseBytes(fields.mixHash),
   }
 }
 

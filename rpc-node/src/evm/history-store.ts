@@ -1,13 +1,12 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { crc32 } from 'node:zlib'
 import { ClassicLevel } from 'classic-level'
-import { FolderInUseError } from '../index/segments.ts'
+import { openEntry, sealEntry } from '@shardnet/node/sealed-entry'
+import { throwIfLocked } from '../index/segments.ts'
 
 /** A key with its new value, which is null to delete the entry. */
 export type Change = readonly [key: Buffer, value: Uint8Array | null]
 
-const CHECKSUM_BYTES = 4
 /** A file with this name says that a read has found the database damaged. */
 const DAMAGE_MARK = 'DAMAGED'
 const LEVEL_OPTIONS = {
@@ -17,10 +16,7 @@ const LEVEL_OPTIONS = {
   maxOpenFiles: 100,
 }
 
-/**
- * The LevelDB database of a chain's history. Each value has a checksum, since LevelDB's Node
- * binding does not verify LevelDB's own.
- */
+/** The LevelDB database of a chain's history, with a checksum for each value. */
 export class HistoryStore {
   /** The first failure of a read or write. After it, the store must be opened again. */
   problem: Error | null = null
@@ -42,9 +38,7 @@ export class HistoryStore {
       const store = new HistoryStore(level)
       if (!existsSync(join(folder, DAMAGE_MARK)) && isUsable(store)) return store
     } catch (error) {
-      const code: unknown = Reflect.get(Object(Reflect.get(Object(error), 'cause')), 'code')
-      if (code === 'LEVEL_LOCKED')
-        throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
+      throwIfLocked(folder, error)
     }
     await level.close()
     rmSync(folder, { recursive: true, force: true })
@@ -54,10 +48,12 @@ export class HistoryStore {
 
   /** @throws Error if the database is damaged. */
   get(key: Buffer): Buffer | null {
-    return this.#checked(() => {
+    try {
       const stored = this.#level.getSync(key)
       return stored === undefined ? null : valueOf(key, stored)
-    })
+    } catch (error) {
+      throw this.#markDamaged(error)
+    }
   }
 
   /** Yields the entries with keys from `gte` and below `lt`, ascending. */
@@ -75,7 +71,7 @@ export class HistoryStore {
     const batch = this.#level.batch()
     for (const [key, value] of changes) {
       if (value === null) batch.del(key)
-      else batch.put(key, storedOf(key, value))
+      else batch.put(key, sealEntry(key, value))
     }
     await batch.write().catch((error: unknown) => {
       // After a failed write, LevelDB refuses later ones or loses them at its next start.
@@ -88,14 +84,6 @@ export class HistoryStore {
     return this.#level.close()
   }
 
-  #checked<T>(read: () => T): T {
-    try {
-      return read()
-    } catch (error) {
-      throw this.#markDamaged(error)
-    }
-  }
-
   #markDamaged(cause: unknown): unknown {
     // A read that failed because the store was closing is no sign of damage.
     if (this.#level.status !== 'open') return cause
@@ -105,15 +93,8 @@ export class HistoryStore {
   }
 }
 
-function storedOf(key: Buffer, value: Uint8Array): Buffer {
-  const stored = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length)
-  stored.writeUInt32BE(crc32(value, crc32(key)))
-  stored.set(value, CHECKSUM_BYTES)
-  return stored
-}
-
 function valueOf(key: Buffer, stored: Buffer): Buffer {
-  const value = stored.subarray(CHECKSUM_BYTES)
-  if (stored.readUInt32BE() === crc32(value, crc32(key))) return value
-  throw new Error(`the entry ${key.toString('hex')} has a wrong checksum`)
+  const value = openEntry(key, stored)
+  if (value === null) throw new Error(`the entry ${key.toString('hex')} has a wrong checksum`)
+  return value
 }

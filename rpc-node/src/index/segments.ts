@@ -1,12 +1,19 @@
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { crc32 } from 'node:zlib'
 import { ClassicLevel } from 'classic-level'
+import { CHECKSUM_BYTES, openEntry, sealEntry } from '@shardnet/node/sealed-entry'
 import { must } from '@shardnet/protocol/primitives'
 
-/** Another process has the index open. */
+/** Another process has a database of the RPC node open. */
 export class FolderInUseError extends Error {
   override readonly name = 'FolderInUseError'
+}
+
+/** @throws FolderInUseError if LevelDB failed to open the folder because it is locked. */
+export function throwIfLocked(folder: string, error: unknown): void {
+  const code: unknown = Reflect.get(Object(Reflect.get(Object(error), 'cause')), 'code')
+  if (code === 'LEVEL_LOCKED')
+    throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
 }
 
 /** A key with its value. */
@@ -23,7 +30,6 @@ const SEGMENTS_MAX = 4
 const SEGMENT_BYTES_MAX = 64 * 2 ** 20
 /** What LevelDB stores for an entry beside its key and value. */
 const ENTRY_BYTES = 16
-const CHECKSUM_BYTES = 4
 
 /**
  * A key-value store of bounded size. It writes to the newest of a few LevelDB databases, and
@@ -54,9 +60,7 @@ export class Segments {
       try {
         if (!isDamaged) store.#segments = [...store.#segments, await store.#open(fromMs)]
       } catch (error) {
-        const code: unknown = Reflect.get(Object(Reflect.get(Object(error), 'cause')), 'code')
-        if (code === 'LEVEL_LOCKED')
-          throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
+        throwIfLocked(folder, error)
         isDamaged = true
       }
       if (isDamaged) store.#remove(fromMs)
@@ -77,7 +81,7 @@ export class Segments {
     const segment = must(this.#segments[0], 'there is a segment')
     const batch = segment.level.batch()
     for (const [key, value] of entries) {
-      batch.put(key, Buffer.concat([checksumOf(key, value), value]))
+      batch.put(key, sealEntry(key, value))
       segment.bytes += key.length + value.length + CHECKSUM_BYTES + ENTRY_BYTES
     }
     await batch.write().catch((error: unknown) => {
@@ -163,16 +167,9 @@ export class Segments {
   }
 }
 
-/** The CRC-32 of an entry. LevelDB's Node binding does not verify LevelDB's own checksums. */
-function checksumOf(key: string, value: Buffer): Buffer {
-  const checksum = Buffer.allocUnsafe(CHECKSUM_BYTES)
-  checksum.writeUInt32BE((crc32(key) ^ crc32(value)) >>> 0)
-  return checksum
-}
-
 /** @throws Error if the stored bytes are not what was written under this key. */
 function checkedValueOf(key: string, stored: Buffer): Buffer {
-  const value = stored.subarray(CHECKSUM_BYTES)
-  if (checksumOf(key, value).equals(stored.subarray(0, CHECKSUM_BYTES))) return value
+  const value = openEntry(key, stored)
+  if (value !== null) return value
   throw new Error(`the entry ${key} is damaged`)
 }

@@ -77,11 +77,9 @@ export function transactionFieldsOf(
   }
   if (!Number.isSafeInteger(amount)) return null
   const key = bytes.subarray(offsetOf.payerKey, offsetOf.nonce)
-  // An envelope has no account in the ledger and pays no fee there; its key names the sender.
-  const isEnvelope = kind === 'evm'
-  const address = hexOf(isEnvelope ? key : addressOf(arena.view.getUint16(offsetOf.payerSlot), key))
+  const address = hexOf(addressOf(arena.view.getUint16(offsetOf.payerSlot), key))
   const [id, tag] = [transactionIdOf(network, bytes), transactionTagOf(bytes)]
-  const fee = isEnvelope ? 0 : arena.view.getUint32(offsetOf.fee)
+  const fee = arena.view.getUint32(offsetOf.fee)
   return { id, tag, kind, fee, payer: { address, amount }, payees, deal }
 }
 
