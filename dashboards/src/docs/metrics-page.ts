@@ -1,5 +1,5 @@
-import type { MetricDefinition } from '@shardnet/node/metrics'
-import { exporters, validator, type Exporter } from '../catalogues.ts'
+import { catalogueOf, type MetricDefinition } from '@shardnet/node/metrics'
+import { exporters, type Exporter } from '../catalogues.ts'
 import type { Alert } from '../rules/alert.ts'
 import { givenSeries } from '../rules/state-rules.ts'
 import type { RecordingGroup } from '../rules/recording-rules.ts'
@@ -75,9 +75,9 @@ function alertRow({ name, severity, for: wait, page }: Alert): readonly string[]
   return [`\`${name}\``, severity, wait, `[${page}](../how-to/runbooks/${page}.md)`]
 }
 
-/** Series of one validator under both profiles, counted from the catalogue. */
+/** The number of series of one validator without Ethereum chains, under both profiles. */
 function counts(): { readonly full: number; readonly lean: number } {
-  const definitions = Object.values<MetricDefinition>(validator)
+  const definitions = Object.values<MetricDefinition>(catalogueOf({}))
   const sum = (list: readonly MetricDefinition[]): number =>
     list.reduce((total, definition) => total + seriesCountOf(definition), 0)
   return { full: sum(definitions), lean: sum(definitions.filter(({ isLean }) => isLean === true)) }

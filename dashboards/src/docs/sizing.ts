@@ -30,7 +30,7 @@ export function sizingSection({
 }): string {
   return `## What it costs to store
 
-A validator exports ${full} series (\`full\`) or ${lean} (\`lean\`). The profile is \`metrics.profile\` of its configuration: \`auto\`, the default,
+A validator exports ${full} series (\`full\`) or ${lean} (\`lean\`), and a few more with Ethereum chains. The profile is \`metrics.profile\` of its configuration: \`auto\`, the default,
 is lean above 1,000 validators, except for the first validator of each shard, which supplies the percentiles.
 
 The estimates below assume one core and 2.5 GB per 300,000 active series, with three replicas. That is a rule of thumb for Grafana Mimir, not a measurement.

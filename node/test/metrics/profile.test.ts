@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { OutboxAges } from '../../src/host/chain/outbox-ages.ts'
-import { catalogue } from '../../src/host/metrics/catalogue.ts'
+import { catalogue, catalogueOf } from '../../src/host/metrics/catalogue.ts'
 import { createMetrics } from '../../src/host/metrics/create-metrics.ts'
 import { MedianWindow } from '../../src/host/metrics/median-window.ts'
 import { profileOf } from '../../src/host/metrics/profile.ts'
@@ -12,16 +12,21 @@ import { profileOf } from '../../src/host/metrics/profile.ts'
 const seriesIn = (text: string) =>
   text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
 
-test('the lean profile has at most 57 series, each also in the full one, and other handles keep nothing', async () => {
-  const lean = createMetrics(catalogue, { profile: 'lean' })
+test('the lean profile has at most 52 series, each also in the full one, and other handles keep nothing', async () => {
+  const lean = createMetrics(catalogueOf({}), { profile: 'lean' })
   lean.handles.certificateSeconds.observe(0.1, { certificate: 'commit' })
   lean.handles.busy.inc()
   const series = seriesIn(await lean.render())
-  assert.ok(series.length <= 57, `${series.length} series`)
+  assert.ok(series.length <= 52, `${series.length} series`)
   const full = new Set(seriesIn(await createMetrics(catalogue).render()).map(nameOf))
   for (const line of series) assert.ok(full.has(nameOf(line)), line)
   assert.ok(series.includes('shardnet_rpc_busy_transactions_total 1'))
   assert.ok(!series.some((line) => line.startsWith('shardnet_consensus_certificate_seconds')))
+})
+
+test('the results of envelopes are exported with Ethereum chains', async () => {
+  const { render } = createMetrics(catalogueOf({ evm: {} }), { profile: 'lean' })
+  assert.match(await render(), /result="CHAIN_FULL"/)
 })
 
 const nameOf = (line: string): string => line.slice(0, line.lastIndexOf(' '))

@@ -1,4 +1,5 @@
 import { REFUSAL_NAMES } from '@shardnet/client/rpc'
+import { RESULT_NAMES, resultCode } from '@shardnet/protocol/wire'
 import { latencySeconds, shortSeconds, sizes } from './buckets.ts'
 import { chainCatalogue } from './chain-catalogue.ts'
 import type { MetricCatalogue } from './metric-definition.ts'
@@ -314,3 +315,11 @@ export const catalogue = {
 
 /** The catalogue's exact type, for handles that follow it. */
 export type NodeCatalogue = typeof catalogue
+
+/** The metrics of a validator. Without Ethereum chains, the results of envelopes have no series. */
+export function catalogueOf({ evm }: { readonly evm?: unknown }): NodeCatalogue {
+  if (evm !== undefined) return catalogue
+  const labels = { result: RESULT_NAMES.slice(0, resultCode.reverted) }
+  // Such a testnet never has the other results, so the handles can keep their types.
+  return { ...catalogue, results: { ...catalogue.results, labels } } as unknown as NodeCatalogue
+}

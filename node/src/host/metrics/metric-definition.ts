@@ -7,7 +7,7 @@ interface Common {
   readonly labels?: LabelSets
   /**
    * Marks a metric that is also exported under the lean profile, which large networks use: at most
-   * 57 series per validator.
+   * 52 series per validator, and five more with Ethereum chains.
    */
   readonly isLean?: true
 }

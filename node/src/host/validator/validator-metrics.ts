@@ -21,7 +21,7 @@ import { OutboxAges } from '../chain/outbox-ages.ts'
 import { secondsSinceArrival } from '../../runtime/consensus/arrival.ts'
 import type { GroupSynced } from '../storage/write-ahead-log.ts'
 import { assignmentOf } from '../membership/mover.ts'
-import { catalogue, type NodeCatalogue } from '../metrics/catalogue.ts'
+import { catalogueOf, type NodeCatalogue } from '../metrics/catalogue.ts'
 import { createMetrics, type Metrics } from '../metrics/create-metrics.ts'
 import { MedianWindow } from '../metrics/median-window.ts'
 import { type ProcessUse, watchProcess } from '../metrics/process-metrics.ts'
@@ -77,7 +77,7 @@ export class ValidatorMetrics {
     this.#id = seatName(config)
     this.#self = config.validator
     this.#outboxAges = new OutboxAges(genesis.shards)
-    this.metrics = createMetrics(catalogue, {
+    this.metrics = createMetrics(catalogueOf(genesis), {
       profile: profileOf(config, genesis),
       constantLabels: { shard: String(config.shard), validator: String(config.validator) },
     })
