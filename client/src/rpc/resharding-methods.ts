@@ -28,7 +28,8 @@ export const reshardingMethods = {
     text:
       "How a successor's validators and the RPC node fetch a snapshot: the payload of a " +
       '[`fetchState`](snapshot-format.md) is answered with that of a `state`. With `successor` it ' +
-      "offers only snapshots that show the last round of the shard's present attempt for that one.",
+      "offers only snapshots that show the last round of the shard's present attempt for that one. " +
+      'Without it, only a testnet with Ethereum chains answers, and it offers every snapshot.',
     example: '{"successor":"…64 digits…","request":"000000000000000100"}',
     params: z.strictObject({
       successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }).optional(),

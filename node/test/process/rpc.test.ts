@@ -255,6 +255,11 @@ test('every method answers what the table of methods says, and no field more', a
   }
 })
 
+test('without Ethereum chains, no snapshot is offered to a client that names no successor', async () => {
+  const call = { request: '000000000000000100' }
+  assert.equal((await must(clients[1], 'a client').call('shardnet_fetchState', call)).state, null)
+})
+
 test('a result, its receipt and a decision outlive kill -9, an orderly end, and a checkpoint', async () => {
   const { deal, lock } = await sendDeal(14, 2)
   const seat = testnet.seat(0, 2)

@@ -71,7 +71,9 @@ export function lookupsOf(sources: LookupSources): Lookups {
     ...blockLookups(reader),
     ...evmLookups(ledger, genesis.evm === undefined ? null : sources.chain.evmBlocks),
     shardnet_fetchState: async ({ successor, request }) => {
-      const bytes = await sources.snapshots.answerCall(request, successor)
+      // Apart from a successor, only an RPC node that follows Ethereum chains needs a snapshot.
+      const isServed = successor !== undefined || genesis.evm !== undefined
+      const bytes = isServed ? await sources.snapshots.answerCall(request, successor) : null
       const { shard, validator } = identity
       return () => ({ networkId, shard, validator, state: bytes && encodeBytes(bytes, 'base64') })
     },
