@@ -30,6 +30,13 @@ const KEPT = 3
 const MARGIN_BYTES = 128 * BLOCK_BYTES
 /** The part of the budget for Ethereum blocks, which is at least one epoch's bytes. */
 const EVM_BLOCK_SHARE = 1 / 4
+/** About twice the largest state without Ethereum chains. */
+const JOIN_FILE_BYTES = 256 * 2 ** 20
+
+/** The maximum size of the file in which a join keeps its pieces, which a restart reads whole. */
+export function joinFileBytesOf(factors: EvmFactors, diskBytesMax: number): number {
+  return Math.min(diskBytesMax / 3, JOIN_FILE_BYTES + 2 * evmSnapshotBytesOf(factors))
+}
 
 /** The bytes of a disk budget that are set aside for Ethereum blocks; 0 without chains. */
 export function evmBlockBytesOf({ evm }: Pick<DiskFactors, 'evm'>, diskBytesMax: number): number {

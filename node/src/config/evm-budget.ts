@@ -1,9 +1,9 @@
-import { type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
+// The package infra imports this file by its path, so it has no imports of its own.
 
 /** The parameters of a genesis that the size of a shard's Ethereum chains depends on. */
 export interface EvmFactors {
   readonly shards: number
-  readonly evm?: Pick<EvmParameters, 'chains' | 'cellsMax'> | undefined
+  readonly evm?: { readonly chains: number; readonly cellsMax: number } | undefined
 }
 
 /** A cell in a snapshot, with its share of the hashes there. */
@@ -27,8 +27,5 @@ export function evmMemoryBytesOf(factors: EvmFactors): number {
 }
 
 function fullCellsOf({ shards, evm }: EvmFactors): number {
-  if (evm === undefined) return 0
-  const places = Array.from({ length: evm.chains }, (_, chain) => shardOfChain(chain, shards))
-  const counts = places.map((shard) => places.filter((other) => other === shard).length)
-  return Math.max(...counts) * evm.cellsMax
+  return evm === undefined ? 0 : Math.ceil(evm.chains / shards) * evm.cellsMax
 }

@@ -12,7 +12,7 @@ import {
 import type { CertifiedHeader } from '@shardnet/protocol/wire'
 import { nativeTrustOf } from '../../src/client/bls.ts'
 import { RpcClient } from '@shardnet/client/rpc'
-import { networkIdOf } from '@shardnet/client/genesis'
+import { EVM_ALLOC_BYTES_MAX, networkIdOf } from '@shardnet/client/genesis'
 import { CertifiedHeaders } from '../../src/host/chain/certified-headers.ts'
 import { proofLookups } from '../../src/host/rpc/proof-lookups.ts'
 import { startServer } from '../rpc/fixture.ts'
@@ -144,6 +144,17 @@ test('the genesis of a large network comes in pages', async () => {
   const large = { ...genesis, shards: 300, committees }
   const lookups = proofLookups(large, ledger, new CertifiedHeaders(1))
   assert.equal(lookups.shardnet_getGenesis({ fromShard: 0 }).committees.length, 128)
+  assert.equal(await codeOf(fetchGenesis(networkIdOf(large), await serve(lookups))), 'trusted')
+})
+
+test('a full page of a genesis has room for the largest accounts of Ethereum chains', async () => {
+  const { members } = must(genesis.committees[0], 'a committee')
+  const committees = Array.from({ length: 128 }, (_, shard) => ({ shard, members }))
+  const code = `0x${'5b'.repeat(EVM_ALLOC_BYTES_MAX / 2 - 64)}`
+  const alloc = { [`0x${'c0'.repeat(20)}`]: { balance: '0x0', code } }
+  const evm = { version: 1, chains: 1, chainId: 1, gasLimit: 5e6, cellsMax: 4_096, alloc } as const
+  const large = { ...genesis, shards: 128, committees, evm }
+  const lookups = proofLookups(large, ledger, new CertifiedHeaders(1))
   assert.equal(await codeOf(fetchGenesis(networkIdOf(large), await serve(lookups))), 'trusted')
 })
 

@@ -19,17 +19,12 @@ import { Standby, type StandbyStatus } from '../snapshot/standby.ts'
 import { SuccessorOffers } from '../snapshot/successor-offers.ts'
 import { JoinHost } from '../snapshot/join-host.ts'
 import { SnapshotManager } from '../snapshot/snapshot-manager.ts'
-import { evmSnapshotBytesOf } from '../../config/evm-budget.ts'
+import { joinFileBytesOf } from '../../config/disk-budget.ts'
 import { isHalfOver, SnapshotPace } from '../snapshot/snapshot-pace.ts'
 
 /** A peer's timeout for a piece of the state, in network delays; at least `TIMEOUT_MIN_MS`. */
 const TIMEOUT_DELAYS = 20
 const TIMEOUT_MIN_MS = 2_000
-/**
- * Maximum size of a join's file, which a restart reads whole: about twice the largest state without
- * Ethereum chains.
- */
-const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
 /** A newcomer's pause between two requests: its committee is writing the snapshot just now. */
 const ARRIVAL_POLL_MS = 50
 /** The pause before another try at a snapshot that a resharding or a newcomer waits for. */
@@ -184,10 +179,9 @@ export class SnapshotHost {
     const poll = this.isArriving ? { pollMs: isStandby ? timeoutMs : ARRIVAL_POLL_MS } : {}
     const { configuration } = assignmentOf(this.#chain)
     const options = { self, size, epochMin, configuration, timeoutMs, ...poll }
-    const fileBytesMax = JOIN_FILE_BYTES_MAX + 2 * evmSnapshotBytesOf(this.#chain.seated.genesis)
     this.#join = new JoinHost(new Join({ ...snapshots.context, ...options }), {
       file: dataFoldersOf(config.dataDirectory).join,
-      fileBytesMax: Math.min(config.diskBytesMax / 3, fileBytesMax),
+      fileBytesMax: joinFileBytesOf(this.#chain.seated.genesis, config.diskBytesMax),
       send: (to, bytes) => send(to, encodePeerMessage({ kind: 'fetchState', bytes })),
       save: (draft) => this.#save(draft),
     })

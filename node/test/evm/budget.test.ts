@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { chainsOfShard } from '@shardnet/protocol/evm'
+import { joinFileBytesOf } from '../../src/config/disk-budget.ts'
+import { evmSnapshotBytesOf } from '../../src/config/evm-budget.ts'
+
+const bytesOf = (chains: number, shards: number) =>
+  evmSnapshotBytesOf({ shards, evm: { chains, cellsMax: 2 ** 18 } })
+
+test('the size of a snapshot is that of the shard with the most chains', () => {
+  for (const chains of [1, 4, 32])
+    for (const shards of [1, 2, 3, 7, 31, 33]) {
+      const counts = Array.from({ length: shards }, (_, at) => chainsOfShard(at, shards, chains))
+      const most = Math.max(...counts.map(({ length }) => length))
+      assert.equal(bytesOf(chains, shards), most * bytesOf(1, 1))
+    }
+})
+
+test("a join's file has room for full chains, within a third of the disk budget", () => {
+  const factors = { shards: 1, evm: { chains: 32, cellsMax: 2 ** 18 } }
+  const without = joinFileBytesOf({ shards: 1 }, Infinity)
+  assert.ok(joinFileBytesOf(factors, Infinity) >= without + bytesOf(32, 1))
+  assert.equal(joinFileBytesOf(factors, 3_000), 1_000)
+})
