@@ -199,6 +199,7 @@ describe('machines that cannot hold all pods are refused', () => {
     [one(aws, 't3.small'), /leave 7 pods, and 4 validators with the other pods need 13/],
     [one(azure, 'Standard_B2s', requesting({ memory: '2Gi' }), 2), /GiB of memory/],
     [one(gcp, 'e2-standard-4', requesting({ cpu: '0.9' })), /3\.6 vCPUs, .* need 4\.6/],
+    [one(gcp, 'e2-standard-4', { genesis: { evm: { chains: 32 } } }), /memory, .* need 16\.8/],
     [one(azure, 'Standard_D4s_v5', requesting({ memory: '7Gi' }), 3), /do not divide/],
   ] as const)
     test(text.source, async () => {

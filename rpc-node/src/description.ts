@@ -1,9 +1,6 @@
 import { z } from 'zod'
 import { FAULT_ACTIONS } from '@shardnet/node/config'
 
-/** The byte budget for the blocks, receipts and old states of all Ethereum chains together. */
-export const HISTORIES_BYTES_MAX = 2 ** 30
-
 const whole = z.int().min(0)
 
 /** The time that the RPC node gets to fetch the last Ethereum blocks of a predecessor. */

@@ -1,18 +1,20 @@
 import { pricesOf } from '../../../load-generator/src/cost/cost.ts'
+import { evmMemoryBytesOf } from '../../../node/src/config/evm-budget.ts'
 import { quantityBytes, quantityText } from '../../../operator/src/api/quantity.ts'
+import { rpcNodeSizeOf } from '../../../rpc-node/src/size.ts'
 import { hasHubMachine } from '../clusters/pools.ts'
 import { vcpusOf } from '../cost/estimate.ts'
+import { evmFactorsOf } from './layout.ts'
 import { clusterNameOf, hubNameOf, type MadeCloud, type StackConfig } from './stack-config.ts'
 
 const AMOUNTS = ['pods', 'volumes', 'vCPUs', 'GiB of memory'] as const
 type Amounts = readonly [pods: number, volumes: number, vcpus: number, memoryGib: number]
 
-/** Requests of the charts' pods, of the RPC node, and of the safety Job at its largest. */
+/** Requests of the charts' pods, and of the safety Job at its largest. */
 export const PODS = {
   operator: [1, 0, 0.1, 0.1875],
   prometheus: [1, 1, 0.2, 0.5],
   grafana: [1, 0, 0.1, 0.125],
-  rpcNode: [1, 1, 0.05, 0.1875],
   safety: [1, 0, 0.1, 2],
 } as const satisfies Record<string, Amounts>
 
@@ -41,7 +43,8 @@ export function shortageOf(
   validators: number,
 ): string | null {
   const machines = cloud.machinesMax ?? cloud.machines
-  const validator = podOf(config.testnet, 1, MEMORY_GIB.validator)
+  const chainsGib = evmMemoryBytesOf(evmFactorsOf(config)) / 2 ** 30
+  const validator = podOf(config.testnet, 1, MEMORY_GIB.validator + chainsGib)
   const others = otherPods(config, cloud)
   const machine = machineOf(cloud)
   for (const [index, what] of AMOUNTS.entries()) {
@@ -64,13 +67,15 @@ function otherPods(config: StackConfig, cloud: MadeCloud): readonly Amounts[] {
   const { monitoring, load } = config
   const isHub = clusterNameOf(cloud) === hubNameOf(config)
   const isApart = isHub && hasHubMachine(cloud, config)
+  const { millicores, memoryMib } = rpcNodeSizeOf(evmFactorsOf(config).evm)
+  const rpcNode: Amounts = [1, 1, millicores.request / 1_000, memoryMib.request / 1_024]
   const generators = Array.from({ length: Number(load?.['generators'] ?? 1) }, () =>
     podOf(load ?? {}, 0, MEMORY_GIB.generator),
   )
   return [
     ...(cloud.cloud === 'azure' ? [] : [SYSTEM.cluster]),
     ...(isApart ? [] : [PODS.operator, PODS.operator]),
-    ...(isHub ? [PODS.rpcNode] : []),
+    ...(isHub ? [rpcNode] : []),
     ...(isHub && monitoring ? [PODS.grafana, ...(isApart ? [] : [PODS.prometheus])] : []),
     ...(isHub && load !== undefined && cloud.spotMachines === 0
       ? [...generators, PODS.safety]

@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import type { EvmFactors } from '../../../node/src/config/evm-budget.ts'
 import { quantityBytes } from '../../../operator/src/api/quantity.ts'
 import { type Placed, placementOf } from '../../../operator/src/plan/placement.ts'
+import { rpcNodeSizeOf } from '../../../rpc-node/src/size.ts'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { poolsOf } from '../clusters/pools.ts'
 import { vcpusOf } from '../cost/estimate.ts'
@@ -51,15 +53,20 @@ export function validatorsIn(cluster: string, spec: Placed['spec']): number {
     .reduce((sum, { ordinals }) => sum + ordinals.count, 0)
 }
 
-/** The size of the RPC node's volume. */
-const RPC_NODE_GIB = 1
+/** The number of shards and the Ethereum chains of a configuration that was checked. */
+export function evmFactorsOf(config: StackConfig): EvmFactors {
+  type Spec = { readonly shards: number; readonly genesis?: Pick<EvmFactors, 'evm'> }
+  const { shards, genesis } = withKindDefaults('testnets', testnetSpecOf(config)) as Spec
+  return { shards, evm: genesis?.evm }
+}
 
 /** The size of all volumes in an entry's cluster, of a configuration that was checked. */
 export function volumesGibOf(config: StackConfig, cloud: CloudConfig): number {
   type Spec = Placed['spec'] & { readonly storage: { readonly size: string } }
   const spec = withKindDefaults('testnets', testnetSpecOf(config)) as Spec
   const name = clusterNameOf(cloud)
-  const ofHub = RPC_NODE_GIB + (config.monitoring ? METRICS_GIB : 0)
+  const { volumeGib } = rpcNodeSizeOf(evmFactorsOf(config).evm)
+  const ofHub = volumeGib + (config.monitoring ? METRICS_GIB : 0)
   const others = name === hubNameOf(config) ? ofHub : 0
   return validatorsIn(name, spec) * Math.ceil(quantityBytes(spec.storage.size) / 2 ** 30) + others
 }

@@ -7,7 +7,8 @@ import type {
   V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import { HISTORIES_BYTES_MAX, type TestnetDescription } from '@shardnet/rpc-node/description'
+import type { TestnetDescription } from '@shardnet/rpc-node/description'
+import { type RpcNodeSize, rpcNodeSizeOf } from '@shardnet/rpc-node/size'
 import type { Testnet } from '../api/testnet.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
@@ -26,30 +27,6 @@ export const RPC_PART = 'rpc'
 const DATA_PATH = '/data'
 const DESCRIPTION_PATH = '/etc/shardnet/testnet'
 const DESCRIPTION_KEY = 'testnet.json'
-/** The size of a cell of an Ethereum chain on the RPC node's disk. */
-const CELL_BYTES = 200
-
-type Evm = Testnet['spec']['genesis']['evm']
-
-/**
- * The index takes about 300 MiB, whatever the size of the testnet. The histories of Ethereum chains
- * get twice their budget, because LevelDB frees space only when it compacts.
- */
-function volumeSizeOf(evm: Evm): string {
-  const bytes = evm ? 2 * HISTORIES_BYTES_MAX + evm.chains * evm.cellsMax * CELL_BYTES : 0
-  return `${1 + Math.ceil(bytes / 2 ** 30)}Gi`
-}
-
-/** With Ethereum chains, the RPC node executes all their transactions in threads of their own. */
-function resourcesOf(evm: Evm): NonNullable<Wire<V1Container>['resources']> {
-  const memory = (without: number, threads: number) =>
-    `${without + (evm ? threads + 16 * evm.chains : 0)}Mi`
-  // A quota may ask for both limits.
-  return {
-    requests: { cpu: evm ? '250m' : '50m', memory: memory(192, 192) },
-    limits: { cpu: evm ? '2' : '1', memory: memory(512, 1_024) },
-  }
-}
 
 function selectorOf(testnet: string): Readonly<Record<string, string>> {
   return { [LABEL.testnet]: testnet, 'app.kubernetes.io/component': COMPONENT.rpc }
@@ -148,7 +125,7 @@ export function rpcStatefulSet(
           enableServiceLinks: false,
           ...podScheduling(pod),
           securityContext: podSecurity(),
-          containers: [rpcContainer(image, spec.genesis.evm)],
+          containers: [rpcContainer(image, rpcNodeSizeOf(spec.genesis.evm))],
           volumes: [{ name: 'testnet', configMap: description }],
         },
       },
@@ -158,7 +135,7 @@ export function rpcStatefulSet(
           spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
             accessModes: ['ReadWriteOnce'],
             storageClassName: spec.storage.className,
-            resources: { requests: { storage: volumeSizeOf(spec.genesis.evm) } },
+            resources: { requests: { storage: `${rpcNodeSizeOf(spec.genesis.evm).volumeGib}Gi` } },
           }),
         },
       ],
@@ -166,7 +143,7 @@ export function rpcStatefulSet(
   }
 }
 
-function rpcContainer(image: string, evm: Evm): Wire<V1Container> {
+function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wire<V1Container> {
   const probe = (path: string) => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5 })
   return {
     name: 'rpc',
@@ -178,7 +155,11 @@ function rpcContainer(image: string, evm: Evm): Wire<V1Container> {
       ...['--listen', `0.0.0.0:${PORTS.http}`],
     ],
     ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
-    resources: resourcesOf(evm),
+    // A quota may ask for both limits.
+    resources: {
+      requests: { cpu: `${millicores.request}m`, memory: `${memoryMib.request}Mi` },
+      limits: { cpu: String(millicores.limit / 1_000), memory: `${memoryMib.limit}Mi` },
+    },
     securityContext: containerSecurity(),
     // Both probes tolerate many failures, because the Service has no other pod. A restart would
     // also end every port-forward, and does not help a pod that is only short of CPU.
