@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
-import { rmSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { globSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { RpcClient } from '@shardnet/client/rpc'
+import { programFile } from '@shardnet/node/config'
 import { envelopeOf, loadEvmEngine } from '@shardnet/node/evm'
 import { until } from '@shardnet/node/until'
 import { findFreePorts } from '@shardnet/operator/local'
@@ -74,4 +78,27 @@ test('an RPC node whose blocks are pruned continues from a snapshot', async (con
   assert.deepEqual((await untilLastReceipt(chain)).slice(0, 2), [null, null])
   assert.equal(await chain.call('eth_getBalance', PAYEE, 'latest'), '0x3')
   await assert.rejects(chain.call('eth_getBalance', PAYEE, `0x${paidAt.toString(16)}`))
+})
+
+test('an RPC node that outlives its ledger, as a pod does, serves the new one', async (context) => {
+  const local = LocalTestnet.forTest(context)
+  const genesis = { accountsPerShard: 10, evm: { chains: 1, chainId: 7 } }
+  local.writeTestnet('local', { shards: 1, genesis })
+  await local.expect('up local.json --mode dense --detach', /^0 /)
+  // The supervisor replaces its own RPC node, so a second one reads the same description.
+  const [file = ''] = globSync(join(local.place.home, '**', 'rpc-node.json'))
+  const flags = ['--testnet', file, '--data', join(local.home, 'pod'), '--listen', '127.0.0.1:0']
+  const child = spawn(process.execPath, [programFile('rpc-node/src/main.ts'), ...flags])
+  context.after(() => child.kill('SIGKILL'))
+  const url = `http://127.0.0.1:${/port (\d+)/.exec(String(await once(child.stdout, 'data')))?.[1]}`
+  const [before, after] = [new Chain(url, 0), new Chain(url, 0)]
+  const untilPaid = (count: number) =>
+    until(`${count} transfers`, async () => (await after.paid().catch(() => null)) === count)
+  await untilPaid(0)
+  await before.send(await before.sign(2))
+  await untilPaid(2)
+  await local.expect('scale 2 --reshard Recreate', /^0 /)
+  await untilPaid(0)
+  await after.send(await after.sign(1))
+  await untilPaid(1)
 })

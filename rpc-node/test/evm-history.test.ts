@@ -87,6 +87,19 @@ test('a history continues after a gap, and keeps the receipts before it', async 
   await history.close()
 })
 
+test('a history lasts through successors, and ends with its ledger', async (context) => {
+  const folder = folderFor(context)
+  const heads: number[] = []
+  for (const name of ['first', undefined, 'first', 'second']) {
+    const ledger = name === undefined ? undefined : hashOf(name)
+    const history = await openHistory(folder, { chain: 0, genesis: blockAt(0), ledger, bytesMax: 1e6 })
+    heads.push(history.head.number)
+    await history.append(blockAt(history.head.number + 1))
+    await history.close()
+  }
+  assert.deepEqual(heads, [0, 1, 2, 0])
+})
+
 test('the history of another testnet, and a damaged one, start anew', async (context) => {
   const folder = folderFor(context)
   const first = await open(folder)

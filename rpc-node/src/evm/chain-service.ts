@@ -53,9 +53,10 @@ export class ChainService {
   }
 
   static async open(setup: WorkerSetup, chain: number, host: ServiceHost): Promise<ChainService> {
-    const { parameters, folder, bytesMax } = setup
+    const { parameters, ledger, folder, bytesMax } = setup
     const genesis = loadEvmEngine().genesis(parameters, chain)
-    const history = await openHistory(join(folder, String(chain)), { chain, genesis, bytesMax })
+    const options = { chain, genesis, ledger, bytesMax }
+    const history = await openHistory(join(folder, String(chain)), options)
     return new ChainService(setup, history, host)
   }
 

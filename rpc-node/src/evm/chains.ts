@@ -47,6 +47,8 @@ export class Chains {
   #serving: Network | undefined
   /** The genesis of the generation that served last; undefined before the first is known. */
   #genesis: Genesis | undefined
+  /** Earlier generations may still run, but they have a discarded ledger. */
+  #firstGeneration = 0
   #threads: readonly ChainThread[] = []
   #chains: readonly Chain[] = []
 
@@ -59,11 +61,17 @@ export class Chains {
   /** Starts the threads once the genesis is known, and tells them where their shards are. */
   tick(networks: readonly Network[], serving: Network | undefined): void {
     this.#serving = serving
-    const genesis = (serving && this.#archive.genesisOf(serving.id)) ?? this.#genesis
-    if (genesis !== this.#genesis && !isDeepStrictEqual(genesis?.evm, this.#genesis?.evm))
-      this.#replaceThreads(genesis?.evm)
-    this.#genesis = genesis
-    const sorted = networks.toSorted((a, b) => a.description.generation - b.description.generation)
+    const genesis = serving && this.#archive.genesisOf(serving.id)
+    if (serving !== undefined && genesis !== undefined && genesis !== this.#genesis) {
+      // A network without a predecessor begins a new ledger, whose chains may have the same ids.
+      const first = genesis.predecessor === undefined ? serving : undefined
+      if (first !== undefined || !isDeepStrictEqual(genesis.evm, this.#genesis?.evm))
+        this.#replaceThreads(genesis.evm, first)
+      this.#genesis = genesis
+    }
+    const sorted = networks
+      .filter(({ description }) => description.generation >= this.#firstGeneration)
+      .sort((a, b) => a.description.generation - b.description.generation)
     for (const chain of this.#chains) {
       const shards = sorted.flatMap((network) => this.#shardIn(network, chain.index) ?? [])
       if (!isDeepStrictEqual(shards, chain.shards))
@@ -137,7 +145,9 @@ export class Chains {
     await Promise.all(this.#threads.map((thread) => thread.stop()))
   }
 
-  #replaceThreads(parameters: EvmParameters | undefined): void {
+  /** @param first the network with which the ledger began, if that is the serving one. */
+  #replaceThreads(parameters: EvmParameters | undefined, first: Network | undefined): void {
+    this.#firstGeneration = first?.description.generation ?? 0
     // A new thread that finds a history still locked fails, and is restarted.
     void this.stop()
     ;[this.#threads, this.#chains] = [[], []]
@@ -146,6 +156,7 @@ export class Chains {
     const count = Math.min(parameters.chains, availableParallelism())
     const common = {
       parameters,
+      ledger: first?.id,
       folder: this.#folder,
       bytesMax: HISTORIES_BYTES_MAX / indexes.length,
     }

@@ -13,6 +13,7 @@ import {
   bytesOfHash,
   Defect,
   type Hash,
+  ZERO_HASH,
 } from '@shardnet/protocol/primitives'
 import { type Change, HistoryStore } from './history-store.ts'
 import type { ChainHistory, StoredBlock } from './ports.ts'
@@ -20,9 +21,11 @@ import type { ChainHistory, StoredBlock } from './ports.ts'
 /** Options of {@link openHistory}. */
 export interface HistoryOptions {
   readonly chain: number
-  /** Block 0. Its hash tells the history of this chain from that of another. */
+  /** Block 0. Chains with the same accounts have the same one. */
   readonly genesis: ExecutedEvmBlock
-  /** The budget for blocks, receipts and old states, before compression. It excludes the head's. */
+  /** The id of the ledger's first network. Without it, a history with this block 0 is continued. */
+  readonly ledger?: Hash | undefined
+  /** The budget for blocks, receipts and old states, before compression. */
   readonly bytesMax: number
 }
 
@@ -35,6 +38,8 @@ export interface OpenHistory extends ChainHistory {
 
 /** Which blocks a history has. It is written with each block. */
 interface Extent {
+  /** See `HistoryOptions`; zeros if it was unknown when the history began. */
+  readonly ledger: Hash
   readonly head: EvmBlockId
   readonly oldest: number
   /** The oldest block after block 0 that is stored. It is below `oldest` if there is a gap. */
@@ -94,11 +99,11 @@ class History implements OpenHistory {
   #extent: Extent
 
   constructor(store: HistoryStore, options: HistoryOptions, extent: Extent | null) {
-    const { chain, genesis } = options
+    const { chain, genesis, ledger = ZERO_HASH } = options
     this.#store = store
     this.#options = options
     const head = { chain, number: -1, hash: genesis.hash }
-    this.#extent = extent ?? { head, oldest: 0, first: 1, bytes: 0 }
+    this.#extent = extent ?? { ledger, head, oldest: 0, first: 1, bytes: 0 }
   }
 
   get head(): EvmBlockId {
@@ -205,7 +210,7 @@ class History implements OpenHistory {
     }
     const kept = await this.#dropOldest(bytes, changes)
     const oldest = isAfterGap ? number : this.oldest
-    const extent = { ...kept, oldest, head: { chain, number, hash } }
+    const extent = { ...this.#extent, ...kept, oldest, head: { chain, number, hash } }
     changes.push([keyOf(KIND.extent), encodeExtent(this.#options.genesis.hash, extent)])
     await this.#store.write([...owned, ...changes])
     this.#extent = extent
@@ -260,18 +265,21 @@ function listOfOwned(entries: readonly (readonly [Buffer, Uint8Array])[]): Buffe
   return list
 }
 
-function encodeExtent(genesis: Hash, { head, oldest, first, bytes }: Extent): Uint8Array {
-  const writer = new ByteWriter().hash(genesis).u64(head.number).hash(head.hash)
+function encodeExtent(genesis: Hash, { ledger, head, oldest, first, bytes }: Extent): Uint8Array {
+  const writer = new ByteWriter().hash(genesis).hash(ledger).u64(head.number).hash(head.hash)
   return writer.u64(oldest).u64(first).u64(bytes).finish()
 }
 
-/** Null if the store is empty, or holds another chain. */
-function readExtent(store: HistoryStore, { chain, genesis }: HistoryOptions): Extent | null {
+/** Null if the store is empty, or holds another chain or ledger. */
+function readExtent(store: HistoryStore, options: HistoryOptions): Extent | null {
+  const { chain, genesis } = options
   const value = store.get(keyOf(KIND.extent))
   const reader = value && new ByteReader(value)
   if (reader?.hash() !== genesis.hash) return null
+  const ledger = reader.hash()
+  if (ledger !== (options.ledger ?? ledger)) return null
   const head = { chain, number: reader.u64(), hash: reader.hash() }
-  return { head, oldest: reader.u64(), first: reader.u64(), bytes: reader.u64() }
+  return { ledger, head, oldest: reader.u64(), first: reader.u64(), bytes: reader.u64() }
 }
 
 function keyOf(kind: number, ...parts: readonly (number | Uint8Array)[]): Buffer {

@@ -8,8 +8,10 @@ import type { ChainShard } from './ports.ts'
 /** The `workerData` of a worker thread. */
 export interface WorkerSetup {
   readonly parameters: EvmParameters
+  /** The id of the ledger's first network; undefined if the threads began with a successor. */
+  readonly ledger: Hash | undefined
   readonly chains: readonly number[]
-  /** The folder in which each chain's history has its own. */
+  /** The folder in which each chain's history has a subfolder. */
   readonly folder: string
   /** The byte budget of each chain's history. */
   readonly bytesMax: number
