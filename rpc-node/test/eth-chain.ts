@@ -12,8 +12,7 @@ import { EVM_BASE_FEE, type EvmParameters } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { createEthApi, type EthSession } from '../src/evm/eth/index.ts'
 import { openHistory } from '../src/evm/history.ts'
-import { createPool } from '../src/evm/pool.ts'
-import type { ChainFollower } from '../src/evm/ports.ts'
+import { TransactionPool } from '../src/evm/pool.ts'
 
 /** DATA or a QUANTITY of JSON-RPC. */
 export type Hex = `0x${string}`
@@ -132,12 +131,12 @@ export async function openChain(
   const genesis = engine.genesis(parameters, chain)
   const history = await openHistory(folder, { chain, genesis, bytesMax })
   const context = { chain, parameters, engine, history, shards: () => [], log: assert.fail }
-  const pool = createPool(context, {
+  const pool = new TransactionPool(context, {
     onAccepted: (transaction) => api.onAccepted(transaction),
     onDropped: (hash, reason) => api.onDropped(hash, reason),
   })
   const follower = { confirmed: 0 }
-  const api = createEthApi({ context, pool, follower: follower as ChainFollower })
+  const api = createEthApi({ context, pool, follower })
   t.after(async () => {
     pool.stop()
     await history.close()

@@ -11,7 +11,7 @@ import { Ledger } from '@shardnet/protocol/ledger'
 import { hashOfBytes, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { blockOf, parametersOf, snapshotServerOf, TABLE_HASH } from '@shardnet/protocol/testing'
 import type { CommitEvent } from '@shardnet/protocol/wire'
-import { createFollower } from '../src/evm/follower.ts'
+import { ChainFollower } from '../src/evm/follower.ts'
 import { openHistory } from '../src/evm/history.ts'
 import type { ChainShard } from '../src/evm/ports.ts'
 import { type Behaviour, startValidator, type TestValidator } from './evm-validators.ts'
@@ -78,7 +78,7 @@ async function start(
   const history = await openHistory(folder, { chain: CHAIN, genesis, bytesMax: Infinity })
   const [heard, lines]: [number[], string[]] = [[], []]
   const log = (line: string) => void lines.push(line)
-  const follower = createFollower(
+  const follower = new ChainFollower(
     { chain: CHAIN, parameters, engine, history, shards: () => shards, log },
     { onBlock: ({ number }) => heard.push(number) },
   )

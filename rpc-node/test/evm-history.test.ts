@@ -92,7 +92,12 @@ test('a history lasts through successors, and ends with its ledger', async (cont
   const heads: number[] = []
   for (const name of ['first', undefined, 'first', 'second']) {
     const ledger = name === undefined ? undefined : hashOf(name)
-    const history = await openHistory(folder, { chain: 0, genesis: blockAt(0), ledger, bytesMax: 1e6 })
+    const history = await openHistory(folder, {
+      chain: 0,
+      genesis: blockAt(0),
+      ledger,
+      bytesMax: 1e6,
+    })
     heads.push(history.head.number)
     await history.append(blockAt(history.head.number + 1))
     await history.close()

@@ -27,7 +27,7 @@ import {
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
 import { openHistory } from '../src/evm/history.ts'
-import { createPool } from '../src/evm/pool.ts'
+import { TransactionPool } from '../src/evm/pool.ts'
 import type { Link, LinkListener } from '../src/evm/pool/links.ts'
 import type { ChainShard } from '../src/evm/ports.ts'
 
@@ -90,7 +90,7 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
       payloadBytesMax: 65_536,
     },
   ]
-  const pool = createPool(
+  const pool = new TransactionPool(
     { chain: 0, parameters, engine: loadEvmEngine(), history, shards, log: () => undefined },
     { onAccepted: () => undefined, onDropped: (hash, why) => world.dropped.set(hash, why) },
     {
@@ -117,7 +117,7 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     const results = Uint8Array.from(output?.results ?? envelopes.map(() => resultCode.stopped))
     const tags = joinBytes(envelopes.map((each) => each.subarray(-64, -56)))
     const event = { batches: [{ tags, results }] } as unknown as CommitEvent
-    if (!world.missesEvents) pool.onEvent(world.networkId, event)
+    if (!world.missesEvents) pool.onEvent(event)
     const block = output?.blocks.find(({ chain }) => chain === 0)
     if (block !== undefined) await history.append(block).then(() => pool.onBlock(block))
     pool.tick()

@@ -5,11 +5,11 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import { errorCode } from './eth/answers.ts'
 import { createEthApi, type EthAnswer, type EthApi, type EthSession } from './eth/index.ts'
-import { createFollower } from './follower.ts'
+import { ChainFollower } from './follower.ts'
 import { openHistory, type OpenHistory } from './history.ts'
 import type { ChainReport, WorkerSetup } from './messages.ts'
-import { createPool } from './pool.ts'
-import type { ChainFollower, ChainListener, ChainShard, TransactionPool } from './ports.ts'
+import { TransactionPool } from './pool.ts'
+import type { ChainListener, ChainShard } from './ports.ts'
 
 /** What a {@link ChainService} needs of its thread. */
 export interface ServiceHost {
@@ -18,7 +18,7 @@ export interface ServiceHost {
   readonly onBlock: () => void
 }
 
-/** One Ethereum chain in a worker thread: its history, follower, pool and methods, connected. */
+/** One Ethereum chain in a worker thread. It connects the history, follower, pool and methods. */
 export class ChainService {
   /** The chain's shard in each generation that runs, oldest first. */
   shards: readonly ChainShard[] = []
@@ -47,8 +47,8 @@ export class ChainService {
     }
     this.#history = history
     this.#log = log
-    this.#pool = createPool(context, listener)
-    this.#follower = createFollower(context, listener)
+    this.#pool = new TransactionPool(context, listener)
+    this.#follower = new ChainFollower(context, listener)
     this.#api = createEthApi({ context, pool: this.#pool, follower: this.#follower })
   }
 
@@ -70,7 +70,7 @@ export class ChainService {
     const isOwn = (each: ChainShard) => each.networkId === networkId && each.shard === event.shard
     if (!this.shards.some(isOwn)) return
     this.#follower.onEvent(networkId, event)
-    this.#pool.onEvent(networkId, event)
+    this.#pool.onEvent(event)
   }
 
   /** @throws Error if the history has to be opened again. */
@@ -92,7 +92,9 @@ export class ChainService {
   async call(method: string, params: unknown, session: EthSession): Promise<EthAnswer> {
     const { failure } = this.#follower
     if (failure !== null)
-      return { error: { code: errorCode.refused, message: `this chain is no longer served: ${failure}` } }
+      return {
+        error: { code: errorCode.refused, message: `this chain is no longer served: ${failure}` },
+      }
     try {
       return await this.#api.call(method, params, session)
     } catch (error) {

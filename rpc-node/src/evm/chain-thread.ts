@@ -14,7 +14,7 @@ export type ThreadAnswer =
   | { readonly kind: 'answer'; readonly body: Uint8Array | null }
   | { readonly kind: 'unavailable'; readonly reason: string }
 
-/** The delay before a failed thread is started again doubles from the first to the second. */
+/** The delay before a failed thread is started again. It doubles with each failure in a row. */
 const RESTART_MS = { least: 500, most: 30_000 }
 
 /** The main thread's side of a worker thread with some chains. It restarts a worker that fails. */
@@ -60,7 +60,7 @@ export class ChainThread {
     if (this.#connections.delete(id)) this.#post({ kind: 'closed', connection: id })
   }
 
-  /** Ends the worker at once, which each history survives. */
+  /** Terminates the worker. A history's writes are atomic, so none is left incomplete. */
   async stop(): Promise<void> {
     const worker = this.#worker
     clearTimeout(this.#restartTimer)

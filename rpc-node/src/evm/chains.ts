@@ -90,7 +90,7 @@ export class Chains {
     for (const chain of chains) this.#wakeIfWanted(chain, WAKE_EVERY_MS.afterBlock)
   }
 
-  /** Null if the chain with this index exists. It waits briefly for a genesis that is unknown. */
+  /** Why this chain is not served; null if it is. It waits up to 10 s for the genesis. */
   async absenceOf(index: number): Promise<Absence | null> {
     const { totalMs, everyMs } = GENESIS_WAIT
     for (let ms = 0; this.#genesis === undefined && ms < totalMs; ms += everyMs)
@@ -105,7 +105,7 @@ export class Chains {
     return reason === null ? null : { status: 503, reason }
   }
 
-  /** Has a chain answer the JSON of a call or a batch. */
+  /** Passes the JSON of a call or a batch to the chain's thread, and returns the answer. */
   request(index: number, connection: EvmConnection, body: Uint8Array): Promise<ThreadAnswer> {
     const chain = this.#chains[index]
     if (chain === undefined)

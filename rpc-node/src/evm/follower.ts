@@ -6,13 +6,13 @@ import { type CommitEvent, faultyMaxOf } from '@shardnet/protocol/wire'
 import { checkBody, type CheckedBlock, checkHeader } from './follower-blocks.ts'
 import { type ChainCells, fetchSnapshot } from './follower-snapshot.ts'
 import { Sources } from './follower-sources.ts'
-import type { ChainContext, ChainFollower, ChainListener, ChainShard } from './ports.ts'
+import type { ChainContext, ChainListener, ChainShard } from './ports.ts'
 
 /** Hashes of events are kept for this many blocks ahead. Later ones are found by `parentHash`. */
 const AHEAD_MAX = 4 * EVM_BLOCKS_PER_PAGE_MAX
 /** Time without an event after which the validators are asked for their newest block. */
 const QUIET_MS = 10_000
-/** Pause between two such questions while too few answers are equal. */
+/** Time before the validators are asked again, if fewer than f + 1 of them agreed. */
 const RETRY_MS = 1_000
 
 type Listener = Pick<ChainListener, 'onBlock'>
@@ -23,12 +23,12 @@ interface Lack {
   readonly isPruned: boolean
 }
 
-/** Creates the follower of a chain (docs/reference/rpc-node.md). It begins at its first tick. */
-export function createFollower(context: ChainContext, listener: Listener): ChainFollower {
-  return new Follower(context, listener)
-}
-
-class Follower implements ChainFollower {
+/**
+ * Fetches, verifies and executes a chain's blocks, and appends them to its history
+ * (docs/reference/rpc-node.md). It begins at its first tick.
+ */
+export class ChainFollower {
+  /** Why the chain is no longer served, such as a block with another result; null while it is. */
   failure: string | null = null
   readonly #context: ChainContext
   readonly #listener: Listener
@@ -60,16 +60,19 @@ class Follower implements ChainFollower {
     this.#next = head.number + 1
   }
 
+  /** The highest block number that the validators have confirmed. */
   get confirmed(): number {
     return this.#newest.number
   }
 
+  /** The generation before which no block is missing in the history; 0 while that is unknown. */
   get generation(): number {
     const { history } = this.#context
     const latest = this.#latest
     return latest !== null && history.head.number >= latest.number ? latest.shard.generation : 0
   }
 
+  /** Takes a commit event that f + 1 validators confirmed. Some events may be missed. */
   onEvent(networkId: Hash, event: CommitEvent): void {
     const block = event.evmBlocks?.find(({ chain }) => chain === this.#context.chain)
     const shard = this.#context.shards().find((each) => each.networkId === networkId)
@@ -78,6 +81,7 @@ class Follower implements ChainFollower {
     this.#confirm(shard, block)
   }
 
+  /** Polls and retries. It has to run about four times a second. */
   tick(): void {
     if (this.#stopping.signal.aborted) return
     const shards = this.#context.shards()

@@ -270,7 +270,7 @@ function encodeExtent(genesis: Hash, { ledger, head, oldest, first, bytes }: Ext
   return writer.u64(oldest).u64(first).u64(bytes).finish()
 }
 
-/** Null if the store is empty, or holds another chain or ledger. */
+/** The stored extent; null if the store is empty, or holds another chain or ledger. */
 function readExtent(store: HistoryStore, options: HistoryOptions): Extent | null {
   const { chain, genesis } = options
   const value = store.get(keyOf(KIND.extent))

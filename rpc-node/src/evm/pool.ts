@@ -15,7 +15,7 @@ import {
   type Sender,
   WaitingTransactions,
 } from './pool/waiting.ts'
-import type { ChainContext, ChainListener, StoredBlock, TransactionPool } from './ports.ts'
+import type { ChainContext, ChainListener, StoredBlock } from './ports.ts'
 
 /** The memory of the pools of all chains together. */
 const POOLS_BYTES = 64 * 2 ** 20
@@ -45,16 +45,11 @@ export interface PoolHost {
 
 const PROCESS: PoolHost = { nowMs: () => performance.now(), defer: setImmediate, createLinks }
 
-/** Creates the pool of one chain. It is in memory, so a restart of the RPC node empties it. */
-export function createPool(
-  context: ChainContext,
-  listener: PoolListener,
-  host = PROCESS,
-): TransactionPool {
-  return new Pool(context, listener, host)
-}
-
-class Pool implements TransactionPool {
+/**
+ * Keeps the accepted transactions of one chain, and sends them to the validators until they are in
+ * a block. It is in memory, so a restart of the RPC node empties it.
+ */
+export class TransactionPool {
   readonly #context: ChainContext
   readonly #listener: PoolListener
   readonly #host: PoolHost
@@ -63,7 +58,7 @@ class Pool implements TransactionPool {
   readonly #links: Links
   #state: 'idle' | 'sendDue' | 'stopped' = 'idle'
 
-  constructor(context: ChainContext, listener: PoolListener, host: PoolHost) {
+  constructor(context: ChainContext, listener: PoolListener, host = PROCESS) {
     this.#context = context
     this.#listener = listener
     this.#host = host
@@ -90,10 +85,15 @@ class Pool implements TransactionPool {
     })
   }
 
+  /** The number of transactions that wait. */
   get size(): number {
     return this.#waiting.size
   }
 
+  /**
+   * Accepts a signed transaction from the client with this IP address, or refuses it. A repeated
+   * transaction is accepted again, also when it is in a block already.
+   */
   add(raw: Uint8Array, client: string): EvmTransaction | EvmRefusal {
     const { chain, parameters, engine, history, shards } = this.#context
     const bytesMax = shards()[0]?.payloadBytesMax ?? PAYLOAD_BYTES_MAX
@@ -121,6 +121,7 @@ class Pool implements TransactionPool {
     return this.#waiting.find(hash)?.transaction ?? null
   }
 
+  /** The sender's nonce after all its transactions that wait without a gap. */
   nextNonceOf(address: Uint8Array): number {
     const { nonce } = this.#accountOf(address)
     const sender = this.#waiting.senderOf(address)
@@ -128,6 +129,7 @@ class Pool implements TransactionPool {
     return sender?.end ?? nonce
   }
 
+  /** Settles transactions by the new head of the history. */
   onBlock({ transactions }: StoredBlock): void {
     if (this.#waiting.size === 0) return
     const bySender = Map.groupBy(transactions, ({ sender }) => this.#waiting.senderOf(sender))
@@ -135,11 +137,13 @@ class Pool implements TransactionPool {
     this.#sendSoon()
   }
 
-  onEvent(_networkId: Hash, event: CommitEvent): void {
+  /** Takes a commit event that f + 1 validators confirmed. Some events may be missed. */
+  onEvent(event: CommitEvent): void {
     this.#dispatcher.onEvent(event)
     this.#sendSoon()
   }
 
+  /** Handles timeouts and nonce gaps. It has to run about four times a second. */
   tick(): void {
     const nowMs = this.#host.nowMs()
     const [shard] = this.#context.shards()

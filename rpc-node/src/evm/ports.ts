@@ -1,4 +1,4 @@
-import type { EvmRefusal, EvmTransaction, HostEvmEngine } from '@shardnet/node/evm'
+import type { EvmTransaction, HostEvmEngine } from '@shardnet/node/evm'
 import type {
   CellWrite,
   EvmBlock,
@@ -8,7 +8,6 @@ import type {
   ReadCell,
 } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { CommitEvent } from '@shardnet/protocol/wire'
 
 /** The shard that holds a chain in one generation whose validators run. */
 export interface ChainShard {
@@ -60,42 +59,6 @@ export interface ChainContext {
   /** The chain's shard in each generation that runs, oldest first. It may be empty. */
   readonly shards: () => readonly ChainShard[]
   readonly log: (line: string) => void
-}
-
-/** A part of a chain's service that acts on the shard's blocks, and on the passing of time. */
-export interface ChainTask {
-  /** Takes a commit event of the chain's shard that f + 1 validators confirmed. Some are missed. */
-  onEvent(networkId: Hash, event: CommitEvent): void
-  /** Runs about four times a second. */
-  tick(): void
-  stop(): void
-}
-
-/** Fetches, verifies and executes a chain's blocks, and appends them to its history. */
-export interface ChainFollower extends ChainTask {
-  /** The highest block number that the validators have confirmed. */
-  readonly confirmed: number
-  /** The generation before which no block is missing in the history; 0 while that is unknown. */
-  readonly generation: number
-  /** Why the chain is no longer served: a block had another result here. Null while it is. */
-  readonly failure: string | null
-}
-
-/** Keeps accepted transactions, and sends them to the validators until they are in a block. */
-export interface TransactionPool extends ChainTask {
-  /** The number of transactions that wait. */
-  readonly size: number
-  /**
-   * Accepts a signed transaction of the client with this address, or refuses it. A repeated
-   * transaction is accepted again, also when it is in a block already.
-   */
-  add(raw: Uint8Array, client: string): EvmTransaction | EvmRefusal
-  /** The waiting transaction with this hash. */
-  find(hash: Hash): EvmTransaction | null
-  /** The sender's nonce after all its transactions that wait without a gap. */
-  nextNonceOf(sender: Uint8Array): number
-  /** Settles transactions by the new head of the history. */
-  onBlock(block: StoredBlock): void
 }
 
 /** Receives what happens to a chain, for filters, subscriptions and calls that wait. */

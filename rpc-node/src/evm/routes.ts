@@ -69,9 +69,14 @@ export class EvmRoutes {
     const answer = async (body: Uint8Array) => {
       if (!client.isOpen) return { body: null, retryAfterMs: null }
       const reply = await this.#request(chain, this.#connectionOf(client), body)
-      if (reply === null) return { body: errorText(null, errorCode.limitExceeded, BUSY), retryAfterMs: 1_000 }
+      if (reply === null)
+        return { body: errorText(null, errorCode.limitExceeded, BUSY), retryAfterMs: 1_000 }
       if (reply.kind === 'answer') return { body: reply.body, retryAfterMs: null }
-      return { body: errorText(null, errorCode.refused, reply.reason), retryAfterMs: null, status: 503 }
+      return {
+        body: errorText(null, errorCode.refused, reply.reason),
+        retryAfterMs: null,
+        status: 503,
+      }
     }
     return serveRpcRoute({ answer, limits: LIMITS, corsOrigins: ['*'] }, request, response)
   }

@@ -12,14 +12,14 @@ interface Address {
   waiting: number
 }
 
-/** The share of the thread's time for calls. The burst covers the dearest call under the meter. */
+/** The share of the thread's time for calls. The burst covers the most expensive call. */
 const CALLS = { share: { least: 0.6, most: 0.6 }, burstMs: 500 }
 /** Estimated time for the promises around a turn, which its clock misses. */
 const UNSEEN_MS = 0.01
 const UNLIMITED = { shareAt: () => 1, burstMs: Infinity }
-/** Calls rest for at most this many ticks in a row while blocks wait. */
+/** Calls are paused for at most this many ticks in a row while blocks wait. */
 const PAUSED_TICKS_MAX = 2
-/** Above this many addresses, those without work are forgotten with the time that they have had. */
+/** Above this many IP addresses, the accounts of those without waiting work are deleted. */
 const ADDRESSES_MAX = 1_024
 
 /**
@@ -49,13 +49,13 @@ export class Turns {
     return promise
   }
 
-  /** Runs work at once, on the connection's account. */
+  /** Runs work at once, and charges its time to the connection. */
   charged<T>(connection: TurnTaker, work: () => T): T {
     const address = this.#addressOf(connection)
     return this.#scheduler.timed(address, () => timed(address, connection, work), 0)
   }
 
-  /** Lets calls rest while blocks wait, but never so long that a stuck chain locks clients out. */
+  /** Pauses calls while blocks wait, but briefly, so that a stuck chain cannot lock clients out. */
   tick(areBlocksWaiting: boolean): void {
     const isPaused = areBlocksWaiting && this.#pausedTicks < PAUSED_TICKS_MAX
     this.#pausedTicks = isPaused ? this.#pausedTicks + 1 : 0
@@ -65,7 +65,7 @@ export class Turns {
       if (waiting === 0) this.#addresses.delete(owner)
   }
 
-  /** Ends a rest, because no block waits any more. */
+  /** Ends the pause, because no block waits any more. */
   resume(): void {
     // The caller is appending a block, and calls must not run before it has finished.
     if (this.#pausedTicks > 0) setImmediate(() => this.#scheduler.setPaused(false))

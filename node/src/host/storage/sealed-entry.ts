@@ -19,7 +19,10 @@ export function sealEntry(
 }
 
 /** The value, or null when it is not what was sealed under this key. */
-export function openEntry<Bytes extends Uint8Array>(key: Uint8Array | string, sealed: Bytes): Bytes | null {
+export function openEntry<Bytes extends Uint8Array>(
+  key: Uint8Array | string,
+  sealed: Bytes,
+): Bytes | null {
   if (sealed.length < CHECKSUM_BYTES) return null
   const value = sealed.subarray(CHECKSUM_BYTES) as Bytes
   const stored = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0)

@@ -1,6 +1,7 @@
 import type { ReadCell } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { ChainHistory, StoredBlock, TransactionPool } from '../ports.ts'
+import type { TransactionPool } from '../pool.ts'
+import type { ChainHistory, StoredBlock } from '../ports.ts'
 import { errorCode, EthError } from './answers.ts'
 import { BlockView } from './block-view.ts'
 import { decodeTransaction } from './decoding.ts'

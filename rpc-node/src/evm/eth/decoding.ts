@@ -65,7 +65,18 @@ const TRANSACTION_BY_TYPE: Readonly<Record<number, Layout>> = {
 }
 
 /** A header's 21 fields in JSON. Only those that the RPC node reads are named here. */
-export type HeaderJson = Readonly<Record<'parentHash' | 'transactionsRoot' | 'extraData' | 'gasLimit' | 'gasUsed' | 'timestamp' | 'mixHash', string>>
+export type HeaderJson = Readonly<
+  Record<
+    | 'parentHash'
+    | 'transactionsRoot'
+    | 'extraData'
+    | 'gasLimit'
+    | 'gasUsed'
+    | 'timestamp'
+    | 'mixHash',
+    string
+  >
+>
 
 /** A transaction in JSON. Only the fields that the methods read or add are named here. */
 export interface TransactionJson {

@@ -1,7 +1,9 @@
 import { evmKeyOf, readAccount, readCode } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, evmCellKind } from '@shardnet/protocol/evm'
 import manifest from '../../../package.json' with { type: 'json' }
-import type { ChainContext, ChainFollower, TransactionPool } from '../ports.ts'
+import type { ChainFollower } from '../follower.ts'
+import type { TransactionPool } from '../pool.ts'
+import type { ChainContext } from '../ports.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { decodeHeader } from './decoding.ts'
@@ -38,7 +40,7 @@ const SYNCED_LAG_MAX = 32
 export interface MethodParts {
   readonly context: ChainContext
   readonly pool: TransactionPool
-  readonly follower: ChainFollower
+  readonly follower: Pick<ChainFollower, 'confirmed'>
   readonly reader: ChainReader
   readonly sender: Sender
   readonly searches: Searches

@@ -1,7 +1,7 @@
 import type { EvmTransaction } from '@shardnet/node/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { Budget } from '../budget.ts'
-import type { TransactionPool } from '../ports.ts'
+import type { TransactionPool } from '../pool.ts'
 import { errorCode, EthError } from './answers.ts'
 import type { BlockView } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'

@@ -8,7 +8,7 @@ import { Pace } from './pace.ts'
 import { Turns } from './turns.ts'
 import type { Entry, Sender } from './waiting.ts'
 
-/** The longest run. A validator that is one run behind still has it within its 64 nonces. */
+/** The longest run. A validator admits 64 nonces ahead, so it may be one run behind. */
 const RUN_MAX = 32
 /** No further run is added to a frame of this size, which keeps it below the stream's limit. */
 const FRAME_BYTES = 262_144
@@ -24,7 +24,7 @@ interface Run {
   readonly sentAtMs: number
   /** Its transactions without a result, by their references on the stream. */
   readonly open: Map<number, { readonly entry: Entry; readonly tag: string }>
-  /** Whether it has a transaction that left before, so that its time is no sample. */
+  /** Whether it has a transaction that was sent before. Its latency is then ambiguous. */
   hasCopy: boolean
   isRefused: boolean
 }

@@ -1,9 +1,9 @@
 /** The bounds of the window, and its growth in one block, in blocks' gas limits. */
 const WINDOW = { least: 1 / 16, most: 8, growth: 1 / 16 }
-/** A run is sent again after this many usual times from sending to result. */
-const PATIENCE = 4
+/** The timeout of a run, as a multiple of the average time from sending to result. */
+const TIMEOUT_FACTOR = 4
 const TIMEOUT_MS_MAX = 30_000
-/** The weight of a new sample in the usual time. */
+/** The weight of a new sample in that average. */
 const SAMPLE_WEIGHT = 0.25
 
 /**
@@ -29,7 +29,7 @@ export class Pace {
 
   /** The time after which a run without results is sent again. */
   timeoutMs(viewTimeoutMs: number): number {
-    const firstMs = Math.max(1.5 * viewTimeoutMs, PATIENCE * this.#usualMs)
+    const firstMs = Math.max(1.5 * viewTimeoutMs, TIMEOUT_FACTOR * this.#usualMs)
     return Math.min(firstMs * 2 ** this.#timeouts, Math.max(firstMs, TIMEOUT_MS_MAX))
   }
 

@@ -21,7 +21,7 @@ export class Turns {
     for (const [client, { gas, senders }] of this.#clients) {
       const [sender] = senders
       if (sender !== undefined && gas < (next?.gas ?? Infinity)) next = { client, sender, gas }
-      // A client without senders is remembered while it is ahead, or a pause would clear its debt.
+      // A client without senders is remembered while it is ahead, or a pause would reset its gas.
       else if (sender === undefined && gas <= this.#level) this.#clients.delete(client)
     }
     if (next === null) this.#clients.clear()

@@ -15,7 +15,7 @@ export interface Entry {
   /** The address of the client that submitted it. */
   readonly client: string
   readonly budget: Budget
-  /** Whether a validator has got it, after which it cannot be replaced. */
+  /** Whether it was sent to a validator, after which it cannot be replaced. */
   hasLeft: boolean
 }
 
