@@ -92,6 +92,8 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     'state-tests': { files: ['node/test/evm/slow/state-tests.test.ts'] },
     'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
     'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
+    clients: { files: ['verification/e2e/test/evm/clients.test.ts'] },
+    'how-to': { files: ['verification/e2e/test/evm/how-to.test.ts'] },
   },
   node: {
     processes: {

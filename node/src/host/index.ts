@@ -3,6 +3,7 @@
  * the runtime, and the audit's tests use them too.
  */
 
+export { EvmHistory } from './chain/evm-history.ts'
 export { LogReplay } from './chain/log-replay.ts'
 export { RelayPusher } from './chain/relay-pusher.ts'
 export { RootsHistory } from './chain/roots-history.ts'

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { E2eError } from '../cluster/e2e-error.ts'
 
 /** What a user types, from the root of a clone, and is answered. */
@@ -15,10 +16,20 @@ interface Block {
 
 const BEGIN = '```console\n'
 const END = '```\n'
+/** A line of a console block that stands for any number of lines. */
+const OMISSION = '…'
 
 /** What a page shows below a heading: each command with its answer. */
 export function typedIn(page: string, heading: string): readonly Typed[] {
   return blockBelow(page, heading).typed
+}
+
+/** What a page shows in the first console block of each section, in order. */
+export function allTypedIn(page: string): readonly Typed[] {
+  return page
+    .split(/^## /m)
+    .filter((section) => section.includes(BEGIN))
+    .flatMap((section) => typedIn(page, section.slice(0, section.indexOf('\n'))))
 }
 
 /** The page with other answers there. */
@@ -67,4 +78,14 @@ export function formOf(answer: string): string {
 /** Each command with the form of its answer: equal for two runs that went alike. */
 export function formsOf(steps: readonly Typed[]): readonly string[] {
   return steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
+}
+
+/** Asserts that the output has the lines that a page shows, in their order, apart from figures. */
+export function assertShows(output: string, { command, answer }: Typed): void {
+  const lines = formOf(output).split('\n')
+  let next = 0
+  for (const shown of answer.split('\n').filter((line) => line !== OMISSION)) {
+    next = lines.indexOf(formOf(shown), next) + 1
+    assert.ok(next > 0, `${command} does not print\n${shown}\nbut\n${output}`)
+  }
 }

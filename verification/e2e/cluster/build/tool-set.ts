@@ -181,6 +181,13 @@ const hardhatTools: ToolSet = {
   module: join(import.meta.dirname, '..', 'hardhat'),
 }
 
+/** Foundry, solc, Hardhat with Ignition, viem and ethers, which tests use on Ethereum chains. */
+export const ethereumClientTools: ToolSet = {
+  kind: 'npm',
+  name: 'ethereum-clients',
+  module: join(import.meta.dirname, '..', 'ethereum-clients'),
+}
+
 export const toolSets: readonly ToolSet[] = [
   kubernetesTools(KUBERNETES_DEFAULT),
   kubernetesTools(KUBERNETES_OLDEST),
@@ -195,4 +202,5 @@ export const toolSets: readonly ToolSet[] = [
   gethTools,
   anvilTools,
   hardhatTools,
+  ethereumClientTools,
 ]

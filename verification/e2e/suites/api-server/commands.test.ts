@@ -21,6 +21,10 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm run release$/, 'release'],
   [/^npx shardnet sweep --vary shards=1,2,4,8,16 --simulate --search /, 'cli, with two points'],
   [/^npx shardnet scale 4$/, 'membership:reshard'],
+  [
+    /^shardnet (?:up --evm|fault kill .* scale 4|load --profile erc20)|^forge create /,
+    'evm:how-to, with fewer shards',
+  ],
   [/^npx shardnet load --chain evm .* --search$/, 'chains'],
   [/^npx shardnet join NAME --context THIS --hub-context HUB /, 'control-plane'],
   [/^npx shardnet operator$/, 'control-plane'],
