@@ -188,6 +188,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       short: { files: [`${E2E_FOLDER}/pods/testnet.test.ts`], variables: { SHARDNET_SHORT: '1' } },
     },
     reshard: onPods('pods-reshard', 'chromium'),
+    contracts: onPods('pods-contracts'),
     membership: onPods('pods-membership'),
     release: onPods('pods-release'),
     outages: onPods('pods-outages', 'prometheus', 'grafana'),
