@@ -16,7 +16,8 @@ function onPods(folder: string, ...needs: readonly Need[]): TestStep {
 
 /** The exhaustive form takes other seeds each day, and so finds more over time. */
 function simulation(flags: string, count: number, exhaustiveCount: number): CommandStep {
-  const first = Math.floor(Date.now() / 86_400_000) * exhaustiveCount
+  // The day wraps, because seeds above 4,000,000,000 stand for worlds that reconfigure.
+  const first = 1 + (Math.floor(Date.now() / 86_400_000) % 10_000) * exhaustiveCount
   return {
     command: `npm run sim -- ${flags} ${count}`,
     exhaustive: `npm run sim -- ${flags} ${exhaustiveCount} --first ${first}`,
