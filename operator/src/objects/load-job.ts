@@ -246,6 +246,8 @@ function container(
     readinessProbe: {
       httpGet: { path: '/started', port: 'http' },
       periodSeconds: 1,
+      // A generator that is short of CPU needs more than the default of one second.
+      timeoutSeconds: 10,
       failureThreshold: 1,
     },
     resources: podResources(loadTest.spec),

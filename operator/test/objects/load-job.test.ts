@@ -110,6 +110,14 @@ test('one generator needs only a Job, and no Service', () => {
   assert.equal(others.length, 0)
 })
 
+test('a generator that answers seconds late is still seen to have started', () => {
+  const [job] = objectsOf({})
+  const readinessProbe = { httpGet: { path: '/started' }, timeoutSeconds: 10 }
+  assert.partialDeepStrictEqual(job?.['spec'], {
+    template: { spec: { containers: [{ readinessProbe }] } },
+  })
+})
+
 test('the files of a replay are keys of a ConfigMap', () => {
   const [job] = objectsOf({
     workload: { profile: 'replay', files: ['day.csv'] },
