@@ -78,6 +78,14 @@ test('the testnet has the state of its worst shard, and says only what was seen'
   for (const [text, expected] of cases) assert.match(text, expected)
 })
 
+test('validators that were not asked yet are not counted as unready', () => {
+  const around = { faults: [], resharding: null, nowMs: NOW, sinceMs: 0, stallAfterMs: 15_000 }
+  assert.deepEqual(testnetHealthOf([shardHealthOf(shard('????'), around)], around), {
+    state: 'Available',
+    sentence: 'Every shard commits.',
+  })
+})
+
 /** The first letter of the state after each poll, 3 s apart, that three members answer alike. */
 function statesAfter(polls: string, given: Partial<Circumstances> = {}): string {
   let history: StatusHistory | undefined

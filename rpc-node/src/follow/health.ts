@@ -96,7 +96,10 @@ export function testnetHealthOf(
   const cause = faults.length === 0 ? '' : ` (${faultsText(faults, nowMs)})`
   const unknown = marks.filter(({ state }) => state === 'unknown').length
   const rest = unknown === 0 ? '' : ` and no answer from ${unknown}`
-  const sentence = `Every shard commits, with ${ready} of ${marks.length} validators ready${rest}${cause}.`
+  // A request can come before the first poll of the validators has ended.
+  const isUnasked = marks.every(({ note }) => note === NOT_ASKED)
+  const counts = isUnasked ? '' : `, with ${ready} of ${marks.length} validators ready${rest}`
+  const sentence = `Every shard commits${counts}${cause}.`
   if (resharding !== null)
     return { state: 'Resharding', sentence: `${sentence} ${change}: ${resharding.message}` }
   const isImpaired = marks.some(({ note }) => note !== null && note !== NOT_ASKED)
@@ -112,7 +115,7 @@ const STATE_OF = {
   unknown: 'Unknown',
   starting: 'Starting',
 } as const
-const NOT_ASKED = 'The RPC node has no answer of it.'
+const NOT_ASKED = 'The RPC node has no answer from it.'
 
 function markOf(
   { id, status }: SeenShard['members'][number],
