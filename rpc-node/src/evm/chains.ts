@@ -2,16 +2,16 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Genesis } from '@shardnet/client/genesis'
-import { RpcCallError } from '@shardnet/client/rpc'
 import { chainsOfShard, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
-import type { CommitEvent } from '@shardnet/protocol/wire'
+import { type CommitEvent, faultyMaxOf } from '@shardnet/protocol/wire'
 import type { Archive } from '../archive.ts'
 import { FOLLOWED_VALIDATORS_MAX, type Network } from '../follow/network.ts'
 import { HISTORIES_BYTES_MAX } from '../size.ts'
 import type { ChainRow } from '../views.ts'
 import { ChainThread, type EvmConnection, type ThreadAnswer } from './chain-thread.ts'
 import type { ChainShard } from './ports.ts'
+import { Waker } from './waker.ts'
 
 /** Why a chain's URL has no chain behind it, with the HTTP status. */
 export interface Absence {
@@ -30,20 +30,13 @@ interface Chain {
 const GENESIS_WAIT = { totalMs: 10_000, everyMs: 100 }
 /** How long a shard is kept awake after a request to one of its chains. */
 const AWAKE_MS = 60_000
-/**
- * Minimum time between two calls that wake a shard: after its block, and without one. The second
- * exceeds the interval of idle blocks, or a call just before each block would suppress the one
- * after it, and the shard would sleep for half of the time.
- */
-const WAKE_EVERY_MS = { afterBlock: 250, withoutBlock: 1_500 }
 
 /** The testnet's Ethereum chains, spread over worker threads. Without chains it starts none. */
 export class Chains {
   readonly #folder: string
   readonly #archive: Archive
   readonly #log: (line: string) => void
-  /** By shard of the serving network, when it was last woken. */
-  readonly #wokenAtMs: number[] = []
+  readonly #waker = new Waker()
   #serving: Network | undefined
   /** The genesis of the generation that served last; undefined before the first is known. */
   #genesis: Genesis | undefined
@@ -77,8 +70,8 @@ export class Chains {
       if (!isDeepStrictEqual(shards, chain.shards))
         chain.thread.tell({ kind: 'shards', chain: chain.index, shards })
       chain.shards = shards
-      this.#wakeIfWanted(chain, WAKE_EVERY_MS.withoutBlock)
     }
+    this.#wakeShardsInUse()
   }
 
   /** Passes a confirmed event on to the chains of its shard. */
@@ -87,7 +80,6 @@ export class Chains {
     const chains = own.flatMap((index) => this.#chains[index] ?? [])
     for (const thread of new Set(chains.map((chain) => chain.thread)))
       thread.tell({ kind: 'event', networkId: network.id, event })
-    for (const chain of chains) this.#wakeIfWanted(chain, WAKE_EVERY_MS.afterBlock)
   }
 
   /** Why this chain is not served; null if it is. It waits up to 10 s for the genesis. */
@@ -111,7 +103,6 @@ export class Chains {
     if (chain === undefined)
       return Promise.resolve({ kind: 'unavailable', reason: 'no such chain' })
     chain.requestedAtMs = performance.now()
-    this.#wakeIfWanted(chain, WAKE_EVERY_MS.withoutBlock)
     return chain.thread.request(index, connection, body)
   }
 
@@ -142,6 +133,7 @@ export class Chains {
   }
 
   async stop(): Promise<void> {
+    this.#waker.subscribeTo(new Set())
     await Promise.all(this.#threads.map((thread) => thread.stop()))
   }
 
@@ -189,24 +181,18 @@ export class Chains {
     return `the RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators`
   }
 
-  /**
-   * Keeps the shard of a chain in use from sleeping, so that it makes a block each second. A call
-   * to any member does that for one block, and each call picks anew, so no member is relied on.
-   */
-  #wakeIfWanted(chain: Chain, everyMs: number): void {
-    const [serving, nowMs] = [this.#serving, performance.now()]
-    const isWanted = nowMs - chain.requestedAtMs < AWAKE_MS || reportOf(chain)?.isWatched === true
-    const shard = chain.shards.find(({ isServing }) => isServing)?.shard
-    if (!isWanted || serving === undefined || shard === undefined) return
-    if (nowMs - (this.#wokenAtMs[shard] ?? -Infinity) < everyMs) return
-    this.#wokenAtMs[shard] = nowMs
-    void serving
-      .anyClientOf(shard)
-      ?.status()
-      .catch((error: unknown) => {
-        if (!(error instanceof RpcCallError)) throw error
-      })
+  /** Keeps the shards of the chains in use awake through f + 1 members, of which one is correct. */
+  #wakeShardsInUse(): void {
+    const addresses = this.#chains.filter(isInUse).flatMap(({ shards }) => {
+      const shard = shards.find(({ isServing }) => isServing)
+      return shard?.addresses.slice(0, faultyMaxOf(shard.validatorsPerShard) + 1) ?? []
+    })
+    this.#waker.subscribeTo(new Set(addresses))
   }
+}
+
+function isInUse(chain: Chain): boolean {
+  return performance.now() - chain.requestedAtMs < AWAKE_MS || reportOf(chain)?.isWatched === true
 }
 
 function reportOf({ thread, index }: Chain) {
