@@ -19,6 +19,11 @@ export async function evmAddressOf(key: string): Promise<string> {
   return new Key(parseSecret(key), 1).address
 }
 
+/** Prepares token transfers on the EVM chain at this URL; see `Erc20Load.prepare`. */
+export async function loadErc20(url: string, signal: AbortSignal) {
+  return (await import('./erc20-load.ts')).Erc20Load.prepare(url, signal)
+}
+
 /** Measures how many EIP-1559 transfers are encoded, signed and hashed per CPU second. */
 export async function measureEvmSigning(): Promise<{ perSecond: number; signer: string }> {
   const { Key, signerName } = await loadSigning()

@@ -140,7 +140,8 @@ function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {
   return { kind: 'evm', profile: sends, ...call }
 }
 
-async function connect(
+/** Identifies a chain whose blocks are final. @param chains how many chains its node serves. */
+export async function connect(
   endpoint: Endpoint,
   spec: ChainSpec,
   chains: number,
@@ -178,7 +179,7 @@ async function signedSessions(
 }
 
 /** Funds the senders of each chain. They keep what is left, which the next load tops up. */
-async function fundedSessions(
+export async function fundedSessions(
   networks: readonly Network[],
   { spec, say, signal }: Pick<EvmAccess, 'say'> & { spec: ChainSpec; signal: AbortSignal },
   { arrivals, runs }: Size,

@@ -25,6 +25,8 @@ export interface BenchSetup {
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly pids: readonly number[]
+  /** Null while the RPC node has no process. */
+  readonly rpcNode: { readonly url: string; readonly pid: number } | null
   /** Name of the file system that the logs lie on. */
   readonly fileSystem: string
   scrapeAll(signal: AbortSignal): Promise<readonly Scrape[]>
@@ -86,6 +88,7 @@ export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: stri
 async function readSetup(testnet: LocalTestnet, fileSystem: string): Promise<BenchSetup> {
   const status = await testnet.status()
   const pids = status.validators.flatMap(({ pid }) => pid ?? [])
+  const [url, pid] = [status.url, status.rpcNode?.pid]
   return {
     place: testnet.place,
     document: status.document,
@@ -93,6 +96,7 @@ async function readSetup(testnet: LocalTestnet, fileSystem: string): Promise<Ben
     network: await loadNetworkOf(status),
     targets: targetsOf(status),
     pids,
+    rpcNode: url && pid ? { url, pid } : null,
     scrapeAll: (signal) =>
       Promise.all(status.validators.map(({ httpAddress }) => scrape(httpAddress, signal))),
   }

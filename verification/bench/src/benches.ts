@@ -1,4 +1,5 @@
 import type { BenchContext, BenchOptions } from './context.ts'
+import { measureContracts } from './contracts-bench.ts'
 import { measureCurves } from './curves-bench.ts'
 import { measureEvm } from './evm-bench.ts'
 import type { Figures } from './figures.ts'
@@ -25,6 +26,7 @@ export const benchNames = [
   'latency',
   'peers',
   'evm',
+  'contracts',
   'light',
   'light-curve',
   'curves',
@@ -75,6 +77,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'CPU time of the load generator on geth (needs Go)',
     options: ['warmUpMs', 'windowMs'],
     measure: measureEvm,
+  },
+  contracts: {
+    summary: 'token transfers beside anvil and geth (3 minutes a round; needs Go)',
+    options: ['warmUpMs', 'windowMs', 'parts'],
+    repeat: 2,
+    measure: measureContracts,
   },
   light: {
     summary: 'light load beside CometBFT and a baseline (6 minutes a pair; needs Go)',

@@ -11,10 +11,22 @@ export interface TestnetSize {
   readonly accounts: number
 }
 
+/** The runs of the bench `contracts`. */
+export const contractsParts = [
+  'shardnet',
+  'anvil',
+  'geth',
+  'latency',
+  'payments',
+  'idle-chains',
+] as const
+export type ContractsPart = (typeof contractsParts)[number]
+
 /** Settings from the command line; each bench has its own defaults for those that are missing. */
 export interface BenchOptions extends Partial<Timing> {
   readonly points?: readonly TestnetSize[]
   readonly rows?: readonly LightRowName[]
+  readonly parts?: readonly ContractsPart[]
   /** Transactions a second, rising. */
   readonly rates?: readonly number[]
   /** A commit, or the folder of a checkout. */

@@ -3,7 +3,12 @@ import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { Command, InvalidArgumentError } from 'commander'
 import { defaultSize } from './bench-testnet.ts'
 import { type BenchName, benches, benchNames, defaultBenches } from './benches.ts'
-import type { BenchOptions, TestnetSize } from './context.ts'
+import {
+  type BenchOptions,
+  type ContractsPart,
+  contractsParts,
+  type TestnetSize,
+} from './context.ts'
 import { type LightRowName, lightRowNames, lightRows } from './light/rows.ts'
 
 /** A command line that measures this tree. */
@@ -35,6 +40,7 @@ interface Flags {
   readonly window?: number
   readonly points?: readonly TestnetSize[]
   readonly rows?: readonly LightRowName[]
+  readonly parts?: readonly ContractsPart[]
   readonly rates?: readonly number[]
   readonly against?: string
   readonly rate?: number
@@ -49,6 +55,7 @@ const FLAG_OF = {
   windowMs: '--window',
   points: '--points',
   rows: '--rows',
+  parts: '--parts',
   rates: '--rates',
   against: '--against',
 } as const satisfies Record<keyof BenchOptions, string>
@@ -93,14 +100,14 @@ function createProgram(): Command {
     .argument('[NAME...]', `benches (default: ${defaultBenches.join(' ')})`)
     .option(
       '--repeat <N>',
-      'repetitions (default: 1; 3 for light and with --against)',
+      'repetitions (default: 1; 2 for contracts; 3 for light and with --against)',
       wholeUpTo(100),
     )
     .option('--json <FILE>', 'also write the result to FILE; - is standard output', parseFile)
     .option('--record', 'save the named benches for docs/reference/benchmarks.md')
     .option(
       '--warm-up <SECONDS>',
-      'peers, light, curves: unmeasured load',
+      'peers, contracts, light, curves: unmeasured load',
       wholeUpTo(SIGNED_SECONDS_MAX),
     )
     .option(
@@ -109,7 +116,12 @@ function createProgram(): Command {
       wholeUpTo(86_400),
     )
     .option('--points <LIST>', 'curves: SHARDSxVALIDATORS[xACCOUNTS], with commas', parsePoints)
-    .option('--rows <LIST>', 'light: only these rows, with commas', parseRows)
+    .option('--rows <LIST>', 'light: only these rows, with commas', someOf(lightRowNames))
+    .option(
+      '--parts <LIST>',
+      `contracts: only some of ${contractsParts.join(',')}`,
+      someOf(contractsParts),
+    )
     .option('--rates <LIST>', 'light-curve: transactions/s, with commas', parseRates)
     .option('--against <COMMIT>', 'saturation, latency, light: compare with a commit or a checkout')
     .option('--rate <N>', 'latency --against: transactions/s (default: 100)', wholeUpTo(RATE_MAX))
@@ -122,13 +134,14 @@ function createProgram(): Command {
 }
 
 function measureCommand(names: readonly BenchName[], flags: Flags): MeasureCommand {
-  const { json, record, warmUp, window, points, rows, rates, against } = flags
+  const { json, record, warmUp, window, points, rows, parts, rates, against } = flags
   const repeat = flags.repeat ?? Math.max(...names.map((name) => benches[name].repeat ?? 1))
   const options: BenchOptions = {
     ...(warmUp === undefined ? {} : { warmUpMs: 1_000 * warmUp }),
     ...(window === undefined ? {} : { windowMs: 1_000 * window }),
     ...(points === undefined ? {} : { points }),
     ...(rows === undefined ? {} : { rows }),
+    ...(parts === undefined ? {} : { parts }),
     ...(rates === undefined ? {} : { rates }),
     ...(against === undefined ? {} : { against }),
   }
@@ -145,8 +158,10 @@ function measureCommand(names: readonly BenchName[], flags: Flags): MeasureComma
     problems.push(
       `--window: expected at most ${SIGNED_SECONDS_MAX} for peers and curves, got ${window}`,
     )
-  if (record && rows !== undefined)
-    problems.push('--record: expected all rows, because it replaces the table, got --rows')
+  if (record && (rows ?? parts) !== undefined)
+    problems.push(
+      `--record: expected all rows, because it replaces the table, got ${rows ? '--rows' : '--parts'}`,
+    )
   if (problems.length > 0) throw new InputError(problems)
   return { kind: 'measure', names, repeat, options, json, isRecorded: record === true }
 }
@@ -186,12 +201,13 @@ function parseFile(text: string): string {
   throw new InvalidArgumentError('Expected the name of a file, or -.')
 }
 
-function parseRows(list: string): readonly LightRowName[] {
-  return list.split(',').map((text) => {
-    const name = lightRowNames.find((each) => each === text)
-    if (name !== undefined) return name
-    throw new InvalidArgumentError(`Expected some of ${lightRowNames.join(',')}.`)
-  })
+function someOf<Name extends string>(names: readonly Name[]): (list: string) => readonly Name[] {
+  return (list) =>
+    list.split(',').map((text) => {
+      const name = names.find((each) => each === text)
+      if (name !== undefined) return name
+      throw new InvalidArgumentError(`Expected some of ${names.join(',')}.`)
+    })
 }
 
 function parseRates(list: string): readonly number[] {

@@ -1,5 +1,6 @@
 import { type LoadResult, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
+import type { Testnet } from '@shardnet/operator/api'
 import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchSetup, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, TestnetSize } from './context.ts'
@@ -50,10 +51,11 @@ export async function saturate(
   context: BenchContext,
   size: TestnetSize,
   timing: Timing,
+  base = benchDocument(),
 ): Promise<Attempt & { readonly saturation: Saturation }> {
   let perSecond = (EXPECTED_PER_SECOND * VALIDATORS) / size.validators
   for (;;) {
-    const attempt = await attemptAt(context, size, timing, perSecond)
+    const attempt = await attemptAt(context, size, timing, perSecond, base)
     const { result, samples, memoryMegabytes } = attempt
     if (result.window.toMs >= timing.warmUpMs + timing.windowMs) {
       const saturation = saturationOf(samples, timing, memoryMegabytes)
@@ -91,12 +93,13 @@ async function attemptAt(
   size: TestnetSize,
   { warmUpMs, windowMs }: Timing,
   perSecond: number,
+  base: Testnet,
 ): Promise<Attempt> {
   const forMsMax = warmUpMs + windowMs
   const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / size.validators)
   const transactions = Math.ceil((perSecond * forMsMax) / 1_000) + inFlightMax
   const accounts = Math.max(size.accounts, Math.ceil(transactions / size.shards / NONCES))
-  return withTestnetOf({ ...size, accounts }, signal, async (testnet) => {
+  const work = async (testnet: BenchSetup) => {
     const { pids, fileSystem } = testnet
     const before = await testnet.scrapeAll(signal)
     const samples: Sample[] = []
@@ -108,7 +111,8 @@ async function attemptAt(
     const memoryMegabytes = meanPssMegabytes(pids)
     const after = await testnet.scrapeAll(signal)
     return { result, samples, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
-  })
+  }
+  return withTestnetOf({ ...size, accounts }, signal, work, base)
 }
 
 type LoopPlan = Omit<SaturationOptions, 'network' | 'targets' | 'workload' | 'criteria' | 'signal'>
@@ -130,8 +134,8 @@ export async function withTestnetOf<Result>(
   { shards, validators, accounts }: TestnetSize,
   signal: AbortSignal,
   work: (testnet: BenchSetup) => Promise<Result>,
+  base = benchDocument(),
 ): Promise<Result> {
-  const base = benchDocument()
   const genesis = { ...base.spec.genesis, accountsPerShard: accounts }
   const spec = { ...base.spec, shards, validatorsPerShard: validators, genesis }
   const startMsMax = Math.ceil(START_MS_MAX + shards * accounts * START_MS_PER_ACCOUNT)

@@ -167,6 +167,46 @@ export const sections: readonly Section[] = [
     },
   },
   {
+    name: 'contracts',
+    heading: 'Contracts',
+    text: `One shard of four with its RPC node, anvil and \`geth --dev\` take turns under ERC-20
+      transfers from the same load generator, which shares the cores. The shard executes each
+      transfer five times, and the others once.`,
+    shown: {
+      figures: [
+        'tokenValidatorMicroseconds',
+        'tokenRpcNodeMicroseconds',
+        'tokenLoadMicroseconds',
+        'anvilMicroseconds',
+        'gethMicroseconds',
+        'validatorOverAnvil',
+        'tokenPerSecond',
+        'anvilPerSecond',
+        'gethPerSecond',
+        'rateOverAnvil',
+        'rateOverGeth',
+        'tokenKeptShare',
+        'tokenResentShare',
+        'receiptP50Ms',
+        'paymentP50Ms',
+        'receiptOverPayment',
+        'plainPaymentsPerSecond',
+        'idlePaymentsPerSecond',
+        'idleOverPlain',
+      ],
+    },
+    details: [
+      `**Highest rate and CPU time** come from a closed loop of 256 senders, which sign as they
+      send. The shard has one chain and the default gas limit. anvil makes two blocks a second and
+      geth one; both have Osaka's rules, 2 billion gas a block and no log of transactions.`,
+      `**Overload** is three times the highest rate, signed before. An envelope counts as sent again
+      if a block ordered it without executing it.`,
+      `**Latency** is measured at 100 transactions a second. A token transfer goes through the RPC
+      node and ends with its receipt. A payment goes straight to a validator, and ends when f + 1
+      have confirmed it.`,
+    ],
+  },
+  {
     name: 'overload',
     heading: 'Overload',
     text: `Four validators with a small CPU quota get ten times their peak for a
