@@ -69,6 +69,24 @@ export interface ChainRow {
   readonly pool: number
   /** Why the chain is not served; null while it is. */
   readonly failure: string | null
+  /** Whether it has `cellsMax` cells, and so takes no new account, storage slot or code. */
+  readonly isFull: boolean
+  /** The gas that its blocks of the last ten seconds used, per second. */
+  readonly gasPerSecond: number
+  /** Its last eight transactions since the RPC node started, newest first. */
+  readonly newest: readonly ChainTransaction[]
+}
+
+/** What a list shows of an Ethereum transaction. Hash and addresses begin with `0x`. */
+export interface ChainTransaction {
+  readonly hash: string
+  readonly block: number
+  /** The time of its block, in whole seconds. */
+  readonly timeMs: number
+  readonly from: string
+  /** Null if it creates a contract. */
+  readonly to: string | null
+  readonly isReverted: boolean
 }
 
 /** One member of a shard's committee. */

@@ -3,6 +3,7 @@ import { loadEvmEngine } from '@shardnet/node/evm'
 import { readEvmHead } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { CommitEvent } from '@shardnet/protocol/wire'
+import { ChainActivity } from './activity.ts'
 import { errorCode } from './eth/answers.ts'
 import { createEthApi, type EthAnswer, type EthApi, type EthSession } from './eth/index.ts'
 import { ChainFollower } from './follower.ts'
@@ -26,6 +27,8 @@ export class ChainService {
   readonly #follower: ChainFollower
   readonly #pool: TransactionPool
   readonly #api: EthApi
+  readonly #activity = new ChainActivity()
+  readonly #cellsMax: number
   readonly #log: (line: string) => void
   /** The confirmed block numbers at the last two ticks, the earlier one first. */
   #confirmedAtTicks: readonly [number, number] = [0, 0]
@@ -40,12 +43,14 @@ export class ChainService {
         // Whoever hears of the block from the API must find the pool settled.
         this.#pool.onBlock(block)
         this.#api.onBlock(block)
+        this.#activity.add(block)
         host.onBlock()
       },
       onAccepted: (transaction) => this.#api.onAccepted(transaction),
       onDropped: (hash, reason) => this.#api.onDropped(hash, reason),
     }
     this.#history = history
+    this.#cellsMax = parameters.cellsMax
     this.#log = log
     this.#pool = new TransactionPool(context, listener)
     this.#follower = new ChainFollower(context, listener)
@@ -82,10 +87,11 @@ export class ChainService {
     this.#confirmedAtTicks = [this.#confirmedAtTicks[1], confirmed]
     const { chain, number } = history.head
     const state = history.stateAt(number)
-    const timeMs = 1_000 * ((state && readEvmHead(chain, state))?.timestamp ?? 0)
+    const { timestamp = 0, cellCount = 0 } = (state && readEvmHead(chain, state)) ?? {}
     const { isWatched } = this.#api
-    const [head, pool] = [{ number, timeMs }, this.#pool.size]
-    return { chain, head, confirmed, generation, pool, failure, isWatched }
+    const [head, pool] = [{ number, timeMs: 1_000 * timestamp }, this.#pool.size]
+    const shown = { ...this.#activity.report(Date.now()), isFull: cellCount >= this.#cellsMax }
+    return { chain, head, confirmed, generation, pool, failure, isWatched, ...shown }
   }
 
   /** Carries out a JSON-RPC call. It never rejects. */

@@ -116,11 +116,12 @@ export class Chains {
     const genesis = this.#genesis
     return this.#chains.map((chain) => {
       const { head = null, confirmed = 0, pool = 0, failure = null } = reportOf(chain) ?? {}
+      const { isFull = false, gasPerSecond = 0, newest = [] } = reportOf(chain) ?? {}
       return {
         index: chain.index,
         chainId: chain.thread.setup.parameters.chainId + chain.index,
         shard: shardOfChain(chain.index, must(genesis, 'chains have a genesis').shards),
-        ...{ head, confirmed, pool },
+        ...{ head, confirmed, pool, isFull, gasPerSecond, newest },
         failure: chain.thread.failure ?? failure ?? this.#unfollowedReason(),
       }
     })

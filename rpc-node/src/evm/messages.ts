@@ -26,7 +26,7 @@ export interface ConnectionId {
 }
 
 /** The state of a chain, as its worker reports it four times a second. */
-export interface ChainReport extends Pick<ChainRow, 'head' | 'confirmed' | 'pool' | 'failure'> {
+export interface ChainReport extends Omit<ChainRow, 'index' | 'chainId' | 'shard'> {
   readonly chain: number
   /** See `ChainFollower`. */
   readonly generation: number

@@ -1,5 +1,7 @@
 /* global document, history, location, window */
 // Polls the RPC node for the JSON of ../views.ts, follows the URL, and renders the page.
+import { isEthereumText, searchChains } from './chain-search.js'
+import { chainsView } from './chains.js'
 import { chartView, drawChart } from './chart.js'
 import { html, nothing, render } from './lit-html.js'
 import { isSettled, searchView } from './search.js'
@@ -7,6 +9,8 @@ import { shardsView } from './shards.js'
 import { clockText, countText, durationText, numberText, rateText, searchUrl } from './words.js'
 
 const POLL_MS = 1000
+/** Each poll wakes the shards, so a page that is left open on an idle testnet polls rarely. */
+const REST = { afterMs: 600_000, pollMs: 30_000 }
 const ANSWER_MS_MAX = 5000
 const TONES = { Available: 'good', Degraded: 'open', Unavailable: 'bad', Resharding: 'blue' }
 
@@ -16,12 +20,19 @@ let overview = null
 let isAnswering = true
 /** The search that the URL names, or null. A navigation replaces the object. */
 let search = null
+let usedAtMs = performance.now()
+let polledAtMs = -Infinity
 
-/** The JSON at a relative URL; null if the RPC node, or a proxy before it, does not give it. */
-async function fetchJson(url) {
+/**
+ * The JSON at a relative URL; null if the RPC node, or a proxy before it, does not give it. With
+ * `json` the request is a POST.
+ */
+async function fetchJson(url, json) {
+  const headers = { 'content-type': 'application/json' }
+  const post = json && { method: 'POST', headers, body: JSON.stringify(json) }
   try {
     const signal = AbortSignal.timeout(ANSWER_MS_MAX)
-    const response = await fetch(url, { signal, cache: 'no-store' })
+    const response = await fetch(url, { signal, cache: 'no-store', ...post })
     return response.ok ? await response.json() : null
   } catch {
     return null
@@ -30,26 +41,40 @@ async function fetchJson(url) {
 
 async function refreshOverview() {
   const answer = await fetchJson('api/overview')
+  const isFirst = overview === null
   isAnswering = answer !== null
   overview = answer ?? overview
   show()
+  if (isFirst) void refreshSearch()
 }
 
 async function refreshSearch() {
   const asked = search
   if (asked === null || asked.isAsking || isSettled(asked.result)) return
+  // Only an overview with a network says whether the testnet has chains.
+  const isEthereum = isEthereumText(asked.text)
+  if (isEthereum && !overview?.network) return
   asked.isAsking = true
-  const answer = await fetchJson(`api/search${searchUrl(asked.text)}`)
+  const answer =
+    isEthereum && overview.chains.length > 0
+      ? await searchChains(asked.text, overview.chains, fetchJson)
+      : await fetchJson(`api/search${searchUrl(asked.text)}`)
   asked.isAsking = false
   asked.hasFailed = answer === null
   asked.result = answer ?? asked.result
   show()
 }
 
+function isResting() {
+  const isIdle = overview?.series.committed.every((count) => !count) ?? false
+  return isIdle && performance.now() - usedAtMs > REST.afterMs
+}
+
 async function poll() {
   const startedMs = performance.now()
   try {
-    if (document.hidden) return
+    if (document.hidden || (isResting() && startedMs - polledAtMs < REST.pollMs)) return
+    polledAtMs = startedMs
     void refreshSearch()
     await refreshOverview()
   } finally {
@@ -98,7 +123,8 @@ function currentState() {
   }
   if (overview === null) return { word: 'Loading', tone: 'quiet', sentence: '' }
   const { state, sentence } = overview
-  return { word: state, tone: TONES[state] ?? 'quiet', sentence }
+  const rest = isResting() ? ' While nothing happens, this page asks only twice a minute.' : ''
+  return { word: state, tone: TONES[state] ?? 'quiet', sentence: sentence + rest }
 }
 
 function nameView() {
@@ -127,7 +153,7 @@ function overviewView() {
       ${figure('Latency across shards', durationText(acrossMs), 'median, from block proposal')}
       ${figure('In flight', numberText(inFlight), 'messages between shards')}
     </dl>
-    ${shardsView(overview)} ${chartView()}`
+    ${shardsView(overview)} ${chartView()} ${chainsView(overview)}`
 }
 
 form.addEventListener('submit', (event) => {
@@ -141,6 +167,8 @@ document.addEventListener('click', (event) => {
   event.preventDefault()
   navigate(link.search)
 })
+for (const type of ['pointermove', 'keydown', 'visibilitychange'])
+  document.addEventListener(type, () => (usedAtMs = performance.now()))
 window.addEventListener('popstate', followUrl)
 window.addEventListener('resize', show)
 window.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', show)

@@ -1,6 +1,16 @@
 // The result of a search: a transaction with its legs, an address, or the blocks of a height.
+import { chainResultView } from './chain-search.js'
 import { html, nothing } from './lit-html.js'
-import { clockText, countText, durationText, numberText, searchUrl } from './words.js'
+import {
+  clockText,
+  countText,
+  durationText,
+  factView,
+  linkTo,
+  numberText,
+  searchUrl,
+  shortLinkTo,
+} from './words.js'
 
 const STATES = {
   waiting: { word: 'Waiting', tone: 'open' },
@@ -19,6 +29,7 @@ const LEGS = {
 /** Whether a result waits for nothing, so that the page need not ask again. */
 export function isSettled(result) {
   if (result === null || result.kind === 'unknown') return false
+  if (result.kind === 'ethereum') return result.isSettled
   if (result.kind === 'transaction') return result.transaction.state !== 'waiting'
   if (result.kind === 'blocks') return result.blocks.length > 0
   return result.kind === 'invalid' || result.transactions.every((each) => each.result !== null)
@@ -34,19 +45,15 @@ export function searchView({ text, result, hasFailed }, overview) {
 
 function resultView(text, result, overview) {
   if (result.kind === 'transaction') return transactionView(result.transaction, overview)
+  if (result.kind === 'ethereum') return chainResultView(text, result)
   if (result.kind === 'address') return addressView(result)
   if (result.kind === 'blocks') return blocksView(result)
   const isInvalid = result.kind === 'invalid'
   return html`<h2>${isInvalid ? 'Cannot search for this' : 'Not found'}</h2>
     <p><code>${text}</code></p>
-    <p>${isInvalid ? `Expected ${result.expected}.` : result.coverage}</p>`
+    <p>${isInvalid ? `Expected ${result.expected}.` : result.coverage}</p>
+    ${overview?.chains.length > 0 ? html`<p>An Ethereum hash or address begins with 0x.</p>` : ''}`
 }
-
-const linkTo = (text, shown = text) => html`<a href=${searchUrl(text)}><code>${shown}</code></a>`
-const shortLinkTo = (hex) => linkTo(hex, `${hex.slice(0, 8)}…`)
-const factView = (name, value) =>
-  html`<dt>${name}</dt>
-    <dd>${value}</dd>`
 
 function transactionView(transaction, overview) {
   const { id, kind, state, sentence, payer, payees, fee, result, deal, generation } = transaction
@@ -62,7 +69,7 @@ function transactionView(transaction, overview) {
     transaction.state === 'failed' ? ['was to pay', 'was to get'] : ['pays', 'gets']
   return html`<h2>Transaction</h2>
     <p><code>${id}</code></p>
-    <p id="outcome"><b class=${tone}>${word}.</b> ${sentence}</p>
+    <p class="outcome"><b class=${tone}>${word}.</b> ${sentence}</p>
     ${legsView(transaction.legs, overview?.nowMs ?? 0, isServing)}
     <dl class="facts">
       ${party('Payer', pays, payer)} ${payees.map((payee) => party('Payee', gets, payee))}

@@ -9,7 +9,7 @@ const MARKS_MAX = { row: 10, cell: 7 }
 const AXIS_MS = 30_000
 
 /** The states of a shard, worst first. */
-const SHARD_STATES = {
+export const SHARD_STATES = {
   noQuorum: { text: 'no quorum', tone: 'bad' },
   stalled: { text: 'stalled', tone: 'bad' },
   unknown: { text: 'unknown', tone: 'quiet' },

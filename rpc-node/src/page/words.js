@@ -1,4 +1,5 @@
-// How the page writes numbers and times. A value that is not known is a dash.
+// How the page writes numbers, times and links. A value that is not known is a dash.
+import { html } from './lit-html.js'
 
 const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
 
@@ -20,3 +21,10 @@ export const clockText = (ms) => new Date(ms).toLocaleTimeString('en-GB')
 
 /** The relative URL of a search. */
 export const searchUrl = (text) => `?q=${encodeURIComponent(text)}`
+
+export const linkTo = (text, shown = text) =>
+  html`<a href=${searchUrl(text)}><code>${shown}</code></a>`
+export const shortLinkTo = (hex) => linkTo(hex, `${hex.slice(0, 8)}…`)
+export const factView = (name, value) =>
+  html`<dt>${name}</dt>
+    <dd>${value}</dd>`

@@ -1,5 +1,6 @@
 import { keccak } from '@shardnet/node/evm'
 import { must } from '@shardnet/protocol/primitives'
+import type { ChainTransaction } from '../../views.ts'
 import type { StoredBlock } from '../ports.ts'
 import { dataOf, quantityOf } from './answers.ts'
 import {
@@ -101,6 +102,13 @@ export class BlockView {
       logs: this.#logsOf(receipt, index),
       logsBloom: dataOf(receipt.bloom),
     }
+  }
+
+  /** What a list shows of a transaction. Unlike a receipt, it decodes no earlier one. */
+  summaryAt(index: number): Omit<ChainTransaction, 'timeMs'> {
+    const { hash, from, to } = decodeTransaction(this.#sentAt(index), this.hashAt(index))
+    const receipt = decodeReceipt(must(this.#block.receipts[index], 'the index is in the block'))
+    return { hash, block: this.#block.number, from, to, isReverted: receipt.status !== '0x1' }
   }
 
   receipts(): object[] {

@@ -24,7 +24,7 @@ export async function openTab(context: TestContext): Promise<{ page: Page; compl
   const complaints: string[] = []
   page.on('pageerror', (error) => complaints.push(error.message))
   page.on('console', (message) => {
-    if (!message.location().url.includes('/api/')) complaints.push(message.text())
+    if (!/\/(api|evm)\//.test(message.location().url)) complaints.push(message.text())
   })
   return { page, complaints }
 }

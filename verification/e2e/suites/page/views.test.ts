@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { pageFiles } from '@shardnet/rpc-node/page'
 import type { Overview, SearchResult } from '@shardnet/rpc-node/views'
 import { assertReadable, openTab, searchFor, untilShown } from './open-page.ts'
-import { DONE, NO_DATA, RESULTS, troubled, WAITING } from './views.ts'
+import { DONE, NO_DATA, RESULTS, troubled, TROUBLED_CHAINS, WAITING } from './views.ts'
 
 /** The page is below a path, as behind an Ingress. A request for any other URL fails. */
 const BASE = 'http://ingress.test/testnets/demo/'
@@ -39,6 +39,7 @@ test('the page shows what an RPC node answers', async (context) => {
     await page.getByRole('img', { name: '3/1 is cut off' }).waitFor()
     await untilShown(page, '#notes', /2\/0\s+Fault f2[^]*and 2 more/)
     assert.equal(await page.locator('#periods span').count(), 3)
+    assert.doesNotMatch(await page.locator('main').innerText(), /Ethereum/)
     await assertReadable(page, 'four-shards')
     assert.equal(await page.evaluate('document.documentElement.scrollHeight'), 800)
     await page.locator('.u-over').last().hover()
@@ -52,6 +53,18 @@ test('the page shows what an RPC node answers', async (context) => {
     const names = await page.locator('.cell > b').allInnerTexts()
     assert.deepEqual(names.slice(0, 3), ['Shard 63', 'Shard 62', 'Shard 0'])
     await assertReadable(page, '64-shards')
+  })
+
+  await context.test('each chain has its URL, and says what is wrong with it', async () => {
+    overview = TROUBLED_CHAINS
+    await untilShown(page, '#chains', `${BASE}evm/3`)
+    const states = await page.locator('[data-name=State]').allInnerTexts()
+    assert.deepEqual(states, ['starting', '200 blocks behind, full', 'failed', 'shard: no quorum'])
+    await untilShown(page, '#newest', 'No block has had one')
+    await assertReadable(page, 'chains-troubled')
+    await searchFor(page, `0x${DONE.id}`)
+    await untilShown(page, '#result', 'no answer from chain 0, 1, 2, 3')
+    await page.getByRole('link', { name: 'Whole testnet' }).click()
   })
 
   await context.test('it marks its figures as old while the RPC node does not answer', async () => {
@@ -69,7 +82,7 @@ test('the page shows what an RPC node answers', async (context) => {
     await untilShown(page, '.leg', /relayed[^]*1.83 s so far/)
     await assertReadable(page, 'waiting')
     results.set(DONE.id, { kind: 'transaction', transaction: DONE })
-    await untilShown(page, '#outcome', 'Done')
+    await untilShown(page, '.outcome', 'Done')
     const times = await page.locator('.leg .time').allInnerTexts()
     assert.deepEqual(times, ['110 ms', '60 ms', '290 ms', '60 ms'])
     await assertReadable(page, 'done')
@@ -102,6 +115,18 @@ test('the page shows what an RPC node answers', async (context) => {
     await page.clock.runFor(60_000)
     assert.equal(await page.evaluate('window.asked'), 0)
     await Promise.all([page.waitForRequest(/overview/), page.evaluate('delete document.hidden')])
+  })
+
+  await context.test('it asks rarely while nothing commits and nobody uses it', async () => {
+    overview = NO_DATA
+    await untilShown(page, '#state', 'Starting')
+    await page.clock.fastForward(600_000)
+    const before = await page.evaluate<number>('window.asked')
+    await page.clock.runFor(20_000)
+    await untilShown(page, '#state', 'twice a minute')
+    assert((await page.evaluate<number>('window.asked')) - before <= 2)
+    await page.mouse.move(10, 10)
+    await page.getByText('twice a minute').waitFor({ state: 'detached' })
   })
 
   assert.deepEqual(complaints, [])

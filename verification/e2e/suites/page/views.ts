@@ -1,5 +1,11 @@
 /** Answers of an RPC node, for states that a small testnet does not reach. */
-import type { Overview, SearchResult, ShardRow, TransactionView } from '@shardnet/rpc-node/views'
+import type {
+  ChainRow,
+  Overview,
+  SearchResult,
+  ShardRow,
+  TransactionView,
+} from '@shardnet/rpc-node/views'
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12)
 const hex = (digits: string): string => digits.repeat(64 / digits.length)
@@ -62,6 +68,24 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
       { kind: 'fault', label: 'f2: partition 3/1', fromMs: NOW_MS - 18_000, untilMs: null },
     ],
   }
+}
+
+const CHAIN_STATES: readonly Partial<ChainRow>[] = [
+  { head: null },
+  { confirmed: 1_400, isFull: true },
+  { failure: 'block 1,201 has another hash here' },
+  { pool: 2_500, gasPerSecond: 0 },
+]
+
+/** The testnet of {@link troubled} with a chain on each of four shards, none of which is well. */
+export const TROUBLED_CHAINS: Overview = {
+  ...troubled(4, 4),
+  chains: CHAIN_STATES.map((state, index) => ({
+    ...{ index, chainId: 176_726_880_000_100 + index, shard: index, failure: null, isFull: false },
+    ...{ head: { number: 1_200, timeMs: NOW_MS }, confirmed: 1_200, pool: 0, newest: [] },
+    gasPerSecond: 12_345_678,
+    ...state,
+  })),
 }
 
 const legOf = (name: TransactionView['legs'][number]['name'], shard: number, ms: number[]) => {
