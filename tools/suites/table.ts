@@ -116,6 +116,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     deals: chaos('deals', '--seed 1 --rate 40', ''),
     'hostile-clients': chaos('hostile-clients', '', ''),
     'hostile-member': chaos('hostile-member', '', '--for 630s'),
+    'hostile-contracts': chaos('hostile-contracts', '', ''),
     'slow-links': chaos('slow-links', '--seed 1', '--for 10m'),
   },
   infra: {

@@ -60,6 +60,8 @@ async function runScenario(
   }
   if (scenario === 'slow-links')
     return (await import('./slow-links/link-run.ts')).runSlowLinks(options, say, signal)
+  if (scenario === 'hostile-contracts')
+    return (await import('./contracts/contract-run.ts')).runHostileContracts(options, say, signal)
   const { AttackRun } = await import('./attack/attack-run.ts')
   const result = await new AttackRun(scenario, options, say, signal).run()
   return { result, text: attackText(result) }

@@ -73,6 +73,8 @@ export class RecordingClient {
   /** Heights whose event was taken already, by shard. */
   readonly #seenHeights: readonly Set<number>[]
   readonly #forgetful: ReadonlySet<string>
+  /** By row, when it was submitted, and when its commit was seen. */
+  readonly #times: { readonly fromMs: number; untilMs: number }[] = []
   #open: PendingTransaction[] = []
   #timer: NodeJS.Timeout | null = null
   #overdueAtMs = 0
@@ -117,6 +119,18 @@ export class RecordingClient {
     return must(this.#heights[shard], 'the shard exists')
   }
 
+  /**
+   * The median time to commit of the transactions submitted in a period of `performance.now()`.
+   * Null if there were none, or if half of them have not committed.
+   */
+  medianLatencyMs(startMs: number, lengthMs: number): number | null {
+    const latencies = this.#times
+      .filter(({ fromMs }) => fromMs >= startMs && fromMs < startMs + lengthMs)
+      .map(({ fromMs, untilMs }) => untilMs - fromMs)
+    const median = Float64Array.from(latencies).toSorted()[latencies.length >> 1] ?? Infinity
+    return median === Infinity ? null : median
+  }
+
   start(): void {
     for (const link of this.#links) link.connect()
     this.#timer = setInterval(() => this.#tick(), TICK_MS)
@@ -148,6 +162,7 @@ export class RecordingClient {
       link: null,
     }
     this.#generations.push(0)
+    this.#times.push({ fromMs: performance.now(), untilMs: Infinity })
     this.#byTag.set(signed.tag, pending)
     this.#byRow.set(row, pending)
     this.#open.push(pending)
@@ -270,6 +285,7 @@ export class RecordingClient {
     Object.assign(must(this.entries[pending.row], 'a row is that of an entry'), outcome)
     pending.state = 'done'
     this.#committed++
+    must(this.#times[pending.row], 'each row has its times').untilMs = performance.now()
     this.#byTag.delete(pending.signed.tag)
     this.#byRow.delete(pending.row)
     pending.onOutcome(outcome)

@@ -44,6 +44,8 @@ export class Workload {
   readonly #faulty: readonly Seat[]
   readonly #transfers: TransferLoad
   readonly #cells: CellLoad
+  /** A testnet with contracts refuses operations on cells. */
+  readonly #hasCells: boolean
   readonly #deals: DealLoad | null
   #dealVerdict: Awaited<ReturnType<DealLoad['check']>> | null = null
 
@@ -53,6 +55,7 @@ export class Workload {
     const { validators } = status
     const shards = 1 + Math.max(...validators.map(({ shard }) => shard))
     this.#faulty = faulty
+    this.#hasCells = status.network?.evm === undefined
     this.client = new RecordingClient({
       shards,
       validators,
@@ -82,7 +85,7 @@ export class Workload {
   start(): void {
     this.client.start()
     this.#transfers.start()
-    this.#cells.start()
+    if (this.#hasCells) this.#cells.start()
   }
 
   /** Sends nothing new; what is under way goes on. */
