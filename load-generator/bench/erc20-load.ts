@@ -81,8 +81,10 @@ export class Erc20Load implements Disposable {
       const call = { jsonrpc: '2.0', id: 1, method: 'eth_sendRawTransactionSync', params: [wire] }
       const request = { method: 'POST', headers: HEADERS, body: JSON.stringify(call) }
       // An endpoint has few connections, and calls that wait for a receipt would queue for them.
-      const answer = await (await fetch(this.#url, request)).text()
-      if (!answer.includes('"status":"0x1"')) throw new Error(`a transfer failed: ${answer}`)
+      const response = await fetch(this.#url, request)
+      const answer = await response.text()
+      if (!answer.includes('"status":"0x1"'))
+        throw new LoadError('unreachable', `A transfer got HTTP ${response.status}: ${answer}`)
       return performance.now() - sentMs
     })
     return Promise.all(calls)

@@ -22,6 +22,8 @@ const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
 /** Transfers in flight: for each system, several times what one of its blocks takes. */
 const IN_FLIGHT = { shardnet: 4_000, anvil: 4_000, geth: 12_000 }
 const OVERLOAD_FACTOR = 3
+/** Payments are signed for this rate. A faster machine repeats the run with more. */
+const PAYMENTS_PER_SECOND = 36_000
 
 type Context = BenchContext & { readonly timing: Timing }
 type Load = Awaited<ReturnType<typeof loadErc20>>
@@ -173,7 +175,10 @@ function measureReceipts({ signal, timing }: Context): Promise<Figures> {
   )
 }
 
-async function peakOf(context: Context, document: Testnet): Promise<number> {
-  const { saturation } = await saturate(context, defaultSize, context.timing, document)
+/** Payments at saturation. They run half as long, because signing them takes as long again. */
+async function peakOf(context: Context, base: Testnet): Promise<number> {
+  const timing = { warmUpMs: context.timing.warmUpMs / 2, windowMs: context.timing.windowMs / 2 }
+  const plan = { base, expectedPerSecond: PAYMENTS_PER_SECOND }
+  const { saturation } = await saturate(context, defaultSize, timing, plan)
   return saturation.committedPerSecond
 }

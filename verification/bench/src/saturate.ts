@@ -51,9 +51,9 @@ export async function saturate(
   context: BenchContext,
   size: TestnetSize,
   timing: Timing,
-  base = benchDocument(),
+  { base = benchDocument(), expectedPerSecond = EXPECTED_PER_SECOND } = {},
 ): Promise<Attempt & { readonly saturation: Saturation }> {
-  let perSecond = (EXPECTED_PER_SECOND * VALIDATORS) / size.validators
+  let perSecond = (expectedPerSecond * VALIDATORS) / size.validators
   for (;;) {
     const attempt = await attemptAt(context, size, timing, perSecond, base)
     const { result, samples, memoryMegabytes } = attempt
