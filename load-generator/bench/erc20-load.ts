@@ -36,7 +36,7 @@ export class Erc20Load implements Disposable {
    * @throws LoadError when the chain does not answer, or that account has no ether.
    */
   static async prepare(url: string, signal: AbortSignal): Promise<Erc20Load> {
-    const options = { spec: LOAD.spec, say() {}, signal }
+    const options = { spec: LOAD.spec, say: () => undefined, signal }
     const endpoint = new Endpoint(new URL(url), evmChain.callsMax, options)
     try {
       const network = await connect(endpoint, LOAD.spec, 1, options.say)

@@ -55,7 +55,7 @@ export async function saturate(
 ): Promise<Attempt & { readonly saturation: Saturation }> {
   let perSecond = (expectedPerSecond * VALIDATORS) / size.validators
   for (;;) {
-    const attempt = await attemptAt(context, size, timing, perSecond, base)
+    const attempt = await attemptAt(context, size, timing, { perSecond, base })
     const { result, samples, memoryMegabytes } = attempt
     if (result.window.toMs >= timing.warmUpMs + timing.windowMs) {
       const saturation = saturationOf(samples, timing, memoryMegabytes)
@@ -92,8 +92,7 @@ async function attemptAt(
   { signal, log }: BenchContext,
   size: TestnetSize,
   { warmUpMs, windowMs }: Timing,
-  perSecond: number,
-  base: Testnet,
+  { perSecond, base }: { readonly perSecond: number; readonly base: Testnet },
 ): Promise<Attempt> {
   const forMsMax = warmUpMs + windowMs
   const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / size.validators)
