@@ -18,6 +18,7 @@ test('a stall or slow payments are violations, and an attack without effect does
     [{ paymentMs: 10_100 }, 'violations', /10\.1 s/],
     [{ paymentMs: null }, 'violations', /no payment/],
     [{ effects: { 'looping calls': 0 } }, 'missing', /no looping calls/],
+    [{ blocks: { all: 80, full: 39 } }, 'missing', /fewer than half/],
     [{ shardStates: { unknown: 9 } }, 'missing', /never seen/],
     [{ transfers: { accepted: 0, landed: 0 } }, 'missing', /no honest transfer/],
   ] as const)

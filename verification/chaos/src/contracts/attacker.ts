@@ -29,11 +29,14 @@ export interface Target {
 const ROUND_MS = 100
 /** Looping calls that are under way to each of two chains, each on a connection of its own. */
 const CALLERS = 8
+const POOL_SENDERS = 12
+/** Each validator gets this many dear envelopes in a round, and the forgeries below. */
+const DEAR_IN_A_ROUND = 2
 const FORGERIES_IN_A_ROUND = 16
 /** The number of transactions behind the missing nonce. Validators admit only 63 of them. */
 const GAP_LENGTH = 100
 /** An envelope's reference on the stream is its nonce times this, plus the index of its sender. */
-const REFERENCES = 256
+const REFERENCES = 512
 
 /**
  * The attacker of `hostile-contracts`. The work that it causes costs it little, so it runs in the
@@ -62,7 +65,7 @@ export class Attacker {
   /** The transaction inside every forged envelope. */
   readonly #decoy: EvmTransaction
   #honestNonce = 0
-  #loops: Promise<unknown> = Promise.resolve()
+  readonly #loops: Promise<void>[] = []
 
   constructor(target: Target) {
     this.#target = target
@@ -73,33 +76,38 @@ export class Attacker {
     return this.effects['transactions that the full chain refused'] > 0
   }
 
+  get hasPassedPool(): boolean {
+    return (
+      this.effects['dear transactions that the RPC node got into blocks'] > 0 &&
+      this.effects['transactions that the RPC node reported as aborted'] > 0
+    )
+  }
+
   /** Begins to fill a chain. Once it is full, small transactions keep trying to add to it. */
   startFilling(): void {
     const fieldsOf = (nonce: number) => fillingFields(nonce, this.hasFilledChain ? 5 : 350)
-    this.#loops = this.#sendAndWait(CHAIN.filled, FILLING, fieldsOf)
+    this.#loops.push(this.#sendAndWait(CHAIN.filled, FILLING, fieldsOf))
   }
 
-  /** Begins all other kinds of attack, which would crowd out the filling. */
+  /** Begins to send the dear programs through the RPC node. */
+  startThroughPool(): void {
+    for (const { account, fields } of DEAR_SENDERS.slice(0, POOL_SENDERS))
+      this.#loops.push(this.#sendAndWait(CHAIN.throughRpcNode, account, () => fields))
+  }
+
+  /** Begins all other kinds of attack. They leave the earlier ones little room in blocks. */
   startFlooding(): void {
     const callers = [CHAIN.throughRpcNode, CHAIN.honest].flatMap((chain) =>
       Array.from({ length: CALLERS }, () => this.#callLoops(chain)),
     )
-    this.#loops = Promise.all([
-      ...DEAR_SENDERS.map(({ account, fields }) =>
-        this.#sendAndWait(CHAIN.throughRpcNode, account, () => fields),
-      ),
-      this.#loops,
-      this.#sendBehindGap(),
-      this.#followHonestNonce(),
-      ...callers,
-      ...this.#target.validators.map((address, index) => this.#sendEnvelopes(address, index)),
-    ])
+    const streams = this.#target.validators.map((address, at) => this.#sendEnvelopes(address, at))
+    this.#loops.push(this.#sendBehindGap(), this.#followHonestNonce(), ...callers, ...streams)
   }
 
   /** Closes all connections. What the pool and the validators have accepted stays with them. */
   async stop(): Promise<void> {
     this.#end.abort()
-    await this.#loops
+    await Promise.all(this.#loops)
   }
 
   async #repeat(round: (count: number) => Promise<void>): Promise<void> {
@@ -160,6 +168,8 @@ export class Attacker {
 
   /** Each validator gets its share of the dear senders, forgeries, and envelopes behind a gap. */
   async #sendEnvelopes(address: string, index: number): Promise<void> {
+    const share = Math.floor(DEAR_SENDERS.length / this.#target.validators.length)
+    const first = index * share
     let stream = null as StreamClient | null
     await this.#repeat(async (count) => {
       if (stream?.isOpen !== true) {
@@ -167,10 +177,11 @@ export class Attacker {
         stream = await StreamClient.connect(address, this.#listener()).catch(() => null)
         if (index === 0) stream?.subscribe('full')
       }
-      for (const [at, { account, fields }] of DEAR_SENDERS.entries()) {
+      for (let each = 0; each < DEAR_IN_A_ROUND; each++) {
+        const at = first + ((count * DEAR_IN_A_ROUND + each) % share)
+        const { account, fields } = must(DEAR_SENDERS[at], 'the sender exists')
         const nonce = must(this.#nonces[at], 'each sender has a nonce')
-        if (at % this.#target.validators.length === index)
-          stream?.submit(nonce * REFERENCES + at, this.#envelopeOf(account, nonce, fields))
+        stream?.submit(nonce * REFERENCES + at, this.#envelopeOf(account, nonce, fields))
       }
       const gapped = this.#envelopeOf(GAPPED, 1 + (count % GAP_LENGTH), { to: GAPPED.address })
       const others = [gapped, ...this.#forgeries()]

@@ -19,7 +19,8 @@ export interface ContractFacts {
 }
 
 /** The violated figures, and the reasons why the run does not count. */
-export function checkContracts({ effects, shardStates, paymentMs, transfers }: ContractFacts) {
+export function checkContracts(facts: ContractFacts) {
+  const { effects, blocks, shardStates, paymentMs, transfers } = facts
   const violations = ['stalled', 'noQuorum']
     .filter((state) => state in shardStates)
     .map((state) => `the shard's state was ${state} in ${shardStates[state]} polls`)
@@ -29,6 +30,7 @@ export function checkContracts({ effects, shardStates, paymentMs, transfers }: C
   const missing = Object.keys(effects)
     .filter((name) => effects[name] === 0)
     .map((name) => `there were no ${name}`)
+  if (2 * blocks.full < blocks.all) missing.push('fewer than half of the blocks were full')
   if (!('committing' in shardStates)) missing.push('the shard was never seen to commit')
   if (transfers.accepted === 0) missing.push('no honest transfer was accepted')
   return { violations, missing }

@@ -113,6 +113,8 @@ async function attack(run: Run, target: Target, honest: HonestClient, exits: Exi
     say('Filling a chain')
     attacker.startFilling()
     await testnet.until('the full chain refuses a transaction', () => attacker.hasFilledChain)
+    attacker.startThroughPool()
+    await testnet.until('the pool passes dear transactions on', () => attacker.hasPassedPool)
     say('The flood begins')
     fromMs = performance.now()
     attacker.startFlooding()

@@ -29,11 +29,15 @@ export const HONEST = testAccountOf(0)
 export const FILLING = testAccountOf(1)
 /** The account whose nonce 0 is never sent. */
 export const GAPPED = testAccountOf(2)
-/** The senders of the dear programs, each with the transaction that it repeats. */
-export const DEAR_SENDERS = [...DEAR_PROGRAMS, ...DEAR_PROGRAMS].map((program, index) => ({
-  account: testAccountOf(3 + index),
-  fields: { ...program.fields, to: addressOf(program), gas: DEAR_GAS },
-}))
+/**
+ * The senders of the dear programs, each with the transaction that it repeats. A sender waits for
+ * several blocks until it has its result, so it takes many of them to fill every block.
+ */
+export const DEAR_SENDERS = Array.from({ length: 240 }, (_, index) => {
+  const program = must(DEAR_PROGRAMS[index % DEAR_PROGRAMS.length], 'there are programs')
+  const fields = { ...program.fields, to: addressOf(program), gas: DEAR_GAS }
+  return { account: testAccountOf(3 + index), fields }
+})
 /** An `eth_call` that loops until it has used all the gas that a call gets. */
 export const LOOPING_CALL = { to: addressOf(must(DEAR_PROGRAMS[0], 'there are programs')) }
 
