@@ -261,6 +261,6 @@ export async function runMeasured(
   run: (seconds: number) => Promise<Outcome>,
 ): Promise<Outcome> {
   const first = await run(seconds)
-  const isTooShort = first.code === 3 && first.output.includes('Nothing was measured')
+  const isTooShort = first.code === 3 && /(?:Nothing|No rate) was measured/.test(first.output)
   return isTooShort ? run(4 * seconds) : first
 }

@@ -98,7 +98,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a shard stands after its first block': [{ withoutBlocks: [1, 60] }, 'failed', /from 1\.00 s on/],
   'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /stalled for 57\.0 s/],
   'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
-  'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block,/],
+  'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block\./],
   'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
   'it does not recover from a fault': [
     { withoutBlocks: [5, 60], marks: [fault(5, 10)] },
@@ -113,7 +113,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a fault that the LoadTest does not have stops it': [
     { ...STANDS, marks: [fault(5, 45, { unplanned: true })] },
     'failed',
-    /stalled/,
+    /stalled for 40\.0 s of 60\.0 s\. Meanwhile/,
   ],
   'blocks are 15 s apart': [{ blockSeconds: 15 }, 'passed', /is met\. Note: Safety/],
   'the generator is late, and no figure is asked for': [

@@ -286,3 +286,9 @@ test('a validator restart inside the window makes the bottleneck unknown', () =>
   const before = withMarks(result, [{ kind: 'restart', atMs: 1_000, text }])
   assert.deepEqual(before.bottleneck, result.bottleneck, 'outside of the window')
 })
+
+test('commits that all missed the window are not called nothing, and the advice is a longer load', () => {
+  const late = { ...GOOD, criteria: noRate, committedPerSecond: 0, p99: p99Of(18_272) }
+  assert.match(verdictOf(late).reasons.join(), /^No rate was measured: .*latency.*18\.3 s/)
+  assert.match(verdictOf({ ...late, p99: null }).reasons.join(), /^Nothing was measured/)
+})

@@ -107,12 +107,19 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
       : [...gasLoadsOf(chain), ...nodeLoadsOf(result, chain)]),
   ]
   const { generator, steadyState, counts } = result
-  // A late generator is not to blame if the chain would have taken no more from a punctual one.
+  // A late generator is not to blame if the chain would have taken no more from a punctual one, or
+  // if a full processor delayed it together with the validators.
   const isHeldUp = loads.some(
     ({ kind, load, limit }) =>
-      ['requestLimit', 'gasLimit', 'pool'].includes(kind) && (load ?? 0) >= limit,
+      ['requestLimit', 'gasLimit', 'pool', 'cpu'].includes(kind) && (load ?? 0) >= limit,
   )
-  if (generator.wasLimit && !isHeldUp && counts.unobserved === 0)
+  const isLate = generator.wasLimit && !isHeldUp && counts.unobserved === 0
+  if (isLate && testnet && result.resources === null) {
+    const text =
+      'The load generator fell behind and no validator’s metrics could be read, so all of them may be short of CPU.'
+    return { kind: 'unknown', text, loads }
+  }
+  if (isLate)
     return {
       kind: 'generator',
       text: `The load generator: ${generator.reasons.join('; ')}.`,

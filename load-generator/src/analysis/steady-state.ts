@@ -203,6 +203,9 @@ function findingsOf(tested: Tested): readonly Finding[] {
   return findings
 }
 
+/** An interval that needs a still longer run comes from outliers, so its width predicts nothing. */
+const ADVISED_TIMES_MAX = 25
+
 /** Why the state is unknown. */
 function tooShortFindingsOf(
   settled: Settled,
@@ -218,7 +221,11 @@ function tooShortFindingsOf(
   const wanted = 100 * HALF_WIDTH_MAX
   // An interval narrows with the square root of the run's length.
   const times = Math.ceil((share / wanted) ** 2)
-  const advice = rate.value > 0 ? `; try a run ${times} times as long` : ''
+  const remedy =
+    times <= ADVISED_TIMES_MAX
+      ? `; try a run ${times} times as long`
+      : ': commits were few or came in bursts, as they do after a stall'
+  const advice = rate.value > 0 ? remedy : ''
   const reason = `too short: the rate is known to ± ${share} % only, ± ${wanted} % are needed${advice}`
   return [{ cause: 'tooShort', reason }]
 }

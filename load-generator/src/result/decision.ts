@@ -209,8 +209,14 @@ function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): r
 }
 
 /** Why there are no figures; nothing when something was measured. */
-function gapOf({ sent, committedPerSecond }: Evidence): readonly string[] {
+function gapOf({ sent, committedPerSecond, p99, pauses }: Evidence): readonly string[] {
   if (sent === 0) return ['Nothing was measured: the load sent no transaction']
   if (committedPerSecond > 0) return []
-  return ['Nothing was measured: no transaction was seen to commit in the window']
+  // After a resharding, the latency may be that of another stage than the one without a rate.
+  if (p99 === null || pauses !== undefined)
+    return ['Nothing was measured: no transaction was seen to commit in the window']
+  return [
+    'No rate was measured: all commits came before or after the window. Let the load last ' +
+      `several times as long as the latency, which reached ${timeText(p99.ms)}`,
+  ]
 }

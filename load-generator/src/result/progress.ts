@@ -66,7 +66,6 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
         ? standstillOf(name, rows, {
             intervalMs: result.series.intervalMs,
             usualGap,
-            nodes: terms.nodes,
             isLoaded: shard.sent > 0,
           })
         : withoutBlock(name, shard, result)
@@ -87,7 +86,7 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
 function withoutBlock(
   name: string,
   { shard, sent }: Part['shards'][number],
-  { unseen, counts, chain }: LoadResult,
+  { unseen, counts }: LoadResult,
 ): readonly ShardProgress[] {
   if (unseen.some((each) => each.shard === shard && each.untilMs === null))
     return [{ outcome: 'unknown', text: null }]
@@ -95,13 +94,7 @@ function withoutBlock(
   if (sent === 0) return [{ outcome: 'unknown', text: `${name} got no load and made no block` }]
   if (counts.unobserved > 0 && counts.lost === 0)
     return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
-  const { nodes } = termsOf({ chain })
-  return [
-    {
-      outcome: 'missed',
-      text: `${name} made no block, although enough of its ${nodes} answered to report one`,
-    },
-  ]
+  return [{ outcome: 'missed', text: `${name} made no block` }]
 }
 
 function unobservedProgressOf(rows: readonly Row[]): readonly ShardProgress[] {
@@ -116,7 +109,6 @@ function standstillOf(
   run: {
     readonly intervalMs: number
     readonly usualGap: number
-    readonly nodes: string
     readonly isLoaded: boolean
   },
 ): readonly ShardProgress[] {
@@ -133,19 +125,18 @@ function standstillOf(
   const isForGood = !rows.some(
     (row) => (row.hasBlock || row.isUnseen) && row.atMs > (last[0]?.atMs ?? 0),
   )
-  const answered = `although enough of its ${run.nodes} answered to report a block`
   if (last.length >= rowsMin && isForGood) {
     const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
-    return [{ outcome: 'missed', text: `${name} made no block from ${from} on, ${answered}` }]
+    return [{ outcome: 'missed', text: `${name} made no block from ${from} on` }]
   }
   const failingRowsMin = Math.max(rowsMin, FAILING_STALL_MS_MIN / intervalMs)
   const long = unexplainedRuns.find(({ length }) => length >= failingRowsMin)
   if (long !== undefined)
-    return [{ outcome: 'missed', text: `${name} stalled for ${lengthOf(long)}, ${answered}` }]
+    return [{ outcome: 'missed', text: `${name} stalled for ${lengthOf(long)}` }]
   const judged = rows.filter(({ isPaused }) => !isPaused)
   const stoodMs = unexplained.length * intervalMs
   if (unexplained.length > judged.length / 2) {
-    const text = `${name} stalled for ${lengthOf(unexplained)} of ${lengthOf(judged)}, ${answered}`
+    const text = `${name} stalled for ${lengthOf(unexplained)} of ${lengthOf(judged)}`
     return [{ outcome: 'missed', text, stoodMs }]
   }
   const cause = unexplained.length === 0 ? ' under a fault' : ''

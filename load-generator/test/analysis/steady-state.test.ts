@@ -90,6 +90,8 @@ test('a run of a few seconds, or with a few transactions, is too short to tell',
   const rare = run(5, 30_000, { seed: 1, noise: 0 })
   assert.equal(rare.kind, 'unknown')
   assert.match(rare.reasons.join(), /known to ± \d+ % only, .* try a run \d+ times as long/)
+  const uneven = run(0.3, 30_000, { seed: 1, noise: 0 })
+  assert.match(uneven.reasons.join(), /known to ± \d+ % only, .*: commits were few or came in/)
   const columns = observed([], 30_000)
   const nothing = steadyStateOf({ columns, warmUpMs: null, generatorReasons: [] })
   assert.equal(nothing.kind, 'unknown')

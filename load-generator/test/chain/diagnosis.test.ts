@@ -4,6 +4,7 @@ import { createServer } from 'node:http'
 import { test } from 'node:test'
 import { chainLimitOf, gasOf } from '../../src/analysis/chain-limit.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
+import { marksOfChains } from '../../src/drivers/chain/block-gaps.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
@@ -63,6 +64,41 @@ test('a late generator is the bottleneck only while blocks have room', () => {
   assert.equal(chainLimitOf(late, chainWith(100)).kind, 'gasLimit')
   const unseen = { ...late, counts: { ...late.counts, unobserved: 315 } }
   assert.equal(chainLimitOf(unseen, chainWith(40)).kind, 'unknown')
+})
+
+test('a late generator is not blamed where a testnet’s processor was full, or may have been', () => {
+  const late = exampleResult({ generator: { ...exampleResult().generator, wasLimit: true } })
+  const chain = { ...chainWith(40), testnet: { shards: 1, chains: [0], behindShare: 0 } }
+  const kindAt = (load: number) => {
+    const loads = [{ kind: 'cpu' as const, load, limit: 0.9, text: 'busy' }]
+    return chainLimitOf({ ...late, bottleneck: { kind: 'none', text: '', loads } }, chain).kind
+  }
+  assert.deepEqual([kindAt(0.5), kindAt(0.99)], ['generator', 'cpu'])
+  assert.equal(chainLimitOf({ ...late, resources: null }, chain).kind, 'unknown')
+})
+
+test('gaps between blocks are one event if they follow each other or overlap on several chains', () => {
+  const chainSeenAt = (seconds: readonly number[], index: number) => {
+    const network = { endpoints: [], quorum: 1, blockMs: 500, lagBlocks: 0, isIdle: false }
+    const timeLine = new TimeLine(network)
+    for (const [height, second] of seconds.entries()) {
+      const header = { height, transactions: 0, gas: null }
+      timeLine.onBlock({ header, seenMs: second * 1_000 } as Parameters<TimeLine['onBlock']>[0])
+    }
+    return { index, marks: timeLine.marks }
+  }
+  const textsOf = (...chains: readonly (readonly number[])[]) =>
+    marksOfChains(chains.map(chainSeenAt)).map(({ text }) => text)
+  assert.deepEqual(textsOf([1, 6, 6, 11, 11.1, 18, 19, 20, 21, 26]), [
+    'Chain 0: Blocks were seen late or in bursts for 17.0 s',
+    'Chain 0: No block was seen for 5.00 s',
+  ])
+  assert.deepEqual(textsOf([1, 21], [1, 2], [1.5, 22]), [
+    'Chains 0, 2: No block was seen for 19.5 s',
+  ])
+  assert.deepEqual(textsOf([1, 6, 12], [4, 9, 15]), [
+    'Chains 0, 1: Blocks were seen late or in bursts for 15.0 s',
+  ])
 })
 
 test('a run that a limit shaped, or that overloaded the chain, does not pass', () => {

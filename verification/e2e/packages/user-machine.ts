@@ -94,7 +94,10 @@ export class UserMachine {
    */
   async mustMeasure(line: string): Promise<string> {
     const { code, text } = await this.run(`${line} --rate 10 --duration 6s`)
-    if (code !== 0 && /Nothing was measured|^Committed +0\.0\/s|no\s+progress/m.test(text))
+    if (
+      code !== 0 &&
+      /(?:Nothing|No rate) was measured|^Committed +0\.0\/s|no\s+progress/m.test(text)
+    )
       return this.must(`${line} --rate 10 --duration 60s`)
     assert.equal(code, 0, `${line}\n${text}`)
     return text

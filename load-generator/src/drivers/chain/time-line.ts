@@ -1,8 +1,8 @@
-import { timeText } from '../../report/figures.ts'
 import type { BlockSample } from '../../result/chain-shape.ts'
 import type { ResultMark } from '../../result/series-shape.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import type { Sighting } from './agreement.ts'
+import { gapMark, isGap, joinedGaps } from './block-gaps.ts'
 import type { Outage } from './follower.ts'
 import type { Network } from './network.ts'
 
@@ -38,8 +38,10 @@ export class TimeLine {
 
   onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
     if (seenMs - this.#blockMs > this.stallMs && !this.#network.isIdle) {
-      const text = `No block was seen for ${timeText(seenMs - this.#blockMs)}`
-      this.#mark({ kind: 'note', atMs: this.#blockMs, untilMs: seenMs, text })
+      const [gap, last] = [gapMark(this.#blockMs, seenMs), this.marks.findLast(isGap)]
+      const joined = last && joinedGaps(last, gap)
+      if (last && joined) Object.assign(last, joined)
+      else this.#mark(gap)
     }
     this.#blockMs = seenMs
     if (gas === null) return

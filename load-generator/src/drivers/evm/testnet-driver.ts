@@ -9,6 +9,7 @@ import {
   type OpenDriver,
 } from '../../driver.ts'
 import { mergeObservations } from '../../result/chain.ts'
+import { marksOfChains } from '../chain/block-gaps.ts'
 import { RpcNodeWatch } from './rpc-node-watch.ts'
 
 const NO_ARRIVALS: DueArrivals = { take: () => NOTHING_DUE }
@@ -90,8 +91,8 @@ export class EvmTestnetDriver implements Driver {
     const { shards, chains } = this.#loaded
     const ends = this.#lanes.map(({ driver }) => driver.end(sentByMs))
     const seen = ends.map(({ chain }) => must(chain, 'the driver of a chain observes it'))
-    const marks = seen.flatMap((each, place) =>
-      each.marks.map((mark) => ({ ...mark, text: `Chain ${chains[place]?.index}: ${mark.text}` })),
+    const marks = marksOfChains(
+      chains.map(({ index }, place) => ({ index, marks: seen[place]?.marks ?? [] })),
     )
     const { behindShare } = this.#watch
     return {

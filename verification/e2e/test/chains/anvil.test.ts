@@ -75,7 +75,7 @@ test('a node that is stopped for five seconds shows in the latency', async (cont
   await chain.recount(run)
 })
 
-test('a node that hangs for most of a run is not said to have answered', async (context) => {
+test('a node that hangs for most of a run is not said to have stalled', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 0.5')
   const load = chain.load('--rate 20 --duration 20s')
   await chain.loaded(20)
@@ -84,7 +84,7 @@ test('a node that hangs for most of a run is not said to have answered', async (
   chain.node.child.kill('SIGCONT')
   const run = await load.report()
   assert.deepEqual([run.verdict.kind, run.counts.committed], ['undecided', run.counts.sent])
-  assert.doesNotMatch(run.output, /although enough of its endpoints answered/)
+  assert.doesNotMatch(run.output, /stalled for \S+ s of |made no block from/)
   await chain.recount(run)
 })
 
