@@ -40,7 +40,9 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   const available = availableCondition(snapshot)
   const obstacle = obstacleOf(snapshot, available)
   const degraded = degradedBy(obstacle)
-  const progressing = explained(progressingCondition(snapshot), obstacle)
+  const moving = progressingCondition(snapshot)
+  const progressing =
+    obstacle === null ? withAwaited(snapshot, moving) : explained(moving, obstacle)
   const ready = explained(readyCondition(snapshot, progressing, available), obstacle)
   const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
   // Without this a testnet whose pods are all ready would count as healthy while it stands.
@@ -66,6 +68,25 @@ function explained(condition: ConditionUpdate, obstacle: Cause | null): Conditio
   return { ...condition, reason: obstacle.reason, message }
 }
 
+/**
+ * Adds what new validators wait for. They report no CPU figures before they answer, so a lack of
+ * CPU can only be named as a likely cause.
+ */
+function withAwaited(
+  { hub, desired }: StatusSnapshot,
+  progressing: ConditionUpdate,
+): ConditionUpdate {
+  const { resharding } = hub.plan
+  const isStandingBy = progressing.reason === 'Resharding' && resharding?.phase === 'standby'
+  const isAwaited = isStandingBy
+    ? resharding.done < resharding.total
+    : progressing.status === 'True' && progressing.reason === 'StartingValidators'
+  if (!isAwaited) return progressing
+  const peers = isStandingBy ? 'the old network' : 'a quorum of their shard'
+  const awaited = `New validators have to start and connect to ${peers}, which can take minutes if they are short of CPU. See: kubectl shardnet logs ${desired.metadata.name}`
+  return { ...progressing, message: `${progressing.message.replace(/\.?$/, '.')} ${awaited}` }
+}
+
 function readyCondition(
   snapshot: StatusSnapshot,
   progressing: ConditionUpdate,
@@ -81,7 +102,12 @@ function readyCondition(
     return { type: 'Ready', status: 'Unknown', ...unseen }
   const was = snapshot.before.conditions?.find(({ type }) => type === 'Ready')
   // Validators that answer will soon show a block or a stall, so Ready waits for that.
-  const isWatched = servingShards(snapshot).every(({ status }) => status.observedTime !== undefined)
+  // A member that has reached any validator can reach the others in its cluster too.
+  const reached = [...snapshot.shards, ...(snapshot.older ?? [])].flatMap(({ plan, status }) =>
+    status.observedTime === undefined ? [] : [plan.cluster],
+  )
+  const clusters = new Set(reached)
+  const isWatched = servingShards(snapshot).every(({ plan }) => clusters.has(plan.cluster))
   const isEarly = available.reason === 'NotObserved' && isWatched && was?.status === 'False'
   if (planned.status === 'True' && isEarly)
     return { ...planned, status: 'False', reason: was.reason, message: available.message }

@@ -65,7 +65,10 @@ function reshardedEvents({ before, after }: StatusChange): readonly PlannedEvent
   const last = after.lastResharding
   if (last === undefined || last.to.generation === before.lastResharding?.to.generation) return []
   const { from, to, pause, accounts, cells, supply } = last
-  const paused = pause === undefined ? 'a pause of unknown length' : `a pause of ${pause}`
+  const paused =
+    pause === undefined
+      ? 'a pause whose start or end the validators did not report in time'
+      : `a pause of ${pause}`
   const note =
     `Generation ${to.generation} (shards: ${to.shards}) took over from generation ${from.generation} (shards: ${from.shards}) after ${paused}. ` +
     `Its validators report ${accounts} accounts, ${cells} cells and a supply of ${supply}.`

@@ -295,3 +295,40 @@ test('unmeasured figures are left out, and a shard spread over clusters is count
   const snapshot = lifecycleSnapshot(spread, [[spread, { ...part, ...work }]])
   assert.partialDeepStrictEqual(testnetStatus(snapshot), { ...work, committedPerSecond: 1_800 })
 })
+
+test('Ready waits for a shard that has not answered yet, if another in its cluster has', () => {
+  const silent = { ...running, conditions: [] }
+  const seen = { ...running, observedTime: '1970-01-01T00:00:00Z' }
+  const waiting = { type: 'Ready', status: 'False', reason: 'Starting', message: '' } as const
+  const before = { conditions: [...mergeConditions([], [waiting], 1, 0)] }
+  const readyOf = (...reports: readonly Report[]) =>
+    testnetConditions(snapshotOf(reports, before, 0))[0]?.status
+  assert.equal(readyOf(seen, silent), 'False')
+  assert.equal(readyOf(seen, seen), 'True')
+  assert.equal(readyOf(silent, silent), 'True', 'an operator outside the cluster counts pods')
+})
+
+test('a testnet says what its new validators wait for, at its start and in standby', () => {
+  const three = withSpec({ shards: 3 })
+  const messageOf = (...args: Parameters<typeof lifecycleSnapshot>) =>
+    testnetStatus(lifecycleSnapshot(...args)).message ?? ''
+  const awaited = /[^.]\. New validators have to start and .* short of CPU.*shardnet logs/
+  assert.match(messageOf(desired, [[desired, {}]]), awaited)
+  assert.doesNotMatch(messageOf(desired, [[desired, running]]), awaited)
+  const snapshot = lifecycleSnapshot(three, [[desired, running]])
+  const { network, shards } = snapshot.hub.plan
+  const old = networkPlanOf(desired, 1)
+  const generations = [
+    {
+      network: old,
+      networkId: 'id',
+      shards: shardPlansOf(desired, old).map((plan) => ({ plan, readyValidators: VALIDATORS })),
+    },
+    { network, networkId: 'next', shards: shards.map((plan) => ({ plan, readyValidators: 0 })) },
+  ]
+  const hub = planHub(three, hubSnapshot({ ...NOTHING_OBSERVED, generations }, clustersOf(three)))
+  const fresh = shards.map((plan) => ({ plan, status: {}, isReported: true, ageMs: 0 }))
+  const standby = testnetStatus({ ...snapshot, hub, shards: fresh })
+  assert.equal(standby.state, 'Resharding: standby 0/12')
+  assert.match(standby.message ?? '', awaited)
+})

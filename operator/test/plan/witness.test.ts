@@ -6,8 +6,10 @@ import { Fault } from '../../src/api/fault.ts'
 import { Observations } from '../../src/api/observations.ts'
 import { type Testnet, ValidatorPod } from '../../src/api/testnet.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
+import { mergeConditions } from '../../src/plan/conditions.ts'
 import { exactMoment } from '../../src/plan/fault-order.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
+import { CPU_ADVICE } from '../../src/plan/shard-health.ts'
 import { shardPlansOf, validatorsOf } from '../../src/plan/shard-plan.ts'
 import { EDITS, observe } from '../../src/plan/witness/observe.ts'
 import type { Census, SeenPod, Sight } from '../../src/plan/witness/sight.ts'
@@ -238,4 +240,18 @@ test('endless failures keep the recorded events and deviations within their limi
   const result = resultAfter([-5], ...looks, [25, { spec: { image: 'x'.repeat(5_000) } }])
   assert.equal(result.verdict.kind, 'invalid')
   assert.match(lines(result).at(-1) ?? '', /than the operator could record/)
+})
+
+test('a lack of CPU is an event of the run, even if a Shard reports it only after the end', () => {
+  const message = `The shard commits blocks. ${CPU_ADVICE}`
+  const update = { type: 'Available', status: 'True', reason: 'Committing', message } as const
+  const conditions = [...mergeConditions([], [update], 1, 0)]
+  const reportedAt = (seconds: number): Look => {
+    const status = { conditions, observedTime: exactMoment(at(seconds)) }
+    return { sets: sightAt(0).sets.map(({ plan }) => ({ plan, status })) }
+  }
+  const { verdict } = resultAfter([-5], [20], [45, reportedAt(40)], [55, reportedAt(50)])
+  assert.equal(verdict.reasons.length, 1)
+  assert.match(verdict.reasons.join(), /^Meanwhile, at 10\.0 s: .* short of CPU.*requests\.cpu/)
+  assert.deepEqual(resultAfter([-5], [31], [70, reportedAt(65)]).marks, [])
 })

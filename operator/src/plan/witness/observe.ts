@@ -8,6 +8,7 @@ import {
 import { quantityText } from '../../api/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { exactMoment } from '../fault-order.ts'
+import { CPU_ADVICE } from '../shard-health.ts'
 import { DIGEST, factsAfter } from './facts.ts'
 import { outagesAfter } from './outages.ts'
 import { bounded, witnessedClusterName, type Sight, manifestValueText } from './sight.ts'
@@ -43,6 +44,8 @@ export const AWAY_MS = 45_000
 /** The room reserved for deviations, so that other events cannot crowd them out. */
 const DEVIATIONS_MAX = 24
 const VALUE_CHARACTERS_MAX = 200
+/** The time over which a validator averages its wait for a processor. */
+const CPU_WAIT_WINDOW_MS = 30_000
 
 /** The record of a run after one more observation. Pure. */
 export function observe(before: Observations | undefined, sight: Sight): Observations {
@@ -143,14 +146,19 @@ function otherImage(
   return [{ kind: 'Deviation', subject: DIGEST, from: podsSeenAt ?? since, until, text }]
 }
 
-/** Begins, updates and ends what lasts: Faults of others, rollouts, and clusters out of sight. */
+/** Begins, updates and ends what lasts: others' Faults, rollouts, lack of CPU, unseen clusters. */
 function withLasting(
   known: readonly ObservedEvent[],
   sight: Sight,
   since: string,
 ): readonly ObservedEvent[] {
   const now = exactMoment(sight.nowMs)
-  const current = [...faultsOfOthers(sight, since), ...rollout(sight), ...unseenClusters(sight)]
+  const current = [
+    ...faultsOfOthers(sight, since),
+    ...rollout(sight),
+    ...starvation(sight),
+    ...unseenClusters(sight),
+  ]
   const isSame = (one: ObservedEvent, other: ObservedEvent): boolean =>
     one.subject === other.subject && (one.until === undefined || one.kind === 'Fault')
   const kept = known.map((event) => {
@@ -180,6 +188,18 @@ function rollout({ status, nowMs }: Sight): readonly ObservedEvent[] {
   if (progressing?.reason !== 'RollingOut') return []
   const text = 'A rolling update replaced validators'
   return [{ kind: 'Change', subject: 'rollout', from: exactMoment(nowMs), text }]
+}
+
+/** The event for a lack of CPU, which a generator misses when starved validators answer late. */
+function starvation({ sets }: Sight): readonly ObservedEvent[] {
+  const observedTime = sets.find(({ status }) =>
+    status.conditions?.some(({ message }) => message.includes(CPU_ADVICE)),
+  )?.status.observedTime
+  if (observedTime === undefined) return []
+  const from = exactMoment(Date.parse(observedTime) - CPU_WAIT_WINDOW_MS)
+  const advice = 'raise spec.resources.requests.cpu and any limits.cpu of the Testnet'
+  const text = `Validators were short of CPU and mostly waited for a processor; ${advice}`
+  return [{ kind: 'Change', subject: 'cpu', from, text }]
 }
 
 function unseenClusters({ censuses, nowMs }: Sight): readonly ObservedEvent[] {
