@@ -90,15 +90,16 @@ async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   if (!hasShards) await refuseUnseen(name, flags)
   // A member has Shards, and no Testnet.
   const isMember = hasShards && (await testnetField(name, '.metadata.name', flags)) === ''
-  const ofHub = [
-    ['get', testnet],
-    ['get', testnet, `--output=go-template=\n${DETAILS}\n`],
-  ]
-  for (const words of [...(isMember ? [] : ofHub), ...(hasShards ? [shards] : [])]) {
-    const code = await kubectl(words, flags)
+  if (!isMember) {
+    const code = await kubectl(['get', testnet], flags)
     if (code !== exitCode.passed) return code
+    const words = ['get', testnet, `--output=go-template=${DETAILS}`]
+    const details = await kubectlOutput(words, flags, 'inherit')
+    if (details === null) return exitCode.platformFailed
+    const { withoutRepeats } = await import('../view/condition-lines.ts')
+    process.stdout.write(`\n${withoutRepeats(details.split('\n')).join('\n')}\n\n`)
   }
-  return exitCode.passed
+  return hasShards ? kubectl(shards, flags) : exitCode.passed
 }
 
 /** The value of `--max-log-requests`, above which kubectl refuses to follow more pods. */
