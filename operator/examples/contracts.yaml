@@ -1,5 +1,6 @@
 # Four Ethereum chains on two shards, under transfers of an ERC-20 token.
-# Try: npm start -- operator/examples/contracts.yaml
+# In a cluster: kubectl create -f operator/examples/contracts.yaml
+# On this machine: npx shardnet start operator/examples/contracts.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -9,6 +10,9 @@ spec:
   genesis:
     evm:
       chains: 4
+  resources:
+    requests: { cpu: 100m, memory: 512Mi }
+    limits: { cpu: '1', memory: 1Gi }
 ---
 apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
@@ -21,3 +25,6 @@ spec:
   arrivals:
     schedule:
       - { rate: 200, for: 30s }
+  resources:
+    requests: { cpu: 100m, memory: 192Mi }
+    limits: { cpu: '1', memory: 1Gi }

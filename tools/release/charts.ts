@@ -17,6 +17,7 @@ export const EXAMPLES = {
   'operator/examples/load.yaml': 'loadtest.yaml',
   'operator/examples/long-load.yaml': 'long-load.yaml',
   'operator/examples/fault.yaml': 'fault.yaml',
+  'operator/examples/contracts.yaml': 'contracts.yaml',
 } as const
 
 const NAMESPACE = 'shardnet'

@@ -2,21 +2,35 @@ import type { V1Job } from '@kubernetes/client-node'
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { parse } from 'yaml'
+import { parseAllDocuments } from 'yaml'
 import { LoadTest } from '../../src/api/load-test.ts'
+import { Testnet } from '../../src/api/testnet.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { loadObjects } from '../../src/objects/load-job.ts'
 import { safetyObjects } from '../../src/objects/safety-job.ts'
+import { memoryProblem } from '../../src/plan/evm-chains.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
 import { safetyBudgetOf } from '../../src/plan/safety-plan.ts'
 
 const CONTEXT = { namespace: 'default', owner: null }
 const loaded = { network: networkPlanOf(goldenTestnet(), 1), book: { local: [], gateways: [] } }
 
-for (const file of ['load.yaml', 'long-load.yaml'])
+function documentsOf(file: string): readonly unknown[] {
+  const text = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')
+  return parseAllDocuments(text).map((document): unknown => document.toJS())
+}
+
+for (const file of ['cluster.yaml', 'contracts.yaml'])
+  test(`the validators of ${file} have the limits that a quota may demand, and fit them`, () => {
+    const testnet = Testnet.parse(documentsOf(file)[0])
+    const { limits } = testnet.spec.resources
+    assert.ok(limits?.cpu && limits.memory)
+    assert.equal(memoryProblem(networkPlanOf(testnet, 1), limits.memory), null)
+  })
+
+for (const file of ['load.yaml', 'long-load.yaml', 'contracts.yaml'])
   test(`both Jobs of ${file} have every request and limit that a quota may demand`, () => {
-    const text = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')
-    const loadTest = LoadTest.parse(parse(text))
+    const loadTest = LoadTest.parse(documentsOf(file).at(-1))
     const safety = {
       ...{ name: 'safety', testnet: 'demo', labels: {}, dataSecret: '', image: 'image' },
       ...{ pod: loadTest.spec, networks: [loaded], serving: 1 },
