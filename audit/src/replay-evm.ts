@@ -157,7 +157,7 @@ export class ReplayEvm {
 }
 
 /** Whether a candidate with this result is in its chain's block. */
-export function isIncluded({ result }: { readonly result: Result }): boolean {
+function isIncluded({ result }: { readonly result: Result }): boolean {
   return result === 'OK' || result === 'REVERTED'
 }
 
