@@ -40,6 +40,7 @@ export function allSteps(form: Form): readonly ChosenStep[] {
   if (form.short === true) return fixedList(form)
   return steps.flatMap((each) => {
     const { step } = each
+    if ('dataVariable' in step && process.env[step.dataVariable] === undefined) return []
     const forms = [form]
     if (form.kubernetes === undefined && needsKubernetes(step)) {
       if (hasShortForm(each)) forms.push({ ...form, short: true })

@@ -36,6 +36,8 @@ export interface TestStep {
   /** Default values of environment variables. */
   readonly variables?: Readonly<Record<string, string>>
   readonly needs?: readonly Need[]
+  /** The variable that names outside data for the step. Without it, `--all` leaves the step out. */
+  readonly dataVariable?: string
   readonly shared?: Shared
   /** Makes `--all` run the step on the newest Kubernetes as well. */
   readonly alsoOnNewest?: true

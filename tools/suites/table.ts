@@ -88,9 +88,15 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     'wrong-lanes': { files: ['node/test/signatures/wrong-lanes.test.ts'] },
   },
   evm: {
-    schemas: { files: ['rpc-node/test/eth-schemas.test.ts'] },
+    schemas: {
+      files: ['rpc-node/test/eth-schemas.test.ts'],
+      dataVariable: 'SHARDNET_EXECUTION_APIS',
+    },
     meter: { files: ['node/test/evm/slow/meter.test.ts'] },
-    'state-tests': { files: ['node/test/evm/slow/state-tests.test.ts'] },
+    'state-tests': {
+      files: ['node/test/evm/slow/state-tests.test.ts'],
+      dataVariable: 'SHARDNET_STATE_TESTS',
+    },
     'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
     'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
     clients: { files: ['verification/e2e/test/evm/clients.test.ts'] },

@@ -103,6 +103,11 @@ describe('the table of suites', () => {
     assert.deepEqual(on('newest'), ['api-server', 'control-plane:operator', 'pods:testnet'])
   })
 
+  test('leaves a step out of --all while its outside data is missing', () => {
+    const hasData = process.env['SHARDNET_STATE_TESTS'] !== undefined
+    assert.equal(all.map(({ name }) => name).includes('evm:state-tests'), hasData)
+  })
+
   test('names only scripts and paths that exist', () => {
     const { scripts } = JSON.parse(read('package.json'))
     const steps = [...all, ...allSteps({ exhaustive: true }), ...fixedList({})]
