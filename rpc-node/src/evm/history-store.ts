@@ -9,6 +9,8 @@ export type Change = readonly [key: Buffer, value: Uint8Array | null]
 
 /** A file with this name says that a read has found the database damaged. */
 const DAMAGE_MARK = 'DAMAGED'
+/** LevelDB passes on the system's text for an error, and not its code. */
+const SHORTAGE = /too many open files|no space left|quota exceeded|cannot allocate memory/i
 const LEVEL_OPTIONS = {
   keyEncoding: 'buffer',
   valueEncoding: 'buffer',
@@ -28,7 +30,7 @@ export class HistoryStore {
 
   /**
    * Opens the database. It is replaced by an empty one if it is damaged or not `isUsable`.
-   * @throws FolderInUseError
+   * @throws FolderInUseError, or LevelDB's error if the machine lacks files, space or memory.
    */
   static async open(folder: string, isUsable: (store: HistoryStore) => boolean) {
     mkdirSync(folder, { recursive: true })
@@ -39,6 +41,10 @@ export class HistoryStore {
       if (!existsSync(join(folder, DAMAGE_MARK)) && isUsable(store)) return store
     } catch (error) {
       throwIfLocked(folder, error)
+      if (isShortage(error)) {
+        await level.close()
+        throw error
+      }
     }
     await level.close()
     rmSync(folder, { recursive: true, force: true })
@@ -87,10 +93,18 @@ export class HistoryStore {
   #markDamaged(cause: unknown): unknown {
     // A read that failed because the store was closing is no sign of damage.
     if (this.#level.status !== 'open') return cause
+    if (isShortage(cause))
+      return (this.problem ??= new Error(`${this.#level.location} cannot be read`, { cause }))
     this.problem ??= new Error(`${this.#level.location} is damaged`, { cause })
     writeFileSync(join(this.#level.location, DAMAGE_MARK), '')
     return this.problem
   }
+}
+
+/** Whether an error comes from a resource that ran out, and so says nothing about the data. */
+function isShortage(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  return SHORTAGE.test(error.message) || isShortage(error.cause)
 }
 
 function valueOf(key: Buffer, stored: Buffer): Buffer {
