@@ -49,6 +49,7 @@ const WRITERS = {
   'cli/src/run/monitor-files.ts': 'fixed names in the folder of a testnet',
   'cli/src/run/monitor.ts': 'fixed names in the folder of a testnet',
   'cli/src/run/report-files.ts': 'looks at what a result or page holds',
+  'cli/src/run/results.ts': 'removes only a folder that it made and that is still empty',
   'cli/src/sweep/run-sweep.ts': 'the files of a sweep, unless a user has files of their names',
   'cli/src/typed-file.ts': 'writes new files, and that of --json after a look at what it holds',
   'operator/src/local/admin-secret.ts': 'a fixed name in the folder of a testnet',
