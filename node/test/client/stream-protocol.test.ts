@@ -66,12 +66,12 @@ test('the bytes are those of docs/reference/wire-format.md', () => {
   )
 })
 
-test('refusal codes are 1 to 20 and name themselves', () => {
+test('refusal codes are 1 to 21 and name themselves', () => {
   assert.deepEqual(
     Object.values(refusalCode),
-    Array.from({ length: 20 }, (_, i) => i + 1),
+    Array.from({ length: 21 }, (_, i) => i + 1),
   )
   for (const name of REFUSAL_NAMES) assert.equal(refusalNameOf(refusalCode[name]), name)
   assert.equal(refusalNameOf(0), null)
-  assert.equal(refusalNameOf(21), null)
+  assert.equal(refusalNameOf(22), null)
 })

@@ -203,7 +203,7 @@ export function clientStreamVectors(): VectorFile {
       refusedOf('a server’s frame', 'clientFrame', welcome),
       refusedOf('a byte over', 'clientFrame', Uint8Array.of(...subscribe, 0)),
       refusedOf('a byte short', 'serverFrame', welcome.subarray(0, -1)),
-      refusedOf('refusal code 21', 'serverFrame', Uint8Array.of(17, 0, 1, 0, 0, 0, 0, 21)),
+      refusedOf('refusal code 22', 'serverFrame', Uint8Array.of(17, 0, 1, 0, 0, 0, 0, 22)),
     ],
   }
 }
