@@ -20,10 +20,12 @@ interface Setting {
   readonly liarAsksMs?: number
   /** When the shard reaches the last height at which the transactions are valid. */
   readonly validForMs?: number
+  /** The validators neither answer nor order anything before this time. */
+  readonly stalledUntilMs?: number
 }
 
 /** Loads four validators that commit 1,000 transactions a second together, in simulated time. */
-function run({ rate, liarAsksMs, validForMs = Infinity }: Setting) {
+function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Setting) {
   const total = (rate * LOAD_MS) / 1_000
   const flight = new FlightTable({ capacity: total, transactionBytesMax: 64, bytesMax: 1 << 24 })
   const tally = new Tally(1, { fromMs: 0, toMs: LOAD_MS })
@@ -59,8 +61,9 @@ function run({ rate, liarAsksMs, validForMs = Infinity }: Setting) {
   })
   for (let account = 0; (account < total || flight.count > 0) && nowMs < 90_000;) {
     nowMs += TICK_MS
-    while ((answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
-    const block = nowMs % BLOCK_MS === 0 ? validators : []
+    const isRunning = nowMs >= stalledUntilMs
+    while (isRunning && (answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
+    const block = isRunning && nowMs % BLOCK_MS === 0 ? validators : []
     for (const row of block.flatMap(({ queue }) => queue.splice(0, PER_BLOCK))) {
       longestMs = Math.max(longestMs, nowMs - (flight.scheduledMs[row] ?? 0))
       dispatcher.onOrdered(row)
@@ -86,6 +89,11 @@ test('three times the capacity waits in the generator, and the shard never runs 
   assert.ok(endMs <= 45_000 + BLOCK_MS, `${endMs}`)
   // The last transaction is due after 15 s, so only serving the oldest first gives about 30 s.
   assert.ok(longestMs < 35_000, `${longestMs}`)
+})
+
+test('validators that answer only after ten seconds are not flooded meanwhile', () => {
+  const { copies, left } = run({ rate: 3_000, stalledUntilMs: 10_000 })
+  assert.ok(left === 0 && copies < 0.1, `${left} left, ${copies} copies`)
 })
 
 for (const liarAsksMs of [0, 2 ** 32 - 1])

@@ -1,21 +1,25 @@
 /** The smallest window: the places that an admission queue keeps behind a full backlog. */
 const SIZE_MIN = 256
+/** The first window. It bounds the copies at a starved validator, whose BUSY comes seconds late. */
+const SIZE_FIRST = 1_024
 /**
- * The growth of a window for each ordered transaction. A validator that stays full refuses the
- * excess, so this is also about the share of copies in a lasting overload.
+ * The growth of a window for each ordered transaction after a BUSY. A validator that stays full
+ * refuses the excess, so this is also about the share of copies in a lasting overload.
  */
 const GROWTH = 1 / 16
 
 /**
  * Flow control for one validator: limits the transactions that it holds and no block has ordered.
- * There is no limit until it answers BUSY. The window then shrinks to what it holds, which keeps
- * its queue full, and stays closed for the pause that it asked for.
+ * Until it answers BUSY, the window grows as in TCP's slow start, to twice what is in use. It then
+ * shrinks to what the validator holds, which keeps its queue full, and stays closed for the pause
+ * that the validator asked for.
  */
 export class SendWindow {
-  #size = Infinity
+  #size = SIZE_FIRST
+  #wasBusy = false
   #held = 0
   #closedUntilMs = 0
-  #room = Infinity
+  #room = SIZE_FIRST
 
   /** Whether one more may be sent. Only `update` makes room, so that nothing jumps the queue. */
   get hasRoom(): boolean {
@@ -28,11 +32,13 @@ export class SendWindow {
   }
 
   onOrdered(): void {
-    this.#size += GROWTH
+    if (this.#wasBusy) this.#size += GROWTH
+    else if (2 * this.#held > this.#size) this.#size += 1
   }
 
   /** Records that the validator refused `count` transactions and asked for a pause. */
   onBusy(count: number, pauseMs: number, nowMs: number): void {
+    this.#wasBusy = true
     this.#held -= count
     this.#size = Math.max(SIZE_MIN, this.#held)
     this.#room = 0
