@@ -168,7 +168,7 @@ describe('a testnet of real pods that is resharded', () => {
     await node.untilShows('Available', ({ state }) => state === 'Available')
     for (const id of [...payments, await node.pay()]) await node.untilFound(id)
     await searchFor(tab, payments[0] ?? '')
-    await untilShown(tab, '#outcome', 'Done')
+    await untilShown(tab, '.outcome', 'Done')
     await tab.close()
     await fixture.until('condition=Ready', 'testnet/demo')
   }
