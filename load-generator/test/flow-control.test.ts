@@ -62,7 +62,7 @@ function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Se
   for (let account = 0; (account < total || flight.count > 0) && nowMs < 90_000;) {
     nowMs += TICK_MS
     const isRunning = nowMs >= stalledUntilMs
-    while (isRunning && (answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
+    if (isRunning) while ((answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
     const block = isRunning && nowMs % BLOCK_MS === 0 ? validators : []
     for (const row of block.flatMap(({ queue }) => queue.splice(0, PER_BLOCK))) {
       longestMs = Math.max(longestMs, nowMs - (flight.scheduledMs[row] ?? 0))
