@@ -20,7 +20,7 @@ export class ChainActivity {
     this.#blocks = [...this.#blocks, block].slice(-NEWEST_MAX)
   }
 
-  /** Transactions are decoded only here, so the cost does not grow with the chain's rate. */
+  /** The chain's gas per second and its newest transactions, the only ones that are decoded. */
   report(nowMs: number): Pick<ChainRow, 'gasPerSecond' | 'newest'> {
     const fresh = newestIn(this.#blocks).take(NEWEST_MAX)
     this.#newest = [...fresh, ...this.#newest].slice(0, NEWEST_MAX)

@@ -11,7 +11,7 @@ export interface EthSession {
   readonly inTurn: (work: () => void) => Promise<void>
 }
 
-/** Long work, which yields wherever it can be interrupted. */
+/** A long computation with the result `T`, as a generator that yields where it may be paused. */
 export type Steps<T> = Generator<void, T, void>
 
 const SLICE_MS = 10
@@ -34,7 +34,7 @@ export async function runInSlices<T>(steps: Steps<T>, session: EthSession): Prom
 
 /** Runs one search of each client at a time, since a search holds its results until it ends. */
 export class Searches {
-  /** The end of the last search of each client that has any. */
+  /** By client address, a promise that settles when its last queued search has ended. */
   readonly #ends = new Map<string, Promise<unknown>>()
 
   run<T>(steps: Steps<T>, session: EthSession): Promise<T> {
