@@ -9,7 +9,7 @@ const MEBIBYTE = 2 ** 20
 /** The memory of a validator under load, without Ethereum chains. */
 const VALIDATOR_MEBIBYTES = 256
 
-/** One Ethereum chain of a network. */
+/** An Ethereum chain with its index, its chain id, and the shard that holds it. */
 export interface PlacedChain {
   readonly index: number
   readonly chainId: number
