@@ -1,16 +1,23 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { refusalCode } from '@shardnet/client/rpc'
+import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
+import type { ValidatorAnswer } from '../src/drivers/shardnet/connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
 import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
 /**
- * How a validator treats a transaction: it orders it after a delay in ms, refuses or ignores it.
+ * How a validator treats a transaction: it orders it after a delay in ms, refuses or ignores it,
+ * or repeats one answer in every tick.
  */
-type Conduct = (validator: number, transaction: number, nowMs: number) => number | 'refuse' | null
+type Conduct = (
+  validator: number,
+  transaction: number,
+  nowMs: number,
+) => number | 'refuse' | null | Answer
+type Answer = (reference: number) => ValidatorAnswer
 
 const TICK_MS = 100
 const TRANSACTIONS = 600
@@ -31,6 +38,13 @@ function run(conduct: Conduct) {
           happen: () => flight.generation[row] === generation && happen(),
         })
       if (does === null) return
+      if (typeof does === 'function') {
+        const repeat = (): void => {
+          dispatcher.onAnswer(link, does(row))
+          after(TICK_MS, repeat)
+        }
+        return void after(0, repeat)
+      }
       const refusals = [{ reference: row, code: refusalCode.NONCE_AHEAD }]
       if (does === 'refuse')
         return void after(0, () => dispatcher.onAnswer(link, { kind: 'refused', refusals }))
@@ -105,3 +119,23 @@ test('a refusal is retried at once on a quick shard, and seldom on a slow one', 
   )
   assert.equal(copies, 3 / TRANSACTIONS)
 })
+
+const refusalWith =
+  (code: RefusalCode): Answer =>
+  (reference) => ({ kind: 'refused', refusals: [{ reference, code }] })
+
+const repeated: Readonly<Record<string, Answer>> = {
+  BUSY: (firstReference) => ({ kind: 'busy', firstReference, count: 1, retryAfterMs: 0 }),
+  MALFORMED: refusalWith(refusalCode.MALFORMED),
+  NONCE_TAKEN: refusalWith(refusalCode.NONCE_TAKEN),
+  'an acknowledgement': (firstReference) => ({
+    kind: 'acknowledged',
+    ranges: [{ firstReference, count: 1 }],
+  }),
+}
+
+for (const [name, answer] of Object.entries(repeated))
+  test(`a validator that repeats ${name} neither multiplies nor keeps a transaction`, () => {
+    const { copies, longestMs } = run((validator) => (validator === 1 ? answer : 1_000))
+    assert.ok(copies === 0.25 && longestMs < 10_000, `${copies}, ${longestMs} ms`)
+  })

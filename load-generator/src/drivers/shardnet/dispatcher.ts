@@ -179,7 +179,7 @@ export class Dispatcher {
     switch (answer.kind) {
       case 'acknowledged':
         for (const range of answer.ranges)
-          this.#eachRow(link, range, (row) => this.#onAcknowledged(row))
+          this.#eachRow(link, range, (row) => this.#onAcknowledged(link, row))
         return
       case 'busy':
         return this.#onBusy(link, answer)
@@ -252,10 +252,24 @@ export class Dispatcher {
     }
   }
 
-  #onAcknowledged(row: number): void {
+  /**
+   * Whether a transaction was last sent to this validator, which has not turned it down. Any other
+   * answer is late or repeated, and must not cause a copy.
+   */
+  #isHeldBy(link: ValidatorLink, row: number): boolean {
+    const { validator, heldSinceMs } = this.#parts.flight
+    return validator[row] === link.seat.validator && heldSinceMs[row] !== NOT_HELD
+  }
+
+  #onAcknowledged(link: ValidatorLink, row: number): void {
     const { flight, tally, pauses, nowMs } = this.#parts
+    if (flight.acknowledged[row] === 1) {
+      // The pause counts from the send, so that repeating the answer cannot prolong it.
+      if (this.#isHeldBy(link, row))
+        flight.retryMs[row] = (flight.heldSinceMs[row] ?? 0) + pauses.acknowledgedMs
+      return
+    }
     flight.retryMs[row] = nowMs() + pauses.acknowledgedMs
-    if (flight.acknowledged[row] === 1) return
     flight.acknowledged[row] = 1
     if (flight.role[row] !== flightRole.secondLock) tally.acknowledged += 1
   }
@@ -263,26 +277,31 @@ export class Dispatcher {
   /** Shrinks the validator's window, and offers what it refused to the next validator. */
   #onBusy(link: ValidatorLink, answer: Extract<ValidatorAnswer, { kind: 'busy' }>): void {
     const { tally, pauses, nowMs } = this.#parts
+    let count = 0
+    this.#eachRow(link, answer, (row) => {
+      if (!this.#isHeldBy(link, row)) return
+      count += 1
+      this.#retryAfter(row, 0)
+    })
     tally.busy += answer.count
     // The pause allows for retries of all that was refused, but those go to other validators.
     const pauseMs = Math.min(answer.retryAfterMs, pauses.unansweredMs)
-    this.#windowOf(link.seat).onBusy(answer.count, pauseMs, nowMs())
-    this.#eachRow(link, answer, (row) => this.#retryAfter(row, 0))
+    this.#windowOf(link.seat).onBusy(count, pauseMs, nowMs())
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
-    const { flight, statuses, tally, pauses, validatorsPerShard, nowMs } = this.#parts
+    const { statuses, tally, validatorsPerShard } = this.#parts
     if (LASTING.has(name)) {
       const refusers = this.#lastingRefusals.get(row) ?? new Set<number>()
       refusers.add(link.seat.validator)
       this.#lastingRefusals.set(row, refusers)
       if (refusers.size > faultyMaxOf(validatorsPerShard)) return statuses.refuse(row, name)
-      return this.#retryAfter(row, 0)
     }
+    if (!this.#isHeldBy(link, row)) return
+    if (LASTING.has(name)) return this.#retryAfter(row, 0)
     if (name === 'OUTBOX_FULL') tally.busy += 1
-    if (name !== 'NONCE_TAKEN' && name !== 'NONCE_USED') return this.backOff(row)
-    // The validator has an earlier copy, or has executed it.
-    flight.retryMs[row] = nowMs() + pauses.unansweredMs
+    // With these two, the validator has an earlier copy or has executed it, so the row stays held.
+    if (name !== 'NONCE_TAKEN' && name !== 'NONCE_USED') this.backOff(row)
   }
 
   /** Schedules the retry of a transaction that no validator has. */
