@@ -4,6 +4,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
 import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
+import { SendWindow } from '../src/drivers/shardnet/send-window.ts'
 import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
 const TICK_MS = 100
@@ -106,4 +107,17 @@ for (const liarAsksMs of [0, 2 ** 32 - 1])
 test('a transaction that waits beyond its validity is not sent, and stays in flight', () => {
   const { left, lastSendMs } = run({ rate: 3_000, validForMs: 20_000 })
   assert.ok(left > 20_000 && lastSendMs < 20_000, `${left} left, last send at ${lastSendMs} ms`)
+})
+
+test('a window that one BUSY has shrunk grows tenfold within nine ordering times', () => {
+  const window = new SendWindow()
+  window.onBusy(0, 0, 0)
+  const sizes = Array.from({ length: 10 }, () => {
+    let held = 0
+    for (window.update(0, 0); window.hasRoom; held++) window.onSent()
+    for (let ordered = 0; ordered < held; ordered++) window.onOrdered()
+    return held
+  })
+  assert.deepEqual(sizes.slice(0, 2), [256, 272])
+  assert.ok(Math.max(...sizes) >= 2_560, sizes.join(' '))
 })

@@ -3,20 +3,22 @@ const SIZE_MIN = 256
 /** The first window. It bounds the copies at a starved validator, whose BUSY comes seconds late. */
 const SIZE_FIRST = 1_024
 /**
- * The growth of a window for each ordered transaction after a BUSY. A validator that stays full
- * refuses the excess, so this is also about the share of copies in a lasting overload.
+ * The growth of a window for each ordered transaction just after a BUSY. A validator that stays
+ * full refuses the excess, so this is also about the share of copies in a lasting overload.
  */
-const GROWTH = 1 / 16
+const GROWTH_MIN = 1 / 16
 
 /**
  * Flow control for one validator: limits the transactions that it holds and no block has ordered.
  * Until it answers BUSY, the window grows as in TCP's slow start, to twice what is in use. It then
  * shrinks to what the validator holds, which keeps its queue full, and stays closed for the pause
- * that the validator asked for.
+ * that the validator asked for. The further it grows beyond that size without another BUSY, the
+ * faster it grows, so a validator that was full for a moment is not throttled for long.
  */
 export class SendWindow {
   #size = SIZE_FIRST
-  #wasBusy = false
+  /** The size just after the last BUSY; 0 before the first. */
+  #busySize = 0
   #held = 0
   #closedUntilMs = 0
   #room = SIZE_FIRST
@@ -32,15 +34,15 @@ export class SendWindow {
   }
 
   onOrdered(): void {
-    if (this.#wasBusy) this.#size += GROWTH
-    else if (2 * this.#held > this.#size) this.#size += 1
+    if (2 * this.#held <= this.#size) return
+    this.#size += Math.max(GROWTH_MIN, 1 - this.#busySize / this.#size)
   }
 
   /** Records that the validator refused `count` transactions and asked for a pause. */
   onBusy(count: number, pauseMs: number, nowMs: number): void {
-    this.#wasBusy = true
     this.#held -= count
     this.#size = Math.max(SIZE_MIN, this.#held)
+    this.#busySize = this.#size
     this.#room = 0
     // Later answers name the turns of later transactions, but the first turn ends the pause.
     if (nowMs >= this.#closedUntilMs) this.#closedUntilMs = nowMs + pauseMs
