@@ -19,7 +19,8 @@ test('a stall or slow payments are violations, and an attack without effect does
     [{ paymentMs: null }, 'violations', /no payment/],
     [{ effects: { 'looping calls': 0 } }, 'missing', /no looping calls/],
     [{ blocks: { all: 80, full: 39 } }, 'missing', /fewer than half/],
-    [{ shardStates: { unknown: 9 } }, 'missing', /never seen/],
+    [{ shardStates: { committing: 80, unknown: 20 } }, 'missing', /too few polls/],
+    [{ shardStates: {} }, 'missing', /too few polls/],
     [{ transfers: { accepted: 0, landed: 0 } }, 'missing', /no honest transfer/],
   ] as const)
     assert.match(checkContracts({ ...CLEAN, ...change })[list].join(), expected)

@@ -2,6 +2,8 @@ import type { CheckedFigures } from '../result.ts'
 
 /** The highest median latency of payments under attack. */
 const PAYMENT_MS_MAX = 10_000
+/** The share of polls that must show a committing shard, since `unknown` may hide a stall. */
+const COMMITTING_SHARE_MIN = 0.9
 
 /** What was observed while `hostile-contracts` attacked. */
 export interface ContractFacts {
@@ -31,7 +33,9 @@ export function checkContracts(facts: ContractFacts) {
     .filter((name) => effects[name] === 0)
     .map((name) => `there were no ${name}`)
   if (2 * blocks.full < blocks.all) missing.push('fewer than half of the blocks were full')
-  if (!('committing' in shardStates)) missing.push('the shard was never seen to commit')
+  const polls = Object.values(shardStates).reduce((sum, count) => sum + count, 0)
+  if ((shardStates['committing'] ?? 0) <= COMMITTING_SHARE_MIN * polls)
+    missing.push('the shard was seen to commit in too few polls to rule out a stall')
   if (transfers.accepted === 0) missing.push('no honest transfer was accepted')
   return { violations, missing }
 }
