@@ -39,7 +39,7 @@ interface Curve {
   ): Uint8Array
 }
 
-/** What only tests vary: Ethereum's state tests have another fork and other blocks. */
+/** The engine's constants. Only tests change them: Ethereum's state tests need another fork. */
 export interface EngineSettings {
   readonly fork: (typeof FORKS)[number]
   /** In wei for one gas. */

@@ -14,7 +14,7 @@ export class Budget {
     return (this.#held.get(client) ?? 0) + amount <= this.#free
   }
 
-  /** Takes an amount for a client, or returns it if it is negative. */
+  /** Reserves an amount for a client. A negative amount releases as much. */
   take(client: string, amount: number): void {
     const held = (this.#held.get(client) ?? 0) + amount
     this.#free -= amount

@@ -50,7 +50,7 @@ export interface ChainHistory {
   restart(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void>
 }
 
-/** What all parts of one chain's service work on. */
+/** The state and settings that a chain's follower, pool and methods share. */
 export interface ChainContext {
   readonly chain: number
   readonly parameters: EvmParameters

@@ -3,7 +3,7 @@ import type { ChainListener } from '../ports.ts'
 import { errorCode, EthError } from './answers.ts'
 import { ChainReader } from './chain-reader.ts'
 import { createMethods, type MethodParts } from './methods.ts'
-import { Sender } from './sending.ts'
+import { Submitter } from './sending.ts'
 import { type EthSession, Searches } from './session.ts'
 import { Watches } from './watches.ts'
 
@@ -33,9 +33,9 @@ export interface EthApi extends ChainListener {
 export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'follower'>): EthApi {
   const { context, pool } = parts
   const reader = new ChainReader(context.history, pool)
-  const sender = new Sender(reader, pool)
+  const submitter = new Submitter(reader, pool)
   const watches = new Watches(reader, context.log)
-  const methods = createMethods({ ...parts, reader, sender, watches, searches: new Searches() })
+  const methods = createMethods({ ...parts, reader, submitter, watches, searches: new Searches() })
   return {
     async call(name, params, session) {
       try {
@@ -51,20 +51,20 @@ export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'foll
     },
     endSession(session) {
       watches.endSession(session)
-      sender.endSession(session)
+      submitter.endSession(session)
     },
     get isWatched() {
-      return watches.hasSubscriptions || sender.isWaiting
+      return watches.hasSubscriptions || submitter.isWaiting
     },
     tick() {
       watches.expire()
-      sender.expire()
+      submitter.expire()
     },
     onBlock(block) {
-      sender.onBlock(reader.add(block))
+      submitter.onBlock(reader.add(block))
       watches.notify()
     },
     onAccepted: ({ hash }) => watches.onAccepted(hash),
-    onDropped: (hash, reason) => sender.onDropped(hash, reason),
+    onDropped: (hash, reason) => submitter.onDropped(hash, reason),
   }
 }

@@ -26,7 +26,7 @@ import {
   parseSlot,
   parseString,
 } from './params.ts'
-import type { Sender } from './sending.ts'
+import type { Submitter } from './sending.ts'
 import { type EthSession, runInSlices, type Searches } from './session.ts'
 import { call, estimateGas } from './simulation.ts'
 import type { Interest, Watches } from './watches.ts'
@@ -42,7 +42,7 @@ export interface MethodParts {
   readonly pool: TransactionPool
   readonly follower: Pick<ChainFollower, 'confirmed'>
   readonly reader: ChainReader
-  readonly sender: Sender
+  readonly submitter: Submitter
   readonly searches: Searches
   readonly watches: Watches
 }
@@ -140,15 +140,15 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
   }
 }
 
-function transactionMethods({ reader, sender }: MethodParts): Methods {
+function transactionMethods({ reader, submitter }: MethodParts): Methods {
   return {
     eth_getTransactionByHash: (params) => reader.transaction(...parseParams(params, parseHash)),
     eth_getTransactionReceipt: (params) => reader.receipt(...parseParams(params, parseHash)),
     eth_sendRawTransaction: (params, session) =>
-      `0x${sender.send(...parseParams(params, parseBytes), session).hash}`,
+      `0x${submitter.send(...parseParams(params, parseBytes), session).hash}`,
     eth_sendRawTransactionSync: (params, session) => {
       const [raw, timeoutMs = 0] = parseParams(params, parseBytes, optional(parseCountOrNumber))
-      return sender.sendAndWait(raw, timeoutMs, session)
+      return submitter.sendAndWait(raw, timeoutMs, session)
     },
   }
 }

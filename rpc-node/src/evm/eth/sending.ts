@@ -20,7 +20,7 @@ interface Wait {
 }
 
 /** Hands transactions to the pool, and keeps the calls that wait for a receipt (EIP-7966). */
-export class Sender {
+export class Submitter {
   readonly #reader: ChainReader
   readonly #pool: TransactionPool
   readonly #budget = new Budget(WAITS_MAX)

@@ -5,10 +5,10 @@ import { type CommitEvent, resultCode, TAG_BYTES, transactionTagOf } from '@shar
 import type { ChainShard } from '../ports.ts'
 import type { Link } from './links.ts'
 import { Pace } from './pace.ts'
-import { Turns } from './turns.ts'
+import { SenderQueue } from './sender-queue.ts'
 import type { Entry, Sender } from './waiting.ts'
 
-/** The longest run. A validator admits 64 nonces ahead, so it may be one run behind. */
+/** The most transactions in a run. A validator admits 64 nonces ahead, and may be a run behind. */
 const RUN_MAX = 32
 /** No further run is added to a frame of this size, which keeps it below the stream's limit. */
 const FRAME_BYTES = 262_144
@@ -48,7 +48,7 @@ export interface DispatchPorts {
 export class Dispatcher {
   readonly #ports: DispatchPorts
   readonly #pace: Pace
-  readonly #turns = new Turns()
+  readonly #queue = new SenderQueue()
   readonly #runs = new Map<Sender, Run>()
   readonly #byReference = new Map<number, Run>()
   readonly #referenceOfTag = new Map<string, number>()
@@ -67,7 +67,7 @@ export class Dispatcher {
   /** Gives the sender a turn, if its next transaction waits and can be sent now. */
   offer(sender: Sender): void {
     const entry = this.#nextOf(sender)
-    if (entry !== undefined) this.#turns.add(entry.client, sender)
+    if (entry !== undefined) this.#queue.add(entry.client, sender)
   }
 
   /** Sends runs in turns while the window has room. */
@@ -151,7 +151,7 @@ export class Dispatcher {
   #fillFrame(shard: ChainShard, link: Link): Uint8Array[] {
     const envelopes: Uint8Array[] = []
     let bytes = 0
-    for (let turn = this.#turns.peek(); turn !== null; turn = this.#turns.peek()) {
+    for (let turn = this.#queue.peek(); turn !== null; turn = this.#queue.peek()) {
       const { client, sender } = turn
       const gasBefore = this.#gasUnderWay
       const entry = this.#nextOf(sender)
@@ -161,7 +161,7 @@ export class Dispatcher {
         envelopes.push(envelope)
         bytes += envelope.length
       }
-      this.#turns.take(client, sender, this.#gasUnderWay - gasBefore)
+      this.#queue.take(client, sender, this.#gasUnderWay - gasBefore)
     }
     return envelopes
   }

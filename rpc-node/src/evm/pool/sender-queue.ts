@@ -4,7 +4,7 @@ import type { Sender } from './waiting.ts'
  * The senders that have a run to send. The client that has had the least gas is next (start-time
  * fair queueing), and its senders follow each other in the order in which they became ready.
  */
-export class Turns {
+export class SenderQueue {
   readonly #clients = new Map<string, { gas: number; readonly senders: Set<Sender> }>()
   /** The gas that the last client in turn had. A newcomer starts there. */
   #level = 0
