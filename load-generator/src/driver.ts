@@ -137,6 +137,8 @@ export interface InFlight {
   readonly acknowledged: number
   /** Those in flight that are debited and wait for a credit in another shard. */
   readonly receipts: number
+  /** Whether there is no room for another, so that arrivals have to wait. */
+  readonly isFull?: boolean
 }
 
 /** What a driver reports at the end of a run, beside the tally. */

@@ -207,6 +207,20 @@ test('too few accounts for the rate: the generator says that it was the limit', 
   everyNonceOnceAndInItsWindow(testnet)
 })
 
+test('a stall that uses up the room in flight is not blamed on the generator', async (t) => {
+  const testnet = await fakeTestnet(t, { accountsPerShard: 2 })
+  testnet.isStalled = true
+  const result = await load(testnet, {
+    arrivals: { process: 'constant', schedule: [{ rate: 400, forMs: 3_000 }] },
+    criteria: criteriaOf(CriteriaSpec.parse({ committedPerSecondMin: 10 })),
+    onProgress: at(2_600, () => (testnet.isStalled = false)),
+  })
+  assert.equal(result.generator.wasHeldBack, true)
+  assert.notEqual(result.bottleneck.kind, 'generator')
+  assert.equal(result.verdict.kind, 'notSteady')
+  assert.match(result.verdict.reasons.join(), /testnet left so many transactions open/)
+})
+
 test('an interrupted run reports what was measured', async (t) => {
   const testnet = await fakeTestnet(t)
   const abort = new AbortController()

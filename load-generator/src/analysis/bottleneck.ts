@@ -39,6 +39,8 @@ export interface BottleneckFacts {
   /** The fraction of scheduled transactions that were never sent. */
   readonly unsentShare: number
   readonly unsentLimit: number
+  /** Whether the generator was late because a slow testnet left it no room in flight. */
+  readonly isHeldBack?: boolean
 }
 
 type Load = Bottleneck['loads'][number] & { readonly kind: ResourceKind }
@@ -113,6 +115,10 @@ function fullness({ load, limit }: Load): number {
 
 function generatorLoad(facts: BottleneckFacts): Load {
   const { latenessP99Ms, latenessLimitMs, unsentShare, unsentLimit } = facts
+  if (facts.isHeldBack === true) {
+    const text = 'it had to wait for the transactions in flight'
+    return { kind: 'generator', load: null, limit: LIMITS.generator, text }
+  }
   const load = Math.max((latenessP99Ms ?? 0) / latenessLimitMs, unsentShare / unsentLimit)
   const late =
     latenessP99Ms === null

@@ -113,7 +113,8 @@ export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck
     ({ kind, load, limit }) =>
       ['requestLimit', 'gasLimit', 'pool', 'cpu'].includes(kind) && (load ?? 0) >= limit,
   )
-  const isLate = generator.wasLimit && !isHeldUp && counts.unobserved === 0
+  const isLate =
+    generator.wasLimit && !generator.wasHeldBack && !isHeldUp && counts.unobserved === 0
   if (isLate && testnet && result.resources === null) {
     const text =
       'The load generator fell behind and no validator’s metrics could be read, so all of them may be short of CPU.'

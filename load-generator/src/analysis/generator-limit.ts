@@ -44,12 +44,16 @@ export interface ScheduleAdherence {
   readonly latenessP99Ms: number | null
   readonly latenessLimitMs: number
   readonly unsentShare: number
+  /** Whether it fell behind because a slow testnet left it no room for more in flight. */
+  readonly isHeldBack: boolean
 }
 
 /** The adherence of one generator. */
 export function adherenceOf(tally: Tally): ScheduleAdherence {
+  const reasons = generatorReasons(tally)
   return {
-    reasons: generatorReasons(tally),
+    reasons,
+    isHeldBack: reasons.length > 0 && tally.heldBackSweeps > 0,
     latenessP99Ms: tally.lateness.percentileMs(99),
     latenessLimitMs: latenessLimitMsOf(tally),
     unsentShare: unsentShareOf(tally),
@@ -66,6 +70,7 @@ export function worstAdherence(parts: readonly ScheduleAdherence[]): ScheduleAdh
     reasons: parts.flatMap(({ reasons }, index) =>
       reasons.map((reason) => `generator ${index} of ${parts.length}: ${reason}`),
     ),
+    isHeldBack: parts.some(({ isHeldBack }) => isHeldBack),
     latenessP99Ms: latest?.latenessP99Ms ?? null,
     latenessLimitMs: latest?.latenessLimitMs ?? LATENESS_LIMIT_MS_MIN,
     unsentShare: Math.max(0, ...parts.map(({ unsentShare }) => unsentShare)),

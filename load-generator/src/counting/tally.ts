@@ -30,6 +30,7 @@ export const counters = [
   'scheduled',
   'scheduledInWindow',
   'unsentInPause',
+  'heldBackSweeps',
   'sent',
   'committed',
   'committedCrossShard',
@@ -77,6 +78,8 @@ export class Tally {
   scheduledInWindow = 0
   /** Transactions never sent because a resharding still paused the testnet when the run ended. */
   unsentInPause = 0
+  /** How often transactions that a slow testnet had left open used up all room in flight. */
+  heldBackSweeps = 0
   sent = 0
   committed = 0
   committedCrossShard = 0

@@ -20,6 +20,11 @@ const TICK_MS = 10
 const FULL_TICK_RATE = 1_500
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
+/**
+ * If the room in flight is used up although a transaction stays in flight for this long on average,
+ * the testnet is slow. Otherwise the room is too small for the rate.
+ */
+const SLOW_FLIGHT_MS = 2_000
 /** An interrupted run waits no longer than this for final statuses. */
 const INTERRUPTED_DRAIN_MS = 10_000
 /** How long a scenario may go on sending after the schedule, in multiples of `drainMsMax`. */
@@ -200,6 +205,9 @@ export class SendLoop {
     const heights = driver.heights()
     const inFlight = driver.inFlight()
     tally.series.gauge(now, inFlight.count, heights)
+    // By Little's law, the time in flight is the count divided by the rate of sending.
+    if (inFlight.isFull && inFlight.count * now >= SLOW_FLIGHT_MS * tally.sent)
+      tally.heldBackSweeps += 1
     if (!pace.isPaused) tally.stage.blockIntervals.observe(now, heights)
     if (now - this.#progressMs < PROGRESS_MS) return
     this.#progressMs = now

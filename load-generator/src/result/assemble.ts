@@ -61,6 +61,7 @@ const NO_SCHEDULE: ScheduleAdherence = {
   latenessP99Ms: null,
   latenessLimitMs: LATENESS_LIMIT_MS_MIN,
   unsentShare: 0,
+  isHeldBack: false,
 }
 
 const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
@@ -179,13 +180,14 @@ function countsOf(tally: Tally): LoadResult['counts'] {
 }
 
 function generatorOf(
-  { reasons }: ScheduleAdherence,
+  { reasons, isHeldBack }: ScheduleAdherence,
   tally: Tally,
   end: LoadRunEnd,
   substitutions: number,
 ): LoadResult['generator'] {
   return {
     wasLimit: reasons.length > 0,
+    ...(isHeldBack && { wasHeldBack: true }),
     reasons: [...reasons],
     lateness: tally.lateness.summary(),
     substitutions,

@@ -171,7 +171,10 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
     const text = `Rate and latency include a time in which the generator could not see ${terms.aShard}`
     doubts.push({ kind: 'undecided', text })
   }
-  if (generatorReasons.length > 0) {
+  if (evidence.wasHeldBack) {
+    const text = `The ${terms.network} left so many transactions open that later ones had to wait in the generator: ${generatorReasons.join('; ')}`
+    doubts.push({ kind: 'notSteady', text })
+  } else if (generatorReasons.length > 0) {
     const when = hasRestarts ? ' while validators exited' : ''
     const text = `The load generator fell behind its schedule${when}, so the ${terms.network} may be faster than these figures: ${generatorReasons.join('; ')}`
     doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', text })

@@ -38,6 +38,8 @@ export interface Evidence {
   /** What happened to the testnet, in order. */
   readonly events: readonly ResultMark[]
   readonly generatorReasons: readonly string[]
+  /** Whether the testnet, and not the generator, is the cause of `generatorReasons`. */
+  readonly wasHeldBack?: boolean | undefined
   readonly clockJumps: LoadResult['generator']['clockJumps']
   /** Whether validators exited and were restarted in the window, without a planned fault. */
   readonly hasRestarts: boolean
@@ -81,6 +83,7 @@ export function evidenceOf(result: LoadResult): Evidence {
     deviations: result.deviations,
     events: marks.filter(({ kind }) => EVENTS.has(kind)).sort((a, b) => a.atMs - b.atMs),
     generatorReasons: result.generator.reasons,
+    wasHeldBack: result.generator.wasHeldBack,
     clockJumps: result.generator.clockJumps,
     hasRestarts: stages.some(({ window }) => isMarked({ marks, window }, 'restart')),
     steadyState: result.steadyState,

@@ -111,6 +111,10 @@ const Answers = z
 const Generator = z
   .strictObject({
     wasLimit: z.boolean().describe('Whether the generator could not keep up with the schedule.'),
+    wasHeldBack: z
+      .literal(true)
+      .optional()
+      .describe('Set if that was because a slow testnet left it no room for more in flight.'),
     reasons: z.array(z.string()),
     lateness: Summary.nullable().describe(
       'Delay from the scheduled to the actual send time, without the arrivals that waited for ' +

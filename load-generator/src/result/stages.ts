@@ -65,7 +65,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   // The pause before it lasts until the first commits, which come after the first sends.
   const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
   const warmUpMsMin = Math.max(0, (before?.untilMs ?? 0) - fromMs)
-  const generatorReasons = adherence.reasons
+  const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
   const steadyState = steadyStateOf({
     columns,
     warmUpMs,
@@ -105,6 +105,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
       latenessP99Ms: adherence.latenessP99Ms,
       latenessLimitMs: adherence.latenessLimitMs,
       unsentShare: adherence.unsentShare,
+      isHeldBack: adherence.isHeldBack,
       unsentLimit: UNSENT_SHARE_MAX,
     }),
   }

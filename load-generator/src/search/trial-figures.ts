@@ -13,7 +13,7 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
     latencyByKind: percentilesOf(result.latency.byKind),
     backlogPerSecond: result.steadyState.backlogTrend?.perSecond ?? 0,
     blockIntervalMs: result.steadyState.blockIntervalMs,
-    generatorReasons: result.generator.reasons,
+    generatorReasons: result.generator.wasHeldBack ? [] : result.generator.reasons,
     lost: result.counts.lost,
     futileShare: futile / Math.max(1, sent),
     ...feeTrendOf(result),

@@ -168,7 +168,8 @@ export class ChainDriver implements Driver {
   }
 
   inFlight(): InFlight {
-    return { count: this.#outbox.flights.size, acknowledged: 0, receipts: 0 }
+    const count = this.#outbox.flights.size
+    return { count, acknowledged: 0, receipts: 0, isFull: count >= this.#context.inFlightMax }
   }
 
   end(sentByMs: number): DriverEnd {

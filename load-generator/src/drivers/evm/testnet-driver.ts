@@ -83,8 +83,9 @@ export class EvmTestnetDriver implements Driver {
   }
 
   inFlight(): InFlight {
-    const count = this.#lanes.reduce((sum, { driver }) => sum + driver.inFlight().count, 0)
-    return { count, acknowledged: 0, receipts: 0 }
+    const lanes = this.#lanes.map(({ driver }) => driver.inFlight())
+    const count = lanes.reduce((sum, lane) => sum + lane.count, 0)
+    return { count, acknowledged: 0, receipts: 0, isFull: lanes.every(({ isFull }) => isFull) }
   }
 
   end(sentByMs: number): DriverEnd {

@@ -201,7 +201,9 @@ class ShardnetDriver implements Driver {
 
   inFlight(): InFlight {
     const { state, role, acknowledged, rowsUsed, openCount } = this.#flight
-    const counts = { count: openCount, acknowledged: 0, receipts: 0 }
+    const { supply } = this.#supplier
+    const isFull = supply.readyCount(1) > 0 && !supply.fitsInto(this.#flight)
+    const counts = { count: openCount, acknowledged: 0, receipts: 0, isFull }
     for (let row = 0; row < rowsUsed; row++) {
       const isPending = state[row] === flightState.pending && role[row] !== flightRole.secondLock
       if (isPending && acknowledged[row] === 1) counts.acknowledged += 1
