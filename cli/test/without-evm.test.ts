@@ -3,9 +3,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { LocalTestnet } from './local-testnet.ts'
 
 const OF_CONTRACTS = /evm\.wasm|chain-worker|node_modules\/(ox|secp256k1|@ethereumjs)\//
+
+// A bundle does not show which of its modules are loaded, so the programs run from their sources.
+delete process.env['SHARDNET_PROGRAMS']
+const { LocalTestnet } = await import('./local-testnet.ts')
 
 test('a testnet without contracts loads neither the engine nor a library of Ethereum', async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-loads-'))
