@@ -107,9 +107,11 @@ function rateTooHigh(view: View, ledger: readonly Block[]): string | null {
   const chains = generations.flatMap((generation) => chainsOf({ ...view, generation }, ledger))
   // The shards behind a sum were observed at different times.
   const untilMs = (shard === undefined ? atMs : observedAtMs) + SLACK_MS.after
+  // The page's window is of whole seconds, so it ends up to a second before the observation.
+  const endMs = view.source === 'page' ? observedAtMs - (observedAtMs % 1_000) : observedAtMs
   const peaks = [10, 20, 30, 40].map((seconds) => {
     const possible = chains.flatMap((chain) => {
-      const before = executedAt(chain, observedAtMs - seconds * 1_000)
+      const before = executedAt(chain, endMs - seconds * 1_000)
       return chain.filter(({ height, timeMs }) => height > before && timeMs <= untilMs)
     })
     return totalOf(possible) / seconds
