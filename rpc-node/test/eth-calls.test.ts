@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import * as Authorization from 'ox/Authorization'
 import { loadEvmEngine } from '@shardnet/node/evm'
 import { EVM_BASE_FEE } from '@shardnet/protocol/evm'
@@ -11,6 +12,7 @@ import {
   hashOf,
   hex,
   openChain,
+  openSession,
   sign,
   START_TIME,
   words,
@@ -156,4 +158,22 @@ test('a synchronous send ends with the receipt, the reason of a drop, or a timeo
   await Promise.all(many)
   assert.ok(!api.isWatched)
   assert.deepEqual(await ask(method, first), receipt)
+})
+
+test('each call that waits for a receipt builds it in a turn of its client', async (t) => {
+  const { answer, ask, mine } = await openChain(t)
+  const raw = sign(0, { to: at.chatter, data: words(3) })
+  const { promise: turn, resolve: giveTurns } = Promise.withResolvers<void>()
+  const session = { ...openSession(), inTurn: (work: () => void) => turn.then(work) }
+  const answers: unknown[] = []
+  const waits = [0, 1].map(async () =>
+    answers.push(await answer('eth_sendRawTransactionSync', [raw], session)),
+  )
+  await mine(raw)
+  await setImmediate()
+  assert.equal(answers.length, 0)
+  giveTurns()
+  await Promise.all(waits)
+  const result = await ask('eth_getTransactionReceipt', hashOf(raw))
+  assert.deepEqual(answers, [{ result }, { result }])
 })

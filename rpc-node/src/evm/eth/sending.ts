@@ -5,10 +5,13 @@ import type { TransactionPool } from '../pool.ts'
 import { errorCode, EthError } from './answers.ts'
 import type { BlockView } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
-import { type EthSession, takeOrRefuse } from './session.ts'
+import { type EthSession, resultInTurn, takeOrRefuse } from './session.ts'
 
 const WAITS_MAX = 4_096
 const TIMEOUT_MS = { usual: 20_000, most: 60_000 }
+
+/** How a wait ends: with an error, or with a function that builds the receipt. */
+type Outcome = EthError | (() => object)
 
 /** A call of `eth_sendRawTransactionSync` that waits for its receipt. */
 interface Wait {
@@ -16,7 +19,7 @@ interface Wait {
   readonly session: EthSession
   readonly startedMs: number
   readonly timeoutMs: number
-  readonly settle: (outcome: object) => void
+  readonly settle: (outcome: Outcome) => void
 }
 
 /** Hands transactions to the pool, and keeps the calls that wait for a receipt (EIP-7966). */
@@ -50,15 +53,16 @@ export class Submitter {
     try {
       const transaction = this.send(raw, session)
       const timeoutMs = Math.min(askedMs || TIMEOUT_MS.usual, TIMEOUT_MS.most)
-      const outcome =
-        this.#reader.receipt(transaction.hash) ??
-        (await new Promise<object>((settle) => {
-          const waits = this.#waits.get(transaction.hash) ?? new Set()
-          waits.add({ transaction, session, startedMs: Date.now(), timeoutMs, settle })
-          this.#waits.set(transaction.hash, waits)
-        }))
+      const known = this.#reader.receipt(transaction.hash)
+      if (known !== null) return known
+      const outcome = await new Promise<Outcome>((settle) => {
+        const waits = this.#waits.get(transaction.hash) ?? new Set()
+        waits.add({ transaction, session, startedMs: Date.now(), timeoutMs, settle })
+        this.#waits.set(transaction.hash, waits)
+      })
       if (outcome instanceof EthError) throw outcome
-      return outcome
+      // A receipt can have megabytes, and thousands of calls can wait for the same one.
+      return await resultInTurn(session, outcome)
     } finally {
       this.#budget.take(session.client, -1)
     }
@@ -67,7 +71,7 @@ export class Submitter {
   onBlock(block: BlockView): void {
     for (let index = 0; index < block.count && this.isWaiting; index++) {
       const waits = this.#waits.get(block.hashAt(index).slice(2)) ?? []
-      for (const wait of waits) this.#end(wait, block.receiptAt(index))
+      for (const wait of waits) this.#end(wait, () => block.receiptAt(index))
     }
   }
 
@@ -101,7 +105,7 @@ export class Submitter {
     return new EthError(message, errorCode.receiptTimeout, `0x${transaction.hash}`)
   }
 
-  #end(wait: Wait, outcome: object): void {
+  #end(wait: Wait, outcome: Outcome): void {
     const { hash } = wait.transaction
     const waits = this.#waits.get(hash)
     waits?.delete(wait)
