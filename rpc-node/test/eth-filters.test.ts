@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import { at, hashOf, type Json, openChain, openSession, sign, words } from './eth-chain.ts'
+import {
+  ALICE,
+  at,
+  hashOf,
+  hex,
+  type Json,
+  openChain,
+  openSession,
+  sign,
+  words,
+} from './eth-chain.ts'
 
 const logged = (nonce: number, ...topics: number[]) =>
   sign(nonce, { to: at.logger, data: words(...topics) })
@@ -42,6 +52,24 @@ test('too many logs are refused with a range that works, or come in further poll
   for (const count of [6_000, 4_001, 0]) {
     assert.equal((await ask<Json[]>('eth_getFilterChanges', id)).length, count)
   }
+})
+
+test('a poll returns no more logs than fit into an answer of 16 MiB', async (t) => {
+  const emitter = `0x${'e1'.repeat(20)}`
+  // Emits as many logs of 900 bytes as the first word says.
+  const contract = { balance: '0x0', code: '0x5f355b6103845fa0600190038060025700' }
+  const alloc = { [ALICE]: { balance: hex(10n ** 21n) }, [emitter]: contract }
+  const { ask, mine } = await openChain(t, { alloc })
+  const id = await ask('eth_newFilter', {})
+  for (let nonce = 0; nonce < 5; nonce++)
+    await mine(sign(nonce, { to: emitter, data: words(1_800), gas: 14_000_000n }))
+  let count = 0
+  for (let poll = 0; poll < 5; poll++) {
+    const logs = await ask<Json[]>('eth_getFilterChanges', id)
+    assert.ok(JSON.stringify(logs).length < 16 * 2 ** 20, `${logs.length} logs are too many`)
+    count += logs.length
+  }
+  assert.equal(count, 9_000)
 })
 
 test("a client's searches run one after the other, in its turns, until it leaves", async (t) => {

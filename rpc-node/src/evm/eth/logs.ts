@@ -18,7 +18,8 @@ import type { Steps } from './session.ts'
 
 const RANGE_BLOCKS_MAX = 500_000
 const RESULTS_MAX = 10_000
-const RESULT_DATA_CHARACTERS_MAX = 16 * 2 ** 20
+/** With the other fields, about 700 characters for each log, this fits into an answer of 16 MiB. */
+const RESULT_DATA_CHARACTERS_MAX = 8 * 2 ** 20
 const SEARCH_MS_MAX = 5_000
 const TOPICS_MAX = 4
 const ALTERNATIVES_MAX = 1_000
