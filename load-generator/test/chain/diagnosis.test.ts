@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
+import { z } from 'zod'
 import { chainLimitOf, gasOf } from '../../src/analysis/chain-limit.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { marksOfChains } from '../../src/drivers/chain/block-gaps.ts'
+import { ask } from '../../src/drivers/chain/network.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
@@ -142,6 +144,17 @@ test('the user hears once that an endpoint is lost, and once that it is back', (
     'Warning: http://127.0.0.1:1 stopped answering (ECONNREFUSED).',
     'http://127.0.0.1:1 answers again.',
   ])
+})
+
+test('a closed endpoint is not asked again, so that a load that failed ends at once', async () => {
+  const endpoint = new Endpoint(new URL('http://127.0.0.1:1'), 1)
+  let tries = 0
+  const asking = ask({ endpoints: [endpoint] }, (each) => {
+    if (++tries === 2) each.close()
+    return each.read(z.string(), 'eth_chainId', [])
+  })
+  await assert.rejects(asking, /does not answer \(closed\)/)
+  assert.equal(tries, 2)
 })
 
 test('a node of another chain in place of a validator is bad input that names --chain', async (t) => {

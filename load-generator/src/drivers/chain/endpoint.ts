@@ -103,6 +103,10 @@ export class Endpoint {
     this.#say = options.say
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
   get callsMax(): number {
     return this.#throttle.callsMax(performance.now())
   }

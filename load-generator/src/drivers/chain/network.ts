@@ -94,7 +94,8 @@ const preferred = new WeakMap<readonly Endpoint[], number>()
 
 /**
  * Asks one endpoint after the other, until one answers.
- * @throws {LoadError} after 15 seconds of errors, or at once for a missing method or lasting limit.
+ * @throws {LoadError} after 15 seconds of errors, or at once for a missing method, a lasting limit
+ * or a closed endpoint.
  */
 export async function ask<Result>(
   { endpoints }: Pick<Access, 'endpoints'>,
@@ -111,8 +112,8 @@ export async function ask<Result>(
     } catch (error) {
       const failure = rpcErrorOf(error)
       untilMs = Math.min(untilMs, performance.now() + ASK_MS)
-      const isOver =
-        performance.now() > untilMs || failure.code === 'limited' || isMissingMethod(failure)
+      const isLasting = endpoint.isClosed || failure.code === 'limited' || isMissingMethod(failure)
+      const isOver = isLasting || performance.now() > untilMs
       if (isOver && tries + 1 >= endpoints.length) throw loadErrorOf(endpoint, failure)
       await delay(ASK_AGAIN_MS)
     }
