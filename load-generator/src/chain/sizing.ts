@@ -81,7 +81,7 @@ export function mustCover(transactions: number, arrivals: Arrivals, seed: number
   const clock = new ArrivalClock(arrivals, seed)
   for (let taken = 0; taken < transactions; taken++) clock.take()
   if (clock.nextMs === Number.POSITIVE_INFINITY) return
-  const expected = `up to ${countMaxOf(arrivals)} transactions for this schedule (or a lower rate or duration)`
+  const expected = `enough transactions for this schedule (${countMaxOf(arrivals)} suffice, or lower the rate or duration)`
   throw ChainInputError.of(
     'file',
     expected,
