@@ -176,7 +176,8 @@ function end(state: SearchState, limit: Search['limit'], because: string): Searc
   const { low, high } = knownInterval(state)
   const hasMet = state.trials.some(({ outcome }) => outcome === 'met')
   // Trials have whole rates, and the next one above the median may have been missed.
-  const value = Math.max(1, Math.floor(quantileRate(state.posterior, 0.5)))
+  const median = Math.max(1, Math.floor(quantileRate(state.posterior, 0.5)))
+  const value = Math.min(median, state.options.rateMax)
   const knee = hasMet
     ? { value, low: Math.min(low, value), high: Math.max(high, value), confidence: CONFIDENCE }
     : null

@@ -110,7 +110,7 @@ test('a search ends with floor if the lowest rate misses, and with ceiling if th
     rateMax: 3_000,
   })
   assert.equal(strong.step.limit, 'ceiling')
-  assert.ok((strong.step.knee?.value ?? 0) >= 2_700, `${strong.step.knee?.value}`)
+  assert.equal(strong.step.knee?.value, 3_000, 'no higher rate was tried')
 })
 
 test('a generator that cannot offer more ends the search and is named', () => {
