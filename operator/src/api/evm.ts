@@ -29,6 +29,7 @@ const TEST_BALANCE = (10n ** 27n).toString()
 
 /** The API server's bound on accounts, and on the slots of one. An `alloc` cannot hold more. */
 const ENTRIES_MAX = 4_200
+const ADDRESS = /^[0-9a-f]{40}$/
 const WORD = 'up to 64 hexadecimal digits, in quotes'
 
 // These fields have no patterns. Each would become a CEL rule inside a map, whose estimated cost
@@ -76,6 +77,10 @@ export const EvmSettings = z.strictObject({
 /** The settings of a testnet's Ethereum chains, without their accounts. */
 export type EvmSettings = z.infer<typeof EvmSettings>
 
+const AllocAddress = z.string().refine((typed) => hexOf(typed, ADDRESS) !== null, {
+  error: 'an address of 40 hexadecimal digits',
+})
+
 /** The schema of a Testnet's `spec.genesis.evm`. */
 export const TestnetEvm = EvmSettings.extend({
   chainId: wholeNumber(1, 2 ** 52)
@@ -84,7 +89,7 @@ export const TestnetEvm = EvmSettings.extend({
       'Id of chain 0; chain i has this id plus i. By default each new ledger gets ids of its own, since tools cache by them.',
     ),
   alloc: z
-    .record(z.string(), AllocAccount)
+    .record(AllocAddress, AllocAccount)
     .meta({ maxProperties: ENTRIES_MAX })
     .superRefine((alloc, context) => {
       readAlloc(alloc, (path, message) => context.addIssue({ code: 'custom', path, message }))
@@ -127,9 +132,8 @@ function normalisedAlloc(alloc: Alloc | undefined): EvmParameters['alloc'] {
 function readAlloc(alloc: Alloc, refuse: Refuse): EvmParameters['alloc'] {
   const accounts = new Map<string, EvmGenesisAccount>()
   for (const [typed, account] of Object.entries(alloc)) {
-    const address = hexOf(typed, /^[0-9a-f]{40}$/)
-    if (address === null) refuse([typed], 'an address of 40 hexadecimal digits, in quotes')
-    else if (accounts.has(`0x${address}`)) refuse([typed], 'each address once')
+    const address = hexOf(typed, ADDRESS)
+    if (accounts.has(`0x${address}`)) refuse([typed], 'each address once')
     const read = readAccount(account, (path, expected) => refuse([typed, ...path], expected))
     accounts.set(`0x${address}`, read)
   }

@@ -35,6 +35,8 @@ function problemsOfIssue(issue: z.core.$ZodIssue, value: unknown): readonly Fiel
       return problemIn(value, [...issue.path, key], NO_SUCH_FIELD)
     })
   }
+  if (issue.code === 'invalid_key')
+    return [problemAt(issue.path, issueExpectation(issue), quotedValue(issue.path.at(-1)))]
   return [problemIn(value, issue.path, issueExpectation(issue))]
 }
 

@@ -65,6 +65,15 @@ test('a bad alloc is refused with its field', () => {
   }
 })
 
+test('the error for a bad address quotes the address, and not its account', () => {
+  const spec = { genesis: { evm: { alloc: { '0x12': { balance: '1' } } } } }
+  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'a' }, spec }
+  const found = checkDocument(document)
+  assert.ok(hasProblems(found))
+  assert.equal(found[0]?.got, '"0x12"')
+  assert.match(found[0].expected, /^an address of 40/)
+})
+
 test('a ledger keeps its chain ids through launches and reshardings, and a new one gets others', () => {
   const first = planTestnet(withChains({}), LAUNCHED)
   const later = { ...carriedOut(first, LAUNCHED), launchedAtMs: LAUNCHED.launchedAtMs + 1 }
