@@ -54,6 +54,11 @@ test('token transfers on all chains outlast a killed validator and a resharding,
   assert.match(report, /Erc20 at 20\/s on 2 shards.*safety checked/is)
 })
 
+test('launch refuses `evm` beside `genesis.evm`, instead of ignoring one of them', async () => {
+  const launching = launch({ evm: true, shards: 0, genesis: { evm: { chains: 1 } } })
+  await assert.rejects(launching, /evm: expected either this option or genesis.evm, got both/)
+})
+
 test('a load by URL calls a contract of the alloc as often as it reports', async (context) => {
   const alloc = { [COUNTER]: { code: COUNTER_CODE }, [FUNDER]: { balance: '0xffffffffffffffffff' } }
   const size = { shards: 1, mode: 'dense', genesis: { accountsPerShard: 10 } } as const

@@ -41,6 +41,8 @@ const methods = {
     const spec = evm === false ? given : { ...given, genesis }
     const problems: string[] = []
     const mode = parseMode(typedMode as string | undefined, problems)
+    if (evm !== false && Object(given['genesis']).evm !== undefined)
+      problems.push(flagProblem('evm', 'either this option or genesis.evm', 'both'))
     const document = documentOf(
       'Testnet',
       spec,
