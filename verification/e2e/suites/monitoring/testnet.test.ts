@@ -72,9 +72,11 @@ describe('a real Prometheus on a real testnet', () => {
 
   test('has data for every query of every board and for every rule while load is on', async () => {
     const load = monitored.load(STEADY_LOAD)
-    // A local testnet has no price, conditions or gas, and no load has ended yet.
+    // A local testnet has no price, conditions or chains, and no load has ended yet.
     const isLacking = ({ expression }: BoardQuery): boolean =>
-      /namespace:shardnet|_price_|_condition|_verdict|_evm_/.test(expression)
+      /namespace:shardnet|_price_|_condition|_verdict|_load_evm_|_evm_(height|cells)/.test(
+        expression,
+      )
     const filled = (prometheus: PrometheusClient, queries: readonly BoardQuery[]) => {
       const lacking = queries.filter(isLacking).map(({ where }) => where)
       return load.during(prometheus.untilFilled(queries, MAX_MS, lacking))
