@@ -158,6 +158,8 @@ function measureReceipts({ signal, timing }: Context): Promise<Figures> {
     signal,
     async ({ network, targets, rpcNode }) => {
       using load = await loadErc20(`${rpcNode?.url}/evm/0`, signal)
+      // A new testnet compiles its code for half a minute, which would slow only the first kind.
+      await load.timeReceipts(LIGHT_RATE, 2 * forMs)
       const timesMs = await load.timeReceipts(LIGHT_RATE, forMs)
       const { latency } = await runLoad({
         ...{ network, targets, criteria, signal, warmUpMs, workload: benchWorkload(2) },
