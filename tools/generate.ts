@@ -21,7 +21,14 @@ type Generate = () => Promise<readonly GeneratedFile[]>
  * A package that generates files has a `generate.ts` beside its package.json that exports
  * `generate`.
  */
-const packages = ['node', 'load-generator', 'operator', 'dashboards', 'verification/bench']
+const packages = [
+  'contracts',
+  'node',
+  'load-generator',
+  'operator',
+  'dashboards',
+  'verification/bench',
+]
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
