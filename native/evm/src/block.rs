@@ -1,14 +1,17 @@
 //! Makes Ethereum blocks of the candidates that one block of a shard ordered.
 use crate::cells::{Cells, Head};
+use crate::gateway::{self, Attempt, Delivery, COURIER};
 use crate::host::CANDIDATE;
 use crate::machine::{Environment, Machine, Outcome, Rules};
 use crate::transaction;
 use crate::wire::{Reader, Writer};
 use alloy_consensus::proofs::ordered_trie_root_with_encoder;
-use alloy_consensus::{Header, Receipt, ReceiptEnvelope, Transaction, EMPTY_ROOT_HASH};
+use alloy_consensus::{Header, Receipt, ReceiptEnvelope, Transaction, TxEnvelope, EMPTY_ROOT_HASH};
 use alloy_eips::{eip2718::Encodable2718, eip7685::EMPTY_REQUESTS_HASH};
 use revm::context::result::InvalidTransaction;
 use revm::primitives::{alloy_primitives::Bloom, keccak256, Address, B256};
+use revm::Database;
+use std::borrow::Cow;
 
 /// The values of `resultCode` in `protocol/src/wire/result-code.ts`.
 enum ResultCode {
@@ -26,7 +29,8 @@ enum ResultCode {
 struct Block<'a> {
     environment: Environment,
     cells: Cells,
-    transactions: Vec<&'a [u8]>,
+    /// The deliveries, which are owned, and then the candidates.
+    transactions: Vec<Cow<'a, [u8]>>,
     senders: Vec<u8>,
     receipts: Vec<Vec<u8>>,
     bloom: Bloom,
@@ -39,36 +43,58 @@ struct Pass {
     /// Made for the first candidate, so that empty blocks are cheap.
     machine: Option<Machine>,
     work: u64,
+    /// Source, destination and message of each post so far.
+    posts: Vec<(u8, u8, Vec<u8>)>,
 }
 
 /// Makes block 0 of a chain from the cells of its accounts.
 pub fn genesis(request: &mut Reader, answer: &mut Writer) {
     let (rules, chain) = (Rules::read(request), request.u8());
     let cells = Cells::of_genesis(chain, request.list(|cell| (cell.array(), cell.sized())));
-    Block::new(Environment { chain, number: 0, timestamp: 0, random: B256::ZERO }, cells).seal(&rules, answer);
+    let environment = Environment { chain, number: 0, timestamp: 0, random: B256::ZERO, closed_chains: 0 };
+    Block::new(environment, cells).seal(&rules, answer);
 }
 
-/// Answers with the result of each candidate, the work, and the new blocks.
+/// Answers with the number of deliveries that were taken, the result of each candidate, the work,
+/// the posts, and the new blocks.
 pub fn execute(request: &mut Reader, answer: &mut Writer) {
-    let mut pass = Pass { rules: Rules::read(request), machine: None, work: 0 };
-    let timestamp = request.u64();
+    let mut pass = Pass { rules: Rules::read(request), machine: None, work: 0, posts: vec![] };
+    let (timestamp, closed_chains) = (request.u64(), request.u32());
     let mut blocks = request.list(|request| {
         let (chain, random) = (request.u8(), request.hash());
         let cells = Cells::open(chain);
         let (number, timestamp) = (cells.parent.number + 1, timestamp.max(cells.parent.timestamp));
-        Block::new(Environment { chain, number, timestamp, random }, cells)
+        Block::new(Environment { chain, number, timestamp, random, closed_chains }, cells)
     });
+    let (deliveries, mut taken) = (request.u32() as usize, 0);
+    for index in 0..deliveries {
+        let (chain, source, panics) = (request.u8(), request.u8(), request.u8());
+        let delivery = Delivery { chain, source, message: request.sized() };
+        if pass.work < pass.rules.gas_limit / 2 {
+            CANDIDATE.set(Some(index));
+            pass.deliver(block_of(&mut blocks, chain), &delivery, panics);
+            taken += 1;
+        }
+    }
+    answer.u32(taken);
     for index in 0..request.u32() as usize {
         let (chain, sender, raw) = (request.u8(), request.address(), request.sized());
-        let block = blocks.iter_mut().find(|block| block.environment.chain == chain);
-        let block = block.expect("a candidate is of a chain that makes no block");
-        CANDIDATE.set(Some(index));
-        answer.u8(pass.apply(block, sender, raw) as u8);
-        CANDIDATE.set(None);
+        CANDIDATE.set(Some(deliveries + index));
+        answer.u8(pass.apply(block_of(&mut blocks, chain), sender, raw) as u8);
     }
+    CANDIDATE.set(None);
     blocks.retain(|block| !block.receipts.is_empty() || timestamp > block.cells.parent.timestamp);
-    answer.u64(pass.work).u32(blocks.len());
+    answer.u64(pass.work).u32(pass.posts.len());
+    for (source, destination, message) in &pass.posts {
+        answer.u8(*source).u8(*destination).sized(message);
+    }
+    answer.u32(blocks.len());
     blocks.into_iter().for_each(|block| block.seal(&pass.rules, answer));
+}
+
+fn block_of<'a, 'b>(blocks: &'a mut [Block<'b>], chain: u8) -> &'a mut Block<'b> {
+    let block = blocks.iter_mut().find(|block| block.environment.chain == chain);
+    block.expect("a transaction is of a chain that makes no block")
 }
 
 /// The root of Ethereum's trie of encoded transactions or receipts.
@@ -77,13 +103,40 @@ pub fn trie_root_of(items: &[impl AsRef<[u8]>]) -> B256 {
 }
 
 impl Pass {
+    /// Gives a message its one turn. If calling the recipient leaves no trace, the gateway declines
+    /// the message. Each earlier panic at this message skips one of these two attempts.
+    fn deliver(&mut self, block: &mut Block, delivery: &Delivery, panics: u8) {
+        let is_full = block.cells.count >= self.rules.cells_max;
+        let decline = if is_full { Attempt::DeclineForGood } else { Attempt::Decline };
+        let nonce = block.cells.basic(COURIER).ok().flatten().expect("the courier exists").nonce;
+        for attempt in [Attempt::Call, decline].into_iter().skip(panics.into()) {
+            let raw = delivery.transaction(&self.rules, attempt, nonce);
+            let signed = transaction::decode(&raw).unwrap();
+            if let ResultCode::Ok | ResultCode::Reverted = self.run(block, COURIER, &signed, raw.into()) {
+                return;
+            }
+        }
+    }
+
     fn apply<'a>(&mut self, block: &mut Block<'a>, sender: Address, raw: &'a [u8]) -> ResultCode {
-        let Ok(signed) = transaction::decode(raw) else { return ResultCode::Unpayable };
+        let Ok(signed) = transaction::decode(raw) else {
+            return ResultCode::Unpayable;
+        };
         if signed.gas_limit() > self.rules.gas_limit.saturating_sub(self.work) {
             return ResultCode::Deferred;
         }
+        self.run(block, sender, &signed, raw.into())
+    }
+
+    fn run<'a>(
+        &mut self,
+        block: &mut Block<'a>,
+        sender: Address,
+        signed: &TxEnvelope,
+        raw: Cow<'a, [u8]>,
+    ) -> ResultCode {
         let machine = self.machine.get_or_insert_with(|| Machine::new(self.rules));
-        let unsigned = transaction::unsigned_of(&signed, sender);
+        let unsigned = transaction::unsigned_of(signed, sender);
         let (outcome, work) = machine.transact(&mut block.cells, &block.environment, unsigned);
         self.work += work;
         let result = match outcome {
@@ -97,6 +150,8 @@ impl Pass {
         let is_success = result.is_success();
         block.gas_used += result.tx_gas_used();
         let logs = if is_success { result.into_logs() } else { vec![] };
+        let posts = gateway::posts_in(&self.rules, &logs);
+        self.posts.extend(posts.map(|(destination, message)| (block.environment.chain, destination, message.to_vec())));
         let receipt = Receipt { status: is_success.into(), cumulative_gas_used: block.gas_used, logs }.with_bloom();
         block.bloom |= receipt.logs_bloom;
         block.receipts.push(ReceiptEnvelope::from_typed(signed.tx_type(), receipt).encoded_2718());
@@ -116,9 +171,9 @@ impl Block<'_> {
         Self { environment, cells, transactions, senders, receipts, bloom, gas_used }
     }
 
-    /// Makes the header, and writes the block with its receipts and changed cells.
+    /// Makes the header, and writes the block with its deliveries, receipts and changed cells.
     fn seal(mut self, rules: &Rules, answer: &mut Writer) {
-        let Environment { chain, number, timestamp, random } = self.environment;
+        let Environment { chain, number, timestamp, random, .. } = self.environment;
         let digest = self.cells.digest();
         let header = alloy_rlp::encode(Header {
             parent_hash: self.cells.parent.hash,
@@ -144,6 +199,9 @@ impl Block<'_> {
         let hash = keccak256(&header);
         self.cells.write_head(Head { number, hash, timestamp, digest });
         answer.u8(chain).u64(number).raw(hash).sized(header).u64(timestamp).u64(self.gas_used);
+        let deliveries = self.transactions.iter().take_while(|raw| matches!(raw, Cow::Owned(_)));
+        answer.u32(deliveries.clone().count());
+        deliveries.for_each(|raw| _ = answer.sized(raw));
         answer.u32(self.cells.count).u32(self.receipts.len());
         for receipt in self.receipts {
             answer.sized(receipt);

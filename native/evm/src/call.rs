@@ -35,7 +35,7 @@ fn run(request: &mut Reader) -> Result<(Kind, Bytes, (u64, u64)), String> {
         rules.base_fee = 0;
     }
     transaction::check(&rules, &call)?;
-    let (from, block) = (call.caller, Environment { chain, number, timestamp, random });
+    let (from, block) = (call.caller, Environment { chain, number, timestamp, random, closed_chains: 0 });
     let mut cells = Cells::open(chain);
     CANDIDATE.set(Some(0));
     let (outcome, _) = Machine::for_calls(rules).transact(&mut cells, &block, call);
@@ -82,7 +82,9 @@ fn read_call(request: &mut Reader, rules: &Rules, chain: u8) -> Result<TxEnv, St
 fn refusal_of(invalid: InvalidTransaction, from: Address) -> String {
     let lack = format!("insufficient funds for gas * price + value: address {from}");
     match invalid {
-        InvalidTransaction::LackOfFundForMaxFee { fee, balance } => format!("{lack} have {balance} want {fee}"),
+        InvalidTransaction::LackOfFundForMaxFee { fee, balance } => {
+            format!("{lack} have {balance} want {fee}")
+        }
         InvalidTransaction::OverflowPaymentInTransaction => lack,
         other => other.to_string(),
     }

@@ -13,7 +13,7 @@ extern "C" {
 thread_local! {
     /// Holds the request, and then its answer.
     static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
-    /// The index of the candidate that is running.
+    /// The index of the running transaction among the deliveries and then the candidates.
     pub static CANDIDATE: Cell<Option<usize>> = const { Cell::new(None) };
 }
 

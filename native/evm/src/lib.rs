@@ -5,6 +5,7 @@
 mod block;
 mod call;
 mod cells;
+mod gateway;
 mod host;
 mod machine;
 mod meter;

@@ -1,5 +1,6 @@
 //! Runs one transaction in revm, under the meter and the limit of cells.
 use crate::cells::Cells;
+use crate::gateway;
 use crate::meter::{Meter, MeteredPrecompiles};
 use crate::wire::Reader;
 use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction};
@@ -21,7 +22,7 @@ pub struct Rules {
     pub beneficiary: Address,
     first_chain_id: u64,
     pub gas_limit: u64,
-    cells_max: usize,
+    pub cells_max: usize,
 }
 
 impl Rules {
@@ -48,6 +49,8 @@ pub struct Environment {
     pub number: u64,
     pub timestamp: u64,
     pub random: B256,
+    /// A bit for each chain that takes no messages. A transaction that posts to one is aborted.
+    pub closed_chains: u32,
 }
 
 /// What became of a transaction. Only `Ran` has changed the cells.
@@ -80,6 +83,7 @@ impl Machine {
 
     /// Returns the outcome and the work: the gas before refunds, plus the surcharge.
     pub fn transact(&mut self, cells: &mut Cells, block: &Environment, transaction: TxEnv) -> (Outcome, u64) {
+        let is_closed = |chain: u8| block.closed_chains >> chain & 1 == 1;
         let gas_limit = transaction.gas_limit;
         self.evm.ctx.cfg.chain_id = self.rules.chain_id_of(block.chain);
         self.evm.ctx.block = BlockEnv {
@@ -99,6 +103,9 @@ impl Machine {
             _ if is_exceeded => {
                 // revm stopped in the middle of a frame. Nothing of that may reach the next one.
                 *self = Self::new(self.rules);
+                (Outcome::Aborted, gas_limit)
+            }
+            Ok(ran) if gateway::posts_in(&self.rules, ran.result.logs()).any(|(chain, _)| is_closed(chain)) => {
                 (Outcome::Aborted, gas_limit)
             }
             Ok(ran) => {

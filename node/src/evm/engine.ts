@@ -4,6 +4,7 @@ import {
   type CellWrite,
   EVM_ADDRESS_BYTES,
   EVM_BASE_FEE,
+  EVM_COURIER,
   type EvmGenesisAccount,
   type EvmInput,
   type EvmOutput,
@@ -17,10 +18,11 @@ import { ByteReader, ByteWriter, Defect, type Hash } from '@shardnet/protocol/pr
 import { CELL_KEY_BYTES, type ResultCode, resultCode } from '@shardnet/protocol/wire'
 import { accountCellOf, codeCellsOf, evmKeyOf, keccak } from './cells.ts'
 import { EngineInstance, type NameListener, type Panic } from './instance.ts'
-import { BENEFICIARY, PREDEPLOYS } from './predeploys.ts'
+import { BENEFICIARY, genesisAccountsOf } from './predeploys.ts'
 import type { EvmCall, EvmCallResult, EvmRefusal, EvmTransaction, HostEvmEngine } from './types.ts'
 
 const ARTEFACT = new URL('../../../native/evm.wasm', import.meta.url)
+const COURIER = bytesOf(EVM_COURIER)
 const WORD_BYTES = 32
 const WORD_MAX = 2n ** 256n - 1n
 
@@ -76,7 +78,7 @@ class WebAssemblyEngine implements HostEvmEngine {
   }
 
   genesis(parameters: EvmParameters, chain: number): ExecutedEvmBlock {
-    const accounts = Object.entries({ ...PREDEPLOYS, ...parameters.alloc })
+    const accounts = Object.entries(genesisAccountsOf(parameters, chain))
     const cells = accounts.flatMap(([address, account]) => cellsOf(chain, address, account))
     const request = this.#request(operation.genesis, parameters).u8(chain).u32(cells.length)
     for (const { key, value } of cells) request.raw(key).sized(value)
@@ -84,29 +86,27 @@ class WebAssemblyEngine implements HostEvmEngine {
   }
 
   execute(parameters: EvmParameters, input: EvmInput, read: ReadCell): EvmOutput {
-    const { timestamp, chains, candidates } = input
-    const request = this.#request(operation.execute, parameters).u64(timestamp).u32(chains.length)
-    for (const { chain, random } of chains) request.u8(chain).raw(random)
-    request.u32(candidates.length)
-    for (const { chain, sender, raw } of candidates) request.u8(chain).raw(sender).sized(raw)
-    const outcome = this.#run(request, read)
-    if (!(outcome instanceof ByteReader) && outcome.candidate !== null) {
-      const panickedAt = outcome.candidate
-      const earlier = { ...input, candidates: candidates.slice(0, panickedAt) }
-      const output = this.execute(parameters, earlier, read)
-      const later = candidates.slice(panickedAt + 1).map(() => resultCode.deferred)
-      return { ...output, results: [...output.results, resultCode.aborted, ...later], panickedAt }
+    const { deliveries = [], candidates } = input
+    let [kept, panics, panickedAt] = [input, 0, null as number | null]
+    for (;;) {
+      const outcome = this.#run(this.#executeRequest(parameters, kept, panics), read)
+      if (outcome instanceof ByteReader || outcome.candidate === null) {
+        const output = readOutput(answerOf(outcome), kept.candidates)
+        const rest = candidates.map((_, at) =>
+          deliveries.length + at === panickedAt ? resultCode.aborted : resultCode.deferred,
+        )
+        const results = [...output.results, ...rest.slice(output.results.length)]
+        return { ...output, results, panickedAt }
+      }
+      // What came before the panic runs again. A delivery that panicked gets its next attempt.
+      panickedAt = outcome.candidate
+      panics = panickedAt < deliveries.length ? panics + 1 : 0
+      kept = {
+        ...input,
+        deliveries: deliveries.slice(0, panickedAt + 1),
+        candidates: candidates.slice(0, Math.max(0, panickedAt - deliveries.length)),
+      }
     }
-    const answer = answerOf(outcome)
-    const results = candidates.map(() => answer.u8() as ResultCode)
-    const included = candidates.filter(
-      (_, index) => results[index] === resultCode.ok || results[index] === resultCode.reverted,
-    )
-    const transactionsOf = (chain: number) =>
-      included.filter((each) => each.chain === chain).map(({ sender, raw }) => ({ sender, raw }))
-    const work = answer.u64()
-    const blocks = readList(answer, () => readBlock(answer, transactionsOf))
-    return { results, blocks, work, panickedAt: null }
   }
 
   call(parameters: EvmParameters, call: EvmCall, read: ReadCell): EvmCallResult {
@@ -152,6 +152,24 @@ class WebAssemblyEngine implements HostEvmEngine {
     const request = new ByteWriter().u8(operation.trieRoot).u32(transactions.length)
     for (const raw of transactions) request.sized(raw)
     return answerOf(this.#run(request)).hash()
+  }
+
+  /** @param panics how often the engine has panicked at the last delivery. */
+  #executeRequest(parameters: EvmParameters, input: EvmInput, panics: number): ByteWriter {
+    const { timestamp, chains, deliveries = [], closedChains = [], candidates } = input
+    const request = this.#request(operation.execute, parameters).u64(timestamp)
+    request.u32(closedChains.reduce((bits, chain) => bits + 2 ** chain, 0)).u32(chains.length)
+    for (const { chain, random } of chains) request.u8(chain).raw(random)
+    request.u32(deliveries.length)
+    for (const [at, { source, destination, bytes }] of deliveries.entries())
+      request
+        .u8(destination)
+        .u8(source)
+        .u8(at === deliveries.length - 1 ? panics : 0)
+        .sized(bytes)
+    request.u32(candidates.length)
+    for (const { chain, sender, raw } of candidates) request.u8(chain).raw(sender).sized(raw)
+    return request
   }
 
   /** The address that signed a hash; null if the signature is invalid. */
@@ -214,9 +232,30 @@ function cellsOf(chain: number, addressText: string, account: EvmGenesisAccount)
   return [accountCell, ...codeCellsOf(chain, code), ...slots]
 }
 
+function readOutput(answer: ByteReader, candidates: EvmInput['candidates']) {
+  const delivered = answer.u32()
+  const results = candidates.map(() => answer.u8() as ResultCode)
+  const included = candidates.filter(
+    (_, index) => results[index] === resultCode.ok || results[index] === resultCode.reverted,
+  )
+  const includedIn = (chain: number) =>
+    included.filter((each) => each.chain === chain).map(({ sender, raw }) => ({ sender, raw }))
+  const work = answer.u64()
+  const posts = readList(answer, () => {
+    return { source: answer.u8(), destination: answer.u8(), bytes: readSized(answer) }
+  })
+  return {
+    delivered,
+    results,
+    work,
+    posts,
+    blocks: readList(answer, () => readBlock(answer, includedIn)),
+  }
+}
+
 function readBlock(
   answer: ByteReader,
-  transactionsOf: (chain: number) => SentTransaction[],
+  includedIn: (chain: number) => SentTransaction[],
 ): ExecutedEvmBlock {
   const chain = answer.u8()
   return {
@@ -225,9 +264,12 @@ function readBlock(
     hash: answer.hash(),
     // Headers are kept for long, and a view would keep the whole answer.
     header: readSized(answer).slice(),
-    transactions: transactionsOf(chain),
     timestamp: answer.u64(),
     gasUsed: answer.u64(),
+    transactions: [
+      ...readList(answer, () => ({ sender: COURIER, raw: readSized(answer) })),
+      ...includedIn(chain),
+    ],
     cellCount: answer.u32(),
     receipts: readList(answer, () => readSized(answer)),
     writes: readList(answer, () => ({ key: answer.raw(CELL_KEY_BYTES), value: readSized(answer) })),

@@ -19,7 +19,7 @@ type Exports = {
 /** A panic of the engine, which the same request and cells cause again on every host. */
 export interface Panic {
   readonly message: string
-  /** The index of the candidate that was running; null if none was. */
+  /** The index of the delivery or candidate that was running; null if none was. */
   readonly candidate: number | null
 }
 

@@ -1,4 +1,11 @@
-import type { EvmParameters } from '@shardnet/protocol/evm'
+import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
+import {
+  EVM_COURIER,
+  EVM_GATEWAY,
+  type EvmParameters,
+  gatewayWindowOf,
+} from '@shardnet/protocol/evm'
+import { keccak } from './cells.ts'
 
 /**
  * The keyless address that receives all tips. The genesis gives it a cell, so that a full chain
@@ -6,8 +13,38 @@ import type { EvmParameters } from '@shardnet/protocol/evm'
  */
 export const BENEFICIARY = '0xfee0000000000000000000000000000000000000'
 
-/** The accounts that every chain starts with, unless `alloc` names their address. */
-export const PREDEPLOYS: EvmParameters['alloc'] = {
+/** The wei with which the gateway pays out what other chains took in, and the courier its gas. */
+const RESERVE = `0x${(2n ** 128n).toString(16)}`
+
+/** The accounts of a chain's block 0. `alloc` may replace all but the gateway and its courier. */
+export function genesisAccountsOf(
+  parameters: EvmParameters,
+  chain: number,
+): EvmParameters['alloc'] {
+  const { chains, chainId, alloc } = parameters
+  const others = Array.from({ length: chains }, (_, other) => other).filter((one) => one !== chain)
+  // Solidity's place for an entry of the mapping `pairs`, whose lowest field is the window.
+  const slotOf = (other: number) => keccak(Buffer.from(wordOf(chainId + other) + wordOf(0), 'hex'))
+  const windows = others.map((other) => [
+    `0x${slotOf(other).toString('hex')}`,
+    `0x${wordOf(gatewayWindowOf(chains))}`,
+  ])
+  const [code, storage] = [gateway.deployedBytecode, Object.fromEntries(windows)]
+  return {
+    ...PREDEPLOYS,
+    ...alloc,
+    [EVM_GATEWAY]: { balance: RESERVE, nonce: 1, code, storage },
+    // A delivery's signature recovers to some other address. Nobody can send the same bytes from
+    // there, since that account never reaches nonce 1.
+    [EVM_COURIER]: { balance: RESERVE, nonce: 1 },
+  }
+}
+
+function wordOf(value: number): string {
+  return value.toString(16).padStart(64, '0')
+}
+
+const PREDEPLOYS: EvmParameters['alloc'] = {
   [BENEFICIARY]: { balance: '0x0', nonce: 1 },
   // The CREATE2 deployer (github.com/Arachnid/deterministic-deployment-proxy), as on Ethereum.
   '0x4e59b44847b379578588920ca78fbf26c0b4956c': {

@@ -76,10 +76,10 @@ describe('blocks', () => {
       [output.work, ...chains.blocks.map(({ hash }) => hash)],
       [
         485_599,
-        'd289a089b0ac0f3548f285108008ae5753e3a23c11db848e3b86f9687ba03001',
-        '07bb59c649793ec28c40c488e8802c07199f876fa7d9ea49171b144cf5befab7',
-        '09b647fce5939910bc2ad84f32379bda9ecc4edf2472470d768f619de26d5dab',
-        'b1285afba8e63a2a896444b4517102fd6b7c0f63035adcefa8201ad3a620ebfb',
+        '9365f5369bddebbfcbb0b8de1c92cbf28a40103f3b5debbf7b81a83f48ce6aa2',
+        '55fb365b2e31ffd8051dd742a12e7611eb5a989eabad10004539cbbb02e513d1',
+        '4fe9a9e1a4c6baf3f865dc10457e5549e298e268700d96cab940bca1bda6c364',
+        'd94b999ddebea4f716c2660d7e41859e10cc194dca2d6c974c07c76894ab6c3c',
       ],
     )
   })

@@ -118,6 +118,8 @@ export type Input =
       readonly roots: Roots
       /** Whether escrows are open. Their deadlines are heights, so blocks must keep coming. */
       readonly hasDeadlines?: boolean
+      /** Whether it delivered messages between chains, or left some. Both need another block. */
+      readonly hasDeliveries?: boolean
       /** The state of the randomness draw; set only in shard 0 of a reconfiguring network. */
       readonly drawProgress?: DrawProgress | null
       /** Transaction counts of the block's batches. They only guide what we propose. */

@@ -119,9 +119,10 @@ function handle(replica: Replica, input: Input): void {
     case 'parcelChecked':
       return onParcelChecked(replica, input, input.verdict)
     case 'executed':
-      replica.execution.add(input.height, input.roots)
+      replica.execution.add(input.height, input.roots, input.hasDeliveries)
       followDraw(replica, input)
-      if (input.hasDeadlines === true || isDrawNear(replica, input)) onAwaited(replica)
+      if (input.hasDeadlines || input.hasDeliveries || isDrawNear(replica, input))
+        onAwaited(replica)
       for (const batch of chosenByAuthors(replica, input)) replica.standing.note(batch)
       return
   }

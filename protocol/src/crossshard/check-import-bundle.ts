@@ -13,6 +13,7 @@ import {
 import {
   isForEscrow,
   isWellFormed,
+  outboxMessageKind,
   OUTBOX_MESSAGE_BYTES,
   readOutboxMessage,
 } from '../wire/outbox-message.ts'
@@ -144,7 +145,8 @@ function isMessageGood(reader: ByteReader, source: number, context: BundleContex
   const message = readOutboxMessage(reader)
   const shards = context.committees.length
   if (!isWellFormed(message) || message.source !== source) return false
-  // No shard locks or refuses for the accounts of another.
-  if (isForEscrow(message.kind) && shardOfKey(message.from, shards) !== source) return false
+  // No shard locks or refuses for the accounts of another, or speaks for its chains.
+  const namesSender = isForEscrow(message.kind) || message.kind === outboxMessageKind.fragment
+  if (namesSender && shardOfKey(message.from, shards) !== source) return false
   return shardOfKey(message.to, shards) === context.ourShard
 }

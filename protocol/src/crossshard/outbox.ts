@@ -63,6 +63,14 @@ export class Outbox {
     return this.outSequence < end
   }
 
+  /**
+   * Whether Ethereum chains may post to the other shard. Their own windows keep them below this
+   * bound, so only a captured shard or the end of the accumulator makes it false.
+   */
+  takesFragments(window: number): boolean {
+    return this.capacityOf(window + OWED_MAX) > 0
+  }
+
   /** Appends one message to be written by the caller into `bytes` at the position returned. */
   extend(): number {
     return this.#messages.extend(1)

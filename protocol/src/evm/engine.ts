@@ -1,6 +1,7 @@
 import type { Hash } from '../primitives/hash.ts'
 import type { ResultCode } from '../wire/result-code.ts'
 import type { EvmParameters } from './chains.ts'
+import type { EvmMessage } from './gateway.ts'
 
 /**
  * Reads the cell with a key of 32 bytes; the result is empty if there is none. Key and result are
@@ -55,12 +56,20 @@ export interface EvmInput {
   readonly timestamp: number
   /** The chains that may make a block, ascending, each with the PREVRANDAO of 32 bytes. */
   readonly chains: readonly { readonly chain: number; readonly random: Uint8Array }[]
+  /** Messages for these chains. They are taken in order, until half of the gas limit is used. */
+  readonly deliveries?: readonly EvmMessage[]
+  /** The chains that take no messages at present. A transaction that sends one is aborted. */
+  readonly closedChains?: readonly number[]
   /** The transactions of all these chains, in the order of consensus. */
   readonly candidates: readonly (SentTransaction & { readonly chain: number })[]
 }
 
 /** The results of {@link EvmEngine.execute}. They share no memory with the engine. */
 export interface EvmOutput {
+  /** The number of deliveries that were taken. Each became a transaction of `EVM_COURIER`. */
+  readonly delivered: number
+  /** The messages that the gateways posted, in the order of execution. */
+  readonly posts: readonly EvmMessage[]
   /**
    * The result of each candidate. Those with `ok` and `reverted` are in a block. The others are
    * `stale`, `ahead`, `deferred`, `unpayable`, `aborted` and `chainFull`.
@@ -68,9 +77,9 @@ export interface EvmOutput {
   readonly results: readonly ResultCode[]
   /** The new block of each chain that has a transaction, or whose second has advanced. */
   readonly blocks: readonly ExecutedEvmBlock[]
-  /** The metered work of all candidates, in units of gas. */
+  /** The metered work of all deliveries and candidates, in units of gas. */
   readonly work: number
-  /** The index of the candidate at which the engine panicked; null if it did not. */
+  /** Where the engine panicked, counting deliveries and then candidates; null if it did not. */
   readonly panickedAt: number | null
 }
 
@@ -82,8 +91,8 @@ export interface EvmEngine {
   /** Makes block 0 of a chain, which writes `alloc` and the predeployed contracts. */
   genesis(parameters: EvmParameters, chain: number): ExecutedEvmBlock
   /**
-   * Executes the candidates on the cells that `read` gives, within the gas limit of one block.
-   * Executing only the transactions of one of the resulting blocks gives that block again.
+   * Executes deliveries and candidates on the cells that `read` gives, within the gas limit of one
+   * block. The transactions of one of the resulting blocks, as candidates, give that block again.
    */
   execute(parameters: EvmParameters, input: EvmInput, read: ReadCell): EvmOutput
 }

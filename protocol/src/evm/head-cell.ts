@@ -14,10 +14,18 @@ import type { EvmBlockId, ReadCell } from './engine.ts'
  *     code       code hash, index (u32)     128 bytes of: length (u32), code
  *     blockHash  number modulo 256 (u8)     hash (32)
  *     head                                  see `EvmHead`
+ *     inbox                                 see `Inboxes`; the engine never reads these
  *
  * A block writes its own hash. No cell is created for an empty account or for a slot of zero.
  */
-export const evmCellKind = { account: 1, storage: 2, code: 3, blockHash: 4, head: 5 } as const
+export const evmCellKind = {
+  account: 1,
+  storage: 2,
+  code: 3,
+  blockHash: 4,
+  head: 5,
+  inbox: 6,
+} as const
 
 /** A chain's newest block. Its head cell has number, hash, time, digest and count in this order. */
 export interface EvmHead extends EvmBlockId {
@@ -29,7 +37,7 @@ export interface EvmHead extends EvmBlockId {
    * each as key, length (u8) and value.
    */
   readonly digest: Hash
-  /** The number of the chain's cells, of all kinds (u32). */
+  /** The number of the chain's cells, without those of its inboxes (u32). */
   readonly cellCount: number
 }
 

@@ -25,7 +25,7 @@ export const systemCell = {
 /** System cells have places of their own, so that a full shard can be resharded. */
 export const SYSTEM_CELLS_MAX = systemCell.firstRegistration + REGISTRATIONS_MAX
 
-/** The cells that a chain may have beyond `cellsMax`, since a full chain still makes blocks. */
+/** The cells that a chain may have beyond `cellsMax`, for its inboxes and its block hashes. */
 const CHAIN_RESERVE_CELLS = 2 ** 16
 
 /**

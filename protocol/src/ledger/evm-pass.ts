@@ -1,27 +1,40 @@
 import { keccak_256 } from '@noble/hashes/sha3.js'
-import { chainsOfShard, slotOfChain } from '../evm/chains.ts'
+import { chainsOfShard, shardOfChain, slotOfChain } from '../evm/chains.ts'
 import type { EvmInput, EvmOutput, ExecutedEvmBlock, ReadCell } from '../evm/engine.ts'
 import { openEnvelope } from '../evm/envelope.ts'
+import { fragmentsOf } from '../evm/fragment.ts'
+import type { EvmMessage } from '../evm/gateway.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
 import { joinBytes } from '../primitives/bytes.ts'
 import { must } from '../primitives/errors.ts'
 import { bytesOfHash } from '../primitives/hash.ts'
 import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
+import { writeOutboxMessage } from '../wire/outbox-message.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import { arenaOf, offsetOf, transactionLengthAt } from '../wire/transaction.ts'
 import { transactionKind } from '../wire/transaction-kind.ts'
 import type { CellTable } from './cell-table.ts'
 import type { CommittedBlock } from './executed-block.ts'
+import type { ExecutedState } from './executed-state.ts'
+import { Inboxes } from './inboxes.ts'
 import { NO_ROW } from './key-table.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
+import type { PairTable } from './pair-table.ts'
 
 const NO_CELL = new Uint8Array(0)
+/** The engine is offered one delivery for each such amount of a block's gas. */
+const GAS_PER_OFFER = 50_000
 
 /**
- * Executes the envelopes of a block on the shard's Ethereum chains, before its other transactions.
- * The envelopes passed the batch check, so their senders are taken on trust.
+ * Executes a block on the shard's Ethereum chains, before its other transactions: delivers waiting
+ * messages, runs the envelopes, and sends the messages that both have posted. The envelopes passed
+ * the batch check, so their senders are taken on trust.
  */
 export class EvmPass {
+  readonly inboxes: Inboxes
+  readonly #parameters: LedgerParameters
   readonly #evm: LedgerParameters['evm']
+  readonly #pairs: PairTable
   readonly #chains: readonly number[]
   readonly #cells: CellTable
   readonly #key = arenaOf(new Uint8Array(CELL_KEY_BYTES))
@@ -29,7 +42,14 @@ export class EvmPass {
   #results: readonly ResultCode[] | null = null
   #taken = 0
 
-  constructor({ evm, shard, shards }: LedgerParameters, cells: CellTable) {
+  constructor(
+    parameters: LedgerParameters,
+    { cells, pairs }: Pick<ExecutedState, 'cells' | 'pairs'>,
+  ) {
+    const { evm, shard, shards } = parameters
+    this.inboxes = new Inboxes(parameters, cells)
+    this.#parameters = parameters
+    this.#pairs = pairs
     this.#evm = evm
     this.#chains = chainsOfShard(shard, shards, evm?.parameters.chains ?? 0)
     this.#cells = cells
@@ -66,17 +86,66 @@ export class EvmPass {
       return { chain, random: keccak_256(joinBytes([blockHash, Uint8Array.of(slot >> 8, slot)])) }
     })
     const timestamp = Math.floor(block.timeMs / 1_000)
-    const input = { timestamp, chains, candidates: candidatesOf(block) }
+    const closedChains = this.#closedChains()
+    const offersMax = Math.ceil(evm.parameters.gasLimit / GAS_PER_OFFER)
+    const deliveries = [...this.#waiting(closedChains, block.height).take(offersMax)]
+    const input = { timestamp, chains, deliveries, closedChains, candidates: candidatesOf(block) }
     const output = evm.engine.execute(evm.parameters, input, this.read)
     for (const made of output.blocks) this.#store(made)
+    for (const message of deliveries.slice(0, output.delivered)) this.inboxes.remove(message)
+    for (const message of output.posts) this.#send(message)
     this.#results = output.results
     return output
+  }
+
+  /** Whether the next pass will deliver a message, even if nothing else arrives. */
+  get hasWaiting(): boolean {
+    return this.#chains.length > 0 && this.#waiting(this.#closedChains(), 0).next().done !== true
   }
 
   /** The result of the block's next envelope. */
   takeResult(): ResultCode {
     if (this.#results === null) return resultCode.stopped
     return must(this.#results[this.#taken++], 'an envelope has a result')
+  }
+
+  /** Yields the waiting messages, one of each inbox in turn. The height chooses the first inbox. */
+  *#waiting(closedChains: readonly number[], height: number): Generator<EvmMessage, undefined> {
+    // A delivery may owe its source a refund or a credit.
+    const pairs = this.inboxes.pairs.filter(({ source }) => !closedChains.includes(source))
+    const rotated = [...pairs.splice(height % Math.max(1, pairs.length)), ...pairs]
+    const queue = rotated.map((pair) => this.inboxes.messagesOf(pair))
+    for (const messages of queue) {
+      const { value } = messages.next()
+      if (value === undefined) continue
+      yield value
+      queue.push(messages)
+    }
+  }
+
+  /** The chains of the shards whose outboxes take no fragments. */
+  #closedChains(): number[] {
+    const { shard, shards, outboxWindow } = this.#parameters
+    const all = Array.from({ length: this.#evm?.parameters.chains ?? 0 }, (_, chain) => chain)
+    return all.filter((chain) => {
+      const other = shardOfChain(chain, shards)
+      return other !== shard && !this.#pairs.outboxOf(other).takesFragments(outboxWindow)
+    })
+  }
+
+  #send(message: EvmMessage): void {
+    const { shard, shards } = this.#parameters
+    const other = shardOfChain(message.destination, shards)
+    for (const fragment of fragmentsOf(message, shard)) {
+      if (other === shard) {
+        this.inboxes.append(fragment)
+        continue
+      }
+      const [writer, outbox] = [new ByteWriter(), this.#pairs.outboxOf(other)]
+      writeOutboxMessage(writer, fragment)
+      const at = outbox.extend()
+      outbox.bytes.set(writer.finish(), at)
+    }
   }
 
   #store({ writes }: ExecutedEvmBlock): void {

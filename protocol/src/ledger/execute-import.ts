@@ -58,6 +58,10 @@ export function executeImport(
       executor.drain.onMarker(arena.bytes.subarray(at, at + OUTBOX_MESSAGE_BYTES))
       continue
     }
+    if (kind === outboxMessageKind.fragment) {
+      executor.evm.inboxes.append(readOutboxMessage(new ByteReader(arena.bytes.subarray(at))))
+      continue
+    }
     if (kind === outboxMessageKind.report) {
       const { deadline } = readOutboxMessage(new ByteReader(arena.bytes.subarray(at)))
       executor.reconfiguration.onReport(source, deadline)

@@ -49,6 +49,8 @@ export interface ExecutedBlock {
   readonly resultCounts: readonly number[]
   /** Escrows that are open after the block. */
   readonly escrowCount: number
+  /** Whether the block delivered a message to an Ethereum chain, or leaves one to deliver. */
+  readonly hasDeliveries: boolean
   /** The state of the randomness draw; null except in shard 0 of a reconfiguring network. */
   readonly drawProgress: DrawProgress | null
   /** What the EVM's pass did; absent in a closing block, a stopped shard, or without chains. */

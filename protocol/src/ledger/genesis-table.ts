@@ -44,10 +44,11 @@ export function genesisPartsOf(
   hash: KeyedHash,
 ): LedgerParts {
   const cells = new CellTable(hash, parameters)
-  new EvmPass(parameters, cells).writeGenesis()
+  const pairs = new PairTable(parameters.shard, parameters.shards)
+  new EvmPass(parameters, { cells, pairs }).writeGenesis()
   return {
     accounts,
-    pairs: new PairTable(parameters.shard, parameters.shards),
+    pairs,
     cells,
     escrows: new EscrowTable(parameters.escrowsMax),
     height: 0,

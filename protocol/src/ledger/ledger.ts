@@ -191,6 +191,7 @@ export class Ledger {
       resultLeaves,
       resultCounts,
       escrowCount: this.#escrows.count,
+      hasDeliveries: this.#executor.hasDeliveries(evm),
       drawProgress: this.drawProgress(),
       ...(evm && { evm }),
     }

@@ -1,3 +1,4 @@
+import type { EvmOutput } from '../evm/engine.ts'
 import { must } from '../primitives/errors.ts'
 import { bytesOfHash } from '../primitives/hash.ts'
 import { ownerOfSlot, shardOfKey, slotRangeOf } from '../wire/committee.ts'
@@ -92,13 +93,18 @@ export class TransactionExecutor {
       this.credit(arenaOf(address).view, 0, amount)
     this.deals = new DealExecutor(parameters, { escrows, pairs, credit, forfeits: this.forfeits })
     this.drain = new DrainExecutor(parameters, state)
-    this.evm = new EvmPass(parameters, cells)
+    this.evm = new EvmPass(parameters, state)
     this.reconfiguration = new ReconfigurationExecutor(parameters, state)
     this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
     this.#slotEnd = slots.end
     this.#feeView = new DataView(feeAddressOf(parameters.shard, parameters.shards).buffer)
     this.#needed = new Int32Array(parameters.shards)
+  }
+
+  /** Whether a pass has delivered a message, or the next one will. A stopped shard has none. */
+  hasDeliveries(pass: EvmOutput | undefined): boolean {
+    return !this.drain.isStopped && ((pass?.delivered ?? 0) > 0 || this.evm.hasWaiting)
   }
 
   /** Executes a batch's transactions in order at `height`. */

@@ -33,6 +33,8 @@ export interface Cut {
   readonly delivered: readonly Payee[]
   /** The deposits of undecided deals, which go back to their payers. */
   readonly refunded: readonly Payee[]
+  /** The fragments that were in flight between Ethereum chains, in the order of each outbox. */
+  readonly fragments: readonly OutboxMessage[]
 }
 
 /**
@@ -46,28 +48,29 @@ export function readCut(snapshots: readonly Uint8Array[], context: InheritanceCo
   )
   const delivered: Payee[] = []
   const refunded: Payee[] = []
+  const fragments: OutboxMessage[] = []
   for (const source of sources) {
-    for (const { kind, from, to, amount } of [
-      ...depositsIn(source),
-      ...inFlight(source, sources),
-    ]) {
+    for (const message of [...depositsIn(source), ...inFlight(source, sources)]) {
+      const { kind, from, to, amount } = message
+      if (kind === outboxMessageKind.fragment) fragments.push(message)
       if (kind === outboxMessageKind.deposit) refunded.push({ address: from, amount })
       if (kind === outboxMessageKind.credit || kind === outboxMessageKind.return)
         delivered.push({ address: to, amount })
     }
   }
   const blocks = sources.map(({ link }) => blockHashOf(link.header))
-  return { blocks, sources, delivered, refunded }
+  return { blocks, sources, delivered, refunded, fragments }
 }
 
 /**
  * Builds a shard's ledger at height 0 from a cut of another network, as `inheritLedger` does, and
- * pays out the money that was in flight or in escrow.
+ * pays out the money that was in flight or in escrow. Fragments in flight enter their inboxes.
  * @throws SnapshotError when the shard cannot hold its accounts or cells.
  */
 export function ledgerOfCut(cut: Cut, context: InheritanceContext, hash: KeyedHash): Ledger {
   const own = sourcesOf(context).map((shard) => must(cut.sources[shard], 'a cut has all shards'))
-  return inheritedLedgerOf(own, [...cut.delivered, ...cut.refunded], context.parameters, hash)
+  const arrivals = { payments: [...cut.delivered, ...cut.refunded], fragments: cut.fragments }
+  return inheritedLedgerOf(own, arrivals, context.parameters, hash)
 }
 
 function depositsIn({ manifest, escrows }: Source): OutboxMessage[] {

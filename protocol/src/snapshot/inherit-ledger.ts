@@ -2,6 +2,7 @@ import { AccountTable, NO_ACCOUNT } from '../ledger/account-table.ts'
 import { CellTable } from '../ledger/cell-table.ts'
 import { EscrowTable } from '../ledger/escrow-table.ts'
 import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
+import { Inboxes } from '../ledger/inboxes.ts'
 import { Ledger } from '../ledger/ledger.ts'
 import { feeAddressOf, type LedgerParameters } from '../ledger/ledger-parameters.ts'
 import { PairTable } from '../ledger/pair-table.ts'
@@ -13,6 +14,7 @@ import type { Trust } from '../wire/check-commit.ts'
 import { overlapOf, ownerOfSlot, shardOfKey } from '../wire/committee.ts'
 import { isLastRound } from '../wire/drain.ts'
 import { checkEpochLink, type EpochLink } from '../wire/epoch-link.ts'
+import type { OutboxMessage } from '../wire/outbox-message.ts'
 import { arenaOf, type Payee } from '../wire/transaction.ts'
 import { SnapshotError, type SnapshotContext } from './context.ts'
 import { SNAPSHOT_HEAD_BYTES, unprovedError } from './file.ts'
@@ -97,7 +99,7 @@ export function inheritLedger(
   const sources = sourcesOf(context).map((shard, at) => readSource(snapshots[at], context, shard))
   if (!sources.every(({ link }) => isOfDecision(link, decision)))
     throw unprovedError('it is not of the decided attempt')
-  return inheritedLedgerOf(sources, [], context.parameters, hash)
+  return inheritedLedgerOf(sources, { payments: [], fragments: [] }, context.parameters, hash)
 }
 
 /** @throws SnapshotError unless every byte of the file is proved, and of that shard. */
@@ -117,10 +119,13 @@ export function readSource(
   return { link, manifest, escrows, accounts, cells, messages: rows.raw(rows.left) }
 }
 
-/** The ledger of a shard's rows in `sources`, and of the `payments` to its accounts. */
+/** The ledger of a shard's rows in `sources`, with the payments and fragments for its slots. */
 export function inheritedLedgerOf(
   sources: readonly Source[],
-  payments: readonly Payee[],
+  {
+    payments,
+    fragments,
+  }: { readonly payments: readonly Payee[]; readonly fragments: readonly OutboxMessage[] },
   parameters: LedgerParameters,
   hash: KeyedHash,
 ): Ledger {
@@ -144,6 +149,9 @@ export function inheritedLedgerOf(
     accounts.touch(row)
   }
   if (!hasPlace(feeAddressOf(shard, shards))) throw overfullError(shard, 'accounts')
+  const inboxes = new Inboxes(parameters, cells)
+  for (const fragment of fragments)
+    if (shardOfKey(fragment.to, shards) === shard) inboxes.append(fragment)
   const pairs = new PairTable(shard, shards)
   const escrows = new EscrowTable(parameters.escrowsMax)
   const parts = { accounts, cells, pairs, escrows, height: 0, resultRoot: ZERO_HASH }

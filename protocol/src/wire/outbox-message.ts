@@ -1,3 +1,4 @@
+import { EVM_MESSAGE_BYTES } from '../evm/gateway.ts'
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
 import { SHARDS_MAX } from './committee.ts'
@@ -29,6 +30,8 @@ export const outboxMessageKind = {
   marker: 5,
   /** Tells shard 0 that the source runs under the configuration numbered in `deadline`. */
   report: 6,
+  /** A part of a message between two Ethereum chains; `fragment.ts` has its fields. */
+  fragment: 7,
 } as const
 
 /** A decoded cross-shard message; {@link OUTBOX_MESSAGE_BYTES} has the layout. */
@@ -78,9 +81,15 @@ export function isWellFormed(message: OutboxMessage): boolean {
   const { kind, index, deadline, amount } = message
   if (kind === outboxMessageKind.marker) return isMarkerWellFormed(message)
   if (kind === outboxMessageKind.report) return amount === 0 && index === 0 && deadline >= 1
+  if (kind === outboxMessageKind.fragment) return isFragmentWellFormed(message)
   if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
   if (isForEscrow(kind)) return index >= 1 && index < LOCKS_MAX
   return (kind === outboxMessageKind.credit || kind === outboxMessageKind.return) && deadline === 0
+}
+
+function isFragmentWellFormed({ index, deadline: length, nonce, amount }: OutboxMessage): boolean {
+  const isLength = length >= EVM_MESSAGE_BYTES.min && length <= EVM_MESSAGE_BYTES.max
+  return isLength && index === 0 && nonce === 0 && amount === 0
 }
 
 function isMarkerWellFormed({ index, deadline, tag, amount }: OutboxMessage): boolean {

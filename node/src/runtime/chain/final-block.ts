@@ -114,6 +114,7 @@ export function executedInputOf({
   roots,
   event,
   escrowCount,
+  hasDeliveries,
   drawProgress,
   evm,
 }: ExecutedBlock): Extract<Input, { kind: 'executed' }> {
@@ -126,5 +127,6 @@ export function executedInputOf({
     count: results.length,
     idleCount: isStopped(roots.drain) ? 0 : results.filter(isIdle).length,
   }))
-  return { kind: 'executed', height, roots, batches, hasDeadlines: escrowCount > 0, drawProgress }
+  const hasDeadlines = escrowCount > 0
+  return { kind: 'executed', height, roots, batches, hasDeadlines, hasDeliveries, drawProgress }
 }

@@ -110,7 +110,7 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
     return { parent, body: closing, executed, hasWork: closing.mark?.kind === 'end' }
   const body = chooseBody(replica, parent, ordering, executed.height)
   const showsResults =
-    ordering.contentHeight > parent.executed.height && executed.height > parent.executed.height
+    Math.min(resultsHeightOf(replica, ordering), executed.height) > parent.executed.height
   const orders = body.batches.length > 0 || body.imports.some(({ count }) => count > 0)
   // A drain moves on by empty blocks too: they time out escrows, and show markers to the relay.
   const { drain } = executed.roots
@@ -118,6 +118,14 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
   const hasWork = showsResults || orders || drains || reconfigures(replica, parent, executed.roots)
   return { parent, body, executed, hasWork }
+}
+
+/**
+ * The height up to which headers must soon show results. Empty blocks deliver messages between
+ * chains too, and the block that shows one delivery makes the next.
+ */
+function resultsHeightOf({ execution }: Replica, { contentHeight }: Ordering): number {
+  return Math.max(contentHeight, execution.deliveryHeight)
 }
 
 /**
@@ -143,8 +151,9 @@ export function knowsOfWork(replica: Replica): boolean {
   if (!parent?.ordering || replica.nowMs < workDueAtMs(replica, parent, parent.ordering))
     return false
   if (replica.isAllToAll) return draftOn(replica, parent, parent.ordering).hasWork
-  const { contentHeight, epoch } = parent.ordering
-  const shownMax = Math.min(contentHeight, replica.execution.height, replica.tip.height)
+  const { epoch } = parent.ordering
+  const resultsHeight = resultsHeightOf(replica, parent.ordering)
+  const shownMax = Math.min(resultsHeight, replica.execution.height, replica.tip.height)
   return epoch.kind === 'open' && shownMax > parent.executed.height
 }
 

@@ -5,6 +5,7 @@ import { RECENT_HEIGHTS } from '../parameters.ts'
 /** The executed height of our ledger, and of the other members as their votes report it. */
 export class ExecutionState {
   #height = 0
+  #deliveryHeight = 0
   readonly #roots = new Map<number, Roots>()
   readonly #hints: number[]
 
@@ -15,6 +16,11 @@ export class ExecutionState {
 
   get height(): number {
     return this.#height
+  }
+
+  /** The newest executed height that delivered messages between chains or left some; else 0. */
+  get deliveryHeight(): number {
+    return this.#deliveryHeight
   }
 
   /** Roots after the last executed blocks, by height. */
@@ -28,7 +34,8 @@ export class ExecutionState {
   }
 
   /** The ledger executed a block. */
-  add(height: number, roots: Roots): void {
+  add(height: number, roots: Roots, hasDeliveries = false): void {
+    if (hasDeliveries) this.#deliveryHeight = Math.max(this.#deliveryHeight, height)
     this.#height = Math.max(this.#height, height)
     this.#roots.set(height, roots)
     this.#roots.delete(height - RECENT_HEIGHTS)
