@@ -1,0 +1,124 @@
+// The npm package ships this file with the types of `shardnet/profile`, so it has only types.
+
+/** Hexadecimal digits after `0x`. Addresses are in lower case, also in logs and views. */
+export type Hex = `0x${string}`
+
+/** A compiled contract, as forge (`bytecode.object`) or Hardhat (`bytecode`) writes it. */
+export interface Artefact {
+  readonly abi: readonly unknown[]
+  readonly bytecode: string | { readonly object: string }
+}
+
+/** A contract that the application has deployed. Chains are numbered from 0. */
+export interface Contract {
+  readonly chain: number
+  readonly address: Hex
+  readonly abi: readonly unknown[]
+}
+
+/** A transaction that calls a function, on the chain of its contract. */
+export interface Call {
+  /** The index of its sender in `senders` of that chain. One sender's calls execute in order. */
+  readonly sender: number
+  readonly to: Contract
+  /** The function's name, or its signature if the name is overloaded. */
+  readonly name: string
+  readonly args?: readonly unknown[]
+  /** In wei. It comes out of the sender's money for gas, so it should be a few gwei at most. */
+  readonly value?: bigint
+  /** The gas limit; 500,000 by default. A call to another chain also burns its delivery's gas. */
+  readonly gas?: number
+  /** Whether it races with others. Its revert then counts as a lost race, and not as a failure. */
+  readonly mayRevert?: boolean
+  /** Called after `onLog` has had its logs, or with false if it reverted or was refused. */
+  readonly onEnd?: (hasSucceeded: boolean) => void
+}
+
+/** A decoded event of the application's contracts, or of a gateway about one of their calls. */
+export interface Log {
+  readonly chain: number
+  readonly address: Hex
+  readonly name: string
+  /** By parameter name. Integers of up to 48 bits are numbers, and wider ones are bigints. */
+  readonly args: Readonly<Record<string, unknown>>
+  /** The hash of its transaction, or of its delivery from another chain. */
+  readonly transaction: Hex
+  /** The timestamp of its block, in seconds. */
+  readonly time: number
+}
+
+/** Random numbers that follow from the seed of the workload. */
+export interface SeededRandom {
+  /** Returns a number from 0 up to, but not including, 1. */
+  float(): number
+  /** Returns an integer from 0 to `end - 1`. */
+  below(end: number): number
+  /** Returns true with the given probability, which is from 0 to 1. */
+  chance(probability: number): boolean
+}
+
+/** The chains of a load. The asynchronous functions are for the set-up, `close` and `check`. */
+export interface ApplicationContext {
+  /** The id of each chain. A chain that is not a testnet's is alone, and has no gateway. */
+  readonly chainIds: readonly bigint[]
+  /** By chain, the addresses of the funded senders: equally many on each chain, and at least 10. */
+  readonly senders: readonly (readonly Hex[])[]
+  readonly random: SeededRandom
+  /** The workload's `crossShard`, from 0 to 1; 0 with one chain, or without that field. */
+  readonly crossShard: number
+  /** The strings in `spec.workload.options` of the LoadTest. */
+  readonly options: Readonly<Record<string, string>>
+  /** Deploys a contract from sender 0. A text is the path of an artefact beside a user's file. */
+  readonly deploy: (
+    chain: number,
+    artefact: Artefact | string,
+    args?: readonly unknown[],
+  ) => Promise<Contract>
+  /**
+   * Sends the calls at once, and waits until they and all calls between chains have ended. It
+   * rejects if one reverts without `mayRevert`.
+   */
+  readonly send: (calls: readonly Call[]) => Promise<void>
+  /** Returns the result of a view function at the newest block; several results as an array. */
+  readonly view: (contract: Contract, name: string, args?: readonly unknown[]) => Promise<unknown>
+  /** Returns an account's ether, in wei. */
+  readonly balance: (chain: number, address: Hex) => Promise<bigint>
+  /** Waits until the time of the next block is later by this many seconds. */
+  readonly wait: (seconds: number) => Promise<void>
+}
+
+/** What a check has found. An item is what the application counts, such as a transfer or a game. */
+export interface Findings {
+  /** The number of items for which the invariant holds. */
+  readonly held: number
+  /** A sentence for each violation. */
+  readonly broken: readonly string[]
+  /** A sentence for each item about which the logs and views say too little. */
+  readonly undecided?: readonly string[]
+}
+
+/** An application whose contracts are deployed. */
+export interface Instance {
+  /** Draws the transaction of one arrival, at this many milliseconds after the start. */
+  next(timeMs: number): Call
+  /**
+   * Gets each log once its block is confirmed, and those of the set-up before the first draw. The
+   * logs of one chain come in order, but a delivery's may come before those of its source.
+   */
+  onLog?(log: Log): void
+  /** Sends the last transactions, once the drawn ones and their calls between chains have ended. */
+  close?(): Promise<void>
+  /** What `check` checks, in one sentence. */
+  readonly invariant?: string
+  /**
+   * Checks the invariant after `close`, from all logs of each chain and from views. It is not
+   * called, and the outcome is undecided, if something is still under way or logs were too many.
+   */
+  check?(logs: readonly (readonly Log[])[]): Promise<Findings>
+}
+
+/**
+ * Deploys and prepares an application's contracts. Each generator of a load, and each trial of a
+ * search, has an instance of its own.
+ */
+export type Application = (context: ApplicationContext) => Promise<Instance>
