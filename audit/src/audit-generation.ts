@@ -2,7 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { auditShard, checkKeptEpochs } from './audit-shard.ts'
 import { toCommonEnd } from './common-end.ts'
 import { checkCarriedProofs, provedSeatingOf } from './configuration-check.ts'
-import { checkImports, checkSupply } from './cross-shard.ts'
+import { checkCallsUnderWay, checkImports, checkSupply } from './cross-shard.ts'
 import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
 import type { EvmSample } from './evm-sample.ts'
@@ -104,11 +104,13 @@ export async function auditGeneration(
     checkImports(shards)
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)
+    const replays = shards.map(({ replay }) => replay)
     const report = {
       ...generationIdentityOf(generation),
       state: 'ran',
       perShard,
       supply,
+      callsUnderWay: supply.holds === true ? checkCallsUnderWay(replays, findings) : null,
       cut,
     } as const
     return {
@@ -177,7 +179,7 @@ function withoutReplay(generation: Generation, state: 'standby' | 'absent'): Aud
   const lost = `generation ${identity.generation} has served, and no folder of it has a state`
   const gap = { generation: identity.generation, isCut: false, reason: lost }
   return {
-    report: { ...identity, state, perShard: [], supply, cut },
+    report: { ...identity, state, perShard: [], supply, callsUnderWay: null, cut },
     gaps: generation.hasServed === true ? [gap] : [],
     outcome: { kind: 'unknown', reason: 'no folder of the predecessor has a state' },
   }

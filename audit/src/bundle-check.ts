@@ -3,7 +3,13 @@ import { blockHashOf, pairLeafOf, type ImportBundle } from '@shardnet/protocol/w
 import { messageLeafOf, rootOfMessages } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
 import { rootOfBranch } from './own-hash.ts'
-import { MESSAGE_BYTES, messageKinds, readMessage, shardOf } from './replay-message.ts'
+import {
+  type Message,
+  MESSAGE_BYTES,
+  messageKinds,
+  readMessage,
+  shardOf,
+} from './replay-message.ts'
 import { readMarker, rounds, SHARDS_MAX } from './system-cells.ts'
 
 const PAYERS_MAX = 16
@@ -82,11 +88,13 @@ function messageProblem(
   { header }: ImportBundle,
   { shard, shards }: ShardRules,
 ): string | null {
-  const { kind, index, source, deadline, from, to, amount } = readMessage(bytes)
-  if (kind < messageKinds.credit || kind > messageKinds.report)
+  const message = readMessage(bytes)
+  const { kind, index, source, deadline, from, to, amount } = message
+  if (kind < messageKinds.credit || kind > messageKinds.fragment)
     return `has the unknown kind ${kind}`
   if (source !== header.shard) return 'names another source'
   if (shardOf(to, shards) !== shard) return 'pays another shard'
+  if (kind === messageKinds.fragment) return fragmentProblem(message, shards)
   if (kind === messageKinds.report)
     return amount === 0n && index === 0 && deadline >= 1
       ? null
@@ -102,6 +110,14 @@ function messageProblem(
     return deadline === 0 ? null : 'has a deadline, and is not meant for an escrow'
   if (index < 1 || index >= PAYERS_MAX) return `has the invalid lock index ${index}`
   return shardOf(from, shards) === source ? null : 'names a payer of another shard'
+}
+
+function fragmentProblem(fragment: Message, shards: number): string | null {
+  const { index, source, deadline: length, nonce, from, amount } = fragment
+  if (index !== 0 || nonce !== 0n || amount !== 0n)
+    return 'is a fragment with an index, a nonce or an amount'
+  if (length < 68 || length > 8_260) return `is a fragment of a message of ${length} bytes`
+  return shardOf(from, shards) === source ? null : 'is a fragment from a chain of another shard'
 }
 
 function markerProblem(bytes: Buffer): string | null {

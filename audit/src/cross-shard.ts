@@ -5,6 +5,7 @@ import { isAhead } from './common-end.ts'
 import type { RecordedBlock, RecordedImport } from './epoch-records.ts'
 import { isFillerOf } from './epoch-rules.ts'
 import type { FindingSink } from './finding-log.ts'
+import { countersOf, isCall } from './gateway-form.ts'
 import type { KeptEpoch } from './history.ts'
 import type { Replay } from './replay.ts'
 import type { SupplyReport } from './report.ts'
@@ -151,6 +152,36 @@ export function checkSupply(
     inFlight: String(inFlight),
     holds,
   }
+}
+
+/**
+ * Returns the number of calls between chains that have not had their first attempt, and checks that
+ * each is in an inbox or may be in an outbox. The replays must end at a common moment.
+ */
+export function checkCallsUnderWay(replays: readonly Replay[], findings: FindingSink): number {
+  let total = 0
+  for (const target of replays) {
+    const { evm, rules } = target
+    const chainId = rules.evm?.parameters.chainId ?? 0
+    for (const { source, destination } of evm.pairs) {
+      const origin = must(replays[evm.shardOf(source)], 'a chain has a shard')
+      const { sent } = countersOf(origin.evm.read, source, chainId + destination)
+      const { taken } = countersOf(evm.read, destination, chainId + source)
+      const arrived =
+        taken + [...evm.inboxes.messagesOf({ source, destination })].filter(isCall).length
+      total += Math.max(0, sent - taken)
+      if (arrived === sent || (arrived < sent && hasFragmentsInFlight(origin, target))) continue
+      const message = `chain ${source} has posted ${sent} calls to chain ${destination}, but ${arrived} were delivered or are under way`
+      findings.add({ code: 'callWrong', shard: rules.shard, message })
+    }
+  }
+  return total
+}
+
+/** Whether one shard has sent fragments that the other has not taken. */
+export function hasFragmentsInFlight(source: Replay, destination: Replay): boolean {
+  const { fragmentsEnd } = must(source.channels[destination.rules.shard], 'a channel')
+  return must(destination.channels[source.rules.shard], 'a channel').taken < fragmentsEnd
 }
 
 /** The money that one shard has sent and the other has not taken. */

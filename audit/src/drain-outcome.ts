@@ -1,5 +1,5 @@
 import type { Drain } from '@shardnet/protocol/wire'
-import { inFlightOf, type ReplayedShard } from './cross-shard.ts'
+import { hasFragmentsInFlight, inFlightOf, type ReplayedShard } from './cross-shard.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { Replay } from './replay.ts'
 import { describeRound, finishedAttemptOf } from './system-cells.ts'
@@ -73,5 +73,7 @@ function* unsettledIn(replay: Replay, final: ReadonlySet<Replay>): Iterable<stri
     const amount = inFlightOf(replay, other)
     if (amount > 0n)
       yield `an amount of ${amount} is in flight to shard ${other.rules.shard} after the decision`
+    if (hasFragmentsInFlight(replay, other))
+      yield `fragments are in flight to shard ${other.rules.shard} after the decision`
   }
 }

@@ -4,7 +4,14 @@ import { createHash } from 'node:crypto'
  * The kinds of an Ethereum chain's cells. Their layout is restated here from
  * docs/reference/wire-format.md, so that a mistake in the engine's layout cannot hide itself.
  */
-export const cellKinds = { account: 1, storage: 2, code: 3, blockHash: 4, head: 5 } as const
+export const cellKinds = {
+  account: 1,
+  storage: 2,
+  code: 3,
+  blockHash: 4,
+  head: 5,
+  inbox: 6,
+} as const
 
 /** The base fee of every chain, in wei for one gas. It is burned. */
 export const BASE_FEE = 1_000_000_000n
@@ -27,6 +34,11 @@ export function keccakOf(...parts: readonly Uint8Array[]): Buffer {
   const hash = createHash('keccak-256')
   for (const part of parts) hash.update(part)
   return hash.digest()
+}
+
+/** A number as a word of the EVM. */
+export function wordOf(value: number): Buffer {
+  return Buffer.from(value.toString(16).padStart(64, '0'), 'hex')
 }
 
 /** Reverses 16 bits, which turns a chain's index into its slot, and the slot into the index. */

@@ -6,17 +6,19 @@ import {
   createBlockHeaderFromRLP,
   genTransactionsTrieRoot,
 } from '@ethereumjs/block'
-import type { TypedTransaction } from '@ethereumjs/tx'
+import { createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx'
 import { Address } from '@ethereumjs/util'
 import { Bloom, createVM, encodeReceipt, runTx, type VM } from '@ethereumjs/vm'
 import { commonOf, decodeTransaction } from './envelope-check.ts'
-import { BASE_FEE, cellKeyOf, cellKinds, keccakOf } from './evm-cells.ts'
+import { BASE_FEE, cellKeyOf, cellKinds, keccakOf, wordOf } from './evm-cells.ts'
 import { CellState, digitsOf } from './evm-state.ts'
+import { COURIER, type Delivery, GATEWAY, messageHeadOf } from './gateway-form.ts'
 import { hexOfText } from './replay-message.ts'
 import type { ReplayedEvmBlock } from './replay-evm.ts'
 
 const BENEFICIARY = '0xfee0000000000000000000000000000000000000'
 const JUMPDEST = 0x5b
+const DELIVER = keccakOf(Buffer.from('deliver(uint256,bytes,uint8)')).subarray(0, 4)
 
 /** What became of a block that ethereumjs executed again. */
 export type SecondOpinion =
@@ -24,7 +26,7 @@ export type SecondOpinion =
   | { readonly kind: 'different'; readonly difference: string }
   | { readonly kind: 'outOfTime' }
 
-type Candidate = ReplayedEvmBlock['candidates'][number]
+type Candidate = Pick<ReplayedEvmBlock['candidates'][number], 'sender' | 'raw' | 'result'>
 
 /** Executes a block with ethereumjs until `deadlineMs` of `performance.now`, and compares it. */
 export async function secondOpinionOn(
@@ -76,15 +78,19 @@ class SecondExecution {
   }
 
   async run(): Promise<void> {
-    const { candidates } = this.#block
-    if (candidates.length > 0) {
+    const { deliveries, candidates } = this.#block
+    if (deliveries.length + candidates.length > 0) {
       const vm = await this.#createVm()
       const block = createBlock({ header: this.#environment }, this.#options)
+      for (const one of deliveries) await this.#apply(await this.#transactionOf(one), vm, block)
       for (const candidate of candidates) await this.#apply(candidate, vm, block)
     }
     const header = await this.#seal()
     this.#compareHeader(header)
     this.#compareCells(header)
+    const receipts = Buffer.concat(this.#included.map(({ receipt }) => receipt))
+    if (!receipts.equals(Buffer.concat(this.#block.receipts)))
+      throw new Error('ethereumjs gives other receipts')
   }
 
   readonly #checkTime = (): void => {
@@ -108,12 +114,37 @@ class SecondExecution {
     return createVM({ common, stateManager: this.#state, blockchain, evmOpts })
   }
 
+  /**
+   * Builds a delivery as docs/reference/wire-format.md describes it. Whether the first attempt left
+   * a trace is the meter's verdict, but the kind of a decline follows from the chain's size.
+   */
+  async #transactionOf(delivery: Delivery): Promise<Candidate> {
+    const { source, bytes } = delivery
+    const { chainId, gasLimit } = this.#block.parameters
+    const attempt = delivery.attempt === 0 ? 0 : 1 + Number(this.#isFull)
+    const gas = Math.min(Number(messageHeadOf(delivery).gas), Math.floor(gasLimit / 6), 8_000_000)
+    const words = [chainId + source, 96, attempt, bytes.length].map(wordOf)
+    const fields = {
+      nonce: (await this.#state.getAccount(new Address(COURIER)))?.nonce ?? 0n,
+      gasLimit: 150_000 + 64 * bytes.length + (attempt === 0 ? Math.floor((64 * gas) / 63) : 0),
+      maxFeePerGas: BASE_FEE,
+      to: GATEWAY,
+      data: Buffer.concat([DELIVER, ...words, bytes], 132 + 32 * Math.ceil(bytes.length / 32)),
+    }
+    const signed = createFeeMarket1559Tx({ ...fields, v: 0, r: 1, s: 1 }, this.#options)
+    return { sender: COURIER, raw: Buffer.from(signed.serialize()), result: 'OK' }
+  }
+
+  get #isFull(): boolean {
+    const { parent, parameters } = this.#block
+    return parent.cellCount + this.#state.created >= parameters.cellsMax
+  }
+
   async #apply(candidate: Candidate, vm: VM, block: Block): Promise<void> {
     const { raw, result } = candidate
     // These are the meter's verdicts, which have no second implementation.
     if (result === 'DEFERRED' || result === 'ABORTED') return
-    const { parent, parameters } = this.#block
-    const isFull = parent.cellCount + this.#state.created >= parameters.cellsMax
+    const isFull = this.#isFull
     if (result === 'CHAIN_FULL' && isFull) return
     const tx = decodeTransaction(raw, this.#options.common)
     // The check of signatures compares each envelope's sender with the recovered one.

@@ -36,6 +36,9 @@ export class FindingLog {
     configurations: 0,
     evmBlocks: 0,
     evmBlocksExecutedAgain: 0,
+    callsSent: 0,
+    callsDelivered: 0,
+    callsFailed: 0,
   }
   readonly #kinds = new Map<string, Map<string, Finding>>()
   readonly #faulty: readonly { readonly shard: number; readonly validator: number }[]

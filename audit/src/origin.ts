@@ -47,8 +47,11 @@ export function originOutcomeOf(
   for (const [shard, { escrows }] of snapshots.entries()) {
     const deposits = escrows.flatMap((escrow) => escrow.deposits)
     for (const { from, amount } of deposits) pay(replays, from, amount)
-    for (const { kind, from, to, amount } of untakenOf(shard, snapshots, findings))
+    for (const message of untakenOf(shard, snapshots, findings)) {
+      const { kind, from, to, amount } = message
+      if (kind === messageKinds.fragment) replayOf(replays, to).evm.inboxes.append(message)
       if (amount > 0n) pay(replays, kind === messageKinds.deposit ? from : to, amount)
+    }
   }
   return { kind: 'settled', replays }
 }
@@ -83,6 +86,9 @@ function* untakenOf(
 }
 
 function pay(replays: readonly Replay[], address: string, amount: bigint): void {
-  const { accounts } = must(replays[shardOf(address, replays.length)], 'an address has a shard')
-  accounts.findOrAdd(address).balance += amount
+  replayOf(replays, address).accounts.findOrAdd(address).balance += amount
+}
+
+function replayOf(replays: readonly Replay[], address: string): Replay {
+  return must(replays[shardOf(address, replays.length)], 'an address has a shard')
 }

@@ -1,6 +1,7 @@
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
 import { messageLeafOf, MessageTree } from './message-tree.ts'
+import { messageKinds } from './replay-message.ts'
 
 /** Messages of one direction between this shard and another. */
 export interface Channel {
@@ -8,6 +9,8 @@ export interface Channel {
   /** The amounts of the sent messages from `sent.first` on; each at most 2^53 - 1. */
   readonly amounts: number[]
   totalSent: bigint
+  /** The number after that of the last fragment that the replay has seen sent; else 0. */
+  fragmentsEnd: number
   /** Below this the other shard has said that it took them. */
   acknowledged: number
   taken: number
@@ -31,13 +34,16 @@ export function channelOf(state: ChannelState | null): Channel {
   const { acknowledged = 0, inNext = 0, totalOut = 0, totalIn = 0 } = state?.pair ?? {}
   const sent = new MessageTree(acknowledged, state?.frontier)
   const amounts: number[] = []
+  let fragmentsEnd = 0
   for (const message of state?.messages ?? []) {
     sent.append(messageLeafOf(message))
     amounts.push(Number(message.readBigUInt64BE(88)))
+    if (message[0] === messageKinds.fragment) fragmentsEnd = sent.size
   }
   return {
     sent,
     amounts,
+    fragmentsEnd,
     totalSent: BigInt(totalOut),
     acknowledged,
     taken: inNext,

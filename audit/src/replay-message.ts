@@ -7,6 +7,7 @@ export const messageKinds = {
   return: 4,
   marker: 5,
   report: 6,
+  fragment: 7,
 } as const
 
 /**

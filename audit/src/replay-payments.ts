@@ -90,6 +90,11 @@ export class ReplayPayments {
     return this.#fits(this.#channelTo(address), 1)
   }
 
+  /** Whether Ethereum chains may post to those of this shard, which may be their own. */
+  takesFragments(shard: number): boolean {
+    return this.#fits(must(this.#channels[shard], 'a shard'), 1, OWED_MAX)
+  }
+
   /** Money for a new address of a full shard goes to the fee account. */
   arrive({ to, amount }: Message): void {
     const hasPlace = this.#accounts.find(to) !== undefined || this.#placesLeft() > 0
@@ -106,11 +111,14 @@ export class ReplayPayments {
     channel.sent.append(messageLeafOf(encodeMessage(message)))
     channel.amounts.push(Number(amount))
     channel.totalSent += amount
+    if (message.kind === messageKinds.fragment) channel.fragmentsEnd = channel.sent.size
   }
 
-  #fits({ sent, acknowledged }: Channel, messages: number): boolean {
+  #fits({ sent, acknowledged }: Channel, messages: number, beyond = 0): boolean {
     const end = sent.size + messages
-    return end - acknowledged <= this.#rules.outboxWindow && end <= MESSAGES_MAX - 2 * OWED_MAX
+    return (
+      end - acknowledged <= this.#rules.outboxWindow + beyond && end <= MESSAGES_MAX - 2 * OWED_MAX
+    )
   }
 
   #isFlooded({ sent: { size }, acknowledged }: Channel): boolean {

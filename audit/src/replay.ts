@@ -138,7 +138,7 @@ export class Replay {
     this.height = state?.height ?? 0
     this.#result = state?.result ?? ZERO_HASH
     if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
-    this.evm = new ReplayEvm(rules, this.cells)
+    this.evm = new ReplayEvm(rules, this.cells, this.#payments)
     if (state === undefined) this.evm.addGenesis()
     for (const row of state?.accounts ?? []) this.accounts.restore(row)
     for (const row of state?.cells ?? []) this.cells.restore(row)
@@ -231,6 +231,7 @@ export class Replay {
         this.drain.takeMarker(messages.subarray(at, at + MESSAGE_BYTES))
       else if (message.kind === messageKinds.report)
         this.#draws.takeReport(message.source, message.deadline)
+      else if (message.kind === messageKinds.fragment) this.evm.inboxes.append(message)
       else this.deals.takeMessage(message)
       tags += isCredit ? message.tag : NO_TAG
       this.drain.noteArrival(message.amount)

@@ -46,10 +46,19 @@ export function factsOf(report: AuditReport): AuditFact[] {
           ['Ethereum blocks replayed', checked.evmBlocks],
           ['Ethereum blocks executed again by ethereumjs', checked.evmBlocksExecutedAgain],
         ] as const)),
+    ...callFactsOf(report),
     ['supply', describeSupply(!isBroken && report.supply.holds)],
   ] as const
   const totals = facts.map(([name, value]) => ({ name, value: String(value) }))
   return isResharded ? [...totals, ...generations.flatMap(generationFactsOf)] : totals
+}
+
+function callFactsOf({ checked, generations }: AuditReport) {
+  const { callsSent, callsDelivered, callsFailed } = checked
+  const underWay = generations.findLast(({ state }) => state === 'ran')?.callsUnderWay ?? null
+  if (callsSent + callsDelivered + callsFailed + (underWay ?? 0) === 0) return []
+  const value = `${callsSent} sent, ${callsDelivered} delivered, ${callsFailed} failed, ${underWay ?? 'an unknown number'} under way`
+  return [['calls between chains', value] as const]
 }
 
 function describeSupply(holds: boolean | null): string {

@@ -129,8 +129,12 @@ type ExecutionCode =
 type EvmCode =
   /** A block is not the one that is due, or ethereumjs computes another one. */
   | 'evmBlockWrong'
-  /** A chain's balances and burned ether exceed those of its genesis. */
+  /** A chain's balances and burned ether exceed its genesis, or a gateway pays out too much. */
   | 'etherBroken'
+  /** A call between chains was delivered twice, out of order or altered, never posted, or lost. */
+  | 'callWrong'
+  /** A gateway has more fragments of calls without credit than its window allows. */
+  | 'windowExceeded'
   /** The engine panicked. The validators went on, but it has a bug. */
   | 'enginePanicked'
 
@@ -151,7 +155,7 @@ type ReshardingCode =
   | 'twoSuccessors'
   /** A validator inherited from an attempt that was not the decided one. */
   | 'attemptWrong'
-  /** After the decision a shard is not drained, or money is under way or in an escrow. */
+  /** After the decision a shard is not drained, or money or a fragment is still under way. */
   | 'cutUnsettled'
   /** A successor's shard did not begin with the accounts and clients' cells of its slots. */
   | 'cutWrong'
@@ -201,6 +205,11 @@ export interface CheckedCounts {
   evmBlocks: number
   /** Those of them that ethereumjs executed too. */
   evmBlocksExecutedAgain: number
+  /** The calls between chains that the replayed blocks sent. */
+  callsSent: number
+  /** The first attempts in the replayed blocks that the recipient accepted, and the others. */
+  callsDelivered: number
+  callsFailed: number
 }
 
 /** What became of the transactions of one shard, by result. */
@@ -308,6 +317,11 @@ export interface GenerationReport {
   readonly state: 'ran' | 'standby' | 'absent'
   readonly perShard: readonly ShardReport[]
   readonly supply: SupplyReport
+  /**
+   * The calls between chains that were sent and have not had their first attempt, also those from
+   * before the replay. It is null unless the supply holds, which needs a moment of all shards.
+   */
+  readonly callsUnderWay: number | null
   /** The check of what it inherited from its predecessor; null for a first generation. */
   readonly cut: CutReport | null
 }

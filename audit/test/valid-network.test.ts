@@ -41,6 +41,9 @@ test('a valid network passes, and every check had something to check', async () 
     configurations: 0,
     evmBlocks: 0,
     evmBlocksExecutedAgain: 0,
+    callsSent: 0,
+    callsDelivered: 0,
+    callsFailed: 0,
   })
   const [zero, one] = report.perShard
   assert.deepEqual(

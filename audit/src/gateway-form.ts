@@ -1,0 +1,107 @@
+import type { EvmMessage, ExecutedEvmBlock } from '@shardnet/protocol/evm'
+import { cellKeyOf, cellKinds, type CellSource, keccakOf, wordOf } from './evm-cells.ts'
+
+/** The addresses of every chain's gateway, and of the keyless sender of its deliveries. */
+export const GATEWAY = Buffer.from('7786'.padEnd(40, '0'), 'hex')
+export const COURIER = Buffer.from('7786'.padEnd(39, '0') + '1', 'hex')
+
+export const gatewayKinds = { call: 0, refund: 1, credit: 2 } as const
+
+const EVENT_NAMES = new Map(
+  [
+    'Posted(uint256,bytes32,bytes)',
+    'Failed(bytes32,uint256,bytes,bool)',
+    'Refunded(bytes32,address,uint256)',
+  ].map((text) => [keccakOf(Buffer.from(text)).toString('hex'), text.split('(')[0]]),
+)
+
+/** A message that the courier handed to a gateway. Attempt 0 calls the recipient. */
+export interface Delivery extends EvmMessage {
+  readonly attempt: number
+}
+
+/** What one transaction had to do with its chain's gateway, by its input and its receipt. */
+export interface GatewayTraffic {
+  /** Null for a transaction that is not the courier's. */
+  readonly delivery: Delivery | null
+  readonly posts: readonly EvmMessage[]
+  readonly hasFailed: boolean
+  readonly hasRefunded: boolean
+}
+
+/** Reads the traffic of each transaction of a block. `chainId` is the id of chain 0. */
+export function trafficIn(block: ExecutedEvmBlock, chainId: number): GatewayTraffic[] {
+  const { chain, transactions, receipts } = block
+  const chainIn = (word: Buffer) => Number(numberIn(word)) - chainId
+  return transactions.map(({ sender, raw }, at) => {
+    const events = itemsOf(fieldsOf(receipts[at])[3]).flatMap((log) => {
+      const [address, topics, data = Buffer.of()] = itemsOf(log)
+      if (address?.equals(GATEWAY) !== true) return []
+      const [name, first = Buffer.of()] = itemsOf(topics)
+      return [{ name: EVENT_NAMES.get(name?.toString('hex') ?? ''), first, data }]
+    })
+    const named = (name: string) => events.filter((event) => event.name === name)
+    const input = COURIER.equals(sender) ? fieldsOf(raw)[7]?.subarray(4) : undefined
+    return {
+      delivery: input ? deliveryIn(input, chainIn(input.subarray(0, 32)), chain) : null,
+      posts: named('Posted').map(({ first, data }) => {
+        return { source: chain, destination: chainIn(first), bytes: bytesAt(data, 32) }
+      }),
+      hasFailed: named('Failed').length > 0,
+      hasRefunded: named('Refunded').length > 0,
+    }
+  })
+}
+
+function deliveryIn(input: Buffer, source: number, destination: number): Delivery {
+  return { source, destination, bytes: bytesAt(input, 96), attempt: input[95] ?? 0 }
+}
+
+/** The head of a gateway's message, as docs/reference/wire-format.md describes it. */
+export function messageHeadOf({ bytes }: EvmMessage) {
+  const field = (from: number, to: number) => numberIn(bytes.subarray(from, to))
+  return { kind: bytes[0], gas: field(1, 5), number: Number(field(5, 12)), value: field(52, 68) }
+}
+
+/** Whether a message is a call, and not a refund or a credit. */
+export function isCall({ bytes }: EvmMessage): boolean {
+  return bytes[0] === gatewayKinds.call
+}
+
+/** Reads the entry of a gateway's mapping `pairs` for the chain with this id. */
+export function countersOf(read: CellSource, chain: number, otherId: number) {
+  const slot = keccakOf(wordOf(otherId), wordOf(0))
+  const word = read(cellKeyOf(chain, cellKinds.storage, GATEWAY, slot))
+  const field = (from: number, to: number) => Number(numberIn(word.subarray(from, to)))
+  return { taken: field(6, 13), sent: field(13, 20), uncredited: field(24, 28) }
+}
+
+function numberIn(bytes: Uint8Array): bigint {
+  return BigInt(`0x0${Buffer.from(bytes).toString('hex')}`)
+}
+
+/** The value of the ABI's type `bytes` whose length is in the word at this offset. */
+function bytesAt(data: Buffer, offset: number): Buffer {
+  return data
+    .subarray(offset + 32)
+    .subarray(0, Number(numberIn(data.subarray(offset, offset + 32))))
+}
+
+/** The fields of a transaction or a receipt in the encoding of EIP-2718. */
+function fieldsOf(encoded: Uint8Array = Buffer.of()): Buffer[] {
+  const bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length)
+  return itemsOf(itemsOf(bytes).at(-1))
+}
+
+/** Splits a sequence of items in RLP into their contents. The content of a list is a sequence. */
+function itemsOf(sequence: Buffer = Buffer.of()): Buffer[] {
+  const items = []
+  for (let at = 0; at < sequence.length;) {
+    const prefix = sequence.readUInt8(at)
+    const short = prefix < 0x80 ? 1 : prefix % 64
+    const start = prefix < 0x80 ? at : at + 1 + Math.max(0, short - 55)
+    at = start + (short > 55 ? Number(numberIn(sequence.subarray(at + 1, start))) : short)
+    items.push(sequence.subarray(start, at))
+  }
+  return items
+}
