@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Findings } from '../workload/applications/application.ts'
 import { count } from './shapes.ts'
 
 /**
@@ -24,6 +25,27 @@ export const ScenarioResult = z.strictObject({
     .describe('The first broken item, or else the first undecided one.'),
 })
 export type ScenarioResult = z.infer<typeof ScenarioResult>
+
+/** Sums up what the check of an application has found. */
+export function scenarioOf(name: string, invariant: string, findings: Findings): ScenarioResult {
+  const { held, broken, undecided = [] } = findings
+  const counts = { held: Math.max(0, held), broken: broken.length, undecided: undecided.length }
+  const example = [...broken, ...undecided].map(String)[0] ?? null
+  return {
+    name,
+    invariant,
+    outcome: outcomeOf(counts),
+    ...counts,
+    contention: 0,
+    refusedOnPurpose: 0,
+    example,
+  }
+}
+
+function outcomeOf(counts: Pick<ScenarioResult, 'held' | 'broken' | 'undecided'>) {
+  if (counts.broken > 0) return 'broken'
+  return counts.held > 0 && counts.undecided === 0 ? 'holds' : 'undecided'
+}
 
 /** Summarises a scenario's invariant checks in one line: `12 held, 0 broken, 0 undecided`. */
 export function scenarioText({ held, broken, undecided, example }: ScenarioResult): string {

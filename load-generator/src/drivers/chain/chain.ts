@@ -44,6 +44,16 @@ export interface Header {
 export interface Outcome {
   readonly id: string
   readonly failure: string | null
+  /** On an EVM chain: its logs, and the address of the contract that it has deployed. */
+  readonly logs?: readonly RawLog[]
+  readonly created?: `0x${string}` | undefined
+}
+
+/** A log of an EVM chain, in lower case. */
+export interface RawLog {
+  readonly address: `0x${string}`
+  readonly topics: readonly `0x${string}`[]
+  readonly data: `0x${string}`
 }
 
 /**

@@ -25,6 +25,8 @@ const TRANSFER_BYTES = 110n
 const REHEARSALS = 2n
 /** The gas for a token transfer and for deploying the token, where a node makes no estimates. */
 const UNESTIMATED_GAS = { transfer: 100_000n, token: 600_000n }
+/** The default gas limit of an application's calls, for which its senders are funded. */
+export const APPLICATION_GAS = 500_000
 const ACCOUNTS = { min: 10, max: 2_000 }
 /**
  * Creation code that fills one storage slot, the dearest part of a token transfer. Its price

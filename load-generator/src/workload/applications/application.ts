@@ -68,10 +68,10 @@ export interface ApplicationContext {
   readonly crossShard: number
   /** The strings in `spec.workload.options` of the LoadTest. */
   readonly options: Readonly<Record<string, string>>
-  /** Deploys a contract from sender 0. A text is the path of an artefact beside a user's file. */
+  /** Deploys a contract from sender 0, and waits for its block. */
   readonly deploy: (
     chain: number,
-    artefact: Artefact | string,
+    artefact: Artefact,
     args?: readonly unknown[],
   ) => Promise<Contract>
   /**

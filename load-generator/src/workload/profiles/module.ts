@@ -142,19 +142,23 @@ function atOnce<T>(returned: T): T {
   throw new TypeError('a profile cannot be async')
 }
 
-/** Runs a profile's code, and rethrows its errors as `WorkloadError` with the line in the file. */
 function guarded<T>({ file: name }: ProfileModule, when: string, run: () => T): T {
   try {
     return run()
   } catch (error) {
-    // An error of another context is no instance of this one's `Error`.
-    const stack = String(Reflect.get(Object(error), 'stack'))
-    const line = /^\d+/.exec(stack.split(`${name}:`)[1] ?? '')
-    const path = `${name}${line === null ? '' : `:${line[0]}`}: ${when}`
-    const expected = 'a profile without imports that does not throw'
-    const got = types.isNativeError(error) ? String(error) : inspect(error)
-    throw new WorkloadError([{ path, expected, got }])
+    throw errorInProfile(name, when, error)
   }
+}
+
+/** Describes what a profile's code has thrown, with the line in its file if the stack has one. */
+export function errorInProfile(name: string, when: string, error: unknown): WorkloadError {
+  // An error of another context is no instance of this one's `Error`.
+  const stack = String(Reflect.get(Object(error), 'stack'))
+  const line = /^\d+/.exec(stack.split(`${name}:`)[1] ?? '')
+  const path = `${name}${line === null ? '' : `:${line[0]}`}: ${when}`
+  const expected = 'a profile that imports no code and does not throw'
+  const got = types.isNativeError(error) ? String(error) : inspect(error)
+  return new WorkloadError([{ path, expected, got }])
 }
 
 function transactionSchemaOf({ shards, accountsPerShard }: AccountSpace): z.ZodType<Transaction> {

@@ -1,0 +1,60 @@
+import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
+import type { Abi } from 'ox/Abi'
+import * as AbiConstructor from 'ox/AbiConstructor'
+import * as AbiEvent from 'ox/AbiEvent'
+import * as AbiFunction from 'ox/AbiFunction'
+import * as AbiItem from 'ox/AbiItem'
+import type { Artefact, Hex, Log } from '../../workload/applications/application.ts'
+import type { RawLog } from '../chain/chain.ts'
+
+/** The ABI of the gateway between a testnet's chains. */
+export const GATEWAY_ABI: readonly unknown[] = gateway.abi
+
+/** By ABI, the items that were looked up by name or selector, since each search hashes them all. */
+const found = new WeakMap<readonly unknown[], Map<string, AbiItem.AbiItem>>()
+
+function itemOf(abi: readonly unknown[], name: string): AbiItem.AbiItem {
+  const items = found.get(abi) ?? new Map<string, AbiItem.AbiItem>()
+  const item =
+    items.get(name) ??
+    // ox checks what it reads of an ABI.
+    AbiItem.fromAbi(abi as Abi, name.includes('(') ? AbiItem.getSelector(name) : name)
+  found.set(abi, items.set(name, item))
+  return item
+}
+
+/** Returns a function of an ABI. @throws if it has none with this name or signature. */
+export function functionOf(abi: readonly unknown[], name: string): AbiFunction.AbiFunction {
+  const item = itemOf(abi, name)
+  if (item.type !== 'function') throw new TypeError(`${name} is not a function of the contract`)
+  return item
+}
+
+/** Returns the data of a deployment. @throws if the artefact has no code that can be deployed. */
+export function creationOf({ abi, bytecode }: Artefact, args: readonly unknown[]): Hex {
+  const code = typeof bytecode === 'string' ? bytecode : bytecode?.object
+  if (!Array.isArray(abi) || !/^0x[\da-f]+$/i.test(code))
+    throw new TypeError('an artefact needs abi and bytecode, and its libraries must be linked')
+  const constructor = (abi as Abi).find((item) => item.type === 'constructor')
+  const { length = 0 } = constructor?.inputs ?? {}
+  if (args.length !== length) throw new TypeError(`the constructor takes ${length} arguments`)
+  // The form of the code was checked.
+  const creation = { bytecode: code as Hex, args }
+  return constructor === undefined
+    ? creation.bytecode
+    : AbiConstructor.encode(constructor, creation)
+}
+
+/** Decodes a log; null if the ABI does not have its event, as for an anonymous one. */
+export function eventOf(abi: readonly unknown[], log: RawLog): Pick<Log, 'name' | 'args'> | null {
+  try {
+    const event = itemOf(abi, log.topics[0] ?? '')
+    if (event.type !== 'event') return null
+    return {
+      name: event.name,
+      args: Object(AbiEvent.decode(event, log, { checksumAddress: false })),
+    }
+  } catch {
+    return null
+  }
+}
