@@ -100,6 +100,9 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
     'audited-calls': { files: ['audit/test/slow/calls.test.ts'] },
     'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
+    applications: {
+      files: ['load-generator/test/applications/slow'],
+    },
     clients: { files: ['verification/e2e/test/evm/clients.test.ts'] },
     'how-to': { files: ['verification/e2e/test/evm/how-to.test.ts'] },
   },

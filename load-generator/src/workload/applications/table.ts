@@ -11,4 +11,40 @@ export const applications = {
     chainsMin: 1,
     load: async () => (await import('./token.ts')).token,
   },
+  kitties: {
+    summary: 'collectibles that breed, are sold at auction and move between chains',
+    fields: { crossShard: crossShardField },
+    chainsMin: 1,
+    load: async () => (await import('./kitties.ts')).kitties,
+  },
+  jackpot: {
+    summary: 'bids from all chains for one pot with a timer',
+    fields: { crossShard: crossShardField },
+    chainsMin: 1,
+    load: async () => (await import('./jackpot.ts')).jackpot,
+  },
+  poker: {
+    summary: 'hands of poker with commit, reveal and timeouts',
+    fields: {},
+    chainsMin: 1,
+    load: async () => (await import('./poker.ts')).poker,
+  },
+  market: {
+    summary: 'queries that race for a budget of differential privacy',
+    fields: {},
+    chainsMin: 1,
+    load: async () => (await import('./market.ts')).market,
+  },
+  access: {
+    summary: 'grants, revocations and logged reads',
+    fields: {},
+    chainsMin: 1,
+    load: async () => (await import('./access.ts')).access,
+  },
+  map: {
+    summary: 'tiles that update their neighbours on other chains',
+    fields: { crossShard: crossShardField },
+    chainsMin: 1,
+    load: async () => (await import('./map.ts')).map,
+  },
 } as const

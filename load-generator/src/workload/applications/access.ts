@@ -1,0 +1,37 @@
+import artefact from '@shardnet/contracts/access.json' with { type: 'json' }
+import type { Application, Call } from './application.ts'
+import { Deployment } from './deployment.ts'
+import { checkAccess } from './invariants/access.ts'
+
+/** The calls of one owner and one reader. They follow at once, so the reads race with the rest. */
+const VISIT = ['grant', 'read', 'read', 'read', 'revoke', 'read', 'read'] as const
+/** The number of visits whose calls are mixed. */
+const VISITS_AT_ONCE = 8
+const GAS = 60_000
+
+/** Owners grant and revoke access within each chain, while their readers keep reading. */
+export const access: Application = async (context) => {
+  const deployment = await Deployment.create(context, artefact)
+  const drawVisit = (): Call[] => {
+    const to = deployment.anyCopy()
+    // Each owner has one reader, which bounds the storage.
+    const owner = deployment.anySender()
+    const reader = (owner + 1) % deployment.senderCount
+    return VISIT.map((name) => {
+      const [sender, other] = name === 'read' ? [reader, owner] : [owner, reader]
+      return { sender, to, name, args: [deployment.addressOf(to.chain, other)], gas: GAS }
+    })
+  }
+  const visits = Array.from({ length: VISITS_AT_ONCE }, drawVisit)
+  const next = (): Call => {
+    const index = context.random.below(visits.length)
+    const call = visits[index]?.shift()
+    if (call === undefined) visits[index] = drawVisit()
+    return call ?? next()
+  }
+  return {
+    next,
+    invariant: 'A read is allowed after a grant, and never after its revocation.',
+    check: (logs) => checkAccess(logs, deployment.copies, context),
+  }
+}

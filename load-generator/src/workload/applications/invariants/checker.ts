@@ -1,0 +1,78 @@
+/** What the checks share. They know the contracts' rules, and import nothing of the draws. */
+import type { ApplicationContext, Contract, Findings, Log } from '../application.ts'
+
+/** Checks an invariant from each chain's logs, and from views of each chain's contract. */
+export type Check = (
+  logs: readonly (readonly Log[])[],
+  copies: readonly Contract[],
+  context: Pick<ApplicationContext, 'chainIds' | 'crossShard' | 'view' | 'balance'>,
+) => Promise<Findings>
+
+/** One of the events that `Events` maps from their names to their parameters. */
+export type EventOf<Events> = {
+  [Name in keyof Events]: Events[Name] & { readonly name: Name; readonly time: number }
+}[keyof Events]
+
+/** Gives logs the types of their parameters. Events of other names stay in the list. */
+export function eventsOf<Events>(logs: readonly Log[] = []): EventOf<Events>[] {
+  return logs.map(({ name, time, args }) => ({ ...args, name, time }) as EventOf<Events>)
+}
+
+/** Collects findings. */
+export class Checker implements Findings {
+  held = 0
+  readonly broken: string[] = []
+  readonly undecided: string[] = []
+
+  /** Counts an item, such as a hand or an auction, as held or as broken. */
+  item(holds: boolean, violation: string): void {
+    if (holds) this.held++
+    else this.broken.push(violation)
+  }
+
+  /** Notes the violation of a rule that is no item of its own. */
+  rule(holds: boolean, violation: string): void {
+    if (!holds) this.broken.push(violation)
+  }
+
+  /** Leaves the invariant undecided if the run never came to a case that it is about. */
+  needs(hasHappened: boolean, whatIsMissing: string): void {
+    if (!hasHappened) this.undecided.push(`the run had no ${whatIsMissing}`)
+  }
+}
+
+/** What a contract that inherits `Credits` must owe to each account. */
+export class Debts {
+  readonly #owed = new Map<unknown, bigint>()
+
+  add(account: unknown, wei: bigint): void {
+    this.#owed.set(account, (this.#owed.get(account) ?? 0n) + wei)
+  }
+
+  /**
+   * Subtracts the withdrawals, and compares the rest with the contract's credits and its ether.
+   * @param end the contract, its logs, and the wei that it must hold besides the credits.
+   */
+  async compare(
+    end: { readonly copy: Contract; readonly logs?: readonly Log[] | undefined; stakes: bigint },
+    { view, balance }: Pick<ApplicationContext, 'view' | 'balance'>,
+    checker: Checker,
+  ): Promise<void> {
+    const { copy, logs, stakes } = end
+    for (const event of eventsOf<{ Withdrawn: { account: string; amount: bigint } }>(logs))
+      if (event.name === 'Withdrawn') this.add(event.account, -event.amount)
+    const where = `on chain ${copy.chain}`
+    const credits = await Promise.all(
+      [...this.#owed.keys()].map((account) => view(copy, 'credits', [account])),
+    )
+    let total = stakes
+    for (const [index, [account, owed]] of [...this.#owed].entries()) {
+      const credit = String(credits[index])
+      const violation = `${String(account)} has a credit of ${credit} wei ${where}, not ${owed}`
+      checker.rule(credit === String(owed), violation)
+      total += owed
+    }
+    const ether = await balance(copy.chain, copy.address)
+    checker.rule(ether === total, `the contract ${where} has ${ether} wei, not ${total}`)
+  }
+}
