@@ -74,7 +74,7 @@ function* countPost(post: EvmMessage, pair: Counters, chains: number): Generator
 
 /**
  * The wei that a transaction has to add to its gateway: the value of the messages that leave, less
- * that of the one that arrives. A failed call leaves again as a refund, and a declined refund stays.
+ * that of the one that arrives. A failed call leaves again as a refund. A declined refund stays.
  */
 function weiKeptBy({ delivery, posts, hasRefunded }: GatewayTraffic): bigint {
   const leaving = posts.map(messageHeadOf).filter(({ kind }) => kind !== gatewayKinds.credit)

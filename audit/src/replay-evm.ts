@@ -38,7 +38,7 @@ import type { Finding } from './report.ts'
 const NO_CELL = Buffer.alloc(0)
 /** The wei with which a gateway and its courier each begin, whatever `alloc` gives them. */
 const RESERVE = 2n ** 128n
-const RESERVE_HOLDERS = [GATEWAY, COURIER].map((address) => `0x${address.toString('hex')}`)
+const RESERVE_HOLDERS = new Set([GATEWAY, COURIER].map((one) => `0x${one.toString('hex')}`))
 /** A pass offers the engine one message for each such amount of a block's gas. */
 const GAS_PER_OFFER = 50_000
 
@@ -112,7 +112,7 @@ export class ReplayEvm {
       const { engine, parameters } = must(this.#rules.evm, 'chains have parameters')
       const { added } = this.#store(engine.genesis(parameters, chain))
       const funded = Object.entries(parameters.alloc)
-        .filter(([address]) => !RESERVE_HOLDERS.includes(address))
+        .filter(([address]) => !RESERVE_HOLDERS.has(address))
         .reduce((sum, [, { balance }]) => sum + BigInt(balance), 2n * RESERVE)
       if (added !== funded)
         this.#report('etherBroken', `chain ${chain} begins with ${added} wei, not ${funded}`)
@@ -182,12 +182,12 @@ export class ReplayEvm {
 
   /** The chains that take no messages at present, and the waiting messages of all others. */
   #offersOf({ gasLimit }: EvmParameters) {
-    const open = this.#all.filter((chain) => this.#payments.takesFragments(this.shardOf(chain)))
-    const pairs = this.pairs.filter(({ source }) => open.includes(source))
+    const isClosed = (chain: number) => !this.#payments.takesFragments(this.shardOf(chain))
+    const pairs = this.pairs.filter(({ source }) => !isClosed(source))
     const turns = this.inboxes
       .turnsOf(pairs, this.#height)
       .take(Math.ceil(gasLimit / GAS_PER_OFFER))
-    return { deliveries: [...turns], closedChains: this.#all.filter((one) => !open.includes(one)) }
+    return { deliveries: [...turns], closedChains: this.#all.filter(isClosed) }
   }
 
   /** Sends the messages that the receipts show. The validators send those that the engine lists. */

@@ -56,7 +56,8 @@ export function factsOf(report: AuditReport): AuditFact[] {
 function callFactsOf({ checked, generations }: AuditReport) {
   const { callsSent, callsDelivered, callsFailed } = checked
   const underWay = generations.findLast(({ state }) => state === 'ran')?.callsUnderWay ?? null
-  if (callsSent + callsDelivered + callsFailed + (underWay ?? 0) === 0) return []
+  const isIdle = underWay === 0 && callsSent + callsDelivered + callsFailed === 0
+  if (isIdle || (underWay === null && checked.evmBlocks === 0)) return []
   const value = `${callsSent} sent, ${callsDelivered} delivered, ${callsFailed} failed, ${underWay ?? 'an unknown number'} under way`
   return [['calls between chains', value] as const]
 }

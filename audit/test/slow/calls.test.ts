@@ -15,10 +15,12 @@ import { ledgerOfCut, readCut } from '@shardnet/protocol/snapshot'
 import { cellKeyOf, cellKinds } from '../../src/evm-cells.ts'
 import { describeFinding, factsOf } from '../../src/index.ts'
 import { envelopeFor, networkWith } from '../support/contracts.ts'
+import { rewrite } from '../support/corruption.ts'
 import { handOver, prune } from '../support/epochs.ts'
 import type { FixtureNetwork } from '../support/fixture-network.ts'
 import { drainFor, start, step, successorOf } from '../support/generations.ts'
 import { run, type RunOptions } from '../support/run.ts'
+import { endLog, runServed } from '../support/served.ts'
 
 const ACCEPT = '632432ef2660e01b5f5260205ff3'
 const [ACCEPTER, REVERTER] = ['a'.repeat(40), 'b'.repeat(40)]
@@ -68,8 +70,9 @@ function sending(calls: Partial<typeof PLAIN>[], evm: Partial<EvmParameters> = {
 }
 
 test('calls among four chains pass, with refunds, credits, a full window and a resharding', async () => {
-  const first = networkWith({ alloc, chains: 4, gasLimit: 4_000_000 }, { shards: 2 })
+  const first = networkWith({ alloc, chains: 4, gasLimit: 5_000_000 }, { shards: 2 })
   const second = successorOf(first, { shards: 3 })
+  step(first, 1)
   // Chains 0 and 2 share a shard and its outbox, so the order of their posts matters.
   for (const [nonce, to] of [ACCEPTER, REVERTER, SPINNER].entries())
     step(first, 0, ...[2, 0].map((chain) => callOf(first, nonce, { chain, to, words: nonce })))
@@ -84,11 +87,62 @@ test('calls among four chains pass, with refunds, credits, a full window and a r
 })
 
 test('a full chain declines a call that needs a cell, in both engines', async () => {
-  const network = settle(sending([{ to: WRITER }, { to: REVERTER }, {}], { cellsMax: 0 }))
+  const slots = Array.from({ length: 1_024 }, (_, slot) => `0x${wordsOf(slot + 1)}`)
+  const storage = Object.fromEntries(slots.map((slot) => [slot, slot]))
+  const full = { ...alloc, [`0x${'f'.repeat(40)}`]: { balance: '0x1', nonce: 1, storage } }
+  const evm = { alloc: full, cellsMax: 1_024 }
+  const network = settle(sending([{ to: WRITER }, { to: REVERTER }, {}], evm))
   assert.equal(await auditOf(network), '3 sent, 1 delivered, 2 failed, 0 under way')
 })
 
-/** Two shards end an epoch with one call in an inbox, and one in an outbox. */
+test('an inbox that is never empty goes round its ring', async () => {
+  const call = { to: SPINNER, words: 256 }
+  const backlog = Array.from({ length: 6 }, () => call)
+  const network = sending(backlog, { chains: 4, gasLimit: 8_000_000 })
+  for (let nonce = 6; nonce < 54; nonce += 3)
+    step(network, 0, ...[0, 1, 2].map((next) => callOf(network, nonce + next, call)))
+  const said = await auditOf(settle(network), { evmBudgetMs: 0 })
+  assert.match(said, /^(\d+) sent, 0 delivered, \1 failed, 0 under way$/)
+  const lastPlace = Buffer.from('80000600100f'.padEnd(64, '0'), 'hex')
+  assert.equal(network.shard(0).ledger.readCell(lastPlace).length, 70)
+})
+
+for (const [offset, byte, problem] of [
+  [23, 1, /with an index, a nonce or an amount/],
+  [7, 67, /of a message of 67 bytes/],
+  [24, 0x80, /from a chain of another shard/],
+] as const)
+  test(`an imported fragment with ${byte} at offset ${offset} is malformed`, async () => {
+    const network = settle(sending([{}], {}, 2), 2)
+    rewrite(network, 1, (record) => {
+      if (record.kind !== 'import') return record
+      const messages = record.bundle.messages.with(offset, byte)
+      return { ...record, bundle: { ...record.bundle, messages } }
+    })
+    assert.match(await auditOf(network), problem)
+  })
+
+test('copies of a running testnet count a call as under way, or say that they cannot', async () => {
+  const factOf = async (network: FixtureNetwork) => {
+    const { kind, findings, facts } = await runServed([network], { heights: [0, 0] })
+    return [kind, ...findings, facts.find(({ name }) => name === 'calls between chains')?.value]
+  }
+  const network = networkWith({ alloc }, { shards: 2, epochLimits: { epochBlocks: 2 } })
+  step(network, 1)
+  step(network, 0, callOf(network, 0))
+  assert.deepEqual(await factOf(network), ['passed', '1 sent, 0 delivered, 0 failed, 1 under way'])
+  const groups = must(network.shard(0).logs[0], 'a log').length
+  // The snapshot of shard 1 has taken a call that the copies of shard 0 do not show.
+  step(network, 0)
+  step(network, 0, callOf(network, 1))
+  settle(network, 4)
+  prune(network.shard(1), network.shard(1).epoch)
+  for (const validator of [0, 1, 2, 3]) endLog(network.shard(0), validator, groups)
+  const unknown = '1 sent, 0 delivered, 0 failed, an unknown number under way'
+  assert.deepEqual(await factOf(network), ['notChecked', unknown])
+})
+
+/** Two shards end an epoch with a call in the outbox of each. */
 function withCallsAtEpochEnd(): FixtureNetwork {
   const network = networkWith({ alloc }, { shards: 2, epochLimits: { epochBlocks: 1 } })
   for (const { index: chain } of network.shards) {
@@ -102,6 +156,7 @@ function withCallsAtEpochEnd(): FixtureNetwork {
 
 test('a replay from snapshots knows the calls that were sent before them', async () => {
   const network = withCallsAtEpochEnd()
+  network.shard(1).extend()
   step(network, 0)
   for (const shard of network.shards) prune(shard, 1)
   assert.equal(await auditOf(network), '0 sent, 1 delivered, 0 failed, 1 under way')
