@@ -18,7 +18,7 @@ import type { Workload } from './workload/workload.ts'
  */
 export interface Driver {
   /** Commits that a reorganisation may still undo, for the live view. The tally gets them later. */
-  readonly provisional?: Pick<Tally, 'committed' | 'latency'>
+  readonly provisional?: Pick<Tally, 'committed' | 'latency'> | undefined
   /** The gas figures of the newest block, on a chain that has gas. */
   readonly gas?: BlockGas | undefined
   /** Connects, and signs what has to be signed before the clock starts. */
@@ -30,11 +30,8 @@ export interface Driver {
   send(due: DueArrivals): boolean
   /** Called every 100 ms, to expire transactions and to send others again. */
   sweep(): void
-  /**
-   * Called after the schedule. While `maySend`, a scenario goes on with the items that it has
-   * begun. Returns true when nothing is left to wait for.
-   */
-  drain(maySend: boolean): boolean
+  /** Called after the schedule. Returns true when nothing is left to wait for. */
+  drain(): boolean
   /** The confirmed height of each shard. */
   heights(): readonly number[]
   /** Counts what is in flight; called once for each `sweep`. */
@@ -156,6 +153,6 @@ export interface DriverEnd {
   readonly reconfigurations?: Reconfiguration[]
   /** Transactions whose payer was replaced because it had too many in flight. */
   readonly substitutions: number
-  /** Null unless the workload is a scenario. */
+  /** Null unless the workload is an application with an invariant. */
   readonly scenario: ScenarioResult | null
 }

@@ -48,13 +48,7 @@ export const ACCOUNT_ROW_BYTES = 64
  */
 export class LoadError extends Error {
   override readonly name = 'LoadError'
-  readonly code:
-    | 'unreachable'
-    | 'wrongNetwork'
-    | 'tooManyTransactions'
-    | 'signing'
-    | 'accounts'
-    | 'scenario'
+  readonly code: 'unreachable' | 'wrongNetwork' | 'tooManyTransactions' | 'signing' | 'accounts'
 
   constructor(code: LoadError['code'], message: string, options?: ErrorOptions) {
     super(message, options)

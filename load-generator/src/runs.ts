@@ -16,8 +16,8 @@ import {
 } from './engine/run.ts'
 import type { LoadResult } from './result/result.ts'
 import { findKnee, type KneeSearchOptions } from './search/run-search.ts'
-import { isEvmProfile } from './workload/profiles/evm.ts'
 import type { Share } from './workload/share.ts'
+import { isEvmWorkload } from './workload/workload.ts'
 
 /** What a workload for Ethereum chains needs; absent for a testnet without them. */
 interface EvmOptions {
@@ -53,7 +53,7 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
  * await writeFile('report.html', renderReport(result))
  */
 export async function runLoad(options: LoadOptions): Promise<LoadResult> {
-  if (!isEvmProfile(options.workload.profile)) return runOpenLoop(shardnetDriver(options), options)
+  if (!isEvmWorkload(options.workload)) return runOpenLoop(shardnetDriver(options), options)
   return must(await runInTeam(options, ALONE), 'the first generator has the result')
 }
 
@@ -61,7 +61,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  * Measures the peak throughput in a closed loop: signs the transactions first, then keeps
  * `inFlightMax` of them in flight. The figure is the result's `committedPerSecond`, over the window
  * from the end of the warm-up until the last transaction has left.
- * @throws {LoadError} as {@link runLoad}, for a scenario, and when the accounts' nonce windows
+ * @throws {LoadError} as {@link runLoad}, and when the accounts' nonce windows
  * cannot hold so many transactions.
  */
 export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
@@ -75,7 +75,7 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
 
 /** Sends one generator's part of any schedule. The first gets the result of all, others null. */
 export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadResult | null> {
-  if (isEvmProfile(options.workload.profile)) return (await loadEvm()).runEvmPart(options, team)
+  if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmPart(options, team)
   const measured = await runPart(options, team.share)
   return team.rendezvous.finish(requestOf(options, openPlan(options)), measured)
 }
@@ -84,13 +84,13 @@ export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadR
  * Finds the knee, the highest rate that the testnet sustains within an objective, and then tests
  * its recovery from an overload. The result has the figures of the last trial that met the
  * objective, and the trials and the overload in `search`.
- * @throws {LoadError} as {@link runLoad}, and for a scenario.
+ * @throws {LoadError} as {@link runLoad}.
  * @example
  * const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ p99Max: '2s' })))
  * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
  */
 export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
-  if (isEvmProfile(options.workload.profile)) return (await loadEvm()).runEvmSearch(options)
+  if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmSearch(options)
   return findKnee(oneNetworkDriver(options), options)
 }
 

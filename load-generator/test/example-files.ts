@@ -12,6 +12,7 @@ export function exampleReplay(): Replay {
 export const EXAMPLE_MODULE: ProfileModule = {
   file: 'one.js',
   text: "export default () => () => ({ kind: 'transfer', from: [0, 0], to: [0, 1], amount: 1 })",
+  isApplication: false,
   sha256: '',
   arrivals: { process: 'constant', schedule: [] },
 }

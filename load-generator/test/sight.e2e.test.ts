@@ -147,18 +147,6 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     assert.deepEqual([counts.lost, counts.unobserved > 0], [0, true])
   })
 
-  test('the last steps of a scenario get their full time', async (t) => {
-    // An item has nine steps, which take longer than a run waits for one of them.
-    const { load } = await ledgerTestnet(t, { shards: 1, blockMs: 700 })
-    const arrivals = { process: 'constant', schedule: [{ rate: 10, forMs: 300 }] } as const
-    const { counts, elapsedMs } = await load(
-      { profile: 'collectibles' },
-      { arrivals, drainMsMax: 4_000 },
-    )
-    assert.ok(elapsedMs > 8 * 700)
-    assert.deepEqual([counts.lost, counts.unobserved], [0, 0])
-  })
-
   test('a search on accounts without money ends at once, and says so', async (t) => {
     const { optionsOf } = await ledgerTestnet(t, { balance: 40 })
     const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.98 }

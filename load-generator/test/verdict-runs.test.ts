@@ -44,11 +44,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'passed',
     /is met/,
   ],
-  'a deal refused in a market, and not on purpose': [
-    { ends: [failed('REFUSED')], profile: 'market' },
-    'failed',
-    /too little money/,
-  ],
+  'a deal refused for lack of money': [{ ends: [failed('REFUSED')] }, 'failed', /too little money/],
   'a deal refused by a busy shard': [
     { ends: [{ kind: 'failed', code: 'REFUSED', foundNoRoom: true }] },
     'failed',

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import * as fc from 'fast-check'
 import { draftBytes } from '../src/drivers/shardnet/plan-row.ts'
 import { draftKind, type Draft, type Field } from '../src/workload/profiles/profile.ts'
@@ -10,7 +9,6 @@ import { isEvmProfile } from '../src/workload/profiles/evm.ts'
 import {
   payloadBytesMaxOf,
   profileNames,
-  scenarioNames,
   settingsOf,
   sourceOf,
   WorkloadSpec,
@@ -69,7 +67,7 @@ test('every transaction has a payer and what its kind needs, inside the space an
           assert.ok(draft.payerShard < shards && draft.payerIndex < accountsPerShard)
           assert.ok(draft.payloadBytes <= limits.payload && draftBytes(draft) <= limits.bytes)
           if (draft.kind === draftKind.transfer) mustBeTransfer(draft, { shards, accountsPerShard })
-          else mustBeOnCell(draft, scenarioNames.includes(profile) ? CELLS_MAX : 9)
+          else mustBeOnCell(draft, 9)
         }
       },
     ),

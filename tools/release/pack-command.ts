@@ -67,6 +67,10 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     [library, code],
     ...types.files,
     ['profile.d.ts', read('load-generator/src/workload/own-profile.ts')],
+    [
+      'applications/application.d.ts',
+      read('load-generator/src/workload/applications/application.ts'),
+    ],
     ['README.md', read('cli/package-readme.md')],
     [NOTICES_FILE, `${notices}\n${read('native/NOTICES.txt').toString()}`],
   ])

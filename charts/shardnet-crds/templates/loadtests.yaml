@@ -117,16 +117,9 @@ spec:
                 - rule: "!has(self.search) || self.generators == 1"
                   message: "1 generator with search: one generator evaluates each trial before it begins the next one"
                   fieldPath: .generators
-                - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
-                  message: "1 generator with a scenario: its next steps depend on outcomes that one generator has seen"
-                  fieldPath: .generators
                 - rule: self.workload.profile != 'signed' || self.generators == 1
                   message: "1 generator with the profile signed: each would send the whole file"
                   fieldPath: .generators
-                - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
-                  message: "no search with a scenario: a search measures rates and checks no invariant"
-                  fieldPath: .search
-                  reason: FieldValueForbidden
                 - rule: "!has(self.search) || size(self.faults) == 0"
                   message: "no faults with search: its trials have no common start from which to time them"
                   fieldPath: .faults
@@ -207,13 +200,20 @@ spec:
                       format: int32
                     profile:
                       type: string
-                      description: "What is sent. EVM: transfer (if left out), erc20, call or signed. CometBFT: kvstore (if left out) or
-                        signed."
+                      description: "What is sent. EVM: transfer (if left out), erc20, call, signed, token, kitties, jackpot, poker, market,
+                        access, map. CometBFT: kvstore (if left out) or signed."
                       enum:
                         - transfer
                         - erc20
                         - call
                         - signed
+                        - token
+                        - kitties
+                        - jackpot
+                        - poker
+                        - market
+                        - access
+                        - map
                         - kvstore
                       x-kubernetes-validations:
                         - rule: self != 'signed'
@@ -362,14 +362,14 @@ spec:
                         the payer’s shard; blob: transfers with a payload of any size between two bounds; mix: other
                         profiles by weights, phase after phase; replay: the recorded transfers of CSV files;
                         synthetic-ethereum: random transfers with a hot payer and a hot payee, as on Ethereum; not
-                        recorded data; module: what a JavaScript file of your own draws; market: a scenario: access to
-                        data is sold by a deal, granted in a cell, and revoked; collectibles: a scenario: buyers race
-                        for a collectible by compareAndSet, and the winner pays by a deal; jackpot: a scenario: every
-                        transaction is a compareAndSet on one cell, and each round has one winner; map: a scenario:
-                        places of a grid send data to their neighbours, and only borders cross shards; ether: transfers
-                        of ether on the Ethereum chains; erc20: transfers of a token on the Ethereum chains; call: one
-                        call of a contract of your own; signed: a file of signed Ethereum transactions, to chain 0. A
-                        field of another profile is refused."
+                        recorded data; module: what a JavaScript file of your own draws; ether: transfers of ether on
+                        the Ethereum chains; erc20: transfers of a token on the Ethereum chains; call: one call of a
+                        contract of your own; signed: a file of signed Ethereum transactions, to chain 0; token:
+                        transfers of a token within and between the Ethereum chains; kitties: collectibles that breed,
+                        are sold at auction and move between chains; jackpot: bids from all chains for one pot with a
+                        timer; poker: hands of poker with commit, reveal and timeouts; market: queries that race for a
+                        budget of differential privacy; access: grants, revocations and logged reads; map: tiles that
+                        update their neighbours on other chains. A field of another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -380,14 +380,17 @@ spec:
                         - replay
                         - synthetic-ethereum
                         - module
-                        - market
-                        - collectibles
-                        - jackpot
-                        - map
                         - ether
                         - erc20
                         - call
                         - signed
+                        - token
+                        - kitties
+                        - jackpot
+                        - poker
+                        - market
+                        - access
+                        - map
                     crossShard:
                       type: string
                       description: Share of transfers whose payee lives in another shard. 30% if left out.
@@ -544,25 +547,6 @@ spec:
                       additionalProperties:
                         type: string
                         maxLength: 1024
-                    dataBytes:
-                      type: integer
-                      description: Payload of each offer of a market, or of each message on a map. 256 if left out.
-                      minimum: 0
-                      maximum: 65536
-                      format: int32
-                    insolvent:
-                      type: string
-                      description: "Share of buyers who cannot pay: their deals end as REFUSED. 5% if left out."
-                      maxLength: 16
-                      x-kubernetes-validations:
-                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
-                          message: a percentage from 0% to 100%, such as 30%
-                    gridSide:
-                      type: integer
-                      description: Places along each side of the grid. 64 if left out.
-                      minimum: 2
-                      maximum: 256
-                      format: int32
                     contract:
                       type: string
                       description: Address of the contract to call, on each chain that has code there.

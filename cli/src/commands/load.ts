@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
-import { isEvmProfile, type SearchRequest } from '@shardnet/load-generator/schema'
+import { isEvmWorkload, type SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags.ts'
@@ -118,7 +118,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
-  const { problemsOfInput } = await import('../load-input.ts')
+  const { loadInputOf, problemsOfInput } = await import('../load-input.ts')
   refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
   const { withoutTokens } = await import('../chain-input.ts')
   const { factsOf } = await import('../run/facts.ts')
@@ -130,7 +130,7 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const { openRunView } = await import('../view/run-view.ts')
   const { summaryText } = await import('../view/summary.ts')
   const stream = textStream(flags.json)
-  const isEvm = isEvmProfile(loadTest.spec.workload.profile)
+  const isEvm = isEvmWorkload(loadInputOf(loadTest).workload)
   const view = await openRunView(stream, { hasShards: !isEvm })
   const interrupt = watchInterrupts(() =>
     view.say('Shutting down; press Ctrl-C again to exit at once.'),

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { isEvmProfile } from '@shardnet/load-generator/schema'
+import { isEvmWorkload } from '@shardnet/load-generator/schema'
 import {
   withListenFlag,
   withLoadFlags,
@@ -70,12 +70,13 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   )
   // What follows is loaded only now: the first line should not wait for it.
   const { startRun } = await import('../run/start-run.ts')
+  const { loadInputOf } = await import('../load-input.ts')
   const { openRunView } = await import('../view/run-view.ts')
   const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../run/results.ts')
   const { commandsFor, removeOwn } = await import('@shardnet/operator/local')
   const files = await reportFilesFor(flags.out)
   const view = await openRunView(stream, {
-    hasShards: !isEvmProfile(loadTest.spec.workload.profile),
+    hasShards: !isEvmWorkload(loadInputOf(loadTest).workload),
   })
   const finished = await startRun({
     documents: { testnet, loadTest },

@@ -3,7 +3,7 @@ import type { RunPrices } from '@shardnet/load-generator/cost'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { searchWorkloadOf } from '../load-input.ts'
+import { searchWorkloadOf, loadInputOf } from '../load-input.ts'
 import { prepareRegions } from './load-regions.ts'
 import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { changesSince } from './testnet-changes.ts'
@@ -44,7 +44,7 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     unplaced: access.unplaced,
     ...regions.options,
     workload: searchWorkloadOf(loadTest, loadPlaceOf(access)),
-    ...evmOptionsOf(access, loadTest.spec.workload, request.say),
+    ...evmOptionsOf(access, loadInputOf(loadTest).workload, request.say),
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',
     facts,

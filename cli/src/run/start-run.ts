@@ -1,6 +1,6 @@
 import type { LoadProgress, LoadResult, Trial } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
-import { isEvmProfile, type SearchRequest } from '@shardnet/load-generator/schema'
+import { isEvmWorkload, type SearchRequest } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
@@ -8,6 +8,7 @@ import {
   statusOf,
   type TestnetStatus,
 } from '@shardnet/operator/local'
+import { loadInputOf } from '../load-input.ts'
 import { exitCode } from '../exit-code.ts'
 import { localPlace } from '../place.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
@@ -89,7 +90,7 @@ async function loadAndCheck(
   const seen = await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)
-  if (isEvmProfile(request.documents.loadTest.spec.workload.profile))
+  if (isEvmWorkload(loadInputOf(request.documents.loadTest).workload))
     await waitForChains(seen, signal)
   const measured = await loadFresh(request, status, signal)
   view.phase('Stopping the validators')

@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { LoadNetwork, LoadOptions, Target } from '@shardnet/load-generator'
-import { isEvmProfile } from '@shardnet/load-generator/schema'
+import { isEvmWorkload, type PlannedLoad } from '@shardnet/load-generator/schema'
 import { ensureAccountTable, type ProtocolParameters, SHARDS_MAX } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
@@ -59,12 +59,12 @@ export function loadPlaceOf({ network, protocol, chains }: TestnetAccess): LoadP
  */
 export function evmOptionsOf(
   { chains, url }: TestnetAccess,
-  { profile }: { readonly profile: string },
+  workload: PlannedLoad['workload'],
   say: (text: string) => void,
 ): Pick<LoadOptions, 'evm'> {
-  if (!isEvmProfile(profile)) return {}
+  if (!isEvmWorkload(workload)) return {}
   if (url !== null) return { evm: { rpcNodeUrl: url, chains, say } }
-  const expected = `the URL of the testnet's page, since its RPC node takes the profile ${profile}`
+  const expected = `the URL of the testnet's page, since its RPC node takes the profile ${workload.profile}`
   throw new InputError([flagProblem('--target', expected, 'only validators')])
 }
 

@@ -3,16 +3,18 @@ import { interruptibly, type Network, networkOf } from '../drivers/chain/network
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
+import type { Senders } from '../drivers/evm/senders.ts'
 import { countText, timeText } from '../report/figures.ts'
 import type { Money } from '../result/chain-shape.ts'
 import { moneyText } from '../result/chain-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { withVerdict } from '../result/verdict.ts'
+import { applications, isApplicationName } from '../workload/applications/table.ts'
 import { amountText } from './amount.ts'
 import { chainOf, type ChainTarget, timingText, withNetwork } from './connect.ts'
-import { type ChainLoadOptions, runSession } from './session.ts'
+import { type ChainLoadOptions, runSession, type Session } from './session.ts'
 import { mustCover, mustSpanBlocks, searchFor, trialArrivalsAt, volumeOf } from './sizing.ts'
-import { ChainInputError, problemsOfChain } from './spec.ts'
+import { ChainInputError, type ChainSpec, problemsOfChain } from './spec.ts'
 import { ALONE, sharePlans, type Team } from './team.ts'
 
 const KVSTORE_BYTES = 100
@@ -91,7 +93,7 @@ async function runFunded(
     const plan = must((await sharePlans(team, []))[0], 'the first generator has a plan')
     const network = networkOf({ ...found, ...plan.timing }, spec)
     const source = new evm.Senders(network, key, plan, team.share)
-    return runSession(options, { network, source, senders: source.facts }, null, team)
+    return runSession(options, await sessionOf(spec, network, source), null, team)
   }
   const planOf = (prices: Prices, network: Network) => {
     const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
@@ -125,7 +127,7 @@ async function runFunded(
     await sharePlans(team, [plan])
     const source = new evm.Senders(network, key, plan, team.share)
     settle = () => source.settle()
-    result = await runSession(options, { network, source, senders: source.facts }, search, team)
+    result = await runSession(options, await sessionOf(spec, network, source), search, team)
   } catch (error) {
     const money = await funder.refund(settle)
     if (money !== null) say(`${moneyText(money)}.`)
@@ -134,6 +136,25 @@ async function runFunded(
   say('Returning the senders’ remaining funds to the funder.')
   const money = await funder.refund(settle)
   return result && withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
+}
+
+async function sessionOf(
+  { profile: name }: ChainSpec,
+  network: Network,
+  senders: Senders,
+): Promise<Session> {
+  const session = { network, source: senders, senders: senders.facts }
+  if (!isApplicationName(name)) return session
+  const [{ ApplicationDriver }, application] = [await loadEvm(), await applications[name].load()]
+  const load = { name, application, chains: [{ network, senders }] }
+  return {
+    ...session,
+    wrap: (open) => (context) =>
+      new ApplicationDriver(
+        { ...load, open: ([source = senders]) => open(source)(context) },
+        context,
+      ),
+  }
 }
 
 function capacityOf({ gasLimit, gasUsed, draft }: Prices, { blockMs, isIdle }: Network) {

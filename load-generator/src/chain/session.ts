@@ -42,10 +42,12 @@ export interface Session {
   readonly network: Network
   readonly source: Source
   readonly senders: ChainSetting['senders']
+  /** Set for an application: it wraps the drivers of the chain, which get its own source. */
+  readonly wrap?: (open: (source: Source) => OpenDriver) => OpenDriver
 }
 
 type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> &
-  Partial<Pick<ChainTarget, 'say'>> & { readonly shard?: number }
+  Partial<Pick<ChainTarget, 'say'>> & { readonly shard?: number; readonly profile?: string }
 
 /**
  * Describes a chain to the engine: as a network of one shard, with a workload that is only a seed.
@@ -67,7 +69,7 @@ export function engineOptionsOf(
 
 /** Creates the driver for a session. @param onObstacle throws {@link LoadError} by default. */
 export function driverOf(
-  { spec, say, shard = 0 }: Described,
+  { spec, say, shard = 0, profile = chainProfileOf(spec) }: Described,
   session: Session,
   onObstacle = fail,
 ): OpenDriver {
@@ -79,10 +81,14 @@ export function driverOf(
       return { name, client: network.identities[index]?.client ?? 'unknown' }
     }),
     finality: confirmations > 0 ? `${confirmations} confirmations` : tag,
-    profile: chainProfileOf(spec),
+    profile,
     call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
   }
-  return (context) => new ChainDriver({ network, source, setting, onObstacle, say, shard }, context)
+  const open =
+    (from: Source): OpenDriver =>
+    (context) =>
+      new ChainDriver({ network, source: from, setting, onObstacle, say, shard }, context)
+  return session.wrap?.(open) ?? open(source)
 }
 
 function fail(reason: string): void {

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { LoadProblem } from '../network.ts'
+import { applications, isApplicationName } from '../workload/applications/table.ts'
 import { Amount } from './amount.ts'
 
 /** The maximum number of sender accounts in a load on an EVM chain. */
@@ -7,9 +8,14 @@ export const ACCOUNTS_MAX = 20_000
 /** The maximum number of endpoint URLs that a load accepts for one chain. */
 export const ENDPOINTS_MAX = 32
 
+/** The applications that need only one chain. */
+const oneChainApplications = Object.keys(applications)
+  .filter(isApplicationName)
+  .filter((name) => applications[name].chainsMin === 1)
+
 /** The workload profiles that each kind of chain supports; the first is its default. */
 export const chainProfiles = {
-  evm: ['transfer', 'erc20', 'call', 'signed'],
+  evm: ['transfer', 'erc20', 'call', 'signed', ...oneChainApplications],
   cometbft: ['kvstore', 'signed'],
 } as const
 
@@ -46,7 +52,7 @@ export const ChainSpec = z.strictObject({
     .enum([...chainProfiles.evm, 'kvstore'])
     .optional()
     .describe(
-      'What is sent. EVM: transfer (if left out), erc20, call or signed. CometBFT: kvstore (if left out) or signed.',
+      `What is sent. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out) or signed.`,
     ),
   contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
     .optional()
@@ -187,6 +193,7 @@ export function problemsOfChain(
     ...needs(profile === 'signed', 'file', 'a file of signed transactions'),
     ...refuses(!isFunded, ['funder', 'accounts', 'spendMax'], `profile ${profile}`),
     ...refuses(!isFunded, ['feeCap', 'tip', 'extraFee', 'gas'], `profile ${profile}`),
+    ...refuses(isApplicationName(profile), ['gas'], `profile ${profile}`),
     ...refuses(profile !== 'call', ['contract', 'data'], `profile ${profile}`),
     ...refuses(profile !== 'signed', ['file'], `profile ${profile}`),
     ...refuses(kind !== 'evm', ['finality', 'confirmations'], 'cometbft, whose blocks are final'),

@@ -18,7 +18,7 @@ export const ALONE: Team = { share: WHOLE, rendezvous: alone }
 const Wei = z.string().regex(/^\d+$/).transform(BigInt)
 const Hex = z.templateLiteral(['0x', z.string()])
 const Plan = z.object({
-  profile: z.enum(['transfer', 'erc20', 'call']),
+  profile: z.enum(['transfer', 'erc20', 'call', 'application']),
   accounts: z.int().min(1),
   perSender: Wei,
   draft: z.object({

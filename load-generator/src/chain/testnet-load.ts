@@ -1,11 +1,13 @@
 /** Loads on the Ethereum chains of a testnet. This module imports Ethereum's libraries. */
 import { must } from '@shardnet/protocol/primitives'
 import type { OpenDriver } from '../driver.ts'
+import type { Source } from '../drivers/chain/chain.ts'
 import { Endpoint } from '../drivers/chain/endpoint.ts'
 import { identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { balancesOf, hasCode } from '../drivers/evm/accounts.ts'
 import {
+  ApplicationDriver,
   budgetOf,
   evmChain,
   Funder,
@@ -21,8 +23,11 @@ import type { EngineOptions, OpenLoopOptions } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { KneeSearchOptions } from '../search/run-search.ts'
+import type { Application } from '../workload/applications/application.ts'
+import { applications, isApplicationName } from '../workload/applications/table.ts'
 import { type Arrivals, countMaxOf, peakRate } from '../workload/arrivals.ts'
 import { evmProfiles, isEvmProfile } from '../workload/profiles/evm.ts'
+import { applicationOfModule } from '../workload/profiles/module.ts'
 import { WorkloadError } from '../workload/workload-error.ts'
 import type { Workload } from '../workload/workload.ts'
 import { driverOf, findChainKnee, runSchedule, type Session } from './session.ts'
@@ -99,6 +104,8 @@ async function withChains<Result>(
   const { workload, signal, network } = options
   const { rpcNodeUrl, chains: count, say } = must(options.evm, 'the testnet has Ethereum chains')
   const spec = specOf(workload)
+  const application = await applicationOf(workload, count)
+  const isApplication = application !== null
   const endpoints = Array.from(
     { length: spec.profile === 'signed' ? 1 : count },
     (_, index) => new Endpoint(new URL(`${rpcNodeUrl}/evm/${index}`), evmChain.callsMax, { say }),
@@ -111,17 +118,31 @@ async function withChains<Result>(
       const loaded = await chainsToLoad(all, spec)
       const ready = await (spec.profile === 'signed'
         ? signedSessions(loaded, workload, size, team)
-        : fundedSessions(loaded, { spec, say, signal }, size, team))
+        : fundedSessions(loaded, { spec, say, signal, isApplication }, size, team))
       return [loaded.map((each) => all.indexOf(each)), ready] as const
     })
-    const openDriver: Prepared['openDriver'] = (onObstacle) => {
-      const chains = sessions.map((session, shard) => {
-        // All chains have one endpoint, so the first warns for all.
-        const described = { spec, seed: workload.seed, shard, ...(shard === 0 && { say }) }
-        return { index: indexes[shard] ?? 0, open: driverOf(described, session, onObstacle) }
-      })
-      return (context) =>
-        new EvmTestnetDriver({ rpcNodeUrl, shards: network.shards, chains }, context)
+    const openDriver: Prepared['openDriver'] = (onObstacle) => (context) => {
+      const open = (sources: readonly Source[]) => {
+        const chains = sessions.map((session, shard) => {
+          // All chains have one endpoint, so the first warns for all.
+          const described = {
+            spec,
+            seed: workload.seed,
+            shard,
+            ...(shard === 0 && { say }),
+            ...(isApplication && { profile: workload.profile }),
+          }
+          const own = { ...session, source: sources[shard] ?? session.source }
+          return { index: indexes[shard] ?? 0, open: driverOf(described, own, onObstacle) }
+        })
+        return new EvmTestnetDriver({ rpcNodeUrl, shards: network.shards, chains }, context)
+      }
+      if (application === null) return open([])
+      const chains = sessions.flatMap(({ network: each, source }) =>
+        source instanceof Senders ? { network: each, senders: source } : [],
+      )
+      const name = workload.module?.file ?? workload.profile
+      return new ApplicationDriver({ name, application, chains, open }, context)
     }
     return await work({ openDriver, network: { ...network, shards: sessions.length } })
   } catch (error) {
@@ -134,8 +155,22 @@ async function withChains<Result>(
   }
 }
 
+/** Loads a workload's application; null if it is none. @throws {WorkloadError} */
+async function applicationOf(
+  { profile, module }: Workload,
+  chains: number,
+): Promise<Application | null> {
+  if (module !== undefined) return applicationOfModule(module)
+  if (!isApplicationName(profile)) return null
+  const { chainsMin, load } = applications[profile]
+  if (chains >= chainsMin) return load()
+  const expected = `a profile for a testnet with ${chains} of the ${chainsMin} chains that this one needs`
+  throw new WorkloadError([{ path: 'spec.workload.profile', expected, got: profile }])
+}
+
 function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {
-  const { sends } = evmProfiles[must(isEvmProfile(profile) ? profile : null, 'an EVM profile')]
+  if (!isEvmProfile(profile) || isApplicationName(profile)) return { kind: 'evm' }
+  const { sends } = evmProfiles[profile]
   const call = sends === 'call' ? { contract, data, ...(gas > 0 && { gas }) } : {}
   return { kind: 'evm', profile: sends, ...call }
 }
@@ -181,7 +216,12 @@ async function signedSessions(
 /** Funds the senders of each chain. They keep what is left, which the next load tops up. */
 export async function fundedSessions(
   networks: readonly Network[],
-  { spec, say, signal }: Pick<EvmAccess, 'say'> & { spec: ChainSpec; signal: AbortSignal },
+  {
+    spec,
+    say,
+    signal,
+    isApplication,
+  }: Pick<EvmAccess, 'say'> & { spec: ChainSpec; signal: AbortSignal; isApplication?: boolean },
   { arrivals, runs }: Size,
   team: Team,
 ): Promise<Session[]> {
@@ -192,11 +232,14 @@ export async function fundedSessions(
     ...{ runs, generators: team.share.of },
   }
   const wanted = Math.ceil(volume.peakRate / SENDERS.rate)
-  const accounts = Math.min(SENDERS.max * team.share.of, Math.max(SENDERS.min, wanted))
+  const accounts = Math.min(
+    SENDERS.max * team.share.of,
+    Math.max(SENDERS.min * team.share.of, wanted),
+  )
   const fund = async (network: Network) => {
     const key = keyOf(network)
     await mustHaveEther(network, key)
-    const prices = await readGasPrices(network, key, spec)
+    const prices = await readGasPrices(network, key, spec, isApplication)
     const budget = budgetOf(prices, volume, { ...network, funder: key.address }, { accounts })
     const plan = await new Funder(network, key, spec, say).fund(prices, budget, signal)
     return { ...plan, timing: TIMING }

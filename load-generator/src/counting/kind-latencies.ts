@@ -84,8 +84,11 @@ export class KindLatencies {
     const legs = this.#counted.get(kind)?.legs
     if (legs === undefined || legs.count === 0) return null
     const names = kind === 'across' ? legNames : legNames.slice(0, 2)
+    const means = names.map((leg, i) => ({ leg, meanMs: (legs.sumsMs[i] ?? 0) / legs.count }))
+    // A driver that does not know the times of blocks leaves both legs that end at one empty.
+    const hasBlockTimes = legs.clamped > 0 || legs.sumsMs[0] !== 0 || legs.sumsMs[2] !== 0
     return {
-      means: names.map((leg, i) => ({ leg, meanMs: (legs.sumsMs[i] ?? 0) / legs.count })),
+      means: means.filter(({ leg }) => hasBlockTimes || leg === 'executed' || leg === 'credited'),
       clampedShare: legs.clamped / legs.count,
     }
   }

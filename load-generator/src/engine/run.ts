@@ -1,6 +1,5 @@
 import { runCost, type RunPrices } from '../cost/run-cost.ts'
 import type { OpenDriver } from '../driver.ts'
-import { LoadError } from '../network.ts'
 import { readingsOfStage, type Reading } from '../resources/reading.ts'
 import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import type { Criteria } from '../result/criteria.ts'
@@ -11,7 +10,6 @@ import { AccountLayout } from '../workload/account-layout.ts'
 import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
 import { SchedulePart } from '../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../workload/share.ts'
-import { isScenario } from '../workload/workload.ts'
 import { measure, type MeasureOptions, type RunPlan } from './measure.ts'
 import { openPace, partPace, saturationPace } from './pace.ts'
 
@@ -65,7 +63,6 @@ export async function runClosedLoop(
   options: ClosedLoopOptions,
 ): Promise<LoadResult> {
   const { transactions, forMsMax } = options
-  mustBeNoScenario(options, 'a run at saturation signs all transactions in advance')
   const totalCount = options.signsMore === true ? Number.POSITIVE_INFINITY : transactions
   return runWith(openDriver, options, {
     demand: { mode: 'saturation', signedCount: transactions, totalCount },
@@ -80,7 +77,6 @@ export async function runClosedLoop(
 export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPlan {
   const { arrivals, workload, network } = options
   const endMs = scheduleMs(arrivals)
-  if (share.of > 1) mustBeNoScenario(options, 'several generators do not share its state')
   return {
     demand: { mode: 'open', arrivals, share, signsBefore: options.signs === 'before' },
     pace:
@@ -93,12 +89,6 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
     warmUpMs: options.warmUpMs === undefined ? null : Math.min(endMs, options.warmUpMs),
     endMs,
   }
-}
-
-/** @throws {LoadError} for a scenario, with the reason why it cannot run in this way. */
-export function mustBeNoScenario({ workload }: EngineOptions, reason: string): void {
-  if (isScenario(workload))
-    throw new LoadError('scenario', `the scenario ${workload.profile} cannot run here: ${reason}`)
 }
 
 /** The configuration of a run, as its result reports it. */

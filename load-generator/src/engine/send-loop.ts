@@ -27,8 +27,6 @@ const PROGRESS_MS = 250
 const SLOW_FLIGHT_MS = 2_000
 /** An interrupted run waits no longer than this for final statuses. */
 const INTERRUPTED_DRAIN_MS = 10_000
-/** How long a scenario may go on sending after the schedule, in multiples of `drainMsMax`. */
-const FOLLOW_UP_WAITS = 3
 /** Block intervals to wait for final statuses; a deal takes several in each of two shards. */
 const DRAIN_BLOCKS = 20
 
@@ -157,8 +155,7 @@ export class SendLoop {
     let cutMs = Number.POSITIVE_INFINITY
     let end = { sentByMs: stopped.atMs, isCut: false }
     await this.#loop(() => {
-      const maySend = moment(clock.nowMs()).openMs - stopped.openMs < FOLLOW_UP_WAITS * drainMsMax
-      if (driver.drain(maySend)) return true
+      if (driver.drain()) return true
       const now = moment(clock.nowMs())
       if (tally.sent > last.sent) last = { ...now, sent: tally.sent }
       if (signal.aborted || pace.earlyEnd !== null)

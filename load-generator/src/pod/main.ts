@@ -27,6 +27,7 @@ import {
   type SearchSpec,
 } from '../search/search-spec.ts'
 import { isEvmProfile } from '../workload/profiles/evm.ts'
+import { isEvmWorkload } from '../workload/workload.ts'
 import type { Share } from '../workload/share.ts'
 import { runChainPod } from './chain-pod.ts'
 import { Coordinator } from './coordinator.ts'
@@ -109,8 +110,11 @@ async function runOnTestnet(
   host: Host,
 ): Promise<LoadResult | null> {
   // On Ethereum chains they meet later, when the first has funded the senders.
-  if (!isEvmProfile(pod.workload.profile)) await rendezvous.present()
+  const { profile } = pod.workload
+  if (!isEvmProfile(profile) && profile !== 'module') await rendezvous.present()
   const options: LoadOptions = { ...(await loadOf(pod)), ...host }
+  // Only its file tells what a user's profile sends.
+  if (profile === 'module' && !isEvmWorkload(options.workload)) await rendezvous.present()
   if (pod.search !== undefined) return runSearch(searchOf(options, pod.search))
   return runInTeam(options, { share, rendezvous })
 }

@@ -7,6 +7,7 @@ import { ChainObservation } from '../result/chain-shape.ts'
 import { mergeObservations } from '../result/chain.ts'
 import type { LoadResult } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
+import { mergeScenarios, ScenarioResult } from '../result/scenario-shape.ts'
 import { Unseen } from '../result/unseen-shape.ts'
 import { Tally } from '../counting/tally.ts'
 import { TallyShape } from './tally-shape.ts'
@@ -20,6 +21,7 @@ const perShard = z.array(count).max(SHARDS_MAX)
 export const PartReport = z.strictObject({
   tally: TallyShape,
   substitutions: count,
+  scenario: ScenarioResult.nullable(),
   end: z.strictObject({
     chain: ChainObservation.optional(),
     startedAt: z.iso.datetime(),
@@ -38,12 +40,13 @@ export const PartReport = z.strictObject({
 export type PartReport = z.infer<typeof PartReport>
 
 /** The report of a part. */
-export function reportOf({ tally, end, substitutions }: Measurement): PartReport {
+export function reportOf({ tally, end, substitutions, scenario = null }: Measurement): PartReport {
   // All generators see the same ones, and the first reports them.
   const { reconfigurations: _, ...own } = end
   return {
     tally: tally.record(),
     substitutions,
+    scenario,
     end: {
       ...own,
       startedAt: end.startedAt.toISOString(),
@@ -82,7 +85,11 @@ export function resultOfParts(
       togetherOf(all, tally.stages.length === stages ? theirs : { ...theirs, heightsLast: [] }),
     { ...first.end, heightsLast },
   )
-  return assembleResult(request, first.tally, end, { ...first, substitutions, adherence })
+  const scenario = others.reduce(
+    (all, each) => all && each.scenario && mergeScenarios(all, each.scenario),
+    first.scenario ?? null,
+  )
+  return assembleResult(request, first.tally, end, { ...first, substitutions, scenario, adherence })
 }
 
 /** Merges how two generators' runs ended: the longer duration, and the events of both. */

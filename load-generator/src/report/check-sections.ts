@@ -9,7 +9,7 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   failed: 'Unplanned failures',
   lost: 'Lost transactions',
   progress: 'Progress',
-  invariant: 'Invariant of the scenario',
+  invariant: 'Invariant of the application',
   committedPerSecond: 'Committed per second',
   p99: 'Latency, 99th percentile',
   generator: 'Load generator',

@@ -54,7 +54,7 @@ export function kindsSection({ latency: { bins, byKind } }: LoadResult): Markup 
 }
 
 /** The report's section with a stacked bar of mean latency by leg for each transaction kind. */
-export function legsSection({ latency: { byKind } }: LoadResult): Markup {
+export function legsSection({ latency: { byKind }, chain }: LoadResult): Markup {
   const known = byKind.flatMap(({ kind, legs }) => (legs === null ? [] : { kind, legs }))
   if (known.length === 0) return markup``
   const longestMs = Math.max(1, ...known.map(({ legs }) => totalMsOf(legs)))
@@ -71,15 +71,15 @@ export function legsSection({ latency: { byKind } }: LoadResult): Markup {
       <div class="legs" aria-hidden="true">${parts}</div>
       <ul class="leg-names">${names}<li class="quiet">${clamped}</li></ul>`
   })
-  return section(
-    'legs',
-    'Latency by leg',
-    markup`<p class="quiet">A transaction is proposed at the time of its payer’s block, and executed
+  const meaning =
+    chain === undefined
+      ? markup`A transaction is proposed at the time of its payer’s block, and executed
       when f + 1 validators have confirmed that block. Across shards it is then relayed until the
       time of the crediting block, and credited when that is confirmed. Block times come from the
-      proposers’ clocks: one that lies outside its neighbours is clamped between them.</p>
-      ${bars}`,
-  )
+      proposers’ clocks: one that lies outside its neighbours is clamped between them.`
+      : markup`A call is executed when the RPC node shows the block of its transaction, and credited
+      when it shows the delivery on the other chain.`
+  return section('legs', 'Latency by leg', markup`<p class="quiet">${meaning}</p>${bars}`)
 }
 
 function totalMsOf({ means }: Legs): number {

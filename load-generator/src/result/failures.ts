@@ -22,6 +22,9 @@ export interface Failure {
 /** The cause of what expired or timed out under a fault. */
 export const MET_FAULT = 'they were in flight during a fault'
 
+/** The code of a call that failed in a race which its application has announced. */
+export const LOST_RACE = 'lost race'
+
 const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
 const TOO_LATE =
@@ -42,6 +45,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   UNKNOWN: 'their payers have no account on this testnet',
   FULL: 'the shard has no room for another account or cell',
   CAS_MISMATCH: 'a cell did not hold the value that the load had written',
+  'delivery failed': 'the recipient on the other chain reverted, or ran out of gas',
   TOO_LARGE: "they are larger than the Testnet's protocol.payloadBytesMax allows",
 }
 const OTHER_CAUSES = {
@@ -51,7 +55,7 @@ const OTHER_CAUSES = {
 }
 
 /** Profiles whose writers race for cells on purpose. */
-const RACING = new Set(['cells', 'mix', 'module', 'collectibles', 'jackpot'])
+const RACING = new Set(['cells', 'mix', 'module'])
 
 /** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
 export function failuresOf(result: LoadResult): readonly Failure[] {
@@ -97,16 +101,12 @@ type Explanation = Pick<Failure, 'count' | 'kind' | 'why'>
 function explanationsOf(result: LoadResult, name: string, count: number): readonly Explanation[] {
   if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
     return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
+  if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
   const overdue = overdueExplanationsOf(result, name)
   if (name !== 'REFUSED') return overdue
   const all = result.counts.overdue.filter((group) => group.result === name)
   const withoutRoom = overdue.reduce((left, each) => left - each.count, totalCountOf(all))
-  const why = 'deals of buyers who are meant to be insolvent'
-  return [
-    ...overdue,
-    { count: withoutRoom, kind: 'unplanned', why: NO_ROOM },
-    { count: result.scenario?.refusedOnPurpose ?? 0, kind: 'planned', why },
-  ]
+  return [...overdue, { count: withoutRoom, kind: 'unplanned', why: NO_ROOM }]
 }
 
 function totalCountOf(groups: readonly { readonly count: number }[]): number {

@@ -18,7 +18,8 @@ const Legs = z
       .array(z.strictObject({ leg: z.enum(legNames), meanMs: ms }))
       .describe(
         'A leg ends at the time of the payer’s block (proposed), at its confirmation (executed), ' +
-          'at the time of the crediting block (relayed), or at its confirmation (credited).',
+          'at the time of the crediting block (relayed), or at its confirmation (credited). ' +
+          'A call between Ethereum chains has only executed and credited.',
       ),
     clampedShare: z
       .number()

@@ -145,7 +145,7 @@ export const LoadResult = z.strictObject({
       'How the run differed from its specification, such as a fault that hit no validator.',
     ),
   safety: Safety,
-  scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
+  scenario: ScenarioResult.nullable().describe('Null unless the profile has an invariant.'),
   resharding: Resharding.nullable().describe(
     'Null if the testnet was not resharded during the run.',
   ),

@@ -2,9 +2,7 @@ import { z } from 'zod'
 import type { Findings } from '../workload/applications/application.ts'
 import { count } from './shapes.ts'
 
-/**
- * What became of the invariant of a scenario. An item is a sale, a collectible, a round or a visit.
- */
+/** What became of an application's invariant. An item is what it counts, such as a transfer. */
 export const ScenarioResult = z.strictObject({
   name: z.string().describe('The profile.'),
   invariant: z.string(),
@@ -16,9 +14,8 @@ export const ScenarioResult = z.strictObject({
     ),
   held: count.describe('Number of items for which the invariant holds.'),
   broken: count,
-  undecided: count.describe('Items that did not reach their last step.'),
-  contention: count.describe('Transactions that ended as CAS_MISMATCH: the losers of races.'),
-  refusedOnPurpose: count.describe('Deals that were meant to end as REFUSED, and did.'),
+  undecided: count.describe('Items about which too little is known; 1 without a check.'),
+  contention: count.describe('Transactions that reverted because they lost a race.'),
   example: z
     .string()
     .nullable()
@@ -37,9 +34,20 @@ export function scenarioOf(name: string, invariant: string, findings: Findings):
     outcome: outcomeOf(counts),
     ...counts,
     contention: 0,
-    refusedOnPurpose: 0,
     example,
   }
+}
+
+/** Adds up the results of two generators, each of which has an instance of its own. */
+export function mergeScenarios(one: ScenarioResult, other: ScenarioResult): ScenarioResult {
+  const counts = {
+    held: one.held + other.held,
+    broken: one.broken + other.broken,
+    undecided: one.undecided + other.undecided,
+    contention: one.contention + other.contention,
+  }
+  const { example } = one.broken > 0 || (other.broken === 0 && one.example !== null) ? one : other
+  return { ...one, ...counts, outcome: outcomeOf(counts), example }
 }
 
 function outcomeOf(counts: Pick<ScenarioResult, 'held' | 'broken' | 'undecided'>) {
@@ -50,5 +58,5 @@ function outcomeOf(counts: Pick<ScenarioResult, 'held' | 'broken' | 'undecided'>
 /** Summarises a scenario's invariant checks in one line: `12 held, 0 broken, 0 undecided`. */
 export function scenarioText({ held, broken, undecided, example }: ScenarioResult): string {
   const counts = `${held} held, ${broken} broken, ${undecided} undecided`
-  return example === null ? counts : `${counts}; first ${example}`
+  return example === null ? counts : `${counts}; first: ${example}`
 }

@@ -30,7 +30,6 @@ export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../network.ts'
-export { isEvmProfile } from '../workload/profiles/evm.ts'
 export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { workloadRows } from '../result/workload-text.ts'
 export { WorkloadError } from '../workload/workload-error.ts'
@@ -49,7 +48,7 @@ export { type PlannedLoad, plannedLoadOf, problemsOfWorkload } from '../workload
 export {
   profileNames,
   profileSummary,
-  scenarioNames,
+  isEvmWorkload,
   WorkloadSpec,
   workloadOf,
 } from '../workload/workload.ts'

@@ -1,6 +1,6 @@
 import type { OpenDriver } from '../driver.ts'
 import { DRAIN_MS_MAX } from '../engine/measure.ts'
-import { type EngineOptions, mustBeNoScenario, runOpenLoop } from '../engine/run.ts'
+import { type EngineOptions, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
 import { failuresOf, isBeyond } from '../result/failures.ts'
 import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
@@ -66,7 +66,6 @@ export async function findKnee(
   openDriver: OpenDriver,
   options: KneeSearchOptions,
 ): Promise<LoadResult> {
-  mustBeNoScenario(options, 'a search measures rates and checks no invariant')
   const startMs = performance.now()
   let state = startSearch(options.search)
   let best: LoadResult | null = null
@@ -140,6 +139,7 @@ function spoiltBy(run: LoadResult, state: SearchState, knee: Search['knee']): Lo
     search: searchResult(state, { limit: 'spoilt', knee, endedBecause }, null),
   })
   if (run.chain?.agreement.findings.length) return withVerdict(endedBy('The endpoints disagree.'))
+  if (run.scenario?.outcome === 'broken') return withVerdict(endedBy('The invariant is broken.'))
   const failed = endedBy('Transactions failed for another cause than their rate.')
   if (isBeyond(failuresOf(failed), counts.sent, configuration.criteria.failedShareMax))
     return withVerdict(failed)

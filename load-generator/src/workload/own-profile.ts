@@ -1,4 +1,7 @@
 // The npm package ships this file as the types of `shardnet/profile`, so it has only types.
+import type { SeededRandom } from './applications/application.ts'
+
+export type * from './applications/application.ts'
 
 /** An account of the genesis: its shard, and its index in that shard. Both count from 0. */
 export type Account = readonly [shard: number, index: number]
@@ -13,16 +16,6 @@ export type Transaction =
   | { kind: 'put'; from: Account; cell: number; value: number }
   /** `expected` is 0 for a cell that does not exist yet. */
   | { kind: 'compareAndSet'; from: Account; cell: number; expected: number; value: number }
-
-/** Random numbers that follow from the seed of the workload. */
-export interface SeededRandom {
-  /** Returns a number from 0 up to, but not including, 1. */
-  float(): number
-  /** Returns an integer from 0 to `end - 1`. */
-  below(end: number): number
-  /** Returns true with the given probability, which is from 0 to 1. */
-  chance(probability: number): boolean
-}
 
 /** The argument of a profile: the testnet's size, seeded random numbers and the user's options. */
 export interface ProfileContext {

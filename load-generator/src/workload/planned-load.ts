@@ -1,13 +1,17 @@
-import { hash } from 'node:crypto'
 import type { LoadProblem } from '../network.ts'
 import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
-import { isEvmProfile } from './profiles/evm.ts'
-import { problemsOfModule } from './profiles/module.ts'
+import { problemsOfModule, readModule } from './profiles/module.ts'
 import type { AccountSpace, Replay } from './profiles/profile.ts'
 import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { readReplay } from './replay/read-replay.ts'
 import type { OpenFile } from './replay/transfer-reader.ts'
-import { usesCells, type Workload, workloadOf, type WorkloadSpec } from './workload.ts'
+import {
+  isEvmWorkload,
+  usesCells,
+  type Workload,
+  workloadOf,
+  type WorkloadSpec,
+} from './workload.ts'
 
 /** A workload with its arrivals: which transactions are sent, and when. */
 export interface PlannedLoad {
@@ -30,9 +34,7 @@ export function plannedLoadOf(spec: LoadSpec, open: OpenFile): PlannedLoad {
   const workload = workloadOf(spec.workload)
   const arrivals = arrivalsOf(spec.arrivals)
   if (workload.profile === 'module') {
-    const { file = '' } = workload
-    const bytes = Buffer.concat([...open(file)])
-    const module = { file, text: bytes.toString(), sha256: hash('sha256', bytes), arrivals }
+    const module = { ...readModule(workload.file ?? '', open), arrivals }
     return { workload: { ...workload, module }, arrivals }
   }
   if (workload.profile === 'signed') {
@@ -69,7 +71,7 @@ export function problemsOfWorkload(
 ): readonly LoadProblem[] {
   const { profile, replay, module, options = {} } = workload
   const refusal = (expected: string) => [{ path: 'spec.workload.profile', expected, got: profile }]
-  if (isEvmProfile(profile) && space.hasEvm !== true)
+  if (isEvmWorkload(workload) && space.hasEvm !== true)
     return refusal(
       'a profile of payments, since this testnet has no Ethereum chains (start one with --evm, or spec.genesis.evm)',
     )

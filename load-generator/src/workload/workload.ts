@@ -18,10 +18,6 @@ import { replay } from './profiles/replay.ts'
 import { settingsFor } from './profiles/simple-sources.ts'
 import { syntheticEthereum } from './profiles/synthetic-ethereum.ts'
 import { simpleProfiles } from './profiles/table.ts'
-import { collectibles } from './scenarios/collectibles.ts'
-import { jackpot } from './scenarios/jackpot.ts'
-import { map } from './scenarios/map.ts'
-import { market } from './scenarios/market.ts'
 
 /** The profiles that draw transactions for the validators, by their name in a document. */
 const draftProfiles = {
@@ -30,10 +26,6 @@ const draftProfiles = {
   replay,
   'synthetic-ethereum': syntheticEthereum,
   module: moduleProfile,
-  market,
-  collectibles,
-  jackpot,
-  map,
 } as const
 const profiles = { ...draftProfiles, ...evmProfiles } as const
 export type ProfileName = keyof typeof profiles
@@ -41,11 +33,6 @@ export type ProfileName = keyof typeof profiles
 /** The names of all workload profiles. */
 // The keys of a constant object are what its type says.
 export const profileNames = Object.keys(profiles) as readonly ProfileName[]
-
-/** The names of the scenarios: profiles whose transactions depend on how earlier ones ended. */
-export const scenarioNames = profileNames.filter(
-  (name) => !isEvmProfile(name) && draftProfiles[name].scenario !== undefined,
-)
 
 /** One line about a profile, for help and documents. */
 export function profileSummary(name: ProfileName): string {
@@ -57,18 +44,12 @@ type AllFields = (typeof mix)['fields'] &
   (typeof replay)['fields'] &
   (typeof syntheticEthereum)['fields'] &
   (typeof moduleProfile)['fields'] &
-  (typeof market)['fields'] &
-  (typeof collectibles)['fields'] &
-  (typeof map)['fields'] &
   (typeof evmProfiles)['call']['fields']
 const allFields: AllFields = {
   ...mix.fields,
   ...replay.fields,
   ...syntheticEthereum.fields,
   ...moduleProfile.fields,
-  ...market.fields,
-  ...collectibles.fields,
-  ...map.fields,
   ...evmProfiles.call.fields,
 }
 
@@ -211,25 +192,17 @@ export function payloadBytesMaxOf(workload: Workload): number {
 export function dealShareOf(workload: Workload): number {
   // Any draw of a user's profile may be a deal.
   if (workload.profile === 'module') return 1
-  if (isEvmProfile(workload.profile)) return 0
-  return draftProfiles[workload.profile].scenario?.dealShare ?? workload.deals ?? 0
+  return workload.deals ?? 0
 }
 
 /** Whether a built-in profile sends `put`, `compareAndSet` or `get`. */
 export function usesCells(workload: Workload): boolean {
   const { profile, phases = [] } = workload
   const isMixedIn = phases.some(({ weights }) => (weights.cells ?? 0) > 0)
-  return profile === 'cells' || isMixedIn || isScenario(workload)
+  return profile === 'cells' || isMixedIn
 }
 
-export function isScenario({ profile }: Workload): boolean {
-  return scenarioNames.includes(profile)
-}
-
-/**
- * Whether a workload must be signed while it runs: deals have near deadlines, and the transactions
- * of a scenario depend on earlier outcomes.
- */
-export function isSignedInTime(workload: Workload): boolean {
-  return isScenario(workload) || dealShareOf(workload) > 0
+/** Whether a workload sends Ethereum transactions. A user's file has to be read for this. */
+export function isEvmWorkload({ profile, module }: Workload): boolean {
+  return isEvmProfile(profile) || module?.isApplication === true
 }

@@ -83,7 +83,7 @@ export async function runInMemory(
   })
   const failed = failures.flatMap(({ call }) => (call.mayRevert === true ? [] : call.name))
   const lostRaces = failures.length - failed.length
-  return { scenario: await run.conclude(null), succeeded, lostRaces, failed }
+  return { scenario: await run.conclude(), succeeded, lostRaces, failed }
 }
 
 /** Chains whose deliveries, and whose blocks on their way to the application, are delayed. */

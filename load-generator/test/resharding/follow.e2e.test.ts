@@ -189,21 +189,13 @@ test('a successor that never starts, and a drain that never ends, fail the run w
   await Promise.all(cases.map(each))
 })
 
-test('a load that cannot look the successor up, a scenario and a search end as aborted', async (t) => {
+test('a load that cannot look the successor up and a search end as aborted', async (t) => {
   const search = searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMax: 200, trial: '60s' })))
   type Options = ReturnType<Generations['optionsOf']>
   const cases = [
     [
       /knows only the validators of the old/,
       (options: Options) => runLoad({ ...options, findSuccessor: undefined }),
-    ],
-    [
-      /a scenario cannot continue/,
-      (options: Options) =>
-        runLoad({
-          ...options,
-          workload: { profile: 'market', fee: 1, validityHeights: 900, seed: 1 },
-        }),
     ],
     [/a search measures one network/, (options: Options) => runSearch({ ...options, ...search })],
   ] as const

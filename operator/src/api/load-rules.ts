@@ -1,10 +1,8 @@
-import { scenarioNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
+import { TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import type { z } from 'zod'
 import { chainRules } from './load-chain.ts'
 import type { LoadTest } from './load-test.ts'
 import type { Rule } from './rule.ts'
-
-const IS_SCENARIO = `self.workload.profile in ['${scenarioNames.join("', '")}']`
 
 type Spec = z.input<typeof LoadTest>['spec']
 
@@ -58,28 +56,12 @@ const searchRules: readonly Rule[] = [
   },
   {
     at: ['spec'],
-    cel: `!(${IS_SCENARIO}) || self.generators == 1`,
-    message:
-      '1 generator with a scenario: its next steps depend on outcomes that one generator has seen',
-    field: '.generators',
-    broken: { spec: { testnet: 'demo', workload: { profile: 'market' }, generators: 2 } },
-  },
-  {
-    at: ['spec'],
     cel: "self.workload.profile != 'signed' || self.generators == 1",
     message: '1 generator with the profile signed: each would send the whole file',
     field: '.generators',
     broken: {
       spec: { testnet: 'demo', workload: { profile: 'signed', file: 'a' }, generators: 2 },
     },
-  },
-  {
-    at: ['spec'],
-    cel: `!has(self.search) || !(${IS_SCENARIO})`,
-    message: 'no search with a scenario: a search measures rates and checks no invariant',
-    field: '.search',
-    reason: 'FieldValueForbidden',
-    broken: { spec: searching({}, { workload: { profile: 'jackpot' } }) },
   },
   {
     at: ['spec'],

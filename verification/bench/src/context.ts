@@ -17,6 +17,7 @@ export const contractsParts = [
   'anvil',
   'geth',
   'latency',
+  'calls',
   'payments',
   'idle-chains',
 ] as const

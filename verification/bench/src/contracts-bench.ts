@@ -21,6 +21,8 @@ import { OTHERS_SHARE_MAX, type Sample, takeSample, type Timing } from './window
 const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
 /** Transfers in flight: for each system, several times what one of its blocks takes. */
 const IN_FLIGHT = { shardnet: 4_000, anvil: 4_000, geth: 12_000 }
+/** Calls and payments across two shards are sent at this rate, per second. */
+const CALL_RATE = 20
 const OVERLOAD_FACTOR = 3
 /** Payments are signed for this rate. A faster machine repeats the run with more. */
 const PAYMENTS_PER_SECOND = 36_000
@@ -40,6 +42,7 @@ const parts: Record<ContractsPart, (context: Context) => Promise<Figures>> = {
     return { gethPerSecond: committedPerSecond, gethMicroseconds: cpuMicroseconds }
   },
   latency: measureReceipts,
+  calls: measureCalls,
   payments: async (context) => ({ plainPaymentsPerSecond: await peakOf(context, benchDocument()) }),
   'idle-chains': async (context) => ({
     idlePaymentsPerSecond: await peakOf(context, withChains({})),
@@ -52,6 +55,7 @@ const RATIOS = [
   ['rateOverAnvil', 'tokenPerSecond', 'anvilPerSecond'],
   ['rateOverGeth', 'tokenPerSecond', 'gethPerSecond'],
   ['receiptOverPayment', 'receiptP50Ms', 'paymentP50Ms'],
+  ['callOverPayment', 'callAcrossP50Ms', 'paymentAcrossP50Ms'],
   ['idleOverPlain', 'idlePaymentsPerSecond', 'plainPaymentsPerSecond'],
 ] as const
 
@@ -174,6 +178,37 @@ function measureReceipts({ signal, timing }: Context): Promise<Figures> {
       }
     },
     withChains({ chains: 1 }),
+  )
+}
+
+/** The median latency of the token's calls and of payments across two shards, in turns. */
+function measureCalls({ signal, timing, repetition }: Context): Promise<Figures> {
+  const { warmUpMs } = timing
+  const schedule = [{ rate: CALL_RATE, forMs: warmUpMs + timing.windowMs }]
+  const turns = [
+    ['callAcrossP50Ms', 'token'],
+    ['paymentAcrossP50Ms', 'payments'],
+  ] as const
+  const base = withChains({ chains: 2 })
+  return withBenchTestnet(
+    signal,
+    async ({ network, targets, rpcNode }) => {
+      const figures: Figures = {}
+      for (const [figure, profile] of inOrderOf(repetition, turns)) {
+        const { latency } = await runLoad({
+          ...{ network, targets, criteria, signal, warmUpMs },
+          workload: { ...benchWorkload(2), profile, crossShard: 1 },
+          arrivals: { process: 'poisson', schedule },
+          evm: { rpcNodeUrl: must(rpcNode, 'an RPC node').url, chains: 2, say: () => undefined },
+        })
+        signal.throwIfAborted()
+        const across = latency.byKind.find(({ kind }) => kind === 'across')
+        if (across === undefined) throw new BenchError(`nothing of ${profile} crossed the shards`)
+        Object.assign(figures, { [figure]: across.summary.p50Ms })
+      }
+      return figures
+    },
+    { ...base, spec: { ...base.spec, shards: 2 } },
   )
 }
 

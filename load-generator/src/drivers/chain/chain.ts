@@ -1,4 +1,5 @@
-import type { BlockGas } from '../../driver.ts'
+import type { Completion } from '../../counting/tally.ts'
+import type { BlockGas, DueArrivals } from '../../driver.ts'
 import type { Endpoint } from './endpoint.ts'
 
 /**
@@ -36,6 +37,8 @@ export interface Header {
   readonly transactions: number
   /** The hashes of its transactions, on a chain whose headers list them. */
   readonly ids?: readonly string[]
+  /** Its timestamp in seconds, on an EVM chain. */
+  readonly time?: number | undefined
   /** Null on a chain whose headers have no gas. */
   readonly gas: BlockGas | null
 }
@@ -98,6 +101,15 @@ export interface Source {
   giveBack(transaction: Signed): void
   /** Gets what nodes may still hold of a run into blocks. */
   settle?(): Promise<unknown>
+  /** Set for an application, whose `next` is null only while it has drawn nothing for the chain. */
+  readonly application?: {
+    /** The arrivals for which it has drawn a transaction on this chain. */
+    readonly due: DueArrivals
+    /** Gets each block with the outcomes of all its transactions. */
+    onBlock(block: { header: Header; seenMs: number }, outcomes: readonly Outcome[]): void
+    /** Gets each final status in place of the tally. */
+    onEnd(id: string, completion: Completion): void
+  }
 }
 
 /** Patterns that classify a node's error messages; the first match decides. */

@@ -103,7 +103,7 @@ export class ChainDriver implements Driver {
       if (signal.aborted) return
       if (obstacle !== null) return onObstacle(obstacle)
       this.#follower = await Follower.start(network, () => clock.nowMs(), {
-        isAwaited: (id) => this.#outbox.flights.has(id),
+        isAwaited: (id) => source.application !== undefined || this.#outbox.flights.has(id),
         onBlock: (block, outcomes) => this.#onBlock(block, outcomes),
         onRewind: (height, depth) => this.#onRewind(height, depth),
       })
@@ -115,8 +115,10 @@ export class ChainDriver implements Driver {
     }
   }
 
-  send(due: DueArrivals): boolean {
+  send(arrivals: DueArrivals): boolean {
     if (this.#isOver()) return false
+    const { application } = this.#options.source
+    const due = application?.due ?? arrivals
     const { tally, clock, inFlightMax, demand } = this.#context
     const [startMs, sentBefore] = [clock.nowMs(), tally.sent]
     if (demand.mode === 'open' && startMs < this.#gathersUntilMs) return true
@@ -139,7 +141,7 @@ export class ChainDriver implements Driver {
     const isBehind = clock.nowMs() >= untilMs
     this.#gathersUntilMs = isBehind ? 0 : startMs + Math.min(gatherMs, this.#options.network.pollMs)
     this.#submitter.flush()
-    return hasMore
+    return hasMore || application !== undefined
   }
 
   sweep(): void {
@@ -218,6 +220,13 @@ export class ChainDriver implements Driver {
   #onBlock(block: Sighting, outcomes: readonly Outcome[]): void {
     const { seenMs, header } = block
     const { height, gas, transactions } = header
+    const { application } = this.#options.source
+    application?.onBlock(block, outcomes)
+    // The blocks of an application's set-up are no part of the run.
+    if (application !== undefined && !this.#context.clock.isStarted) {
+      this.#heightFirst = height
+      return
+    }
     this.gas = gas ?? undefined
     const entries = outcomes.flatMap(({ id, failure }) => {
       const flight = this.#outbox.remove(id)
@@ -297,15 +306,12 @@ export class ChainDriver implements Driver {
     return causes
   }
 
-  #count({ scheduledMs }: Flight, status: FinalStatus, atMs = this.#context.clock.nowMs()): void {
+  #count(flight: Flight, status: FinalStatus, atMs = this.#context.clock.nowMs()): void {
+    const [{ scheduledMs, signed }, { shard: payerShard, source }] = [flight, this.#options]
     const nowMs = Math.max(atMs, scheduledMs)
-    this.#context.tally.onFinalStatus({
-      status,
-      payerShard: this.#options.shard,
-      crossShard: false,
-      scheduledMs,
-      nowMs,
-    })
+    const completion = { status, payerShard, crossShard: false, scheduledMs, nowMs }
+    if (source.application === undefined) this.#context.tally.onFinalStatus(completion)
+    else source.application.onEnd(signed.id, completion)
   }
 }
 

@@ -158,33 +158,35 @@ export class ApplicationRun {
     return crossings
   }
 
-  /**
-   * Closes the application and checks its invariant; null if it has no check.
-   * @param doubt why the logs cannot be trusted, if there is a reason.
-   */
-  async conclude(doubt: string | null): Promise<ScenarioResult | null> {
-    const instance = must(this.#instance, 'the application is set up')
-    const findings = await this.#findings(instance, doubt).catch((error: unknown) =>
-      error instanceof LoadError
-        ? error.message
-        : errorInProfile(this.#name, 'at its end', error).message,
-    )
-    if (instance.check === undefined) return null
-    const all =
-      typeof findings === 'string' ? { held: 0, broken: [], undecided: [findings] } : findings
-    return scenarioOf(this.#name, instance.invariant ?? 'The profile’s check passes.', all)
+  /** Closes the settled application and checks its invariant; null if it has no check. */
+  async conclude(): Promise<ScenarioResult | null> {
+    try {
+      const findings = await this.#findings(must(this.#instance, 'the application is set up'))
+      return typeof findings === 'string' ? this.undecided(findings) : this.#resultOf(findings)
+    } catch (error) {
+      if (error instanceof LoadError) return this.undecided(error.message)
+      return this.undecided(errorInProfile(this.#name, 'at its end', error).message)
+    }
+  }
+
+  /** The result for a reason why the invariant cannot be checked; null if there is no check. */
+  undecided(reason: string): ScenarioResult | null {
+    return this.#resultOf({ held: 0, broken: [], undecided: [reason] })
+  }
+
+  #resultOf(findings: Findings): ScenarioResult | null {
+    if (this.#instance?.check === undefined) return null
+    const { invariant = 'The check of the profile passes.' } = this.#instance
+    return scenarioOf(this.#name, invariant, findings)
   }
 
   /** Returns what the check finds, or why there can be no check. */
-  async #findings(instance: Instance, doubt: string | null): Promise<Findings | string> {
-    if (doubt !== null) return doubt
-    if (!this.isSettled())
-      return `${this.#sent.size} transactions and ${this.#crossings.size} calls between chains had not ended`
+  async #findings(instance: Instance): Promise<Findings | string> {
     await instance.close?.()
     if (this.#error !== null) return this.#error.message
     if (this.#logs === null) return `the run had more than ${LOGS_MAX} logs, too many to keep`
     const found = await instance.check?.(this.#logs)
-    if (Number.isInteger(found?.held) && Array.isArray(found?.broken)) return found
+    if (found && Number.isInteger(found.held) && Array.isArray(found.broken)) return found
     throw new TypeError('check must return the number held and the list broken')
   }
 

@@ -3,7 +3,7 @@ import { ChainInputError } from '../../chain/spec.ts'
 import { answerOfError, type Chain, type ErrorWords, type Header } from '../chain/chain.ts'
 import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import { isUnavailable } from '../chain/network.ts'
-import { encode } from './signing.ts'
+import { encode, type Hex } from './signing.ts'
 
 /** A number of Ethereum's JSON-RPC. */
 export const Quantity = z
@@ -13,10 +13,13 @@ export const Quantity = z
 export const Count = Quantity.transform(Number)
 const Height = Count.pipe(z.int())
 const Hash = z.string().regex(/^0x[\da-f]{64}$/)
+/** Bytes of Ethereum's JSON-RPC. */
+export const HexText = z.custom<Hex>((text) => typeof text === 'string' && text.startsWith('0x'))
 export const Block = z.object({
   number: Height,
   hash: Hash,
   parentHash: Hash,
+  timestamp: Count.optional(),
   gasUsed: Count,
   gasLimit: Count,
   baseFeePerGas: Quantity.nullish(),
@@ -26,6 +29,8 @@ const Status = z.object({
   blockHash: z.string(),
   transactionHash: Hash,
   status: z.string().regex(/^0x0*[01]$/),
+  contractAddress: HexText.nullish(),
+  logs: z.array(z.object({ address: HexText, topics: z.array(HexText), data: HexText })).nullish(),
 })
 export const Receipt = Status.extend({
   blockNumber: Height,
@@ -92,13 +97,18 @@ export const evmChain: Chain = {
         limit: block.gasLimit,
         baseFee: block.baseFeePerGas ?? null,
       }
-      return { height, hash, parent, transactions: ids.length, ids, gas }
+      return { height, hash, parent, transactions: ids.length, ids, gas, time: block.timestamp }
     })
   },
   async outcomes(endpoint, headers) {
     return (await receiptsOf(endpoint, headers)).map((receipts) =>
-      receipts.map(({ transactionHash: id, status }) => {
-        return { id, failure: Number(status) === 1 ? null : 'reverted' }
+      receipts.map(({ transactionHash: id, status, logs, contractAddress }) => {
+        return {
+          id,
+          failure: Number(status) === 1 ? null : 'reverted',
+          logs: logs ?? [],
+          created: contractAddress ?? undefined,
+        }
       }),
     )
   },

@@ -1,4 +1,5 @@
 /** All that needs Ethereum's libraries. It is imported on first use. */
+export { ApplicationDriver } from './application-driver.ts'
 export { evmChain, mustHaveReceipts } from './evm-chain.ts'
 export { Funder } from './funder.ts'
 export { budgetOf, readGasPrices } from './plan.ts'

@@ -1,5 +1,6 @@
 import { amountText, weiOf } from '../../chain/amount.ts'
 import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
+import { isApplicationName } from '../../workload/applications/table.ts'
 import type { Network } from '../chain/network.ts'
 import { balancesOf, estimate, hasCode, marketOf } from './accounts.ts'
 import {
@@ -27,6 +28,8 @@ const REHEARSALS = 2n
 const UNESTIMATED_GAS = { transfer: 100_000n, token: 600_000n }
 /** The default gas limit of an application's calls, for which its senders are funded. */
 export const APPLICATION_GAS = 500_000
+/** An application's senders can each pay for this many calls more, for its set-up and its end. */
+const UNMEASURED_CALLS = 100
 const ACCOUNTS = { min: 10, max: 2_000 }
 /**
  * Creation code that fills one storage slot, the dearest part of a token transfer. Its price
@@ -79,6 +82,7 @@ export async function readGasPrices(
   network: Network,
   funder: Key,
   spec: ChainSpec,
+  isApplication = isApplicationName(spec.profile),
 ): Promise<Prices> {
   const market = await marketOf(network)
   const { gasLimit } = market
@@ -104,6 +108,10 @@ export async function readGasPrices(
   }
   const own = await estimate(network, funder.address, { to: funder.address, value })
   const gasUsed = typeof own === 'bigint' ? own : TRANSFER_GAS
+  if (isApplication) {
+    const draft = { gas: leastOf(BigInt(APPLICATION_GAS), BigInt(gasLimit)), fee }
+    return { ...common, profile: 'application', gasUsed, draft }
+  }
   if (profile !== 'erc20') {
     const draft = { gas: given ?? fundingGas, value, fee }
     return { ...common, profile: 'transfer', gasUsed, draft }
@@ -144,13 +152,17 @@ export function budgetOf(
   const draft = loadDraftOf(prices)
   const inBlock = Math.min((peakRate * blockMs) / 1_000, gasLimit / Number(gasUsed), count)
   const wanted = spec.accounts ?? Math.min(ACCOUNTS.max, Math.max(ACCOUNTS.min, inBlock))
-  const accounts = generators * Math.ceil(wanted / generators)
+  const isApplication = prices.profile === 'application'
+  const accounts =
+    generators * Math.max(isApplication ? ACCOUNTS.min : 1, Math.ceil(wanted / generators))
+  const unmeasured = isApplication ? UNMEASURED_CALLS * accounts : 0
   const senders = BigInt(accounts)
   const transfer = costOf({ gas: fundingGas, fee: draft.fee, extraFee })
   const deployment = { gas: tokenGas, fee: draft.fee, extraFee: extraFeeFor(TOKEN_CODE, extraFee) }
   const token = tokenGas > 0n ? costOf(deployment) + senders * costOf(draft) : 0n
   const setUp = clearing + token + (REHEARSALS + senders) * transfer
-  const totalOf = (all: number) => setUp + senders * (needOf(draft, all, accounts) + transfer)
+  const totalOf = (all: number) =>
+    setUp + senders * (needOf(draft, all + unmeasured, accounts) + transfer)
   const least = totalOf(count)
   const spendMax = spec.spendMax === undefined ? null : weiOf(spec.spendMax)
   const less = runs > 1 ? 'the highest rate of the search' : 'rate, duration'

@@ -8,6 +8,7 @@ const ANSWER_MS = 10_000
 /** What a load reads of the RPC node's `/api/overview`. */
 const Overview = z.object({
   nowMs: z.number(),
+  network: z.object({ shards: z.int().min(1) }).nullish(),
   chains: z.array(z.object({ head: z.object({ number: z.int() }).nullable(), confirmed: z.int() })),
   periods: z.array(
     z.object({
@@ -46,6 +47,11 @@ export class RpcNodeWatch {
    */
   get behindShare(): number | null {
     return this.#compared === 0 ? null : this.#behind / this.#compared
+  }
+
+  /** The testnet's present number of shards, if the RPC node has told it. */
+  get shards(): number | undefined {
+    return this.#previous?.network?.shards
   }
 
   get marks(): ResultMark[] {

@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import * as AbiFunction from 'ox/AbiFunction'
 import { amountText } from '../../chain/amount.ts'
+import { LoadError } from '../../network.ts'
 import type { ChainSetting } from '../../result/chain-shape.ts'
 import type { Share } from '../../workload/share.ts'
 import type { Signed, Source } from '../chain/chain.ts'
@@ -16,7 +17,7 @@ const TRANSFER = AbiFunction.from('function transfer(address to, uint256 value)'
 
 /** What funded senders send. It has no secret. */
 export interface SendingPlan {
-  readonly profile: 'transfer' | 'erc20' | 'call'
+  readonly profile: 'transfer' | 'erc20' | 'call' | 'application'
   readonly accounts: number
   /** The most that one may spend, in wei. */
   readonly perSender: bigint
@@ -33,6 +34,9 @@ export function needOf(draft: Draft, count: number, senders: number): bigint {
   return BigInt(Math.ceil(count / senders) + 1) * (costOf(draft) + (draft.value ?? 0n))
 }
 
+/** What an application sets of a transaction. The fee is that of the load. */
+type OwnDraft = Omit<Draft, 'fee'>
+
 interface Account {
   readonly key: Key
   readonly draft: Draft
@@ -45,6 +49,7 @@ interface Account {
 /** The senders of one generator. They take turns, and count their nonces themselves. */
 export class Senders implements Source {
   readonly facts: ChainSetting['senders']
+  readonly addresses: readonly Hex[]
   readonly #network: Network
   readonly #draft: Draft
   readonly #accounts: readonly Account[]
@@ -62,6 +67,7 @@ export class Senders implements Source {
     )
     const [gas, feeCapWei] = [Number(draft.gas), String(draft.fee.cap)]
     this.facts = { accounts, gas, feeCapWei, signer: signerName }
+    this.addresses = keys.map(({ address }) => address)
     this.#network = network
     this.#draft = draft
     this.#perSender = plan.perSender
@@ -92,13 +98,40 @@ export class Senders implements Source {
   }
 
   next(): Signed {
-    const sender = this.#turn++ % this.#accounts.length
+    return this.sign(this.#turn % this.#accounts.length)
+  }
+
+  /** Signs a sender's next transaction: the given one, or that of the plan. */
+  sign(sender: number, own?: OwnDraft): Signed {
+    this.#turn += 1
     const account = must(this.#accounts[sender], 'a load has senders')
     // A refused nonce is used again, or the sender's later ones would wait for ever.
     const [nonce = account.next++] = account.free
     account.free.delete(nonce)
-    const { id, wire, bytes } = account.key.sign(account.draft, nonce)
+    const draft = own === undefined ? account.draft : { ...own, fee: this.#draft.fee }
+    const { id, wire, bytes } = account.key.sign(draft, nonce)
     return { id, wire, bytes, sender, nonce }
+  }
+
+  /**
+   * Gets transactions into blocks outside of a measurement. Each is told its hash before it leaves.
+   * @throws {LoadError} if the node refuses one, or no block includes it.
+   */
+  async deliver(
+    all: readonly { sender: number; draft: OwnDraft; onSigned: (id: string) => void }[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const deliveries = [...Map.groupBy(all, ({ sender }) => sender)].map(([sender, own]) => {
+      const { key, next: from } = must(this.#accounts[sender], 'a sender of this load')
+      for (const { draft, onSigned } of own) onSigned(this.sign(sender, draft).id)
+      const draftOf = (nonce: number) => {
+        return { ...must(own[nonce - from], 'a nonce of these').draft, fee: this.#draft.fee }
+      }
+      return { key, from, until: from + own.length, draftOf }
+    })
+    const stop = { signal, completes: false }
+    const stuck = undeliveredText(await deliver(this.#network, deliveries, stop))
+    if (stuck !== null) throw new LoadError('accounts', `The application cannot go on: ${stuck}.`)
   }
 
   giveBack({ sender, nonce }: Signed): void {

@@ -50,6 +50,11 @@ export class EvmTestnetDriver implements Driver {
     this.#watch = new RpcNodeWatch(loaded.rpcNodeUrl, context.clock)
   }
 
+  /** The testnet's present number of shards. */
+  get shards(): number {
+    return this.#watch.shards ?? this.#loaded.shards
+  }
+
   async prepare(): Promise<void> {
     await Promise.all(this.#lanes.map(({ driver }) => driver.prepare()))
   }
@@ -74,8 +79,8 @@ export class EvmTestnetDriver implements Driver {
     this.#watch.sweep()
   }
 
-  drain(maySend: boolean): boolean {
-    return this.#lanes.map(({ driver }) => driver.drain(maySend)).every(Boolean)
+  drain(): boolean {
+    return this.#lanes.map(({ driver }) => driver.drain()).every(Boolean)
   }
 
   heights(): readonly number[] {

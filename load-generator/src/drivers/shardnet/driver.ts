@@ -37,8 +37,6 @@ import { openWebSocketStream } from './websocket-stream.ts'
 const CONNECT_MS = 15_000
 const SENDS_PER_TICK_MAX = 8_192
 const IN_FLIGHT_BYTES_MAX = 256 * 1_024 * 1_024
-/** After the schedule, whatever is signed is due. */
-const AT_ONCE: DueArrivals = { take: (nowMs) => nowMs }
 
 /** The testnet that shardnet's driver sends to. */
 export interface ShardnetOptions {
@@ -115,7 +113,6 @@ class ShardnetDriver implements Driver {
       onNonce: (row, spent) => this.#onNonce(row, spent),
       onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
       onTraceless: (row) => this.#current.dispatcher.backOff(row),
-      onRead: (row, value) => this.#supplier.scenario?.onRead(this.#flight.step[row] ?? 0, value),
     })
     this.#drains = new DrainWatch(network.shards)
     this.#current = this.#using({ network, targets, connections: this.#poolOf(network, targets) })
@@ -179,16 +176,9 @@ class ShardnetDriver implements Driver {
     connections.flush()
   }
 
-  drain(maySend: boolean): boolean {
-    const { scenario } = this.#supplier
-    if (scenario === null || !maySend) {
-      this.#follow(false)
-      return this.#flight.count === 0
-    }
-    // A scenario finishes what it has begun: its invariant needs the last steps.
-    if (!scenario.isClosing) scenario.close()
-    this.send(AT_ONCE)
-    return this.#flight.count === 0 && (scenario.isOver || this.#phase === 'drained')
+  drain(): boolean {
+    this.#follow(false)
+    return this.#flight.count === 0
   }
 
   heights(): readonly number[] {
@@ -213,11 +203,10 @@ class ShardnetDriver implements Driver {
   }
 
   end(sentByMs: number): DriverEnd {
-    const { scenario, supply, substitutions } = this.#supplier
+    const { supply, substitutions } = this.#supplier
     const { connections } = this.#current
     const { connectionsLost, contradictions } = connections
     const nowMs = this.#context.clock.nowMs()
-    scenario?.stop()
     this.#statuses.close(
       (row, shard) =>
         (this.#flight.sentMs[row] ?? 0) <= sentByMs &&
@@ -231,7 +220,7 @@ class ShardnetDriver implements Driver {
       unseen: this.#phase === 'drained' ? this.#earlier.unseen : this.#unseen(null),
       reconfigurations: this.#logs.flatMap(({ all }) => all),
       substitutions,
-      scenario: scenario?.result() ?? null,
+      scenario: null,
     }
   }
 
@@ -293,7 +282,6 @@ class ShardnetDriver implements Driver {
     const decision = this.#phase === 'stopped' ? this.#drains.decision : null
     if (decision === null) return
     this.#phase = 'drained'
-    this.#supplier.scenario?.stop()
     this.#statuses.onDrained()
     this.#earlier.unseen = this.#unseen(clock.nowMs())
     this.#current.connections.close()
@@ -323,8 +311,6 @@ class ShardnetDriver implements Driver {
         : `went from ${network.shards} to ${shards} shards`
     const abort = (why: string): void =>
       this.#context.changes.onAbort(`The testnet ${change} in a resharding, and ${why}`)
-    if (this.#supplier.scenario !== null)
-      return abort('a scenario cannot continue on a different shard layout')
     if (find === undefined) return abort('this run knows only the validators of the old network')
     const problem = this.#supplier.turnTo(successor)
     if (problem !== null) return abort(problem)
@@ -361,7 +347,6 @@ class ShardnetDriver implements Driver {
     const flight = this.#flight
     this.#current.dispatcher.forget(row)
     if (flight.role[row] === flightRole.secondLock) return
-    this.#supplier.scenario?.onFinalStatus(flight.step[row] ?? 0, status)
     this.#context.tally.onFinalStatus({
       status,
       isDeal: flight.role[row] === flightRole.deal,

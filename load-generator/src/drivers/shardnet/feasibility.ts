@@ -3,7 +3,6 @@ import { LOCK_FEE } from '@shardnet/protocol/wire'
 import type { LoadProblem } from '../../network.ts'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
 import { problemsOfWorkload, type WorkloadPlace } from '../../workload/planned-load.ts'
-import { isEvmProfile } from '../../workload/profiles/evm.ts'
 import {
   SIGNATURES_PER_WORKER,
   SIGNED_BYTES_MAX,
@@ -13,8 +12,7 @@ import {
 import { transactionBytesMaxOf } from './transaction-bytes.ts'
 import {
   dealShareOf,
-  isSignedInTime,
-  isScenario,
+  isEvmWorkload,
   payloadBytesMaxOf,
   type Workload,
 } from '../../workload/workload.ts'
@@ -38,7 +36,7 @@ export function problemsOfLoad(
   arrivals: Arrivals,
   environment: LoadEnvironment,
 ): readonly LoadProblem[] {
-  if (isEvmProfile(workload.profile)) return problemsOfWorkload(workload, environment)
+  if (isEvmWorkload(workload)) return problemsOfWorkload(workload, environment)
   const problems: LoadProblem[] = []
   const payload = payloadBytesMaxOf(workload)
   if (payload > environment.payloadBytesMax) {
@@ -56,12 +54,12 @@ export function problemsOfLoad(
     })
   }
   problems.push(...problemsOfWorkload(workload, environment))
-  const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
+  const more = dealShareOf(workload) > 0 ? inTimeProblems : rateProblems
   return [...problems, ...more(workload, arrivals, environment)]
 }
 
 /**
- * The problems of a load with deals or a scenario, which is signed while it runs: a rate that the
+ * The problems of a load with deals, which is signed while it runs: a rate that the
  * cores cannot sign, or lock fees that an account cannot pay.
  */
 function inTimeProblems(
@@ -76,7 +74,7 @@ function inTimeProblems(
   if (peakRate(arrivals) > rateMax) {
     problems.push({
       path: 'spec.arrivals.schedule',
-      expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals, scenarios and modules cannot be signed in advance`,
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals and modules cannot be signed in advance`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }
@@ -101,7 +99,6 @@ function busiestShareOf({ accounts }: Workload, space: LoadEnvironment): number 
 }
 
 function payloadFieldOf(workload: Workload): string {
-  if (isScenario(workload)) return 'dataBytes'
   return workload.profile === 'payments' ? 'payloadBytes' : 'blobBytesMax'
 }
 

@@ -2,7 +2,6 @@ import { mustHold } from '@shardnet/protocol/primitives'
 import {
   decisionNameOf,
   isWithoutTrace,
-  readsIn,
   resultCode,
   resultNameOf,
   type CommitEvent,
@@ -21,8 +20,6 @@ export interface FinalStatusListener {
   onFinalStatus(row: number, status: FinalStatus): void
   /** Called when a block ordered a transaction without effect, and it is worth sending again. */
   onTraceless(row: number): void
-  /** What a `get` read, before its final status; a view of the event. */
-  onRead?(row: number, value: Uint8Array): void
 }
 
 const COMMITTED: FinalStatus = { kind: 'committed' }
@@ -60,10 +57,6 @@ export class FinalStatusTracker {
     this.#confirmedMs = nowMs
     for (const batch of event.batches) {
       const tags = viewOf(batch.tags)
-      for (const { position, value } of readsIn(batch.reads)) {
-        const row = this.#rowAt(tags, position)
-        if (row !== NO_ROW) this.#listener.onRead?.(row, value)
-      }
       for (let i = 0; i < batch.count; i++) {
         const row = this.#rowAt(tags, i)
         if (row !== NO_ROW) this.#onResult(row, event, batch.results[i] ?? 0)

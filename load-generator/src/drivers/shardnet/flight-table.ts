@@ -32,8 +32,6 @@ export interface OutgoingTransaction {
   readonly creditsLeft: number
   /** The shard that reports them; the payer's if left out. */
   readonly payeeShard?: number
-  /** Its number in a scenario; 0 or none outside of one. */
-  readonly step?: number
   /** The second lock, where this is the first one of a deal. */
   readonly second?: OutgoingTransaction
 }
@@ -69,7 +67,6 @@ export class FlightTable {
   readonly validUntil: Uint32Array
   readonly creditsLeft: Uint8Array
   readonly crossShard: Uint8Array
-  readonly step: Float64Array
   readonly scheduledMs: Float64Array
   /** The end times of each row's legs (see `LegEnds`), written as its blocks are confirmed. */
   readonly proposedMs: Float64Array
@@ -120,7 +117,6 @@ export class FlightTable {
     this.validUntil = new Uint32Array(capacity)
     this.creditsLeft = new Uint8Array(capacity)
     this.crossShard = new Uint8Array(capacity)
-    this.step = new Float64Array(capacity)
     this.scheduledMs = new Float64Array(capacity)
     this.proposedMs = new Float64Array(capacity)
     this.executedMs = new Float64Array(capacity)
@@ -194,7 +190,6 @@ export class FlightTable {
     this.validUntil[row] = outgoing.validUntil
     this.creditsLeft[row] = outgoing.creditsLeft
     this.crossShard[row] = outgoing.creditsLeft > 0 ? 1 : 0
-    this.step[row] = outgoing.step ?? 0
     this.scheduledMs[row] = scheduledMs
     this.retryMs[row] = 0
     this.heldSinceMs[row] = NOT_HELD

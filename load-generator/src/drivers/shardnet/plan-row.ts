@@ -9,7 +9,7 @@ import type { AccountLayout } from '../../workload/account-layout.ts'
 import { CELL_VALUE_BYTES, draftKind, type Draft } from '../../workload/profiles/profile.ts'
 
 /** Numbers per planned transaction in a row of a plan, in the order of `planColumn`. */
-export const PLAN_COLUMNS = 16
+export const PLAN_COLUMNS = 15
 export const planColumn = {
   kind: 0,
   payerShard: 1,
@@ -28,7 +28,6 @@ export const planColumn = {
   validUntil: 12,
   secondNonce: 13,
   secondValidUntil: 14,
-  step: 15,
 } as const
 
 /** Rows of a plan, one after the other. */
@@ -68,7 +67,6 @@ export function writePlanRow(
   rows[row + planColumn.expected] = draft.expected
   rows[row + planColumn.payloadBytes] = draft.payloadBytes
   rows[row + planColumn.salt] = draft.salt
-  rows[row + planColumn.step] = draft.step ?? 0
   rows[row + planColumn.nonce] = payer.nonce
   rows[row + planColumn.validUntil] = payer.validUntil
   rows[row + planColumn.secondNonce] = payer.second?.nonce ?? 0

@@ -11,7 +11,6 @@ import { draftKind, type Draft, type DraftSource } from '../../workload/profiles
 import type { AccountLayout } from '../../workload/account-layout.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import type { Share } from '../../workload/share.ts'
-import { ScenarioRun } from '../../workload/scenarios/scenario-run.ts'
 import { sourceOf, type Workload } from '../../workload/workload.ts'
 
 /** How many accounts are searched for a substitute when the window of the drawn payer is full. */
@@ -42,11 +41,9 @@ export interface PlannerOptions {
  */
 export class Planner {
   readonly nonces: NonceTracker
-  /** The running scenario, which must be told the final statuses; null for other workloads. */
-  readonly scenario: ScenarioRun | null
   substitutions = 0
   readonly #next: NextDraft
-  /** Null where a draft cannot be replaced: in a part of a schedule, and in a scenario. */
+  /** Null where a draft cannot be replaced, which is in a part of a schedule. */
   readonly #substitutes: DraftSource | null
   readonly #horizonMs: (() => number) | null
   readonly #endMs: number
@@ -59,9 +56,8 @@ export class Planner {
   constructor(workload: Workload, layout: AccountLayout, options: PlannerOptions = {}) {
     const { part, nextMs = () => 0 } = options
     const source = part === undefined ? sourceOf(workload, layout.space) : null
-    this.scenario = source instanceof ScenarioRun ? source : null
     this.#next = source === null ? () => part?.next() ?? null : drawing(source, layout, nextMs)
-    this.#substitutes = this.scenario === null ? source : null
+    this.#substitutes = source
     this.#horizonMs = options.horizonMs ?? null
     this.#endMs = options.endMs ?? Number.POSITIVE_INFINITY
     this.#share = part?.share ?? null
@@ -152,17 +148,10 @@ export class Planner {
   }
 }
 
-/**
- * Draws each draft when its time is within the horizon, and no sooner. After the schedule a
- * scenario's steps are due at once.
- */
+/** Draws each draft when its time is within the horizon, and no sooner. */
 function drawing(source: DraftSource, layout: AccountLayout, nextMs: () => number): NextDraft {
   let waitingMs: number | null = null
   return (horizonMs) => {
-    if (source instanceof ScenarioRun && source.isClosing) {
-      const draft = source.followUp()
-      return draft === null ? null : { scheduledMs: 0, draft: layout.place(draft) }
-    }
     const scheduledMs = waitingMs ?? nextMs()
     waitingMs = scheduledMs > horizonMs ? scheduledMs : null
     if (waitingMs !== null) return null

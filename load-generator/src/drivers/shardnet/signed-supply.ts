@@ -176,7 +176,6 @@ export class SignedSupply {
       payeeShard: planned(rows, i, planColumn.payeeShard),
       nonce: planned(rows, i, payer.nonce),
       validUntil: planned(rows, i, payer.validUntil),
-      step: planned(rows, i, planColumn.step),
       creditsLeft: payerShard === planned(rows, i, planColumn.payeeShard) ? 0 : 1,
     }
   }

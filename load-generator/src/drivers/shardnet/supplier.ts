@@ -2,7 +2,6 @@ import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import type { DriverContext } from '../../driver.ts'
 import type { LoadNetwork } from '../../network.ts'
 import { AccountLayout } from '../../workload/account-layout.ts'
-import type { ScenarioRun } from '../../workload/scenarios/scenario-run.ts'
 import type { NonceTracker } from './nonces.ts'
 import { Planner } from './planner.ts'
 import { SignedSupply } from './signed-supply.ts'
@@ -48,10 +47,6 @@ export class Supplier {
     this.supply = this.#newSupply()
   }
 
-  get scenario(): ScenarioRun | null {
-    return this.#planner.scenario
-  }
-
   get substitutions(): number {
     return this.#substitutionsBefore + this.#planner.substitutions
   }
@@ -76,15 +71,13 @@ export class Supplier {
     return null
   }
 
-  /**
-   * Signs anew if the pause used up too much validity. A scenario's steps cannot be drawn again.
-   */
+  /** Signs anew if the pause used up too much validity. */
   onResume(): void {
     const validity = Math.min(this.#context.workload.validityHeights, DEADLINE_HEIGHTS_MAX)
     const isStale = this.#heights().some(
       (height, shard) => height - (this.#signedAt[shard] ?? 0) > STALE_SHARE * validity,
     )
-    if (isStale && this.scenario === null) this.#signAnew()
+    if (isStale) this.#signAnew()
   }
 
   close(): Promise<void> {

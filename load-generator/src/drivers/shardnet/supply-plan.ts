@@ -6,14 +6,12 @@ import { ArrivalClock } from '../../workload/arrival-clock.ts'
 import { scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
 import { SchedulePart } from '../../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../../workload/share.ts'
-import { dealShareOf, isScenario, isSignedInTime, type Workload } from '../../workload/workload.ts'
+import { dealShareOf, type Workload } from '../../workload/workload.ts'
 import { Drafting } from './drafting.ts'
 import type { PlannerOptions } from './planner.ts'
 import type { SupplyLimits } from './signed-supply.ts'
 import { AHEAD_MS, payingAccountsOf, signingPlanOf, windowsOf } from './signing-plan.ts'
 
-/** Scenarios are signed only this far ahead, because a step waits behind all that is signed. */
-const SCENARIO_AHEAD_MS = 250
 const HORIZON_STEPS = 10
 
 /** How the transactions of one run are drawn and signed. */
@@ -67,7 +65,7 @@ function scheduledSupply(
       wantsBefore: signsBefore,
       generators: share.of,
       dealShare,
-      isInTime: isSignedInTime(workload),
+      isInTime: dealShare > 0,
     },
   )
   const isWhole = share.of === 1
@@ -94,7 +92,7 @@ export function payersProblemOf(
 ): string | null {
   if (dealShareOf(workload) === 0) return null
   const { of } = demand.mode === 'open' ? demand.share : WHOLE
-  const needed = layout.populated.length > 1 && !isScenario(workload) ? 1 : 2
+  const needed = layout.populated.length > 1 ? 1 : 2
   const shares = Array.from({ length: of }, (_, index): Share => ({ index, of }))
   const hasEnough = (shard: number, share: Share): boolean => {
     let owned = 0
@@ -111,15 +109,14 @@ export function payersProblemOf(
 /** The same times as the engine will give out: a second clock of one schedule and seed. */
 function plannedTimes(arrivals: Arrivals, workload: Workload): () => number {
   const clock = new ArrivalClock(arrivals, workload.seed)
-  // No horizon reaches infinity: a scenario begins nothing that the schedule has no arrival for.
-  const afterMs = isSignedInTime(workload) ? Number.POSITIVE_INFINITY : scheduleMs(arrivals)
+  // No horizon reaches infinity: no deal is signed that the schedule has no arrival for.
+  const afterMs = dealShareOf(workload) > 0 ? Number.POSITIVE_INFINITY : scheduleMs(arrivals)
   return () => (clock.nextMs === Number.POSITIVE_INFINITY ? afterMs : clock.take())
 }
 
 /** The horizon moves in steps, so that the workers get several transactions in each job. */
 function horizonOf(workload: Workload, clock: Clock): Pick<PlannerOptions, 'horizonMs'> {
-  if (!isSignedInTime(workload)) return {}
-  const aheadMs = isScenario(workload) ? SCENARIO_AHEAD_MS : AHEAD_MS
-  const stepMs = aheadMs / HORIZON_STEPS
-  return { horizonMs: () => Math.floor(clock.nowMs() / stepMs) * stepMs + aheadMs }
+  if (dealShareOf(workload) === 0) return {}
+  const stepMs = AHEAD_MS / HORIZON_STEPS
+  return { horizonMs: () => Math.floor(clock.nowMs() / stepMs) * stepMs + AHEAD_MS }
 }

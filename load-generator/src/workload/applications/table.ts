@@ -48,3 +48,11 @@ export const applications = {
     load: async () => (await import('./map.ts')).map,
   },
 } as const
+
+/** The name of a built-in application. */
+export type ApplicationName = keyof typeof applications
+
+/** Whether a text names a built-in application. */
+export function isApplicationName(name: string | undefined): name is ApplicationName {
+  return Object.hasOwn(applications, name ?? '')
+}

@@ -1,4 +1,5 @@
 import { ChainSpec } from '../../chain/spec.ts'
+import { applications } from '../applications/table.ts'
 import { countField } from './fields.ts'
 import { moduleProfile } from './module.ts'
 import type { Field } from './profile.ts'
@@ -21,7 +22,7 @@ const gas = countField({ min: 0, max: 2 ** 24 }, 0, 'Gas limit of each call, or 
 
 /**
  * The profiles for the Ethereum chains of a testnet. They draw no drafts: the driver of EVM chains
- * sends them, as its profile `sends`.
+ * sends them, as its profile `sends` or as an application.
  */
 export const evmProfiles = {
   ether: { summary: 'transfers of ether on the Ethereum chains', sends: 'transfer', fields: {} },
@@ -36,6 +37,7 @@ export const evmProfiles = {
     sends: 'signed',
     fields: { file: moduleProfile.fields.file },
   },
+  ...applications,
 } as const
 export type EvmProfileName = keyof typeof evmProfiles
 

@@ -52,12 +52,6 @@ export const dealsField = shareField(
   '0%',
   'Share of transfers that are deals instead: two payers, in two shards where there are several, pay each other.',
 )
-/** Size of the data of a scenario. */
-export const dataBytesField = countField(
-  { min: 0, max: PAYLOAD_BYTES_MAX },
-  256,
-  'Payload of each offer of a market, or of each message on a map.',
-)
 /** How often each account takes part: uniformly, or the i-th most popular in proportion to 1/i. */
 export const accountsField: Field<'uniform' | 'zipf', 'uniform' | 'zipf'> = {
   schema: z

@@ -1,11 +1,15 @@
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { must, Random } from '@shardnet/protocol/primitives'
+import { hash } from 'node:crypto'
+import { dirname, isAbsolute, join } from 'node:path'
 import { inspect, types } from 'node:util'
 import { constants, createContext, runInContext, runInNewContext } from 'node:vm'
 import { z } from 'zod'
 import type { LoadProblem } from '../../network.ts'
+import type { Application } from '../applications/application.ts'
 import { ArrivalClock } from '../arrival-clock.ts'
 import type { Profile as OwnProfile, ProfileContext, Transaction } from '../own-profile.ts'
+import type { OpenFile } from '../replay/transfer-reader.ts'
 import { WorkloadError } from '../workload-error.ts'
 import {
   type AccountSpace,
@@ -48,12 +52,44 @@ export const moduleProfile = profileOf({
   payloadBytesMax: () => 0,
 })
 
+const JSON_IMPORT = /^import +([\w$]+) +from +['"](.+\.json)['"](?: +with +\{[^}\n]*\})?/gm
+const ArtefactFile = z.object({
+  abi: z.array(z.unknown()),
+  bytecode: z.union([z.string(), z.object({ object: z.string() })]),
+})
+
+/**
+ * Reads a user's file, and puts the artefacts that it imports in place of their imports. The text
+ * is then complete, so it can be hashed and given to pods.
+ * @throws {WorkloadError} if an import is no artefact, and whatever `open` throws.
+ */
+export function readModule(name: string, open: OpenFile): Omit<ProfileModule, 'arrivals'> {
+  const read = (path: string) => Buffer.concat([...open(path)]).toString()
+  const text = read(name).replaceAll(JSON_IMPORT, (_, variable: string, path: string) => {
+    const json = read(isAbsolute(path) ? path : join(dirname(name), path))
+    try {
+      return `const ${variable} = ${JSON.stringify(ArtefactFile.parse(JSON.parse(json)))};`
+    } catch {
+      const expected = 'an artefact of forge or Hardhat, which is JSON with abi and bytecode'
+      throw new WorkloadError([{ path: `${name}: ${path}`, expected, got: 'other content' }])
+    }
+  })
+  const isApplication = /^[ \t\ufeff]*export +default +async\b/m.test(text)
+  return { file: name, text, isApplication, sha256: hash('sha256', text) }
+}
+
+/** Returns the application of a user's file. Each instance begins with fresh variables. */
+export function applicationOfModule(module: ProfileModule): Application {
+  return (context) => evaluate<Application>(module)(context)
+}
+
 const CHECKED_DRAWS = 10_000
 const CHECK_MS_MAX = 20_000
 
 /** Checks a user's profile by generating its first transactions, and returns the problems found. */
 export function problemsOfModule(given: Options, context: SourceContext): readonly LoadProblem[] {
-  const { file: path, text, arrivals } = must(context.module, 'the file of a profile was read')
+  const module = must(context.module, 'the file of a profile was read')
+  const { file: path, text, arrivals } = module
   // An option counts as used if the file names it, since only later draws may read it.
   const words = new Set(text.match(/[\w$]+/g))
   const unused = new Set(Object.keys(given).filter((name) => !words.has(name)))
@@ -67,6 +103,8 @@ export function problemsOfModule(given: Options, context: SourceContext): readon
     },
   )
   const check = (): void => {
+    // An application draws only once its contracts are deployed.
+    if (module.isApplication) return void guarded(module, 'at its start', () => evaluate(module))
     const source = moduleSource(watched, context)
     const clock = new ArrivalClock(arrivals, context.seed)
     for (let draw = 0; draw < CHECKED_DRAWS && Number.isFinite(clock.nextMs); draw++)
@@ -122,7 +160,7 @@ const DETERMINISM = `
     Object.defineProperty(globalThis, name, { get: refuse(name) })`
 
 /** Returns a profile file's default export. Each call has a new VM context, so none share state. */
-function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
+function evaluate<Export = OwnProfile>({ file: filename, text }: ProfileModule): Export {
   const body = text.replace(/^[ \t\ufeff]*export +default\b/m, ';exported =')
   if (body === text) throw new SyntaxError('no line begins with "export default"')
   // The wrapper adds no line before the body, so that errors have the file's line numbers.
@@ -132,7 +170,7 @@ function evaluate({ file: filename, text }: ProfileModule): OwnProfile {
   const exported: unknown = runInContext(script, context, { filename })
   if (typeof exported !== 'function') throw new TypeError('the default export is no function')
   // What it returns is checked at each draw.
-  return exported as OwnProfile
+  return exported as Export
 }
 
 /** Returns its argument, but throws for a promise, whose rejection it keeps from ending Node. */

@@ -36,8 +36,6 @@ export interface Draft {
   readonly payloadBytes: number
   /** Chooses the payload's bytes. */
   readonly salt: number
-  /** The number under which a scenario wants to hear how it ended, from 1 on. */
-  readonly step?: number
 }
 
 /** Drafts a transfer of amount 1 without payload. Each account is given as `[shard, index]`. */
@@ -104,8 +102,11 @@ export interface Replay {
 /** The JavaScript file of a user's profile. */
 export interface ProfileModule {
   readonly file: string
+  /** Its code, in which the imports of artefacts are replaced by their content. */
   readonly text: string
-  /** The SHA-256 hash of the file, in hexadecimal digits. */
+  /** Whether it is an application on Ethereum chains: its default export is async. */
+  readonly isApplication: boolean
+  /** The SHA-256 hash of `text`, in hexadecimal digits. */
   readonly sha256: string
   /** The load's arrivals, whose send times are passed to the profile in its check before a run. */
   readonly arrivals: Arrivals
@@ -125,8 +126,6 @@ export interface SourceContext {
 export interface Profile<F extends Fields = Fields> {
   readonly summary: string
   readonly fields: F
-  /** Set if its source is a `ScenarioRun`. `dealShare` is the largest fraction of deals. */
-  readonly scenario?: { readonly dealShare: number }
   source(settings: Settings<F>, context: SourceContext): DraftSource
   /** Longest payload that it makes. */
   payloadBytesMax(settings: Settings<F>): number

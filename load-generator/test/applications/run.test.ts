@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import { Abi } from 'ox'
+import type { Application } from '../../src/workload/applications/application.ts'
+import { token } from '../../src/workload/applications/token.ts'
+import { applicationOfModule, readModule } from '../../src/workload/profiles/module.ts'
+import { runInMemory } from './memory-run.ts'
+
+test('every transfer of the token arrives once, whichever chain is seen first', async () => {
+  const { scenario, succeeded, failed } = await runInMemory(token, { chains: 3, arrivals: 40 })
+  assert.deepEqual([scenario?.outcome, failed], ['holds', []], String(scenario?.example))
+  assert.equal(scenario?.held, 1 + (succeeded['sendTo'] ?? NaN))
+})
+
+test('a token whose copy refuses its deliveries fails them, and breaks the invariant', async () => {
+  const mislinked: Application = (context) =>
+    token({ ...context, send: (calls) => context.send(calls.slice(1)) })
+  const { scenario, failed } = await runInMemory(mislinked, { arrivals: 10, crossShard: 1 })
+  assert.equal(failed.length, 10)
+  assert.match(`${scenario?.outcome}: ${scenario?.example}`, /^broken: transfer .* arrived 0 times/)
+})
+
+const PAGE = readFileSync(new URL('../../../docs/how-to/load.md', import.meta.url), 'utf8')
+const EXAMPLE = /```js\n(import counter[^]*?)```/.exec(PAGE)?.[1] ?? ''
+const abi = Abi.from(['function increment()', 'function number() view returns (uint256)'])
+/** Deploys code that adds 1 to slot 0 if `increment` is called, and returns that slot. */
+const COUNTER = '0x765f3560e01c63d09de08a145f5401805f555f5260205ff35f5260176009f3'
+
+async function runOwn(text: string, artefact: object) {
+  const files = new Map([
+    ['own/mine.js', text],
+    ['own/out/Counter.sol/Counter.json', JSON.stringify(artefact)],
+  ])
+  const read = readModule('own/mine.js', (name) => [Buffer.from(files.get(name) ?? '')])
+  const module = { ...read, arrivals: { process: 'constant', schedule: [] } } as const
+  return runInMemory(applicationOfModule(module), { arrivals: 10 })
+}
+
+test('the own contract of the how-to runs from an artefact of forge and of Hardhat', async () => {
+  for (const bytecode of [{ object: COUNTER }, COUNTER]) {
+    const { scenario, succeeded } = await runOwn(EXAMPLE, { abi, bytecode })
+    assert.deepEqual([scenario?.outcome, succeeded], ['holds', { increment: 10 }])
+  }
+  const { scenario } = await runOwn(EXAMPLE, { abi, bytecode: COUNTER.replace('5401', '5402') })
+  assert.deepEqual([scenario?.outcome, scenario?.example], ['broken', 'sum 0'])
+})
+
+test('the mistakes of an own application are named', async () => {
+  const counter = { abi, bytecode: COUNTER }
+  for (const [text, artefact, error] of [
+    [EXAMPLE, { abi }, /Counter.json: expected an artefact of forge or Hardhat/],
+    [EXAMPLE, { abi, bytecode: '0x60__$a$__' }, /in its set-up: .*libraries must be linked/],
+    [EXAMPLE.replace("'increment'", "'add'"), counter, /draw at 0 ms: .*"add"/],
+    [EXAMPLE.replace('sender:', 'from:'), counter, /draw at 0 ms: .*an index of senders/],
+  ] as const)
+    await assert.rejects(runOwn(text, artefact), error)
+  const { scenario } = await runOwn(EXAMPLE.replace('held: 1, broken: []', ''), counter)
+  assert.match(`${scenario?.outcome}: ${scenario?.example}`, /^undecided: .*check must return/)
+})
