@@ -4,7 +4,7 @@ import type { ReplayCells } from './replay-cells.ts'
 import { type Message, messageKinds } from './replay-message.ts'
 
 /** The bytes of a gateway's message that one fragment carries, and the length of its head. */
-export const FRAGMENT_BYTES = 68
+const FRAGMENT_BYTES = 68
 /** The place of the cell that has a ring's first place and its number of fragments. */
 const EXTENT = 65_535
 
