@@ -92,7 +92,9 @@ export class EvmPass {
     const input = { timestamp, chains, deliveries, closedChains, candidates: candidatesOf(block) }
     const output = evm.engine.execute(evm.parameters, input, this.read)
     for (const made of output.blocks) this.#store(made)
+    // mutant: delivered-twice, never-delivered
     for (const message of deliveries.slice(0, output.delivered)) this.inboxes.remove(message)
+    // mutant: reversed-posts
     for (const message of output.posts) this.#send(message)
     this.#results = output.results
     return output
@@ -136,6 +138,7 @@ export class EvmPass {
   #send(message: EvmMessage): void {
     const { shard, shards } = this.#parameters
     const other = shardOfChain(message.destination, shards)
+    // mutant: lost-refund
     for (const fragment of fragmentsOf(message, shard)) {
       if (other === shard) {
         this.inboxes.append(fragment)

@@ -41,6 +41,7 @@ export class Inboxes {
     const chains = evm?.parameters.chains ?? 0
     this.#cells = cells
     this.#chains = chains
+    // mutant: small-ring
     this.#places = 2 * gatewayWindowOf(chains) + CREDITS_MAX
     this.pairs = chainsOfShard(shard, shards, chains).flatMap((destination) =>
       Array.from({ length: chains }, (_, source) => ({ source, destination })).filter(

@@ -171,7 +171,7 @@ function ownRows(
   let length = 0
   for (let at = 0; at < rows.length; at += rowBytes) {
     if (ownerOfSlot(view.getUint16(at), shards) !== shard) continue
-    // mutant: inherited-system-cells, dropped-block-hashes
+    // mutant: inherited-system-cells, dropped-block-hashes, dropped-inboxes
     if (kind === 'cells' && isSystemKey(view, at)) continue
     own.set(rows.subarray(at, at + rowBytes), length)
     length += rowBytes

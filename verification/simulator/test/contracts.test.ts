@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { must } from '@shardnet/protocol/primitives'
 import { withContracts } from '../src/contracts/contract-plan.ts'
 import { drawDirectedWorld } from '../src/reshard/generation-plans.ts'
 import { runGenerations } from '../src/reshard/generations.ts'
@@ -24,14 +23,15 @@ test('four chains pass from 2 to 4 to 1 shards with every result, and leave one 
   const successors = [{ seed: 5, shards: 1, size: 4 }]
   const attempts = { beginMs: 2_000, cancels: [], ending: 'plain', hasManyEscrows: false } as const
   const focus = { shards: [2, 4], beginMs: 3_000, next: { ...attempts, successors } } as const
-  const drawn = withContracts(drawDirectedWorld(1, focus))
-  const plan = { ...drawn, evm: { ...must(drawn.evm, 'it has chains'), chains: 4, cellsMax: 80 } }
+  const plan = withContracts(drawDirectedWorld(1, focus), { chains: 4, cellsMax: 150 })
   const { violation, faults, traceHash } = runGenerations(plan)
   assert.equal(violation, null)
   const results = 'OK REVERTED STALE AHEAD DEFERRED UNPAYABLE ABORTED CHAIN_FULL STOPPED'.split(' ')
   const wanted = [
     'reshard: generation 3 ran',
     'contracts: transactions carried to a successor',
+    'contracts: calls delivered within a shard',
+    'contracts: calls delivered across shards',
     ...results.map((result) => `contracts: result ${result}`),
   ]
   assert.deepEqual(

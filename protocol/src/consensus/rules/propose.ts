@@ -125,6 +125,7 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
  * chains too, and the block that shows one delivery makes the next.
  */
 function resultsHeightOf({ execution }: Replica, { contentHeight }: Ordering): number {
+  // mutant: idle-inbox
   return Math.max(contentHeight, execution.deliveryHeight)
 }
 

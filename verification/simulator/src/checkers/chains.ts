@@ -1,12 +1,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Rlp } from 'ox'
 import type { Replay } from '@shardnet/audit'
-import { envelopeOf, evmKeyOf, keccak } from '@shardnet/node/evm'
+import { envelopeOf, evmKeyOf, keccak, readAccount } from '@shardnet/node/evm'
 import { bytesOf, type Hex, hexOf, wordsOf } from '@shardnet/node/evm-fixtures'
 import {
+  EVM_COURIER,
+  EVM_GATEWAY,
   evmCellKind,
   type ExecutedEvmBlock,
+  gatewayWindowOf,
   openEnvelope,
+  type SentTransaction,
   shardOfChain,
   slotOfChain,
 } from '@shardnet/protocol/evm'
@@ -16,12 +20,16 @@ import type { Call } from '../contracts/calls.ts'
 import { ChainModel } from '../contracts/chain-model.ts'
 import { BLOCKHASH_DEPTH, PROGRAMS } from '../contracts/contract-plan.ts'
 import type { MachineExecution, MachineWorld } from '../world/machine-watch.ts'
+import type { Predecessor } from '../world/predecessor.ts'
 import { tagOf } from '../world/transfer-signature.ts'
 import { transactionsOf } from './deal-outcomes.ts'
+import { Gateways } from './gateways.ts'
 import type { Verdict } from './verdict.ts'
 
 /** The places of fields in Ethereum's header. */
 const HEADER = { parentHash: 0, number: 8 }
+/** The first bit of each field of the gateway's `Pair`. */
+const PAIR_BITS = [0, 32, 64, 96, 152]
 /** No transaction of the clients adds more cells. */
 const CELLS_ADDED_MAX = 12
 /** The share of the idle pause that must pass without a block. Clocks drift, and links delay. */
@@ -34,6 +42,7 @@ const IDLE_SHARE = 0.7
 export class Chains {
   /** By chain; empty in a world without contracts. */
   readonly models: readonly ChainModel[]
+  readonly gateways: Gateways
   readonly #verdict: Verdict
   readonly #world: MachineWorld
   readonly #replays: readonly Replay[]
@@ -44,7 +53,7 @@ export class Chains {
     verdict: Verdict,
     world: MachineWorld,
     replays: readonly Replay[],
-    inherited?: readonly ChainModel[],
+    predecessor: Predecessor | null,
   ) {
     const { evm } = world.plan
     this.#verdict = verdict
@@ -52,8 +61,9 @@ export class Chains {
     this.#replays = replays
     this.#shards = replays.map(() => ({ height: 0, executedAtMs: 0, pausedAtMs: 0 }))
     this.models =
-      inherited ??
+      predecessor?.chains ??
       (evm ? Array.from({ length: evm.chains }, (_, at) => new ChainModel(evm, at)) : [])
+    this.gateways = new Gateways(verdict, world, this.models, predecessor)
   }
 
   /** Whether every shard has made an idle pause that began after this moment. */
@@ -71,18 +81,22 @@ export class Chains {
     if (queue.nowMs - own.executedAtMs >= IDLE_SHARE * pauseMs) own.pausedAtMs = own.executedAtMs
     own.executedAtMs = queue.nowMs
     own.height = block.height
+    for (const made of executed.evm?.blocks ?? [])
+      for (const { raw } of made.transactions.filter(isDelivery))
+        this.gateways.deliver(made.chain, raw, made.cellCount >= (plan.evm?.cellsMax ?? 0))
     const included = this.#takeEnvelopes(shard, execution)
     for (const [chain, model] of this.models.entries()) {
       const calls = included.filter((call) => call.chain === chain)
       const made = executed.evm?.blocks.find((each) => each.chain === chain)
       const isExact = isDeepStrictEqual(
-        made?.transactions.map(({ raw }) => hexOf(raw)) ?? [],
+        made?.transactions.flatMap((each) => (isDelivery(each) ? [] : hexOf(each.raw))) ?? [],
         calls.map(({ signed }) => hexOf(signed.raw)),
       )
       this.#check(isExact, shard, `chain ${chain} gets other transactions than the results say`)
       if (made === undefined) continue
       this.#takeBlock(shard, model, made)
       if (calls.length > 0) this.#checkTokens(shard, chain, model)
+      if (made.transactions.length > 0) this.#checkGateway(made, model)
       if (calls.some(({ intent }) => intent.kind === 'environment'))
         this.#checkEnvironment(shard, made, execution)
     }
@@ -104,6 +118,10 @@ export class Chains {
         this.#world.counts.add(`contracts: in a block: ${call.intent.kind} ${result}`)
         this.#modelOf(call.chain).apply(call, result)
         included.push(call)
+        const { chain, intent } = call
+        if (intent.kind !== 'calls') continue
+        for (let left = intent.times; left > 0; left--)
+          this.gateways.send(chain, PROGRAMS.caller.address, intent.call)
       }
     }
     return included
@@ -183,12 +201,38 @@ export class Chains {
     }
   }
 
-  /** Reads the audit's cells, which have the ledger's root. */
+  /** I35: the gateway's counters, and the ether of all who take part in calls between chains. */
+  #checkGateway({ chain, number }: ExecutedEvmBlock, { routes, balances }: ChainModel): void {
+    const compare = (what: string, stored: bigint, expected: bigint) =>
+      this.#verdict.check(stored === expected, 'I35 calls', () => {
+        return `block ${number} of chain ${chain} leaves ${what} at ${stored}, not ${expected}`
+      })
+    const { chainId, chains } = must(this.#world.plan.evm, 'the world has contracts')
+    for (const [other, { uncredited, owed, sent, taken }] of routes.entries()) {
+      if (other === chain) continue
+      const slot = hexOf(keccak(bytesOf(`0x${wordsOf(chainId + other, 0)}`)))
+      const pair = [gatewayWindowOf(chains), uncredited, owed, sent, taken].reduce(
+        (word, field, at) => word | (BigInt(field) << BigInt(PAIR_BITS[at] ?? 0)),
+        0n,
+      )
+      compare(`its pair with chain ${other}`, this.#storageAt(chain, EVM_GATEWAY, slot), pair)
+    }
+    for (const [address, wei] of balances) {
+      const { balance } = readAccount(chain, bytesOf(address), (key) => this.#cellAt(chain, key))
+      compare(`the balance of ${address}`, balance, wei)
+    }
+  }
+
   #storageAt(chain: number, address: Hex, slot: Hex | number): bigint {
     const name = [bytesOf(address), bytesOf(`0x${wordsOf(slot)}`)]
-    const key = Buffer.from(evmKeyOf(chain, evmCellKind.storage, ...name)).toString('latin1')
-    const value = this.#replays[shardOfChain(chain, this.#replays.length)]?.cells.find(key)
-    return value?.length ? BigInt(hexOf(value)) : 0n
+    const value = this.#cellAt(chain, evmKeyOf(chain, evmCellKind.storage, ...name))
+    return value.length > 0 ? BigInt(hexOf(value)) : 0n
+  }
+
+  /** Reads the audit's cells, which have the ledger's root. */
+  #cellAt(chain: number, key: Uint8Array): Uint8Array {
+    const replay = this.#replays[shardOfChain(chain, this.#replays.length)]
+    return replay?.cells.find(Buffer.from(key).toString('latin1')) ?? new Uint8Array(0)
   }
 
   #modelOf(chain: number): ChainModel {
@@ -200,4 +244,8 @@ export class Chains {
       return `shard ${shard}, height ${this.#shards[shard]?.height}: ${fault}`
     })
   }
+}
+
+function isDelivery({ sender }: SentTransaction): boolean {
+  return hexOf(sender) === EVM_COURIER
 }

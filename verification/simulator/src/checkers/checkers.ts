@@ -104,7 +104,7 @@ export class Checkers implements MachineWatch {
     this.agreement = new Agreement(verdict, shards)
     this.reExecution = new ReExecution(verdict, this.#facts, genesis, predecessor?.replays)
     this.drains = new Drains(verdict, world, this.reExecution.replays, predecessor)
-    this.chains = new Chains(verdict, world, this.reExecution.replays, predecessor?.chains)
+    this.chains = new Chains(verdict, world, this.reExecution.replays, predecessor)
     this.meters = new Meters(verdict, plan, isHonest)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)

@@ -17,11 +17,25 @@ import { PROGRAMS, SENDER_WEI, SENDERS } from './contract-plan.ts'
 /** What the creator of a token owns. */
 export const TOKEN_SUPPLY = 2n ** 128n
 
+/** A call that a program asks its chain's gateway to send. */
+export interface GatewayCall {
+  readonly destination: number
+  /** A payee is a new address without code. The others are programs. */
+  readonly recipient: 'payee' | 'accepter' | 'hog' | 'spendthrift' | 'answerer'
+  readonly to: Hex
+  readonly value: bigint
+  readonly gas: number
+  readonly payload: Hex
+  /** The call that the answerer sends on with the same value. The payload encodes it. */
+  readonly answer?: GatewayCall
+}
+
 /** What an Ethereum transaction is meant to do. */
 export type Intent =
   | { readonly kind: 'transfer' | 'environment' | 'hog' | 'filler' | 'too dear' | 'unpayable' }
   | { readonly kind: 'deployment'; readonly token: Hex }
   | { readonly kind: 'token'; readonly token: Hex; readonly to: Hex; readonly amount: bigint }
+  | { readonly kind: 'calls'; readonly call: GatewayCall; readonly times: number }
 
 /** A transaction's place in the order of its sender. */
 export interface Turn {
@@ -42,7 +56,7 @@ export interface Call extends Turn {
 export type Draft = readonly [Intent, TransactionFields]
 
 /** The kinds of transaction, as often as they are drawn. */
-const KINDS: readonly Intent['kind'][] = [
+const KINDS: readonly Exclude<Intent['kind'], 'calls'>[] = [
   ...Array.from({ length: 6 }, () => 'token' as const),
   ...(['transfer', 'environment'] as const).flatMap((kind) => [kind, kind]),
   'hog',

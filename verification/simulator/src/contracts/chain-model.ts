@@ -1,8 +1,25 @@
 import { loadEvmEngine } from '@shardnet/node/evm'
 import type { Hex } from '@shardnet/node/evm-fixtures'
-import type { EvmParameters, ExecutedEvmBlock } from '@shardnet/protocol/evm'
+import { EVM_GATEWAY, type EvmParameters, type ExecutedEvmBlock } from '@shardnet/protocol/evm'
 import type { ResultName } from '@shardnet/protocol/wire'
-import { type Call, TOKEN_SUPPLY } from './calls.ts'
+import { type Call, type GatewayCall, TOKEN_SUPPLY } from './calls.ts'
+import { PROGRAMS, SENDER_WEI } from './contract-plan.ts'
+
+/** A message between two gateways. */
+export type Message = Pick<GatewayCall, 'gas' | 'to' | 'value' | 'payload'> & {
+  readonly number: number
+  readonly from: Hex
+} & (({ readonly kind: 'call' } & GatewayCall) | { readonly kind: 'refund' | 'credit' })
+
+/** A gateway's traffic with one other chain. The counters are those of its `Pair`. */
+export interface Route {
+  /** The messages to that chain that it has not been given yet, oldest first. */
+  readonly messages: Message[]
+  uncredited: number
+  owed: number
+  sent: number
+  taken: number
+}
 
 /** What is known of one Ethereum chain from outside. It lasts through all generations. */
 export class ChainModel {
@@ -14,10 +31,25 @@ export class ChainModel {
   waiting: Call[] = []
   /** The balances of each deployed token, by holder. */
   readonly tokens = new Map<Hex, Map<Hex, bigint>>()
+  /** The wei of the accounts that only calls between chains change. */
+  readonly balances = new Map<Hex, bigint>([
+    [EVM_GATEWAY, 2n ** 128n],
+    [PROGRAMS.caller.address, SENDER_WEI],
+  ])
+  /** By the other chain. */
+  readonly routes: readonly Route[]
   readonly #nonces = new Map<Hex, number>()
 
   constructor(evm: EvmParameters, chain: number) {
     this.blocks = [loadEvmEngine().genesis(evm, chain)]
+    const counters = { uncredited: 0, owed: 0, sent: 0, taken: 0 }
+    this.routes = Array.from({ length: evm.chains }, () => ({ messages: [], ...counters }))
+  }
+
+  /** Moves ether between two of the accounts in `balances`. */
+  pay(from: Hex, to: Hex, value: bigint): void {
+    this.balances.set(from, (this.balances.get(from) ?? 0n) - value)
+    this.balances.set(to, (this.balances.get(to) ?? 0n) + value)
   }
 
   /** The number of a sender's transactions that are in blocks. */

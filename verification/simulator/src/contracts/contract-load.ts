@@ -5,11 +5,13 @@ import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
 import type { ResultName } from '@shardnet/protocol/wire'
 import type { Actor } from '../world/actor.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
+import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { OwnerWorld } from '../world/owner.ts'
 import { tagOf } from '../world/transfer-signature.ts'
 import { type Call, cancellationOf, type Draft, drawDraft, signCall, type Turn } from './calls.ts'
 import type { ChainModel } from './chain-model.ts'
-import { SENDERS } from './contract-plan.ts'
+import { CROWDED_CHAINS, SENDERS } from './contract-plan.ts'
+import { drawBurst, drawCalls, drawRally } from './gateway-calls.ts'
 
 const TICK_MS = 300
 const RUN_MAX = 5
@@ -19,12 +21,19 @@ const WAITING_MAX = 6
 const TIMEOUTS_MAX = 8
 /** Link delays from a submission to its result. */
 const DELAYS_TO_RESULT = 10
+/** The share of the transactions that send calls to other chains. */
+const CALLS_SHARE = 0.3
 const SCATTERED_SHARE = 0.3
 const FORGERY_SHARE = 0.15
 /** A batch that nobody acknowledges is the last one of its author, so not at once. */
 const BYZANTINE_SHARE = 0.5
 /** An idle shard must pause within this many idle pauses. */
 const IDLE_PAUSES_MAX = 20
+/** The longest wait for a whole rally. */
+const RALLY_MS_MAX = 120_000
+/** The longest wait for each of its deliveries: half of a shard's sleep. */
+const STEP_MS_MAX = 1_000
+const TIMED_EPOCH_BLOCKS_MIN = 10
 /** Shorter epochs end before their shard has two quiet blocks. */
 const IDLE_EPOCH_BLOCKS_MIN = 5
 /** After these results a transaction is given up. */
@@ -46,6 +55,7 @@ export class ContractLoad {
   readonly #random: Random
   /** When each transaction was last sent in this world, and how long a result may take. */
   readonly #sent = new Map<Call, { readonly atMs: number; readonly timeouts: number }>()
+  #hasBurst = false
 
   constructor(world: ContractWorld, evm: EvmParameters, byzantine: readonly Actor[]) {
     this.#world = world
@@ -57,11 +67,17 @@ export class ContractLoad {
     this.#tickLater()
   }
 
-  /** Describes the transactions that this world still owes a place in a block. */
+  /** Describes the transactions and messages that this world still owes a place in a block. */
   open(): string[] {
     const { chains, drains } = this.#world.checkers
-    const waiting = drains.isDecided ? [] : chains.models.flatMap((model) => model.waiting)
-    return waiting.map(({ intent, chain, nonce }) => `${intent.kind} ${nonce} of chain ${chain}`)
+    if (drains.isDecided) return []
+    const waiting = chains.models.flatMap((model) => model.waiting)
+    return [
+      ...waiting.map(({ intent, chain, nonce }) => `${intent.kind} ${nonce} of chain ${chain}`),
+      ...chains.gateways.underWay().map(({ source, destination, message }) => {
+        return `${message.kind} ${message.number} from chain ${source} to chain ${destination}`
+      }),
+    ]
   }
 
   /** A sender on one of the shard's chains signs a run of nonces, and sends it. */
@@ -76,10 +92,7 @@ export class ContractLoad {
     const first = model.nonceOf(sender.address) + waiting.length
     const run = Array.from({ length: 1 + random.below(RUN_MAX) }, (_, at) => {
       const turn = { chain, sender, nonce: first + at }
-      const tokens = [...model.calls.values()].flatMap(({ intent }) =>
-        intent.kind === 'deployment' ? [intent.token] : [],
-      )
-      return this.#sign(turn, drawDraft(random, turn, { gasLimit: this.#evm.gasLimit, tokens }))
+      return this.#sign(turn, this.#draw(turn))
     })
     model.waiting.push(...run)
     if (random.chance(FORGERY_SHARE)) this.#forge(random.pick(run))
@@ -88,21 +101,69 @@ export class ContractLoad {
     else this.#send(run, 1)
   }
 
-  /** I34: empty Ethereum blocks are no work. Call it when the clients have nothing left to send. */
+  /**
+   * I34, I35: empty Ethereum blocks are no work, but waiting messages are. Call it when the clients
+   * have nothing left to send.
+   */
   demandIdle(): void {
-    const { plan, checkers, queue, counts } = this.#world
+    const { plan, checkers } = this.#world
     const { epochBlocks } = plan.epochs
     const hasOtherWork =
       plan.byzantine !== 'none' ||
       (plan.lasting ?? plan.reshard ?? plan.reconfigureEveryMs) !== undefined ||
       (epochBlocks > 0 && epochBlocks < IDLE_EPOCH_BLOCKS_MIN)
     if (hasOtherWork) return
+    if (this.#evm.chains > 1) this.#demandPromptRally()
+    if (checkers.verdict.isClean) this.#demandPause()
+  }
+
+  /** Times calls that answer each other, for which no client asks the shards to make blocks. */
+  #demandPromptRally(): void {
+    const { plan, checkers, queue, counts, machines } = this.#world
+    const { gateways } = checkers.chains
+    const [chain, sender] = [this.#random.below(this.#evm.chains), this.#random.pick(SENDERS)]
+    const turn = { chain, sender, nonce: this.#modelOf(chain).nonceOf(sender.address) }
+    this.#modelOf(chain).waiting.push(this.#sign(turn, drawRally(this.#random, this.#evm, chain)))
+    gateways.longestGapMs = 0
+    this.#world.runUntil(queue.nowMs + RALLY_MS_MAX, () => this.open().length === 0)
+    if (!checkers.verdict.isClean) return
+    const [open] = this.open()
+    if (open !== undefined) return checkers.verdict.report('I35 calls', `${open} is in no block`)
+    // The view of a dead proposer lasts its whole timeout, whatever work there is.
+    if (machines.flat().some((machine) => checkers.isImpaired(machine))) return
+    // An epoch lasts at least an idle interval, and a step may span several short ones.
+    const { epochBlocks, epochBytes } = plan.epochs
+    const isShort = epochBlocks < TIMED_EPOCH_BLOCKS_MIN || epochBytes < NO_EPOCHS.epochBytes
+    if (epochBlocks > 0 && isShort) return
+    const boundMs = STEP_MS_MAX + (epochBlocks > 0 ? plan.timing.idleBlockIntervalMs : 0)
+    counts.add('contracts: rallies that were timed')
+    checkers.verdict.check(gateways.longestGapMs < boundMs, 'I35 calls', () => {
+      return `a message waits for ${Math.round(gateways.longestGapMs)} ms in a healthy network`
+    })
+  }
+
+  #demandPause(): void {
+    const { plan, checkers, queue, counts } = this.#world
     const { idleBlockIntervalMs, sleepMs = 0 } = plan.timing
     const [sinceMs, boundMs] = [queue.nowMs, IDLE_PAUSES_MAX * (idleBlockIntervalMs + sleepMs)]
     if (this.#world.runUntil(sinceMs + boundMs, () => checkers.chains.haveAllPaused(sinceMs)))
       counts.add(`contracts: worlds that ${sleepMs > 0 ? 'fell asleep' : 'fell idle'}`)
     else if (checkers.verdict.isClean)
       checkers.verdict.report('I34 contracts', `a shard without clients is busy for ${boundMs} ms`)
+  }
+
+  #draw(turn: Turn): Draft {
+    const [random, evm] = [this.#random, this.#evm]
+    if (evm.chains > 1 && random.chance(CALLS_SHARE)) {
+      // The cells of a burst are never removed, so a world can afford only one.
+      if (evm.chains < CROWDED_CHAINS || this.#hasBurst) return drawCalls(random, evm, turn.chain)
+      this.#hasBurst = true
+      return drawBurst(random, evm, turn.chain)
+    }
+    const tokens = [...this.#modelOf(turn.chain).calls.values()].flatMap(({ intent }) =>
+      intent.kind === 'deployment' ? [intent.token] : [],
+    )
+    return drawDraft(random, turn, { gasLimit: evm.gasLimit, tokens })
   }
 
   #tickLater(): void {

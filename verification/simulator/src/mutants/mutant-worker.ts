@@ -41,10 +41,10 @@ function inTwins(seed: number): Violation | null {
 }
 
 function inTestnets(seed: number): Violation | null {
-  if (mutant.hasContracts) {
+  if (mutant.evm) {
     const { reshard, changes } = mutant
     const plan = reshard ? drawDirectedWorld(seed, reshard) : drawWorldPlan(seed, changes)
-    return runGenerations(withContracts(plan)).violation
+    return runGenerations(withContracts(plan, mutant.evm)).violation
   }
   if (mutant.reshard) return runGenerations(drawDirectedWorld(seed, mutant.reshard)).violation
   if (mutant.move) return runScript(seed, MOVE_SCENARIOS[mutant.move]).violation

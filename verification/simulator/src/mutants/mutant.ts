@@ -1,3 +1,4 @@
+import type { EvmParameters } from '@shardnet/protocol/evm'
 import type { ScenarioName } from '../composer/scenarios.ts'
 import type { MOVE_SCENARIOS } from '../reconfigure/move-scenarios.ts'
 import type { ReshardFocus } from '../reshard/generation-plans.ts'
@@ -36,8 +37,8 @@ export interface Mutant {
   readonly changes?: PlanChanges
   /** Or in such worlds that reconfigure every second. */
   readonly drawing?: PlanChanges
-  /** The worlds of `reshard` or `changes` have Ethereum chains. */
-  readonly hasContracts?: boolean
+  /** The worlds of `reshard` or `changes` have Ethereum chains, with these settings. */
+  readonly evm?: Partial<EvmParameters>
   /** Takes hundreds of seeds, so `--quick` leaves it out. */
   readonly isRare?: boolean
 }

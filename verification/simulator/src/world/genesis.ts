@@ -69,8 +69,8 @@ export interface SimulatedGenesis {
 }
 
 const PAYLOAD_BYTES_MAX = 256
-/** An envelope must hold the token's creation code. */
-const PAYLOAD_BYTES_MAX_WITH_EVM = 2_048
+/** An envelope must hold a call between chains with the largest payload. */
+const PAYLOAD_BYTES_MAX_WITH_EVM = 10_240
 const OWNER_KEY = new Uint8Array(32).fill(7)
 
 /** The public facts and the keys of a world. */
