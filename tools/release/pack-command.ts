@@ -66,11 +66,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     ['cli/help.json', help],
     [library, code],
     ...types.files,
-    ['profile.d.ts', read('load-generator/src/workload/own-profile.ts')],
-    [
-      'applications/application.d.ts',
-      read('load-generator/src/workload/applications/application.ts'),
-    ],
+    ['profile.d.ts', profileTypes()],
     ['README.md', read('cli/package-readme.md')],
     [NOTICES_FILE, `${notices}\n${read('native/NOTICES.txt').toString()}`],
   ])
@@ -100,4 +96,12 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
 
 async function outputOf(program: string, words: readonly string[]): Promise<string> {
   return (await promisify(execFile)(program, words, { cwd: projectRoot })).stdout.trim()
+}
+
+/** The types of both kinds of a user's profile, as one file without imports. */
+function profileTypes(): string {
+  return ['own-profile.ts', 'applications/application.ts']
+    .map((name) => readFileSync(join(projectRoot, 'load-generator/src/workload', name), 'utf8'))
+    .join('\n')
+    .replace(/^import .*\n/m, '')
 }

@@ -1,8 +1,6 @@
 // The npm package ships this file as the types of `shardnet/profile`, so it has only types.
 import type { SeededRandom } from './applications/application.ts'
 
-export type * from './applications/application.ts'
-
 /** An account of the genesis: its shard, and its index in that shard. Both count from 0. */
 export type Account = readonly [shard: number, index: number]
 

@@ -207,6 +207,8 @@ export const sections: readonly Section[] = [
       `**Latency** is measured at 100 transactions a second. A token transfer goes through the RPC
       node and ends with its receipt. A payment goes straight to a validator, and ends when f + 1
       have confirmed it.`,
+      `**Across two shards** the profile \`token\` and payments take turns on one testnet, at 20
+      transactions a second. A call ends when the RPC node shows its delivery.`,
     ],
   },
   {

@@ -34,7 +34,7 @@ export interface ApplicationLoad {
   readonly name: string
   readonly application: Application
   readonly chains: readonly { readonly network: Network; readonly senders: Senders }[]
-  /** Opens the driver of all chains with a source for each. That of a testnet knows its `shards`. */
+  /** Opens the driver of all chains with a source for each. A testnet's knows its `shards`. */
   open(sources: readonly Source[]): Driver & { readonly shards?: number }
 }
 
