@@ -38,6 +38,11 @@ export const jackpot: Application = async (context) => {
       if (name === 'Late' && args['round'] === round && state === 'open') state = 'over'
       if (name === 'Won') [round, state] = [round + 1n, 'open']
     },
+    async close() {
+      await context.wait(TIMER_SECONDS)
+      // It reverts if the last round has no bid.
+      await context.send([{ ...close(0), mayRevert: true }])
+    },
     invariant:
       'The last bidder in time wins the pot, late bids are paid back, and all ether that was paid in is paid out or held.',
     check: (logs) => checkJackpot(logs, deployment.copies, context),

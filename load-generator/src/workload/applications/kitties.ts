@@ -36,6 +36,7 @@ export const kitties: Application = async (context) => {
   return {
     next: () => owners.next(),
     onLog: (log) => owners.onLog(log),
+    close: () => owners.settleAll(),
     invariant:
       'Each kitty is on one chain and has its parents’ genes, and each auction has one buyer: its highest bidder.',
     check: (logs) => checkKitties(logs, deployment.copies, context),
@@ -77,6 +78,11 @@ class Owners {
       this.#auctions.push({ id, chain, endsAt: Number(args['endsAt']), price: 0n })
     const auction = name === 'Bid' && this.#auctions.find((each) => each.id === id)
     if (auction) auction.price = args['price'] as bigint
+  }
+
+  async settleAll(): Promise<void> {
+    await this.#context.wait(AUCTION_SECONDS)
+    await this.#context.send([...this.#auctions].map((auction) => this.#settle(auction)))
   }
 
   #settle(auction: Auction): Call {

@@ -63,6 +63,7 @@ export const market: Application = async (context) => {
       const to = deployment.copyOn(chain)
       insist({ sender: provider, to, name: 'answer', args: answer, gas: GAS })
     },
+    close: () => context.send(due.splice(0)),
     invariant:
       'No data set sells more ε than its budget, each answer was paid, and the answers have Laplace noise of scale 1/ε.',
     check: (logs) => checkMarket(logs, deployment.copies, context),

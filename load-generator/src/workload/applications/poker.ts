@@ -41,23 +41,29 @@ export const poker: Application = async (context) => {
     }
     return move && { ...move, onEnd }
   }
-  const timeOut = (): Call | undefined => {
-    const index = abandoned.findIndex(({ table, deadline }) => {
-      return deployment.timeOn(table.to.chain) > deadline
-    })
-    const table = index < 0 ? undefined : abandoned.splice(index, 1)[0]?.table
-    if (table === undefined) return undefined
+  const timeOut = ({ table }: { readonly table: Table }): Call => {
     const onEnd = (hasSucceeded: boolean) => (hasSucceeded ? leave(table) : abandon(table))
     const sender = deployment.anySender()
     return { sender, to: table.to, name: 'timeOut', args: [table.id], gas: GAS, onEnd }
+  }
+  const dueTimeOut = (): Call | undefined => {
+    const index = abandoned.findIndex(({ table, deadline }) => {
+      return deployment.timeOn(table.to.chain) > deadline
+    })
+    return index < 0 ? undefined : abandoned.splice(index, 1).map(timeOut)[0]
   }
   const begin = (): Call | undefined => {
     const table = free[deployment.anyCopy().chain]?.pop()
     return table && play(table, drawHand(table, deployment, random), true)
   }
   return {
-    next: () => timeOut() ?? due.shift() ?? begin() ?? deployment.withdrawal(),
+    next: () => dueTimeOut() ?? due.shift() ?? begin() ?? deployment.withdrawal(),
     onLog: (log) => deployment.onLog(log),
+    async close() {
+      while (due.length > 0) await context.send(due.splice(0))
+      await context.wait(PATIENCE_SECONDS + 1)
+      await context.send(abandoned.splice(0).map(timeOut))
+    },
     invariant:
       'The winner of each hand follows from the committed seeds or from a timeout, and chips are conserved.',
     check: (logs) => checkPoker(logs, deployment.copies, context),
