@@ -101,8 +101,12 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     'audited-calls': { files: ['audit/test/slow/calls.test.ts'] },
     'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
     applications: {
-      files: ['load-generator/test/applications/slow'],
+      files: [
+        'load-generator/test/applications/slow',
+        'verification/e2e/test/evm/applications-anvil.test.ts',
+      ],
     },
+    'applications-chaos': { files: ['verification/e2e/test/evm/applications-chaos.test.ts'] },
     clients: { files: ['verification/e2e/test/evm/clients.test.ts'] },
     'how-to': { files: ['verification/e2e/test/evm/how-to.test.ts'] },
   },
