@@ -24,9 +24,9 @@ export function drawBurst(random: Random, evm: EvmParameters, chain: number): Dr
   return draftOf(evm, { ...call, payload: hexOf(random.bytes(max - min)) }, times)
 }
 
-/** Draws a transaction whose call is answered twice. The second answer fails, and is refunded. */
+/** Draws a transaction whose call is answered twice. The second answer fails. */
 export function drawRally(random: Random, evm: EvmParameters, chain: number): Draft {
-  return draftOf(evm, drawCall(random, evm, chain, ['answerer', 'answerer', 'hog'], 1n), 1)
+  return draftOf(evm, drawCall(random, evm, chain, ['answerer', 'answerer', 'hog']), 1)
 }
 
 /** `recipients` has that of the call, and optionally those of its answers. */
@@ -38,17 +38,18 @@ function drawCall(
     recipient = random.pick(['payee', 'accepter', 'hog'] as const),
     ...later
   ]: GatewayCall['recipient'][],
-  value = random.pick([0n, 1n, 2n ** 64n]),
 ): GatewayCall {
   const destination = (source + 1 + random.below(evm.chains - 1)) % evm.chains
   const to = recipient === 'payee' ? hexOf(random.bytes(20)) : PROGRAMS[recipient].address
-  const call = { destination, recipient, to, value }
+  const call = { destination, recipient, to }
   if (recipient === 'answerer') {
-    const answer = drawCall(random, evm, destination, later, value)
-    return { ...call, gas: answer.gas + GAS.answer, payload: sendingOf(evm, answer), answer }
+    const answer = drawCall(random, evm, destination, later)
+    const { gas, value } = answer
+    return { ...call, value, gas: gas + GAS.answer, payload: sendingOf(evm, answer), answer }
   }
   const payload = hexOf(random.bytes(recipient === 'payee' ? 0 : random.pick([0, 1, 68, 69, 300])))
-  return { ...call, gas: recipient === 'spendthrift' ? GAS.spendthrift : GAS.plain, payload }
+  const gas = recipient === 'spendthrift' ? GAS.spendthrift : GAS.plain
+  return { ...call, value: random.pick([0n, 1n, 7n, 2n ** 64n]), gas, payload }
 }
 
 function draftOf(evm: EvmParameters, call: GatewayCall, times: number): Draft {
