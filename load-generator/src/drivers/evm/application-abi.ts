@@ -2,7 +2,7 @@ import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
 import type { Abi } from 'ox/Abi'
 import * as AbiConstructor from 'ox/AbiConstructor'
 import * as AbiEvent from 'ox/AbiEvent'
-import * as AbiFunction from 'ox/AbiFunction'
+import type * as AbiFunction from 'ox/AbiFunction'
 import * as AbiItem from 'ox/AbiItem'
 import type { Artefact, Hex, Log } from '../../workload/applications/application.ts'
 import type { RawLog } from '../chain/chain.ts'
@@ -16,9 +16,7 @@ const found = new WeakMap<readonly unknown[], Map<string, AbiItem.AbiItem>>()
 function itemOf(abi: readonly unknown[], name: string): AbiItem.AbiItem {
   const items = found.get(abi) ?? new Map<string, AbiItem.AbiItem>()
   const item =
-    items.get(name) ??
-    // ox checks what it reads of an ABI.
-    AbiItem.fromAbi(abi as Abi, name.includes('(') ? AbiItem.getSelector(name) : name)
+    items.get(name) ?? AbiItem.fromAbi(abi, name.includes('(') ? AbiItem.getSelector(name) : name)
   found.set(abi, items.set(name, item))
   return item
 }

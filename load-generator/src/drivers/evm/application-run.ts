@@ -229,7 +229,7 @@ export class ApplicationRun {
         'a call needs a deployed contract as to, and an index of senders as sender',
       )
     const data = AbiFunction.encodeData(functionOf(to.abi, name), args)
-    const draft = { to: to.address, data, value: BigInt(value) }
+    const draft = { to: to.address, data, value }
     const onEnd = (outcome: Outcome | null) => call.onEnd?.(outcome?.failure === null)
     return { chain: to.chain, sender, draft, gas: BigInt(gas), call, onEnd }
   }

@@ -80,7 +80,10 @@ export function readModule(name: string, open: OpenFile): Omit<ProfileModule, 'a
 
 /** Returns the application of a user's file. Each instance begins with fresh variables. */
 export function applicationOfModule(module: ProfileModule): Application {
-  return (context) => evaluate<Application>(module)(context)
+  return (context) => {
+    const application: Application = evaluate(module)
+    return application(context)
+  }
 }
 
 const CHECKED_DRAWS = 10_000
@@ -160,7 +163,7 @@ const DETERMINISM = `
     Object.defineProperty(globalThis, name, { get: refuse(name) })`
 
 /** Returns a profile file's default export. Each call has a new VM context, so none share state. */
-function evaluate<Export = OwnProfile>({ file: filename, text }: ProfileModule): Export {
+function evaluate({ file: filename, text }: ProfileModule): OwnProfile & Application {
   const body = text.replace(/^[ \t\ufeff]*export +default\b/m, ';exported =')
   if (body === text) throw new SyntaxError('no line begins with "export default"')
   // The wrapper adds no line before the body, so that errors have the file's line numbers.
@@ -170,7 +173,7 @@ function evaluate<Export = OwnProfile>({ file: filename, text }: ProfileModule):
   const exported: unknown = runInContext(script, context, { filename })
   if (typeof exported !== 'function') throw new TypeError('the default export is no function')
   // What it returns is checked at each draw.
-  return exported as Export
+  return exported as OwnProfile & Application
 }
 
 /** Returns its argument, but throws for a promise, whose rejection it keeps from ending Node. */
