@@ -8,14 +8,11 @@ export const ACCOUNTS_MAX = 20_000
 /** The maximum number of endpoint URLs that a load accepts for one chain. */
 export const ENDPOINTS_MAX = 32
 
-/** The applications that need only one chain. */
-const oneChainApplications = Object.keys(applications)
-  .filter(isApplicationName)
-  .filter((name) => applications[name].chainsMin === 1)
+const applicationNames = Object.keys(applications).filter(isApplicationName)
 
 /** The workload profiles that each kind of chain supports; the first is its default. */
 export const chainProfiles = {
-  evm: ['transfer', 'erc20', 'call', 'signed', ...oneChainApplications],
+  evm: ['transfer', 'erc20', 'call', 'signed', ...applicationNames],
   cometbft: ['kvstore', 'signed'],
 } as const
 

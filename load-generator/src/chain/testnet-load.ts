@@ -104,7 +104,7 @@ async function withChains<Result>(
   const { workload, signal, network } = options
   const { rpcNodeUrl, chains: count, say } = must(options.evm, 'the testnet has Ethereum chains')
   const spec = specOf(workload)
-  const application = await applicationOf(workload, count)
+  const application = await applicationOf(workload)
   const isApplication = application !== null
   const endpoints = Array.from(
     { length: spec.profile === 'signed' ? 1 : count },
@@ -156,16 +156,9 @@ async function withChains<Result>(
 }
 
 /** Loads a workload's application; null if it is none. @throws {WorkloadError} */
-async function applicationOf(
-  { profile, module }: Workload,
-  chains: number,
-): Promise<Application | null> {
+async function applicationOf({ profile, module }: Workload): Promise<Application | null> {
   if (module !== undefined) return applicationOfModule(module)
-  if (!isApplicationName(profile)) return null
-  const { chainsMin, load } = applications[profile]
-  if (chains >= chainsMin) return load()
-  const expected = `a profile for a testnet with ${chains} of the ${chainsMin} chains that this one needs`
-  throw new WorkloadError([{ path: 'spec.workload.profile', expected, got: profile }])
+  return isApplicationName(profile) ? applications[profile].load() : null
 }
 
 function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {

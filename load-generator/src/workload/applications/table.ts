@@ -2,49 +2,42 @@ import { crossShardField } from '../profiles/fields.ts'
 
 /**
  * The built-in applications, by the name of their profile. `load` imports one on first use, since
- * it may need Ethereum's libraries. `chainsMin` is 1 for those that also run on any EVM chain.
+ * it may need Ethereum's libraries. Each also runs on one chain, and so on any EVM chain.
  */
 export const applications = {
   token: {
     summary: 'transfers of a token within and between the Ethereum chains',
     fields: { crossShard: crossShardField },
-    chainsMin: 1,
     load: async () => (await import('./token.ts')).token,
   },
   kitties: {
     summary: 'collectibles that breed, are sold at auction and move between chains',
     fields: { crossShard: crossShardField },
-    chainsMin: 1,
     load: async () => (await import('./kitties.ts')).kitties,
   },
   jackpot: {
     summary: 'bids from all chains for one pot with a timer',
     fields: { crossShard: crossShardField },
-    chainsMin: 1,
     load: async () => (await import('./jackpot.ts')).jackpot,
   },
   poker: {
     summary: 'hands of poker with commit, reveal and timeouts',
     fields: {},
-    chainsMin: 1,
     load: async () => (await import('./poker.ts')).poker,
   },
   market: {
     summary: 'queries that race for a budget of differential privacy',
     fields: {},
-    chainsMin: 1,
     load: async () => (await import('./market.ts')).market,
   },
   access: {
     summary: 'grants, revocations and logged reads',
     fields: {},
-    chainsMin: 1,
     load: async () => (await import('./access.ts')).access,
   },
   map: {
     summary: 'tiles that update their neighbours on other chains',
     fields: { crossShard: crossShardField },
-    chainsMin: 1,
     load: async () => (await import('./map.ts')).map,
   },
 } as const
