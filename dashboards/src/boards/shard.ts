@@ -133,6 +133,10 @@ export const shardBoard: Board = {
           highestPerShard(`${raw(validator.evmCells)} / ${raw(validator.evmCellsLimit)}`, 'chain'),
         ),
         plot(
+          { title: 'Deliveries', description: validator.evmDeliveries.help, unit: 'cps' },
+          highestPerShard(rate(raw(validator.evmDeliveries))),
+        ),
+        plot(
           { title: 'Engine panics', description: validator.evmPanics.help, unit: 'cps' },
           highestPerShard(rate(raw(validator.evmPanics))),
         ),

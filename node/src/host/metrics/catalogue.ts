@@ -286,6 +286,11 @@ const contracts = {
     help: 'Number of cells at which an Ethereum chain is full.',
     openLabels: ['chain'],
   },
+  evmDeliveries: {
+    kind: 'counter',
+    name: 'shardnet_evm_deliveries_total',
+    help: "Messages from other chains that the shard's Ethereum chains took: calls, also failed ones, refunds and credits.",
+  },
   evmPanics: {
     kind: 'counter',
     name: 'shardnet_evm_panics_total',

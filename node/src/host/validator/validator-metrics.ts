@@ -294,10 +294,11 @@ export class ValidatorMetrics {
   }
 
   #onEvmPass(output: EvmOutput): void {
-    if (output.results.length === 0) return
+    if (output.results.length + output.delivered === 0) return
     const { handles } = this.metrics
     handles.evmPassSeconds.observe(secondsOfPass(output))
     handles.evmWork.add(output.work)
+    handles.evmDeliveries.add(output.delivered)
     for (const { gasUsed } of output.blocks) handles.evmGasUsed.add(gasUsed)
     if (output.panickedAt !== null) handles.evmPanics.inc()
   }
