@@ -1,7 +1,9 @@
 // The search for an Ethereum hash or address. It asks each chain by JSON-RPC.
+import { COURIER, followRoute, isRouteSettled, routesOf } from './call-search.js'
+import { callsView } from './calls.js'
 import { tableView } from './chains.js'
 import { html, nothing } from './lit-html.js'
-import { countText, factView, linkTo, numberText } from './words.js'
+import { countText, etherText, factView, linkTo, numberText } from './words.js'
 
 /** The first topic of `Transfer(address,address,uint256)`. */
 const TRANSFER = '0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef'
@@ -12,10 +14,19 @@ const DIGITS_MAX = 2048
 export const isEthereumText = (text) => /^0x([0-9a-f]{40}|[0-9a-f]{64})$/i.test(text)
 
 /**
- * Resolves with the `answers` of each chain, which are null if it gave none.
+ * Resolves with the `answers` of each chain, which are null if it gave none, and with the `routes`
+ * of a transaction's calls. Once there is a receipt, it continues the search's earlier `result`.
  * @param post sends JSON to a relative URL, and resolves with the answer or with null.
  */
-export async function searchChains(text, chains, post) {
+export async function searchChains({ text, result }, chains, post) {
+  const asked = result?.isFinal ? result : await askChains(text, chains, post)
+  const executed = asked.isAddress ? [] : asked.found.filter(({ answers }) => answers[1] !== null)
+  const routes = executed.flatMap((each) => (each.routes ??= routesOf(each, chains)))
+  for (const route of routes) await followRoute(route, post)
+  return { ...asked, isSettled: asked.isFinal && routes.every(isRouteSettled) }
+}
+
+async function askChains(text, chains, post) {
   const isAddress = text.length === 42
   const [methods, params] = isAddress
     ? [
@@ -33,12 +44,12 @@ export async function searchChains(text, chains, post) {
   const found = isAddress ? all : all.filter(({ answers }) => answers?.[0])
   const silent = all.filter(({ answers }) => answers === null).map(({ index }) => index)
   const isWaiting = !isAddress && found.some(({ answers }) => answers[1] === null)
-  const isSettled = !isWaiting && (silent.length === 0 || (!isAddress && found.length > 0))
-  return { kind: 'ethereum', isAddress, found, silent, isSettled }
+  const isFinal = !isWaiting && (silent.length === 0 || (!isAddress && found.length > 0))
+  return { kind: 'ethereum', isAddress, found, silent, isFinal }
 }
 
-export function chainResultView(text, { isAddress, found, silent }) {
-  if (!isAddress && found.length > 0) return found.map(transactionView)
+export function chainResultView(text, { isAddress, found, silent }, overview) {
+  if (!isAddress && found.length > 0) return found.map((each) => transactionView(each, overview))
   const silence = `There is no answer from chain ${silent.join(', ')}. This page keeps trying.`
   const absence = html`<p>
     ${silent.length > 0 ? 'No other' : 'No'} chain has this transaction. It was never accepted, was
@@ -61,7 +72,7 @@ function accountsView(found) {
   return tableView(['Chain', 'Balance', 'Nonce', 'Code'], rows)
 }
 
-function transactionView({ index, answers: [transaction, receipt] }) {
+function transactionView({ index, answers: [transaction, receipt], routes = [] }, overview) {
   const { hash, from, to, value, nonce, gas, input } = transaction
   const isOk = receipt?.status === '0x1'
   const outcome =
@@ -71,9 +82,10 @@ function transactionView({ index, answers: [transaction, receipt] }) {
           ${quantityText(receipt.blockNumber)} of chain ${index}.`
   const created = isOk ? linkTo(receipt.contractAddress) : 'none'
   const used = receipt === null ? '' : `${quantityText(receipt.gasUsed)} used of `
-  return html`<h2>Ethereum transaction</h2>
+  return html`<h2>${from === COURIER ? 'Delivery from another chain' : 'Ethereum transaction'}</h2>
     <p><code>${hash}</code></p>
     <p class="outcome">${outcome}</p>
+    ${routes.length > 0 ? [callsView(routes, overview), html`<h3>This transaction</h3>`] : nothing}
     <dl class="facts">
       ${factView('Sender', linkTo(from))}
       ${to === null ? factView('New contract', created) : factView('Recipient', linkTo(to))}
@@ -111,9 +123,3 @@ const quantityText = (hex) => numberText(BigInt(hex))
 
 const logCountText = (count) =>
   `${numberText(count)}${count > LOGS_MAX ? `, of which the first ${LOGS_MAX} follow` : ''}`
-
-function etherText(hex) {
-  const [whole, rest] = [BigInt(hex) / 10n ** 18n, BigInt(hex) % 10n ** 18n]
-  const fraction = `.${String(rest).padStart(18, '0')}`.replace(/\.?0*$/, '')
-  return `${numberText(whole)}${fraction} ETH`
-}

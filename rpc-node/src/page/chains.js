@@ -1,12 +1,13 @@
 /* global location */
 // The Ethereum chains: a row for each, and their newest transactions.
+import { COURIER } from './call-search.js'
 import { html, nothing } from './lit-html.js'
 import { SHARD_STATES } from './shards.js'
 import { clockText, numberText, shortLinkTo } from './words.js'
 
 const NEWEST_MAX = 8
 /** A chain under load is always a few blocks behind the validators. */
-const BEHIND_FROM = 10
+export const BEHIND_FROM = 10
 
 /** Each cell has its column's name, which a phone shows instead of the table's head. */
 export function tableView(names, rows) {
@@ -66,6 +67,12 @@ function stateView({ head, confirmed, failure, isFull }, shard) {
   return problems.map((problem, at) => html`${at > 0 ? ', ' : ''}${problem}`)
 }
 
+/** A delivery succeeds as a transaction even if its call fails, so it is not marked OK. */
+function statusView(from, isReverted) {
+  if (from === COURIER) return html`<span class="blue">delivery</span>`
+  return html`<span class=${isReverted ? 'bad' : 'good'}>${isReverted ? 'reverted' : 'OK'}</span>`
+}
+
 function newestView(chains) {
   const rows = chains
     .flatMap(({ index, newest }) => newest.map((each) => ({ ...each, index })))
@@ -76,7 +83,7 @@ function newestView(chains) {
         html`<li>
           <span>${shortLinkTo(hash)}</span>
           <span>chain ${index}, block ${numberText(block)}</span>
-          <span class=${isReverted ? 'bad' : 'good'}>${isReverted ? 'reverted' : 'OK'}</span>
+          ${statusView(from, isReverted)}
           <span
             >from ${shortLinkTo(from)}
             ${to === null ? 'for a new contract' : html`to ${shortLinkTo(to)}`}</span

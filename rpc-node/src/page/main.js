@@ -57,7 +57,7 @@ async function refreshSearch() {
   asked.isAsking = true
   const answer =
     isEthereum && overview.chains.length > 0
-      ? await searchChains(asked.text, overview.chains, fetchJson)
+      ? await searchChains(asked, overview.chains, fetchJson)
       : await fetchJson(`api/search${searchUrl(asked.text)}`)
   asked.isAsking = false
   asked.hasFailed = answer === null

@@ -45,7 +45,7 @@ export function searchView({ text, result, hasFailed }, overview) {
 
 function resultView(text, result, overview) {
   if (result.kind === 'transaction') return transactionView(result.transaction, overview)
-  if (result.kind === 'ethereum') return chainResultView(text, result)
+  if (result.kind === 'ethereum') return chainResultView(text, result, overview)
   if (result.kind === 'address') return addressView(result)
   if (result.kind === 'blocks') return blocksView(result)
   const isInvalid = result.kind === 'invalid'

@@ -28,3 +28,9 @@ export const shortLinkTo = (hex) => linkTo(hex, `${hex.slice(0, 8)}…`)
 export const factView = (name, value) =>
   html`<dt>${name}</dt>
     <dd>${value}</dd>`
+
+export function etherText(wei) {
+  const [whole, rest] = [BigInt(wei) / 10n ** 18n, BigInt(wei) % 10n ** 18n]
+  const fraction = `.${String(rest).padStart(18, '0')}`.replace(/\.?0*$/, '')
+  return `${numberText(whole)}${fraction} ETH`
+}
