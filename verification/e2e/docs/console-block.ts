@@ -46,15 +46,18 @@ function blockBelow(page: string, heading: string): Block {
   if (begin === -1) throw new E2eError(`the page has no console block below "${heading}"`)
   const from = begin + BEGIN.length
   const to = page.indexOf(END, from)
-  const typed = page
-    .slice(from, to)
+  return { from, to, typed: typedInBlock(page.slice(from, to)) }
+}
+
+/** Each command with its answer, from the text inside a console block. */
+export function typedInBlock(block: string): readonly Typed[] {
+  return block
     .split(/^\$ /m)
     .slice(1)
     .map((text) => {
       const [command = '', ...lines] = text.split('\n')
       return { command, answer: lines.join('\n').trimEnd() }
     })
-  return { from, to, typed }
 }
 
 /** The caveats of a load that depend on the speed of the machine. */

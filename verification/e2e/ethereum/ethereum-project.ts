@@ -7,6 +7,8 @@ import { mustCapture } from '../cluster/process/capture.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 /** The text of the how-to page about contracts. */
 export const CONTRACTS_PAGE = readFileSync(join(ROOT, 'docs/how-to/contracts.md'), 'utf8')
+/** The text of the how-to page about calls between chains. */
+export const CALLS_PAGE = readFileSync(join(ROOT, 'docs/how-to/calls.md'), 'utf8')
 /** A code block whose first line is a comment with the name of its file. */
 const NAMED_BLOCK = /^```\w+\n((?:\/\/|#) (\S+\.\w+)\n.*?)^```/gms
 /** The deadline of each command, because some clients swallow errors while they wait. */
@@ -16,7 +18,7 @@ const COMMAND_MS_MAX = 420_000
 export type Variables = Readonly<Record<string, string | undefined>>
 
 /**
- * A user's folder with the files of the how-to page and those of `project/`. Its commands find the
+ * A user's folder with the files of the how-to pages and those of `project/`. Its commands find the
  * pinned clients and `shardnet` on their path. They compile with npm's solc, and download nothing.
  */
 export class EthereumProject {
@@ -38,7 +40,8 @@ export class EthereumProject {
       mkdirSync(dirname(join(folder, name)), { recursive: true })
       writeFileSync(join(folder, name), text, { mode })
     }
-    for (const [, text = '', name = ''] of CONTRACTS_PAGE.matchAll(NAMED_BLOCK)) write(name, text)
+    for (const [, text = '', name = ''] of (CONTRACTS_PAGE + CALLS_PAGE).matchAll(NAMED_BLOCK))
+      write(name, text)
     write('package.json', '{ "type": "module" }')
     write('bin/shardnet', `#!/bin/sh\nexec node '${ROOT}/cli/launch.cjs' "$@"\n`, 0o755)
     const platform = `${process.platform}-${process.arch.replace('x64', 'amd64')}`
