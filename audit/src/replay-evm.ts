@@ -37,7 +37,7 @@ import type { Finding } from './report.ts'
 
 const NO_CELL = Buffer.alloc(0)
 /** The wei with which a gateway and its courier each begin, whatever `alloc` gives them. */
-const RESERVE = 2n ** 128n
+const RESERVE = 2n ** 192n
 const RESERVE_HOLDERS = new Set([GATEWAY, COURIER].map((one) => `0x${one.toString('hex')}`))
 /** A pass offers the engine one message for each such amount of a block's gas. */
 const GAS_PER_OFFER = 50_000

@@ -76,10 +76,10 @@ describe('blocks', () => {
       [output.work, ...chains.blocks.map(({ hash }) => hash)],
       [
         485_599,
-        '9365f5369bddebbfcbb0b8de1c92cbf28a40103f3b5debbf7b81a83f48ce6aa2',
-        '55fb365b2e31ffd8051dd742a12e7611eb5a989eabad10004539cbbb02e513d1',
-        '4fe9a9e1a4c6baf3f865dc10457e5549e298e268700d96cab940bca1bda6c364',
-        'd94b999ddebea4f716c2660d7e41859e10cc194dca2d6c974c07c76894ab6c3c',
+        '184a36a43381d9d576061f920f0b185ca190162a5b13e3d04de2732c4046e876',
+        'd0f9449cf4ca6b0bbfeb007a1b38dd9df0dd68eef6d3d15f29e4cd02c408c194',
+        'c4461d6b94a41e850a1deb35c7684e12394d2466d00de369f08298b7988bbe99',
+        '7ea82611b4fc33e0db94012af03445aa4cfc0fdf693d142e9cbf044d8707ca19',
       ],
     )
   })

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Abi, AbiConstructor, AbiError, AbiEvent, AbiFunction, ContractAddress, Rlp } from 'ox'
-import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
+import { type Abi, AbiConstructor, ContractAddress } from 'ox'
 import token from '@shardnet/contracts/token.json' with { type: 'json' }
-import { EVM_COURIER, EVM_GATEWAY, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
-import type { ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
+import { EVM_COURIER, EVM_GATEWAY } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
-import { bundleOf, resultsOf } from '@shardnet/protocol/testing'
 import { resultCode } from '@shardnet/protocol/wire'
-import { keccak, loadEvmEngine, readAccount } from '../../src/evm/index.ts'
+import { keccak, loadEvmEngine } from '../../src/evm/index.ts'
 import {
   ALICE,
   BOB,
@@ -19,9 +16,9 @@ import {
   MemoryChains,
   wordsOf,
 } from './fixtures.ts'
-import { bodyOf, EVM, execute, genesisOf, HASHER, reshard, REVERTER } from './ledgers.ts'
+import { type Call, encode, idOf, Network, sending } from './gateway-network.ts'
+import { EVM, HASHER, REVERTER } from './ledgers.ts'
 
-const ABI = [...gateway.abi, ...token.abi] as Abi.Abi
 const ACCEPT = '632432ef2660e01b5f5260205ff3'
 const CODES = {
   accepter: ACCEPT,
@@ -42,106 +39,9 @@ const programs = Object.entries(CODES).map(([name, code]) => [
 const PARAMETERS = { ...EVM, alloc: { ...EVM.alloc, ...Object.fromEntries(programs) } }
 const STRANGER: Hex = `0x${'ab'.repeat(20)}`
 
-const encode = (name: string, ...values: unknown[]) =>
-  AbiFunction.encodeData(AbiFunction.fromAbi(ABI, name), values)
-const idOf = (chain: number) => BigInt(EVM.chainId + chain)
-
-interface Call {
-  readonly to: string
-  readonly destination?: number
-  readonly value?: bigint
-  readonly payload?: Hex
-  readonly recipientGas?: number
-}
-
-/** The fields of a transaction that sends a call, by default to chain 1. */
-function sending({ to, destination = 1, value = 0n, payload = '0x01', recipientGas }: Call) {
-  const recipient = `0x0001000002${idOf(destination).toString(16)}14${to.slice(2)}`
-  const gasLimit = AbiFunction.from('function gasLimit(uint256)')
-  const attributes =
-    recipientGas === undefined ? [] : [AbiFunction.encodeData(gasLimit, [BigInt(recipientGas)])]
-  return { to: EVM_GATEWAY, value, data: encode('sendMessage', recipient, payload, attributes) }
-}
-
-/** The ledgers of all shards, with the gateways' events in the order of their execution. */
-class Network {
-  ledgers: Ledger[]
-  readonly events: { chain: number; name: string; values: Record<string, unknown> }[] = []
-  readonly #evm: EvmParameters
-
-  constructor(shards: number, evm: EvmParameters = PARAMETERS) {
-    this.#evm = evm
-    this.ledgers = Array.from({ length: shards }, (_, shard) => genesisOf(shard, shards, evm))
-  }
-
-  holderOf(chain: number): Ledger {
-    return must(this.ledgers[shardOfChain(chain, this.ledgers.length)], 'a shard')
-  }
-
-  accountOf(chain: number, address: string) {
-    return readAccount(chain, bytesOf(address), this.holderOf(chain).readCell)
-  }
-
-  /** Executes a transaction of Alice in a block of its own, and returns its result. */
-  send(chain: number, fields: object): string {
-    const nonce = BigInt(this.accountOf(chain, ALICE.address).nonce)
-    const body = bodyOf({ chain, nonce, gas: 2_400_000n, value: 0n, ...fields })
-    return resultsOf(this.#note(execute(this.holderOf(chain), [body]))).join()
-  }
-
-  /** The output of a call, or the name of its error. */
-  call(chain: number, { to, data, value = 0n }: { to: string; data: Hex; value?: bigint }) {
-    const block = { number: 1, timestamp: 1, random: new Uint8Array(32) }
-    const fields = { chain, block, from: bytesOf(ALICE.address), to: bytesOf(to), value }
-    const rest = { gasLimit: 2e6, feeCap: 0n, tipCap: 0n, accessList: [], authorizations: null }
-    const call = { ...fields, ...rest, data: bytesOf(data) }
-    const result = loadEvmEngine().call(this.#evm, call, this.holderOf(chain).readCell)
-    assert('output' in result, result.kind)
-    const output = hexOf(result.output)
-    return result.kind === 'returned' ? output : AbiError.fromAbi(ABI, output).name
-  }
-
-  /** Lets a shard execute a block with all that the others have for it. */
-  step(ledger: Ledger): ExecutedBlock {
-    const imports = this.ledgers.flatMap((source, other) => {
-      const next = ledger.pairAt(ledger.height, other)?.inNext
-      return next === undefined ? [] : [bundleOf(source, ledger.parameters.shard, next)]
-    })
-    return this.#note(execute(ledger, [], { imports }))
-  }
-
-  /** Runs until no shard has delivered anything for a round. */
-  settle(): void {
-    while (this.ledgers.map((each) => this.step(each).hasDeliveries).includes(true));
-  }
-
-  named(name: string) {
-    return this.events.filter((event) => event.name === name).map(({ values }) => values)
-  }
-
-  /** The ether that the gateways hold beyond their reserves. */
-  get held(): bigint {
-    const balances = [0, 1, 2, 3].map((chain) => this.accountOf(chain, EVM_GATEWAY).balance)
-    return balances.reduce((sum, balance) => sum + balance - 2n ** 128n, 0n)
-  }
-
-  #note(executed: ExecutedBlock): ExecutedBlock {
-    for (const { chain, receipts } of executed.evm?.blocks ?? [])
-      for (const receipt of receipts) {
-        const logs = Rlp.toHex(receipt.subarray(1))[3] as [Hex, Hex[], Hex][]
-        for (const [, topics, data] of logs.filter(([address]) => address === EVM_GATEWAY)) {
-          const event = AbiEvent.fromAbi(ABI, topics[0] ?? '0x')
-          const values = AbiEvent.decode(event, { topics, data }) as Record<string, unknown>
-          this.events.push({ chain, name: event.name, values })
-        }
-      }
-    return executed
-  }
-}
-
 for (const shards of [1, 2])
   test(`on ${shards} shards, calls are delivered once and in order, with their ether`, () => {
-    const network = new Network(shards)
+    const network = new Network(shards, PARAMETERS)
     const calls: Call[] = [
       { to: STRANGER, value: 5n, payload: '0x' },
       { to: addressOf('accepter'), value: 7n, payload: `0x${'11'.repeat(8_192)}` },
@@ -157,7 +57,7 @@ for (const shards of [1, 2])
   })
 
 test('every kind of failure is refunded, and holds up no later call', () => {
-  const network = new Network(2)
+  const network = new Network(2, PARAMETERS)
   const failing: Call[] = [
     { to: REVERTER },
     { to: addressOf('liar') },
@@ -177,8 +77,19 @@ test('every kind of failure is refunded, and holds up no later call', () => {
   assert.equal(network.accountOf(1, addressOf('liar')).balance, 0n)
 })
 
+test('the largest values do not drain the reserve that a refund needs', () => {
+  // A genesis can hold this much in many accounts, and a captured shard can claim it.
+  const alloc = { ...PARAMETERS.alloc, [ALICE.address]: { balance: `0x${'f'.repeat(34)}` } }
+  const network = new Network(2, { ...PARAMETERS, alloc })
+  network.send(0, sending({ to: REVERTER, value: 5n }))
+  for (const value of [2n ** 128n - 1n, 6n])
+    network.send(1, sending({ to: STRANGER, destination: 0, payload: '0x', value }))
+  network.settle()
+  assert.deepEqual([network.named('Refunded').length, network.held], [1, 0n])
+})
+
 test('a failed call succeeds at most once by retry, with its own bytes and value', () => {
-  const network = new Network(2)
+  const network = new Network(2, PARAMETERS)
   network.send(0, sending({ to: addressOf('switch'), value: 9n }))
   network.settle()
   const { source, message } = must(network.named('Failed')[0], 'a failure')
@@ -194,7 +105,7 @@ test('a failed call succeeds at most once by retry, with its own bytes and value
 })
 
 test('the gateway refuses bad calls, and lets nobody else deliver', () => {
-  const [network, to] = [new Network(1), STRANGER]
+  const [network, to] = [new Network(1, PARAMETERS), STRANGER]
   const message = `0x${'00'.repeat(68)}`
   for (const [fields, error] of [
     [sending({ to, destination: 0 }), 'UnknownChain'],
@@ -209,7 +120,7 @@ test('the gateway refuses bad calls, and lets nobody else deliver', () => {
 })
 
 test('a full window stops the sender until credit returns, and deliveries leave half a block', () => {
-  const network = new Network(2)
+  const network = new Network(2, PARAMETERS)
   const large = sending({ to: addressOf('hog'), payload: `0x${'11'.repeat(8_192)}` })
   const results = Array.from({ length: 17 }, () => network.send(0, large))
   assert.equal(results.indexOf('REVERTED'), 16, 'a window of 2,048 has room for 16 × 122')
@@ -268,7 +179,7 @@ test('a panic in a delivery declines it, and a post to a closed chain is aborted
 })
 
 test('tokens under way arrive once when their chains come together and part again', () => {
-  const network = new Network(2)
+  const network = new Network(2, PARAMETERS)
   const address = ContractAddress.fromCreate({ from: ALICE.address, nonce: 0n })
   const creation = { bytecode: token.bytecode as Hex, args: [100n] }
   const data = AbiConstructor.encode(AbiConstructor.fromAbi(token.abi as Abi.Abi), creation)
@@ -278,7 +189,7 @@ test('tokens under way arrive once when their chains come together and part agai
   }
   for (const shards of [1, 4]) {
     network.send(0, { to: address, data: encode('sendTo', idOf(1), BOB.address, 10n) })
-    network.ledgers = reshard(network.ledgers, shards)
+    network.reshard(shards)
   }
   network.settle()
   const balance = network.call(1, { to: address, data: encode('balanceOf', BOB.address) })

@@ -123,16 +123,16 @@ export function snapshotOf(ledger: Ledger) {
   return { link, file, context }
 }
 
-/** Drains a network, and returns the ledgers that its successor inherits. */
-export function reshard(ledgers: readonly Ledger[], shards: number): Ledger[] {
-  execute(must(ledgers[0], 'shard 0'), [requestOf(ledgers.length, shards)])
+/** Drains a network with `run` for each block, and returns the ledgers of its successor. */
+export function reshard(ledgers: readonly Ledger[], shards: number, run = execute): Ledger[] {
+  run(must(ledgers[0], 'shard 0'), [requestOf(ledgers.length, shards)])
   for (let round = 0; round < 6; round++) {
     for (const [shard, ledger] of ledgers.entries()) {
       const imports = ledgers.flatMap((source, other) => {
         const next = ledger.pairAt(ledger.height, other)?.inNext
         return next === undefined ? [] : [bundleOf(source, shard, next)]
       })
-      execute(ledger, [], { imports })
+      run(ledger, [], { imports })
     }
   }
   const drained = ledgers.map(snapshotOf)

@@ -33,7 +33,7 @@ export class ChainModel {
   readonly tokens = new Map<Hex, Map<Hex, bigint>>()
   /** The wei of the accounts that only calls between chains change. */
   readonly balances = new Map<Hex, bigint>([
-    [EVM_GATEWAY, 2n ** 128n],
+    [EVM_GATEWAY, 2n ** 192n],
     [PROGRAMS.caller.address, SENDER_WEI],
   ])
   /** By the other chain. */
