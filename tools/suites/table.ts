@@ -98,6 +98,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       dataVariable: 'SHARDNET_STATE_TESTS',
     },
     'random-programs': { files: ['verification/e2e/test/evm/random-programs.test.ts'] },
+    'gateway-attacks': { files: ['node/test/evm/slow/gateway-attacks.test.ts'] },
     'audited-calls': { files: ['audit/test/slow/calls.test.ts'] },
     'two-engines': { files: ['audit/test/slow/two-engines.test.ts'] },
     applications: {
