@@ -206,7 +206,7 @@ const pool = new Tinypool({
   execArgv: [],
   workerData: { ...table, payloadBytesMax: 0, fee: 1, seed: 1 },
 })
-const rows = new Float64Array(16)
+const rows = new Float64Array(15)
 rows.set([1, 0, 0, 0, 0, 1])
 pool.run({ network, rows, seeds: new Uint8Array(32) }).then(({ length }) => console.log(length))`
 
