@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
+import { EVM_GATEWAY } from '@shardnet/protocol/evm'
 import { API_VERSION, checkDocument, hasProblems } from '../../src/api/index.ts'
 import { buildGenesis } from '../../src/hub/genesis.ts'
 import { problemsOfChange } from '../../src/plan/change.ts'
@@ -46,6 +47,7 @@ test('a bad alloc is refused with its field', () => {
   const large = { code: '00'.repeat(70_000) }
   const cases: readonly (readonly [field: string, alloc: object])[] = [
     ['.0x12', { '0x12': {} }],
+    [`.${EVM_GATEWAY}`, { [EVM_GATEWAY]: {} }],
     [`.0x${ADDRESS}`, { [ADDRESS]: {}, [`0x${ADDRESS}`]: {} }],
     [`.${ADDRESS}.balance`, { [ADDRESS]: { balance: String(2n ** 120n) } }],
     [`.${ADDRESS}.balance`, { [ADDRESS]: { balance: 1e21 } }],
