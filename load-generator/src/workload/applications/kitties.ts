@@ -6,7 +6,8 @@ import { checkKitties } from './invariants/kitties.ts'
 const BREEDERS = 10
 /** Each kitty takes new storage, so breeding stops at this number of births. */
 const BIRTHS_MAX = 2_000
-const AUCTION_SECONDS = 4
+/** The long auctions get bids even if a shard stalls, or takes seconds for each block. */
+const AUCTION_SECONDS = { min: 3, max: 15 }
 const SHARE = { bid: 0.4, breed: 0.25, offer: 0.2 }
 const GAS = { local: 200_000, move: 500_000 }
 
@@ -81,7 +82,8 @@ class Owners {
   }
 
   async settleAll(): Promise<void> {
-    await this.#context.wait(AUCTION_SECONDS)
+    const left = this.#auctions.map(({ chain, endsAt }) => endsAt - this.#deployment.timeOn(chain))
+    await this.#context.wait(Math.max(0, ...left))
     await this.#context.send([...this.#auctions].map((auction) => this.#settle(auction)))
   }
 
@@ -109,7 +111,10 @@ class Owners {
     const deployment = this.#deployment
     const { id, chain, owner } = kitty
     const call = { ...this.#callOn(chain), sender: owner, onEnd: take(this.#kitties, kitty) }
-    if (random.chance(SHARE.offer)) return { ...call, name: 'offer', args: [id, AUCTION_SECONDS] }
+    if (random.chance(SHARE.offer)) {
+      const { min, max } = AUCTION_SECONDS
+      return { ...call, name: 'offer', args: [id, min + random.below(max - min + 1)] }
+    }
     const step = random.chance(crossShard) ? 1 + random.below(chainIds.length - 1) : 0
     const destination = (chain + step) % chainIds.length
     // An owner needs two kitties to breed, so a small population stays with few owners.
