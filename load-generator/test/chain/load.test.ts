@@ -93,7 +93,8 @@ test('optional methods that a proxy forbids count as missing', async (context) =
   assert.equal((await refundSenders(options))?.problem, null)
   const hash = `0x${'00'.repeat(32)}`
   const header = { height: 1, hash, parent: hash, transactions: 1, ids: [id], gas: null }
-  assert.deepEqual(await evmChain.outcomes(endpoint, [header]), [[{ id, failure: null }]])
+  const outcome = { id, failure: null, logs: [], created: undefined }
+  assert.deepEqual(await evmChain.outcomes(endpoint, [header]), [[outcome]])
   forbidden.push('eth_getTransactionReceipt')
   await assert.rejects(runChainLoad(options), /expected nodes that give receipts.*HTTP 403/)
 })
