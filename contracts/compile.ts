@@ -12,7 +12,7 @@ export interface Artefact {
   readonly deployedBytecode: `0x${string}`
 }
 
-/** The part of solc's output that is asked for. */
+/** The fields of solc's standard JSON output that `compile` reads. */
 interface Output {
   readonly errors?: readonly { readonly severity: string; readonly formattedMessage: string }[]
   readonly contracts: Record<string, Record<string, CompiledContract>>

@@ -134,7 +134,7 @@ export interface InFlight {
   readonly acknowledged: number
   /** Those in flight that are debited and wait for a credit in another shard. */
   readonly receipts: number
-  /** Whether there is no room for another, so that arrivals have to wait. */
+  /** Whether the limit on transactions in flight is reached, so that arrivals have to wait. */
   readonly isFull?: boolean
 }
 

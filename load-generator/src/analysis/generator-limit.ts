@@ -44,7 +44,7 @@ export interface ScheduleAdherence {
   readonly latenessP99Ms: number | null
   readonly latenessLimitMs: number
   readonly unsentShare: number
-  /** Whether it fell behind because a slow testnet left it no room for more in flight. */
+  /** Whether the generator was late because a slow testnet kept it at its limit in flight. */
   readonly isHeldBack: boolean
 }
 

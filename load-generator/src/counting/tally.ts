@@ -78,7 +78,7 @@ export class Tally {
   scheduledInWindow = 0
   /** Transactions never sent because a resharding still paused the testnet when the run ended. */
   unsentInPause = 0
-  /** How often transactions that a slow testnet had left open used up all room in flight. */
+  /** The number of sweeps at which a slow testnet kept the generator at its limit in flight. */
   heldBackSweeps = 0
   sent = 0
   committed = 0

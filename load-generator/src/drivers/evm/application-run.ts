@@ -64,7 +64,7 @@ export class ApplicationRun {
   readonly #sent = new Map<string, Transaction>()
   /** The calls and refunds between chains that are under way, by kind and id. */
   readonly #crossings = new Map<string, Crossing>()
-  /** Their ends that were seen before their start, with the log if it is not published yet. */
+  /** Deliveries and refunds seen before their `Posted`, each with its log unless published. */
   readonly #early = new Map<string, { end: Crossing['end']; log: Log | null }>()
   #logs: Log[][] | null
   #logCount = 0

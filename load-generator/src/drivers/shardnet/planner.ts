@@ -43,7 +43,7 @@ export class Planner {
   readonly nonces: NonceTracker
   substitutions = 0
   readonly #next: NextDraft
-  /** Null where a draft cannot be replaced, which is in a part of a schedule. */
+  /** Draws a replacement for a draft; null when this planner has only a part of a schedule. */
   readonly #substitutes: DraftSource | null
   readonly #horizonMs: (() => number) | null
   readonly #endMs: number

@@ -3,13 +3,13 @@ import type { Application, Call } from './application.ts'
 import { Deployment } from './deployment.ts'
 import { checkAccess } from './invariants/access.ts'
 
-/** The calls of one owner and one reader. They follow at once, so the reads race with the rest. */
+/** The calls of one owner and its reader. None waits for a result, so reads race with grants. */
 const VISIT = ['grant', 'read', 'read', 'read', 'revoke', 'read', 'read'] as const
 /** The number of visits whose calls are mixed. */
 const VISITS_AT_ONCE = 8
 const GAS = 60_000
 
-/** Owners grant and revoke access within each chain, while their readers keep reading. */
+/** The profile `access`: owners grant and revoke access while their readers keep reading. */
 export const access: Application = async (context) => {
   const deployment = await Deployment.create(context, artefact)
   const drawVisit = (): Call[] => {
