@@ -46,9 +46,15 @@ const WITHOUT_EFFECT: readonly (readonly [
 ])[] = [
   [['reshard', 'corsOrigins', 'storage.retention'], 'on a run', () => true],
   [
-    ['cross-shard', 'workload.crossShard', 'protocol.outboxWindow'],
+    ['cross-shard', 'workload.crossShard'],
     'with one shard',
-    ({ documents }) => documents.testnet.spec.shards === 1,
+    // An application's calls cross between chains, also if one shard has them all.
+    ({ documents: { testnet } }) => testnet.spec.shards === 1 && !testnet.spec.genesis.evm,
+  ],
+  [
+    ['protocol.outboxWindow'],
+    'with one shard',
+    (point) => point.documents.testnet.spec.shards === 1,
   ],
   [
     ['placement.spread'],
