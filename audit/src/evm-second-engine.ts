@@ -12,7 +12,7 @@ import { Bloom, createVM, encodeReceipt, runTx, type VM } from '@ethereumjs/vm'
 import { commonOf, decodeTransaction } from './envelope-check.ts'
 import { BASE_FEE, cellKeyOf, cellKinds, keccakOf, wordOf } from './evm-cells.ts'
 import { CellState, digitsOf } from './evm-state.ts'
-import { COURIER, type Delivery, GATEWAY, messageHeadOf } from './gateway-form.ts'
+import { SYSTEM_SENDER, type Delivery, GATEWAY, messageHeadOf } from './gateway-form.ts'
 import { hexOfText } from './replay-message.ts'
 import type { ReplayedEvmBlock } from './replay-evm.ts'
 
@@ -125,14 +125,14 @@ class SecondExecution {
     const gas = Math.min(Number(messageHeadOf(delivery).gas), Math.floor(gasLimit / 6), 8_000_000)
     const words = [chainId + source, 96, attempt, bytes.length].map(wordOf)
     const fields = {
-      nonce: (await this.#state.getAccount(new Address(COURIER)))?.nonce ?? 0n,
+      nonce: (await this.#state.getAccount(new Address(SYSTEM_SENDER)))?.nonce ?? 0n,
       gasLimit: 150_000 + 64 * bytes.length + (attempt === 0 ? Math.floor((64 * gas) / 63) : 0),
       maxFeePerGas: BASE_FEE,
       to: GATEWAY,
       data: Buffer.concat([DELIVER, ...words, bytes], 132 + 32 * Math.ceil(bytes.length / 32)),
     }
     const signed = createFeeMarket1559Tx({ ...fields, v: 0, r: 1, s: 1 }, this.#options)
-    return { sender: COURIER, raw: Buffer.from(signed.serialize()), result: 'OK' }
+    return { sender: SYSTEM_SENDER, raw: Buffer.from(signed.serialize()), result: 'OK' }
   }
 
   get #isFull(): boolean {

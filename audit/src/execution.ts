@@ -50,7 +50,7 @@ export async function executeEpochs(
   for (const message of replay.deals.problems())
     tools.findings.add({ code: 'dealBroken', shard: replay.rules.shard, message })
   for (const problem of replay.evm.problems) tools.findings.add(problem)
-  for (const name of ['callsSent', 'callsDelivered', 'callsFailed'] as const)
+  for (const name of ['callsSent', 'callsDelivered', 'callsFailed', 'callsRetried'] as const)
     tools.findings.checked[name] += replay.evm.calls[name]
   return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
 }

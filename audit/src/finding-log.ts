@@ -39,6 +39,7 @@ export class FindingLog {
     callsSent: 0,
     callsDelivered: 0,
     callsFailed: 0,
+    callsRetried: 0,
   }
   readonly #kinds = new Map<string, Map<string, Finding>>()
   readonly #faulty: readonly { readonly shard: number; readonly validator: number }[]

@@ -1,47 +1,52 @@
+import { RLP } from '@ethereumjs/rlp'
 import type { EvmMessage, ExecutedEvmBlock } from '@shardnet/protocol/evm'
 import { cellKeyOf, cellKinds, type CellSource, keccakOf, wordOf } from './evm-cells.ts'
 
 /** The addresses of every chain's gateway, and of the keyless sender of its deliveries. */
 export const GATEWAY = Buffer.from('7786'.padEnd(40, '0'), 'hex')
-export const COURIER = Buffer.from('7786'.padEnd(39, '0') + '1', 'hex')
+export const SYSTEM_SENDER = Buffer.from('7786'.padEnd(39, '0') + '1', 'hex')
 
 export const gatewayKinds = { call: 0, refund: 1, credit: 2 } as const
 
 const EVENT_NAMES = new Map(
   [
     'Posted(uint256,bytes32,bytes)',
+    'Delivered(bytes32)',
     'Failed(bytes32,uint256,bytes,bool)',
     'Refunded(bytes32,address,uint256)',
   ].map((text) => [keccakOf(Buffer.from(text)).toString('hex'), text.split('(')[0]]),
 )
 
-/** A message that the courier handed to a gateway. Attempt 0 calls the recipient. */
+type RlpLog = [address: Uint8Array, topics: Uint8Array[], data: Uint8Array]
+
+/** A message that the system sender handed to a gateway. Attempt 0 calls the recipient. */
 export interface Delivery extends EvmMessage {
   readonly attempt: number
 }
 
 /** What one transaction had to do with its chain's gateway, by its input and its receipt. */
 export interface GatewayTraffic {
-  /** Null for a transaction that is not the courier's. */
+  /** Null for a transaction that is not the system sender's. */
   readonly delivery: Delivery | null
   readonly posts: readonly EvmMessage[]
   readonly hasFailed: boolean
   readonly hasRefunded: boolean
+  /** The number of calls that recipients accepted, at a first attempt or at a retry. */
+  readonly accepted: number
 }
 
 /** Reads the traffic of each transaction of a block. `chainId` is the id of chain 0. */
 export function trafficIn(block: ExecutedEvmBlock, chainId: number): GatewayTraffic[] {
   const { chain, transactions, receipts } = block
-  const chainIn = (word: Buffer) => Number(numberIn(word)) - chainId
+  const chainIn = (word: Uint8Array) => Number(numberIn(word)) - chainId
   return transactions.map(({ sender, raw }, at) => {
-    const events = itemsOf(fieldsOf(receipts[at])[3]).flatMap((log) => {
-      const [address, topics, data = Buffer.of()] = itemsOf(log)
-      if (address?.equals(GATEWAY) !== true) return []
-      const [name, first = Buffer.of()] = itemsOf(topics)
-      return [{ name: EVENT_NAMES.get(name?.toString('hex') ?? ''), first, data }]
+    const events = (fieldsOf(receipts[at])[3] as RlpLog[]).flatMap(([address, topics, data]) => {
+      if (!GATEWAY.equals(address)) return []
+      const [name = Buffer.of(), first = Buffer.of()] = topics
+      return [{ name: EVENT_NAMES.get(Buffer.from(name).toString('hex')), first, data }]
     })
     const named = (name: string) => events.filter((event) => event.name === name)
-    const input = COURIER.equals(sender) ? fieldsOf(raw)[7]?.subarray(4) : undefined
+    const input = SYSTEM_SENDER.equals(sender) && (fieldsOf(raw)[7] as Uint8Array).subarray(4)
     return {
       delivery: input ? deliveryIn(input, chainIn(input.subarray(0, 32)), chain) : null,
       posts: named('Posted').map(({ first, data }) => {
@@ -49,11 +54,12 @@ export function trafficIn(block: ExecutedEvmBlock, chainId: number): GatewayTraf
       }),
       hasFailed: named('Failed').length > 0,
       hasRefunded: named('Refunded').length > 0,
+      accepted: named('Delivered').length,
     }
   })
 }
 
-function deliveryIn(input: Buffer, source: number, destination: number): Delivery {
+function deliveryIn(input: Uint8Array, source: number, destination: number): Delivery {
   return { source, destination, bytes: bytesAt(input, 96), attempt: input[95] ?? 0 }
 }
 
@@ -81,27 +87,14 @@ function numberIn(bytes: Uint8Array): bigint {
 }
 
 /** The value of the ABI's type `bytes` whose length is in the word at this offset. */
-function bytesAt(data: Buffer, offset: number): Buffer {
+function bytesAt(data: Uint8Array, offset: number): Uint8Array {
   return data
     .subarray(offset + 32)
     .subarray(0, Number(numberIn(data.subarray(offset, offset + 32))))
 }
 
 /** The fields of a transaction or a receipt in the encoding of EIP-2718. */
-function fieldsOf(encoded: Uint8Array = Buffer.of()): Buffer[] {
-  const bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length)
-  return itemsOf(itemsOf(bytes).at(-1))
-}
-
-/** Splits a sequence of items in RLP into their contents. The content of a list is a sequence. */
-function itemsOf(sequence: Buffer = Buffer.of()): Buffer[] {
-  const items = []
-  for (let at = 0; at < sequence.length;) {
-    const prefix = sequence.readUInt8(at)
-    const short = prefix < 0x80 ? 1 : prefix % 64
-    const start = prefix < 0x80 ? at : at + 1 + Math.max(0, short - 55)
-    at = start + (short > 55 ? Number(numberIn(sequence.subarray(at + 1, start))) : short)
-    items.push(sequence.subarray(start, at))
-  }
-  return items
+function fieldsOf(encoded: Uint8Array = Buffer.of()): unknown[] {
+  const hasType = (encoded[0] ?? 0) < 0x80
+  return RLP.decode(encoded.subarray(hasType ? 1 : 0)) as unknown[]
 }

@@ -20,7 +20,7 @@ import {
   weiIn,
 } from './evm-cells.ts'
 import {
-  COURIER,
+  SYSTEM_SENDER,
   type Delivery,
   GATEWAY,
   type GatewayTraffic,
@@ -36,9 +36,9 @@ import { type Result, RESULTS } from './replay-results.ts'
 import type { Finding } from './report.ts'
 
 const NO_CELL = Buffer.alloc(0)
-/** The wei with which a gateway and its courier each begin, whatever `alloc` gives them. */
+/** The wei with which a gateway and its system sender each begin, whatever `alloc` gives them. */
 const RESERVE = 2n ** 192n
-const RESERVE_HOLDERS = new Set([GATEWAY, COURIER].map((one) => `0x${one.toString('hex')}`))
+const RESERVE_HOLDERS = new Set([GATEWAY, SYSTEM_SENDER].map((one) => `0x${one.toString('hex')}`))
 /** A pass offers the engine one message for each such amount of a block's gas. */
 const GAS_PER_OFFER = 50_000
 
@@ -80,7 +80,7 @@ export class ReplayEvm {
   /** What was wrong in the blocks so far, although all validators may agree on it. */
   readonly problems: Finding[] = []
   /** The calls that the blocks so far have sent, and the outcomes of their first attempts. */
-  readonly calls = { callsSent: 0, callsDelivered: 0, callsFailed: 0 }
+  readonly calls = { callsSent: 0, callsDelivered: 0, callsFailed: 0, callsRetried: 0 }
   readonly inboxes: ReplayInboxes
   /** The two chains of each inbox, ordered by destination and then source. */
   readonly pairs: readonly Pick<EvmMessage, 'source' | 'destination'>[]
@@ -215,10 +215,12 @@ export class ReplayEvm {
     const { parameters } = must(this.#rules.evm, 'chains have parameters')
     const block = { chain, parameters, traffic, readBefore, readAfter: this.read }
     for (const [code, text] of gatewayProblemsIn(block)) this.#report(code, `${name} ${text}`)
-    for (const { delivery, posts, hasFailed } of traffic) {
+    for (const { delivery, posts, hasFailed, accepted } of traffic) {
+      const delivered = Number(delivery !== null && isCall(delivery) && !hasFailed)
       this.calls.callsSent += posts.filter(isCall).length
-      if (delivery && isCall(delivery))
-        this.calls[hasFailed ? 'callsFailed' : 'callsDelivered'] += 1
+      this.calls.callsDelivered += delivered
+      this.calls.callsFailed += Number(hasFailed)
+      this.calls.callsRetried += accepted - delivered
     }
     return { chain, number, hash, header, writes, receipts, destroysEther: minted < 0n, readBefore }
   }

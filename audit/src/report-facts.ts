@@ -54,11 +54,12 @@ export function factsOf(report: AuditReport): AuditFact[] {
 }
 
 function callFactsOf({ checked, generations }: AuditReport) {
-  const { callsSent, callsDelivered, callsFailed } = checked
+  const { callsSent, callsDelivered, callsFailed, callsRetried } = checked
   const underWay = generations.findLast(({ state }) => state === 'ran')?.callsUnderWay ?? null
-  const isIdle = underWay === 0 && callsSent + callsDelivered + callsFailed === 0
+  const isIdle = underWay === 0 && callsSent + callsDelivered + callsFailed + callsRetried === 0
   if (isIdle || (underWay === null && checked.evmBlocks === 0)) return []
-  const value = `${callsSent} sent, ${callsDelivered} delivered, ${callsFailed} failed, ${underWay ?? 'an unknown number'} under way`
+  const retried = callsRetried > 0 ? ` ${callsRetried} delivered at a retry,` : ''
+  const value = `${callsSent} sent, ${callsDelivered} delivered, ${callsFailed} failed,${retried} ${underWay ?? 'an unknown number'} under way`
   return [['calls between chains', value] as const]
 }
 

@@ -210,6 +210,8 @@ export interface CheckedCounts {
   /** The first attempts in the replayed blocks that the recipient accepted, and the others. */
   callsDelivered: number
   callsFailed: number
+  /** The failed calls that a retry in the replayed blocks delivered. */
+  callsRetried: number
 }
 
 /** What became of the transactions of one shard, by result. */

@@ -44,6 +44,7 @@ test('a valid network passes, and every check had something to check', async () 
     callsSent: 0,
     callsDelivered: 0,
     callsFailed: 0,
+    callsRetried: 0,
   })
   const [zero, one] = report.perShard
   assert.deepEqual(

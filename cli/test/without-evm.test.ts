@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 
-const OF_CONTRACTS = /evm\.wasm|chain-worker|node_modules\/(ox|secp256k1|@ethereumjs)\//
+// The audit always imports @ethereumjs/rlp, which is one small file without dependencies.
+const OF_CONTRACTS = /evm\.wasm|chain-worker|node_modules\/(ox\/|secp256k1\/|@ethereumjs\/(?!rlp))/
 
 // A bundle does not show which of its modules are loaded, so the programs run from their sources.
 delete process.env['SHARDNET_PROGRAMS']

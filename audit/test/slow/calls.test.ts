@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { crc32 } from 'node:zlib'
 import { committeesOf, originFileOf } from '@shardnet/node/config'
 import { accountCellOf, keccak, loadEvmEngine } from '@shardnet/node/evm'
-import { bytesOf, TEST_PARAMETERS, wordsOf } from '@shardnet/node/evm-fixtures'
+import { ALICE, bytesOf, TEST_PARAMETERS, wordsOf } from '@shardnet/node/evm-fixtures'
 import { encodeExportHead, tableHash } from '@shardnet/node/parts'
 import { EVM_GATEWAY, type EvmEngine, type EvmMessage } from '@shardnet/protocol/evm'
 import type { CellWrite, EvmParameters, ExecutedEvmBlock } from '@shardnet/protocol/evm'
@@ -25,12 +25,15 @@ import { endLog, runServed } from '../support/served.ts'
 const ACCEPT = '632432ef2660e01b5f5260205ff3'
 const [ACCEPTER, REVERTER] = ['a'.repeat(40), 'b'.repeat(40)]
 const [WRITER, SPINNER] = ['c'.repeat(40), 'd'.repeat(40)]
+const RETRY_ACCEPTER = 'e'.repeat(40)
 const alloc = {
   ...TEST_PARAMETERS.alloc,
   [`0x${ACCEPTER}`]: { balance: '0x0', code: `0x${ACCEPT}` },
   [`0x${REVERTER}`]: { balance: '0x0', code: '0x5f5ffd' },
   // Writes a new slot for each call, and accepts.
   [`0x${WRITER}`]: { balance: '0x0', code: `0x600160043555${ACCEPT}` },
+  // Reverts unless it has more than 500,000 gas, which only a retry gives it.
+  [`0x${RETRY_ACCEPTER}`]: { balance: '0x0', code: `0x6207a1205a11600c575f5ffd5b${ACCEPT}` },
   // Calls a precompile until the meter aborts it.
   [`0x${SPINNER}`]: { balance: '0x0', code: '0x5b5f5f5f5f60015afa505f56' },
 }
@@ -84,6 +87,18 @@ test('calls among four chains pass, with refunds, credits, a full window and a r
   settle(second)
   const said = await auditOf(second, { predecessors: [first] })
   assert.equal(said, '24 sent, 20 delivered, 4 failed, 0 under way')
+})
+
+test('a failed call that a retry delivers is counted as both', async () => {
+  const network = settle(sending([{ to: RETRY_ACCEPTER }]))
+  const selector = keccak(Buffer.from('retry(uint256,bytes)')).toString('hex', 0, 4)
+  const head = `00${(200_000).toString(16).padStart(8, '0')}${'00'.repeat(7)}`
+  const message = `${head}${ALICE.address.slice(2)}${RETRY_ACCEPTER}${wordsOf(3).slice(32)}${'e1'.repeat(32)}`
+  const data = `0x${selector}${wordsOf(7_000, 64, 100)}${message.padEnd(256, '0')}`
+  const retry = { chain: 1, to: EVM_GATEWAY, data, value: 3n, gas: 1_000_000n, nonce: 0n }
+  step(network, 0, envelopeFor(network, retry))
+  const counted = '1 sent, 0 delivered, 1 failed, 1 delivered at a retry, 0 under way'
+  assert.equal(await auditOf(network), counted)
 })
 
 test('a full chain declines a call that needs a cell, in both engines', async () => {
